@@ -21,7 +21,7 @@ bool answer_first_defers(const struct answer_first *answer, uint64_t index, uint
     return index + 1 == answer->first_index && now_ms - answer->since_ms < ANSWER_FIRST_MS;
 }
 
-bool answer_first_take(struct answer_first *answer)
+bool answer_first_end_if_written(struct answer_first *answer)
 {
     if (!answer->is_written) {
         return false;

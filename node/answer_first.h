@@ -36,6 +36,6 @@ void answer_first_written(struct answer_first *answer);
 bool answer_first_defers(const struct answer_first *answer, uint64_t index, uint64_t now_ms);
 /* Returns true, and ends the deferral, if the awaited write has completed. The caller should then
  * send the acknowledgment at once. Call it before the end of each event-loop iteration. */
-bool answer_first_take(struct answer_first *answer);
+bool answer_first_end_if_written(struct answer_first *answer);
 
 #endif

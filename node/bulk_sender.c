@@ -62,19 +62,19 @@ void bulk_sender_set_rate(struct bulk_sender *sender, uint64_t rate)
 static void queue_part(struct bulk_sender *sender, uint64_t peer_id,
                        const struct peer_message *part)
 {
-    size_t place = 0;
-    while (place < sender->waiting_count && sender->waiting[place].peer_id != peer_id) {
-        place++;
+    size_t slot = 0;
+    while (slot < sender->waiting_count && sender->waiting[slot].peer_id != peer_id) {
+        slot++;
     }
-    if (place == LIMIT_NODES) {
+    if (slot == LIMIT_NODES) {
         return;
     }
-    if (place < sender->waiting_count) {
-        peer_message_free(&sender->waiting[place].message);
+    if (slot < sender->waiting_count) {
+        peer_message_free(&sender->waiting[slot].message);
     } else {
         sender->waiting_count++;
     }
-    sender->waiting[place] = (struct bulk_part){peer_id, peer_message_copy(part)};
+    sender->waiting[slot] = (struct bulk_part){peer_id, peer_message_copy(part)};
 }
 
 void bulk_sender_send(struct bulk_sender *sender, uint64_t peer_id,

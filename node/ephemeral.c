@@ -88,7 +88,7 @@ static void on_announce_timer(uv_timer_t *timer)
         printf("%s\n", node->options->advertise_client);
         fflush(stdout);
     }
-    if (is_ready(node) || node->stopping.state != STOPPING_NOT) {
+    if (is_ready(node) || node->stopping.state != STOPPING_NONE) {
         uv_close((uv_handle_t *)timer, NULL);
     }
 }
@@ -120,7 +120,7 @@ static int watch_signals(void)
     return done ? signalfd(-1, &set, SFD_CLOEXEC) : -1;
 }
 
-static void wait_for_end(int signals)
+static void wait_for_shutdown(int signals)
 {
     struct pollfd watched[] = {{.fd = signals, .events = POLLIN},
                                {.fd = STDIN_FILENO, .events = POLLIN}};
@@ -140,7 +140,7 @@ static void wait_for_end(int signals)
 
 /* Kills the node if it is still running, and returns the supervisor's exit status. The node's data
  * is discarded, so a graceful stop is unnecessary. */
-static int end_node(pid_t node)
+static int stop_node(pid_t node)
 {
     int status;
     bool ended_by_itself = waitpid(node, &status, WNOHANG) == node;
@@ -196,8 +196,8 @@ void ephemeral_begin(void)
         error_set(&error, "cannot start the node's process: %s", strerror(errno));
         log_error("start", LOG_TEXT("message", error.text));
     } else {
-        wait_for_end(signals);
-        status = end_node(node);
+        wait_for_shutdown(signals);
+        status = stop_node(node);
     }
     if (!file_system_posix.remove_tree(NULL, directory, &error)) {
         log_fatal("stop", error.text);

@@ -19,7 +19,7 @@ static inline void node_must(const char *event, bool ok, const struct error *err
 /* Checks `ok`, the result of a read from the state database, and returns it. If the read failed
  * because the state is damaged, the core halts, and the caller must continue without the data. Any
  * other failure terminates the process. */
-static inline bool node_has_read(struct core *core, bool ok, const struct error *error)
+static inline bool node_check_state_read(struct core *core, bool ok, const struct error *error)
 {
     if (!ok) {
         damage_or_fail(core, DAMAGE_BY_USE, error);

@@ -67,7 +67,7 @@ static int refuse_options(struct node_options *options, const struct error *erro
 static int force_new_cluster(struct node_options *options)
 {
     struct error error;
-    enum recovery_end end = recovery_run(options, &error);
+    enum recovery_outcome end = recovery_run(options, &error);
     if (end == RECOVERY_FAILED) {
         log_error("force-new-cluster", LOG_TEXT("message", error.text));
     }
@@ -87,17 +87,17 @@ static int restore(struct node_options *options)
     return done ? 0 : 1;
 }
 
-static int check(struct node_options *options)
+static int run_config_check(struct node_options *options)
 {
     struct error error;
-    bool is_good = config_check(options, &error);
-    if (is_good) {
+    bool is_valid = config_check(options, &error);
+    if (is_valid) {
         raw_options_print(&options->raw_options);
     } else {
         log_error("start", LOG_TEXT("message", error.text));
     }
     options_free(options);
-    return is_good ? 0 : 1;
+    return is_valid ? 0 : 1;
 }
 
 /* Waits until the node is enrolled in a cluster, and loads its identity. Returns false if the node
@@ -167,7 +167,7 @@ int main(int argc, char **argv)
         log_warning("options", LOG_TEXT("message", options.doubts.items[i].text));
     }
     if (options.raw_options.only_check) {
-        return check(&options);
+        return run_config_check(&options);
     }
     if (!log_file_open(options.log_file, &error)) {
         log_fatal("start", error.text);

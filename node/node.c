@@ -72,7 +72,7 @@ static int64_t env_wall_ms(void *context)
     return build_wall_ms();
 }
 
-static uint64_t env_turn_us(void *context)
+static uint64_t env_iteration_us(void *context)
 {
     const struct node *node = context;
     /* Time since this iteration polled for events. */
@@ -194,7 +194,7 @@ static bool env_run_in_pool(void *context, struct pool_work *work, struct error 
 
 static void part_closed(void *context);
 
-static void env_quiet(void *context)
+static void env_jobs_finished(void *context)
 {
     const struct node *node = context;
     if (node->closing > 0) {
@@ -222,7 +222,7 @@ static void env_role_changed(void *context)
              LOG_NUMBER("term", node->core.term), LOG_NUMBER("leader", node->core.leader_id));
     peers_log_leader_change(&node->peers);
     if (node->peers.forwarder != NULL) {
-        peers_follow_leader(&node->peers);
+        peers_sync_leader(&node->peers);
     }
 }
 
@@ -284,15 +284,15 @@ static void record_iteration(struct node *node, uint64_t since, uint64_t now)
 
 static void begin_drain(struct node *node);
 
-static void on_iteration_end(uv_check_t *turn)
+static void on_iteration_end(uv_check_t *iteration_check)
 {
-    struct node *node = turn->data;
+    struct node *node = iteration_check->data;
     struct error error;
     if (node->closing > 0) {
         return;
     }
     uint64_t since = uv_now(node->loop); /* when this iteration polled for events */
-    if (answer_first_take(&node->answer_first)) {
+    if (answer_first_end_if_written(&node->answer_first)) {
         transport_flush(node->peers.transport);
     }
     node_must("replication", core_end_iteration(&node->core, &error), &error);
@@ -337,16 +337,16 @@ static void on_notice(void *context, const char *text)
     }
 }
 
-static bool on_admit(void *context, struct rpc_call *call, const struct rpc_request_target *errand,
+static bool on_admit(void *context, struct rpc_call *call, const struct rpc_request_target *target,
                      struct rpc_denial *denial)
 {
-    return access_admit(&((struct node *)context)->access, call, errand, denial);
+    return access_admit(&((struct node *)context)->access, call, target, denial);
 }
 
 static void on_fallback_denial(void *context, const struct rpc_call *call,
-                               const struct rpc_denial *doubt)
+                               const struct rpc_denial *fallback_denial)
 {
-    access_audit_fallback_denial(&((struct node *)context)->access, call, doubt);
+    access_audit_fallback_denial(&((struct node *)context)->access, call, fallback_denial);
 }
 
 /* Returns true if a TLS client is a node of this cluster. The client port applies the same rule as
@@ -362,10 +362,10 @@ static bool check_destination(void *context, const struct rpc_call *call, struct
 }
 
 static void on_admitted(void *context, struct rpc_call *call,
-                        const struct rpc_request_target *errand)
+                        const struct rpc_request_target *target)
 {
     const struct node *node = context;
-    cluster_guard_label(&node->guard, call, errand, !access_is_undecided(&node->access, call));
+    cluster_guard_label(&node->guard, call, target, !access_is_undecided(&node->access, call));
 }
 
 static bool acquire_call_slot(void *context, struct rpc_call *call, size_t method,
@@ -432,7 +432,7 @@ static void update_health(struct node *node)
     bool has_ledger = core_applied_index(&node->core) > 0;
     bool serving = has_ledger && core_can_serve(&node->core) && !fence_is_set(&node->peers.fence) &&
                    (core_leads(&node->core) || forwarder_leader(node->peers.forwarder) != NULL);
-    if (node->stopping.state != STOPPING_NOT) {
+    if (node->stopping.state != STOPPING_NONE) {
         return;
     }
     if (serving == node->metrics.is_serving) {
@@ -460,9 +460,9 @@ static void on_upkeep(uv_timer_t *timer)
               cluster_guard_learn(&node->guard, &node->core, node->peers.transport, &error),
               &error);
     update_health(node);
-    peers_follow_leader(&node->peers);
+    peers_sync_leader(&node->peers);
     node_must("replication", core_upkeep(&node->core, &error), &error);
-    peers_follow(&node->peers);
+    peers_sync_members(&node->peers);
     snapshot_service_log(&node->reported.snapshots, &node->core);
     scrubber_upkeep(&node->scrubber, node->options->scrub_interval_ms,
                     node->options->scrub_rate_bytes);
@@ -496,7 +496,7 @@ void node_apply_options(struct node *node)
     rpc_server_set_host_names(node->server, options->host_names);
     transport_set_node_hosts(node->peers.transport, options->node_hosts);
     set_tracing(node);
-    core_tune(&node->core, &tuned);
+    core_reconfigure(&node->core, &tuned);
     bulk_sender_set_rate(&node->bulk_sender, options->snapshot_rate_bytes);
 }
 
@@ -606,7 +606,7 @@ static bool open_core(struct node *node, struct error *error)
         .context = node,
         .monotonic_ms = env_monotonic_ms,
         .wall_ms = env_wall_ms,
-        .iteration_us = env_turn_us,
+        .iteration_us = env_iteration_us,
         .send = env_send,
         .send_bulk = env_send_bulk,
         .write_log = env_write_log,
@@ -617,7 +617,7 @@ static bool open_core(struct node *node, struct error *error)
         .run_in_pool = env_run_in_pool,
         .role_changed = env_role_changed,
         .warn = env_warn,
-        .quiet = env_quiet,
+        .jobs_finished = env_jobs_finished,
     };
     const struct core_config config = {
         .id = options->id,
@@ -690,12 +690,12 @@ bool node_start(struct node *node, uv_loop_t *loop, const struct node_options *o
     scrubber_open(&node->scrubber, &node->core);
     uv_timer_init(loop, &node->replica_timer);
     uv_timer_init(loop, &node->upkeep_timer);
-    uv_check_init(loop, &node->turn);
+    uv_check_init(loop, &node->iteration_check);
     node->replica_timer.data = node;
     node->upkeep_timer.data = node;
-    node->turn.data = node;
-    peers_follow(&node->peers);
-    uv_check_start(&node->turn, on_iteration_end);
+    node->iteration_check.data = node;
+    peers_sync_members(&node->peers);
+    uv_check_start(&node->iteration_check, on_iteration_end);
     uv_timer_start(&node->upkeep_timer, on_upkeep, CORE_UPKEEP_MS, CORE_UPKEEP_MS);
     arm_replica_timer(node);
     node->metrics.loop_cpu_ns = thread_cpu_ns();
@@ -758,7 +758,7 @@ static void close_parts(void *context)
     /* Stop the audits, in case the drain was skipped. Nothing else would end an audit that is
      * waiting for its log index, and a running audit would delay the shutdown. */
     audits_stop(&node->core);
-    node->closing = PARTS + (node->core.works > 0 ? 1 : 0);
+    node->closing = PARTS + (node->core.pool_jobs > 0 ? 1 : 0);
     core_abandon(&node->core);
     cluster_changes_abandon(&node->cluster.changes);
     rpc_server_close(node->server, part_closed, node);
@@ -772,10 +772,10 @@ static void close_parts(void *context)
     log_writer_close(node->log_writer, part_closed, node);
     uv_close((uv_handle_t *)&node->replica_timer, handle_closed);
     uv_close((uv_handle_t *)&node->upkeep_timer, handle_closed);
-    uv_close((uv_handle_t *)&node->turn, handle_closed);
+    uv_close((uv_handle_t *)&node->iteration_check, handle_closed);
 }
 
-static void on_drain_over(uv_timer_t *timer)
+static void on_drain_timeout(uv_timer_t *timer)
 {
     struct node *node = timer->data;
     log_warning("stopping", LOG_TEXT("message", "closing the remaining client connections"));
@@ -791,13 +791,13 @@ static void begin_drain(struct node *node)
     log_info("draining",
              LOG_TEXT("message", "draining: rejecting new calls and finishing those in flight"));
     /* Reuse the upkeep timer for the drain's timeout. */
-    uv_timer_start(&node->upkeep_timer, on_drain_over, DRAIN_MS, 0);
+    uv_timer_start(&node->upkeep_timer, on_drain_timeout, DRAIN_MS, 0);
     rpc_server_drain(node->server, close_parts, node);
 }
 
 void node_stop(struct node *node, void (*stopped)(void *context), void *context)
 {
-    if (node->stopping.state != STOPPING_NOT) {
+    if (node->stopping.state != STOPPING_NONE) {
         if (node->closing == 0) {
             log_warning(
                 "stopping",

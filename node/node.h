@@ -72,9 +72,9 @@ struct node {
         struct snapshot_seen snapshots;
     } reported;
 
-    uv_timer_t replica_timer; /* wakes the loop for Raft's timeouts */
-    uv_timer_t upkeep_timer;  /* periodic work: ticks, registrations, health checks */
-    uv_check_t turn;          /* runs at the end of each iteration, and submits queued commands */
+    uv_timer_t replica_timer;   /* wakes the loop for Raft's timeouts */
+    uv_timer_t upkeep_timer;    /* periodic work: ticks, registrations, health checks */
+    uv_check_t iteration_check; /* runs at the end of each iteration, and submits queued commands */
     struct stopping stopping;
     unsigned closing; /* number of parts that are still closing */
     void (*stopped)(void *context);

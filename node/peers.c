@@ -2,9 +2,9 @@
  * peers.c - decides which nodes to connect to and which to admit, and handles the transport's
  * events.
  *
- * At each upkeep, peers_follow gives the transport the replica's latest membership, even if it is
- * not committed. It notifies the transport again when the change commits, because a removed node
- * may be refused only from then on.
+ * At each upkeep, peers_sync_members gives the transport the replica's latest membership, even if
+ * it is not committed. It notifies the transport again when the change commits, because a removed
+ * node may be refused only from then on.
  *
  * The process terminates if the state cannot be read, or if so many voters refuse this node that it
  * cannot be part of a majority. A node that was removed from the cluster logs that fact and stops
@@ -44,7 +44,7 @@ static void on_connected(void *context, uint64_t peer_id, uint64_t incarnation,
     log_info("peer-connected", LOG_NUMBER("peer", peer_id), LOG_TEXT("client", client_address));
     if (!peers->core->is_abandoned) {
         core_peer_connected(peers->core, peer_id, incarnation);
-        peers_follow_leader(peers);
+        peers_sync_leader(peers);
     }
 }
 
@@ -87,7 +87,7 @@ static void on_refused(void *context, uint64_t peer_id, const char *reason)
     refusals_add(&peers->refusals, peer_id, members, count);
     bool was_removed = peers->core->removed_index != 0 || peers->core->reported_removed_index != 0;
     if (!peers->core->is_abandoned && !was_removed && !fence_is_set(&peers->fence) &&
-        !refusals_leave_majority(&peers->refusals, members, count)) {
+        !refusals_majority_remains(&peers->refusals, members, count)) {
         log_fatal("refused", reason);
     }
 }
@@ -123,7 +123,8 @@ static void on_reminded(void *context, uint64_t peer_id, const struct peer_mark 
     struct core *core = ((struct peers *)context)->core;
     struct error error;
     if (!core->is_abandoned) {
-        node_must("replication", log_tail_remind(core, peer_id, mark->sequence, mark->term, &error),
+        node_must("replication",
+                  log_tail_check_peer_mark(core, peer_id, mark->sequence, mark->term, &error),
                   &error);
     }
 }
@@ -161,7 +162,7 @@ static void on_met_predecessor(void *context, const struct transport_relative *n
     fence_saw_predecessor(&peers->fence, &sighting, node->is_fenced);
 }
 
-static void follow_fence(struct peers *peers)
+static void propagate_fence(struct peers *peers)
 {
     transport_set_fenced(peers->transport, fence_is_set(&peers->fence));
     core_set_fenced(peers->core, fence_is_set(&peers->fence));
@@ -173,13 +174,13 @@ static void on_met_successor(void *context, const struct transport_relative *nod
     const struct fence_sighting sighting = sighting_of(peers, node, true);
     fence_saw_successor(&peers->fence, &sighting, node->replaces_predecessor,
                         peers->core->env.wall_ms(peers->core->env.context));
-    follow_fence(peers);
+    propagate_fence(peers);
 }
 
 bool peers_lift_fence(struct peers *peers)
 {
     bool was_fenced = fence_lift(&peers->fence);
-    follow_fence(peers);
+    propagate_fence(peers);
     return was_fenced;
 }
 
@@ -208,7 +209,7 @@ bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
         .tls = peers->certificates->peers,
         .node_hosts = peers->options->node_hosts,
         .join_hosts = (const char *)peers->options->join_hosts.data,
-        /* peers_follow sets the members once the replica has started. */
+        /* peers_sync_members sets the members once the replica has started. */
     };
     const struct transport_events events = {
         .context = peers,
@@ -232,14 +233,14 @@ bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
     if (peers->transport == NULL) {
         return false;
     }
-    follow_fence(peers);
+    propagate_fence(peers);
     peers->forwarder = forwarder_new(loop, peers->certificates->client);
     return true;
 }
 
 /* ---- the leader ---- */
 
-void peers_follow_leader(struct peers *peers)
+void peers_sync_leader(struct peers *peers)
 {
     const char *address = NULL;
     uint64_t leader_id = peers->core->leader_id;
@@ -267,8 +268,8 @@ void peers_log_leader_change(struct peers *peers)
     }
     /* The same leader in the same term is not a failover. That happens after a failed leadership
      * transfer or a brief loss of contact. */
-    bool is_another = last_leader->leader_id != core->leader_id || last_leader->term != core->term;
-    if (last_leader->leader_id != 0 && is_another) {
+    bool has_changed = last_leader->leader_id != core->leader_id || last_leader->term != core->term;
+    if (last_leader->leader_id != 0 && has_changed) {
         log_info("failover", LOG_NUMBER("from", last_leader->leader_id),
                  LOG_NUMBER("to", core->leader_id), LOG_NUMBER("term", core->term),
                  LOG_NUMBER("leaderless_ms",
@@ -299,14 +300,14 @@ static void log_removal(struct peers *peers)
 static void check_reachability(struct peers *peers, const struct replica_member *members,
                                size_t count)
 {
-    bool reaches_one = false;
+    bool reaches_a_peer = false;
     bool is_reached = core_knows_leader(peers->core);
     for (size_t i = 0; i < count; i++) {
-        reaches_one |= transport_is_connected(peers->transport, members[i].id);
+        reaches_a_peer |= transport_is_connected(peers->transport, members[i].id);
         is_reached |= transport_has_incoming(peers->transport, members[i].id);
     }
     uint64_t now_ms = core_now_ms(peers->core);
-    if (!reaches_one || is_reached) {
+    if (!reaches_a_peer || is_reached) {
         peers->unreached_ms = 0;
         peers->is_unreached = false;
     } else if (peers->unreached_ms == 0) {
@@ -380,12 +381,12 @@ void peers_refuse_call(const struct peers *peers, struct rpc_call *call, const c
     }
 }
 
-void peers_follow(struct peers *peers)
+void peers_sync_members(struct peers *peers)
 {
     struct replica_member members[LIMIT_NODES];
     const struct replica *replica = peers->core->replica;
     bool was_removed = peers->core->removed_index != 0;
-    const struct followed now = {
+    const struct synced_membership now = {
         .version = replica_members_version(replica),
         .committed_index = replica_committed_members_index(replica),
         .is_removed = was_removed,
@@ -398,13 +399,13 @@ void peers_follow(struct peers *peers)
     peer_marks_upkeep(&peers->marks);
     log_removal(peers);
     check_reachability(peers, members, replica_members(replica, members, LIMIT_NODES));
-    if (peers->is_following && now.version == peers->followed.version &&
-        now.committed_index == peers->followed.committed_index &&
-        now.is_removed == peers->followed.is_removed) {
+    if (peers->has_synced && now.version == peers->synced_membership.version &&
+        now.committed_index == peers->synced_membership.committed_index &&
+        now.is_removed == peers->synced_membership.is_removed) {
         return;
     }
-    peers->is_following = true;
-    peers->followed = now;
+    peers->has_synced = true;
+    peers->synced_membership = now;
     size_t count = was_removed ? 0 : replica_members(replica, members, LIMIT_NODES);
     transport_set_members(peers->transport, members, count);
     if (count > 0 && now.committed_index == replica_members_index(replica)) {

@@ -27,12 +27,12 @@ struct peers {
     /* The remaining members are private. */
     struct refusals refusals;
     struct peer_marks marks;
-    struct followed { /* the membership that was last passed to the transport */
+    struct synced_membership { /* the membership that was last passed to the transport */
         uint64_t version;
         uint64_t committed_index;
         bool is_removed;
-    } followed;
-    bool is_following;
+    } synced_membership;
+    bool has_synced;
     struct last_leader {    /* the last known leader */
         uint64_t leader_id; /* 0 if no leader has been known yet */
         uint64_t term;
@@ -47,10 +47,10 @@ struct peers {
  * `certificates` must be set, and the core must be open. */
 bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error);
 /* Connects the transport to the current members. Call it after each core_upkeep. */
-void peers_follow(struct peers *peers);
+void peers_sync_members(struct peers *peers);
 /* Points the forwarder at the current leader. Call it repeatedly, because the leader's client
  * address may become known only after the election. */
-void peers_follow_leader(struct peers *peers);
+void peers_sync_leader(struct peers *peers);
 /* Logs a change of leader, with the old leader, the new one, and the time without a leader. */
 void peers_log_leader_change(struct peers *peers);
 

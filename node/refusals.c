@@ -5,7 +5,7 @@
 
 _Static_assert(LIMIT_PEERS_KNOWN > LIMIT_NODES, "a full table has one that is no member");
 
-static bool has(const struct refusals *refusals, uint64_t id)
+static bool contains(const struct refusals *refusals, uint64_t id)
 {
     for (size_t i = 0; i < refusals->count; i++) {
         if (refusals->ids[i] == id) {
@@ -40,30 +40,30 @@ void refusals_add(struct refusals *refusals, uint64_t id, const struct replica_m
                   size_t member_count)
 {
     assert(member_count <= LIMIT_NODES);
-    if (has(refusals, id)) {
+    if (contains(refusals, id)) {
         return;
     }
     if (refusals->count < LIMIT_PEERS_KNOWN) {
         refusals->ids[refusals->count++] = id;
         return;
     }
-    size_t place = 0;
-    while (is_member(refusals->ids[place], members, member_count)) {
-        place++;
-        assert(place < refusals->count); /* the table has more slots than there are members */
+    size_t slot = 0;
+    while (is_member(refusals->ids[slot], members, member_count)) {
+        slot++;
+        assert(slot < refusals->count); /* the table has more slots than there are members */
     }
-    refusals->ids[place] = id;
+    refusals->ids[slot] = id;
 }
 
-bool refusals_leave_majority(const struct refusals *refusals, const struct replica_member *members,
-                             size_t member_count)
+bool refusals_majority_remains(const struct refusals *refusals,
+                               const struct replica_member *members, size_t member_count)
 {
     size_t voters = 0;
     size_t refusing = 0;
     for (size_t i = 0; i < member_count; i++) {
         if (members[i].role == REPLICA_VOTER) {
             voters++;
-            refusing += has(refusals, members[i].id);
+            refusing += contains(refusals, members[i].id);
         }
     }
     return voters == 0 || voters - refusing >= voters / 2 + 1;

@@ -23,7 +23,7 @@ void refusals_add(struct refusals *refusals, uint64_t id, const struct replica_m
 void refusals_remove(struct refusals *refusals, uint64_t id);
 /* Returns true if the voters that have not refused this node still form a majority. Also returns
  * true if this node does not know any voters. */
-bool refusals_leave_majority(const struct refusals *refusals, const struct replica_member *members,
-                             size_t member_count);
+bool refusals_majority_remains(const struct refusals *refusals,
+                               const struct replica_member *members, size_t member_count);
 
 #endif

@@ -27,7 +27,7 @@
 
 struct core;
 
-enum stopping_state { STOPPING_NOT, STOPPING_TRANSFERRING, STOPPING_DRAINING };
+enum stopping_state { STOPPING_NONE, STOPPING_TRANSFERRING, STOPPING_DRAINING };
 
 struct stopping {
     enum stopping_state state;

@@ -43,7 +43,7 @@ static bool grant(void *context, struct bytes name, struct caller *to)
     struct ledger_grant grants[LIMIT_GRANTS] = {0};
     struct error error = {.text = "cannot decode a user's grants"};
     bool found;
-    if (!node_has_read(
+    if (!node_check_state_read(
             context,
             ledger_get_user(core_of(context)->applier.ledger, name, &user, &found, &error) &&
                 (!found || ledger_grants_read(&user.grants, grants)),
@@ -72,9 +72,9 @@ static bool find(void *context, const char *text, char name[LIMIT_ID_BYTES + 1],
     struct error error;
     bool found;
     struct bytes hash = bytes_of_string(text);
-    if (!node_has_read(context,
-                       ledger_get_token_user(core->applier.ledger, hash, &user, &found, &error),
-                       &error) ||
+    if (!node_check_state_read(
+            context, ledger_get_token_user(core->applier.ledger, hash, &user, &found, &error),
+            &error) ||
         !found) {
         return false;
     }

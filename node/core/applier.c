@@ -18,7 +18,7 @@
 /* Number of entries that go straight to the pool after an entry turned out to be heavy. They are
  * likely to be heavy too, and an aborted attempt on the event loop costs more than a few thread
  * switches. */
-#define HEAVY_EXPECTED 16
+#define ASSUME_HEAVY_ENTRIES 16
 /* Approximate size in bytes of one order line in an entry. */
 #define LINE_BYTES 64
 
@@ -187,7 +187,7 @@ static bool commit(struct applier *applier, const struct entry *entry, struct er
     return applier->state.ops->commit(applier->state.state, applied_index, error);
 }
 
-static void count_moves(struct ledger_moves *sum, const struct ledger_moves *moves)
+static void add_moves(struct ledger_moves *sum, const struct ledger_moves *moves)
 {
     for (size_t i = 0; i < HISTORY_KINDS; i++) {
         sum->changes[i] += moves->changes[i];
@@ -206,7 +206,7 @@ static bool report_results(struct applier *applier, const struct entry *entry, s
     applier->applied++;
     results_settle(&applier->results);
     if (entry->type == ENTRY_COMMAND) {
-        count_moves(&applier->tally.moves, ledger_last_moves(applier->ledger));
+        add_moves(&applier->tally.moves, ledger_last_moves(applier->ledger));
     }
     for (size_t i = 0; i < applier->results.count; i++) {
         const struct ledger_result *result = &applier->results.items[i];
@@ -227,7 +227,8 @@ static enum replica_apply finish_on_loop(struct applier *applier, const struct e
 /* ---- applying in the thread pool ---- */
 
 /* Applies and commits an entry, with no limit on the lines that it touches. */
-static bool apply_whole(struct applier *applier, const struct entry *entry, struct error *error)
+static bool apply_without_limit(struct applier *applier, const struct entry *entry,
+                                struct error *error)
 {
     results_clear(&applier->results);
     return (ledger_apply(applier->ledger, entry->index, entry->data, results_add, &applier->results,
@@ -244,7 +245,7 @@ static struct applier *applier_of(struct pool_work *work)
 static void apply_in_pool(struct pool_work *work)
 {
     struct applier *applier = applier_of(work);
-    applier->is_committed = apply_whole(applier, applier->entry, &applier->error);
+    applier->is_committed = apply_without_limit(applier, applier->entry, &applier->error);
 }
 
 static void apply_in_pool_done(struct pool_work *work)
@@ -254,7 +255,7 @@ static void apply_in_pool_done(struct pool_work *work)
     struct entry *entry = applier->entry;
     applier->entry = NULL;
     if (applier->is_committed && report_results(applier, entry, &applier->error)) {
-        env.applied_late(env.context);
+        env.applied_in_pool(env.context);
     } else {
         env.failed(env.context, &applier->error);
     }
@@ -279,7 +280,7 @@ static enum replica_apply begin_in_pool(struct applier *applier, struct entry *e
     }
     entry_release(entry);
     applier->entry = NULL;
-    return finish_on_loop(applier, entry, apply_whole(applier, entry, error), error);
+    return finish_on_loop(applier, entry, apply_without_limit(applier, entry, error), error);
 }
 
 /* ---- applying on the event loop ---- */
@@ -310,7 +311,7 @@ static bool try_on_loop(struct applier *applier, const struct entry *entry, bool
 }
 
 /* Predicts whether an entry is heavy, without decoding it. */
-static bool is_heavy(const struct applier *applier, const struct entry *entry)
+static bool is_likely_heavy(const struct applier *applier, const struct entry *entry)
 {
     return applier->heavy_expected > 0 || entry->data.len / LINE_BYTES > applier->light_lines;
 }
@@ -319,14 +320,14 @@ static enum replica_apply apply_commands(struct applier *applier, struct entry *
                                          struct error *error)
 {
     bool gave_up = false;
-    if (is_heavy(applier, entry)) {
+    if (is_likely_heavy(applier, entry)) {
         return begin_in_pool(applier, entry, error);
     }
     bool is_committed = try_on_loop(applier, entry, &gave_up, error);
     if (!gave_up) {
         return finish_on_loop(applier, entry, is_committed, error);
     }
-    applier->heavy_expected = HEAVY_EXPECTED;
+    applier->heavy_expected = ASSUME_HEAVY_ENTRIES;
     return begin_in_pool(applier, entry, error);
 }
 

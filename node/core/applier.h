@@ -72,7 +72,7 @@ struct applier_env {
     void (*result)(void *context, const struct entry *entry, const struct ledger_result *result);
     void (*applied)(void *context, const struct entry *entry);
     /* Called after `applied` if the entry was applied in the pool. */
-    void (*applied_late)(void *context);
+    void (*applied_in_pool)(void *context);
     void (*failed)(void *context, const struct error *error);
 };
 
@@ -156,8 +156,8 @@ static inline bool applier_is_frozen(const struct applier *applier)
 
 /* If the state was restored with --read-only, sets the time of a new entry to the state's time, so
  * that nothing expires or is purged. */
-static inline void applier_hold_time(const struct applier *applier,
-                                     struct ledger_entry_header *header)
+static inline void applier_freeze_time(const struct applier *applier,
+                                       struct ledger_entry_header *header)
 {
     if (applier_is_frozen(applier)) {
         header->time_ms = applier->facts.time_ms;

@@ -30,7 +30,8 @@ bool core_can_serve(const struct core *core)
     if (!core_leads(core)) {
         return core_has_leader_contact(core) && core->clock.heard_ms != 0;
     }
-    return core_is_caught_up_leader(core) && core_knows_time(core) && !core_expects_raise(core);
+    return core_is_caught_up_leader(core) && core_knows_time(core) &&
+           !core_expects_version_raise(core);
 }
 
 /* ---- events ---- */
@@ -156,12 +157,12 @@ bool core_upkeep(struct core *core, struct error *error)
     }
     struct replica_status status;
     replica_status_get(core->replica, &status);
-    ledger_clock_leading(&core->clock, core_now_ms(core));
+    ledger_clock_still_leading(&core->clock, core_now_ms(core));
     if (!status.barrier_applied) {
         return true;
     }
     core_register_members(core);
-    core_raise_new_ledger(core);
+    core_auto_raise_version(core);
     if (!applier_is_frozen(&core->applier) && core_wants_tick(core) &&
         status.applied_index == status.last_index) {
         proposer_want_tick(core->proposer);
@@ -203,7 +204,7 @@ bool core_end_iteration(struct core *core, struct error *error)
 static bool can_answer_reads(const struct core *core)
 {
     return !applier_is_busy(&core->applier) &&
-           reads_has_answers(core->reads, core_applied_index(core));
+           reads_has_ready(core->reads, core_applied_index(core));
 }
 
 uint64_t core_next_ms(const struct core *core)

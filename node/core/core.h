@@ -110,7 +110,7 @@ struct core_env {
     void (*warn)(void *context, const char *what, const char *message);
 
     /* Called after core_abandon, when the core's last job in the thread pool has finished. */
-    void (*quiet)(void *context);
+    void (*jobs_finished)(void *context);
 };
 
 struct core_config {
@@ -197,7 +197,7 @@ struct core {
     struct clock_steps clock_steps;
     int64_t leader_rewound_ms; /* total of all rewinds of ledger time, as written in this leader's
                                   entries; see timekeeping.c */
-    bool leads_from_start;     /* this leader knew no ledger time when its term began */
+    bool began_term_without_time; /* this leader knew no ledger time when its term began */
     struct wall_clocks wall_clocks;
     bool clock_warned; /* a clock warning is active */
     uint64_t clock_warned_ms;
@@ -226,8 +226,8 @@ struct core {
     struct audit *waiting_audit;                    /* audit waiting for its log index, or NULL */
     struct view_read *view_reads[LIMIT_VIEW_READS]; /* running view reads */
     unsigned view_read_count;
-    unsigned works; /* jobs running in the pool, including audits */
-    bool is_fenced; /* see core_set_fenced */
+    unsigned pool_jobs; /* jobs running in the pool, including audits */
+    bool is_fenced;     /* see core_set_fenced */
     bool is_abandoned;
     bool failed; /* core_fail has stored a fatal error in `failure` */
     struct error failure;
@@ -248,7 +248,7 @@ bool core_start(struct core *core, struct error *error);
 void core_abandon(struct core *core);
 /* Updates disk_reserve_bytes, snapshot_log_entries, snapshot_log_bytes and held_log_bytes from
  * `config`. */
-void core_tune(struct core *core, const struct core_config *config);
+void core_reconfigure(struct core *core, const struct core_config *config);
 /* Fails all pending proposals and closes the core. No job of the core may be running in the pool.
  * May be called right after core_open. Returns false if a fatal error was recorded, or if the state
  * could not be flushed (the log still has the changes). The core is closed in either case. */

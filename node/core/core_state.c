@@ -45,9 +45,9 @@ void core_fail(struct core *core, const struct error *error)
 
 bool core_work_start(struct core *core, struct pool_work *work, struct error *error)
 {
-    core->works++;
+    core->pool_jobs++;
     if (!core->env.run_in_pool(core->env.context, work, error)) {
-        core->works--;
+        core->pool_jobs--;
         return false;
     }
     return true;
@@ -55,10 +55,10 @@ bool core_work_start(struct core *core, struct pool_work *work, struct error *er
 
 void core_work_ended(struct core *core)
 {
-    assert(core->works > 0);
-    core->works--;
-    if (core->works == 0 && core->is_abandoned) {
-        core->env.quiet(core->env.context);
+    assert(core->pool_jobs > 0);
+    core->pool_jobs--;
+    if (core->pool_jobs == 0 && core->is_abandoned) {
+        core->env.jobs_finished(core->env.context);
     }
 }
 

@@ -21,7 +21,7 @@
 
 #include "base/planted.h"
 
-struct note {
+struct record {
     uint64_t index; /* 0 if the slot is unused */
     struct hash128 digest;
 };
@@ -34,9 +34,9 @@ struct report {
 };
 
 /* The reports that the leader has collected for one log index. */
-struct point {
+struct comparison {
     uint64_t index; /* 0 if the slot is unused */
-    unsigned upkeeps;
+    unsigned age_in_upkeeps;
     struct report reports[LIMIT_NODES];
     size_t count;
 };
@@ -48,13 +48,13 @@ struct digests {
 
     uint64_t leader_id;
     uint64_t term;
-    struct note notes[DIGEST_NOTES];
-    uint64_t last_noted;
+    struct record recorded[DIGEST_NOTES];
+    uint64_t last_recorded;
     uint64_t last_reported; /* last index reported to the current leader in this term */
     struct lineage lineage; /* lineage of this node's state */
 
     /* Used only while this node is the leader. */
-    struct point points[DIGEST_NOTES];
+    struct comparison comparisons[DIGEST_NOTES];
     uint64_t compared_index;
     bool agree;
     uint64_t alarm_index; /* 0 if there is no alarm */
@@ -76,7 +76,7 @@ void digests_free(struct digests *digests)
     free(digests);
 }
 
-static bool leads(const struct digests *digests)
+static bool is_leader(const struct digests *digests)
 {
     return digests->leader_id == digests->own_id;
 }
@@ -88,7 +88,7 @@ static size_t slot_of(const struct digests *digests, uint64_t index)
 
 #define DIGEST_TEXT_BYTES 33
 
-static const char *text_of(struct hash128 digest, char text[DIGEST_TEXT_BYTES])
+static const char *format_digest(struct hash128 digest, char text[DIGEST_TEXT_BYTES])
 {
     snprintf(text, DIGEST_TEXT_BYTES, "%016" PRIx64 "%016" PRIx64, digest.high, digest.low);
     return text;
@@ -103,21 +103,21 @@ bool digests_wants(const struct digests *digests, uint64_t index)
 
 void digests_applied(struct digests *digests, uint64_t index, struct hash128 digest)
 {
-    assert(digests_wants(digests, index) && index > digests->last_noted);
-    digests->notes[slot_of(digests, index)] = (struct note){index, digest};
-    digests->last_noted = index;
+    assert(digests_wants(digests, index) && index > digests->last_recorded);
+    digests->recorded[slot_of(digests, index)] = (struct record){index, digest};
+    digests->last_recorded = index;
 }
 
-static const struct note *note_at(const struct digests *digests, uint64_t index)
+static const struct record *recorded_digest_at(const struct digests *digests, uint64_t index)
 {
-    const struct note *note = &digests->notes[slot_of(digests, index)];
-    return index != 0 && note->index == index ? note : NULL;
+    const struct record *record = &digests->recorded[slot_of(digests, index)];
+    return index != 0 && record->index == index ? record : NULL;
 }
 
 void digests_clear(struct digests *digests)
 {
-    memset(digests->notes, 0, sizeof digests->notes);
-    digests->last_noted = 0;
+    memset(digests->recorded, 0, sizeof digests->recorded);
+    digests->last_recorded = 0;
     digests->last_reported = 0;
 }
 
@@ -147,17 +147,17 @@ static void stop(struct digests *digests, uint64_t index, struct hash128 own,
         "the state of this node is wrong: at log index %" PRIu64
         " its digest is %s, but a majority of the voters have %s. This node is stopping. Keep its "
         "data directory for analysis and replace the node (WRONG STATE in holdfastd(8))",
-        index, text_of(own, own_text), text_of(majority, majority_text));
+        index, format_digest(own, own_text), format_digest(majority, majority_text));
     digests->env.stop(digests->env.context, &why);
 }
 
 /* ---- comparison on the leader ---- */
 
-static void send_mismatch(struct digests *digests, const struct point *point, struct report *report,
-                          struct hash128 majority)
+static void send_mismatch(struct digests *digests, const struct comparison *comparison,
+                          struct report *report, struct hash128 majority)
 {
     struct peer_message message = {.type = PEER_DIGEST_DIFFERS, .sent_term = digests->term};
-    message.digest_differs.index = point->index;
+    message.digest_differs.index = comparison->index;
     message.digest_differs.digest = report->digest;
     message.digest_differs.majority = majority;
     if (!report->is_notified) {
@@ -167,8 +167,8 @@ static void send_mismatch(struct digests *digests, const struct point *point, st
         error_set(&warning,
                   "the state of node %" PRIu64 " is wrong: at log index %" PRIu64
                   " its digest is %s, but a majority of the voters have %s; instructing it to stop",
-                  report->id, point->index, text_of(report->digest, own_text),
-                  text_of(majority, majority_text));
+                  report->id, comparison->index, format_digest(report->digest, own_text),
+                  format_digest(majority, majority_text));
         digests->env.warn(digests->env.context, warning.text);
     }
     report->is_notified = true;
@@ -177,14 +177,14 @@ static void send_mismatch(struct digests *digests, const struct point *point, st
 
 /* Notifies a member that its state is confirmed and no longer counts as a copy. If the notice is
  * lost, the member's next report still has a lineage and triggers another one. */
-static void send_confirmation(struct digests *digests, const struct point *point,
+static void send_confirmation(struct digests *digests, const struct comparison *comparison,
                               struct report *report)
 {
     if (report->id == digests->own_id) {
         confirm_own_state(digests);
     } else if (report->lineage.count > 0 && !report->is_notified) {
         struct peer_message message = {.type = PEER_DIGEST_BORNE_OUT, .sent_term = digests->term};
-        message.digest_borne_out.index = point->index;
+        message.digest_borne_out.index = comparison->index;
         message.digest_borne_out.digest = report->digest;
         report->is_notified = true;
         digests->env.send(digests->env.context, report->id, &message);
@@ -192,59 +192,59 @@ static void send_confirmation(struct digests *digests, const struct point *point
 }
 
 /* Acts on an accepted digest: confirms the members that match it and stops the others. */
-static void decide(struct digests *digests, struct point *point, struct hash128 majority)
+static void decide(struct digests *digests, struct comparison *comparison, struct hash128 majority)
 {
     const struct report *own = NULL;
     bool agree = true;
-    for (size_t i = 0; i < point->count; i++) {
-        struct report *report = &point->reports[i];
+    for (size_t i = 0; i < comparison->count; i++) {
+        struct report *report = &comparison->reports[i];
         if (hash128_equal(report->digest, majority)) {
-            send_confirmation(digests, point, report);
+            send_confirmation(digests, comparison, report);
             continue;
         }
         agree = false;
         if (report->id == digests->own_id) {
             own = report;
         } else {
-            send_mismatch(digests, point, report, majority);
+            send_mismatch(digests, comparison, report, majority);
         }
     }
-    if (point->index >= digests->compared_index) {
-        digests->compared_index = point->index;
+    if (comparison->index >= digests->compared_index) {
+        digests->compared_index = comparison->index;
         digests->agree = agree;
         digests->alarm_index = 0;
     }
     if (own != NULL && !PLANTED(LEADER_EXEMPTS_ITSELF)) {
-        stop(digests, point->index, own->digest, majority);
+        stop(digests, comparison->index, own->digest, majority);
     }
 }
 
-static void list_reports(const struct point *point, struct error *alarm)
+static void format_alarm(const struct comparison *comparison, struct error *alarm)
 {
     char text[DIGEST_TEXT_BYTES];
     size_t len = (size_t)snprintf(alarm->text, sizeof alarm->text,
                                   "the states differ at log index %" PRIu64
                                   " and no majority of the voters agrees, so no node is stopped:",
-                                  point->index);
-    for (size_t i = 0; i < point->count && len < sizeof alarm->text; i++) {
-        const struct report *report = &point->reports[i];
+                                  comparison->index);
+    for (size_t i = 0; i < comparison->count && len < sizeof alarm->text; i++) {
+        const struct report *report = &comparison->reports[i];
         len += (size_t)snprintf(
             alarm->text + len, sizeof alarm->text - len, "%s node %" PRIu64 " has %.8s...%s",
-            i > 0 ? "," : "", report->id, text_of(report->digest, text),
+            i > 0 ? "," : "", report->id, format_digest(report->digest, text),
             report->lineage.count > 0 ? " (unverified copy from a snapshot)" : "");
     }
 }
 
-static void raise_alarm(struct digests *digests, const struct point *point)
+static void raise_alarm(struct digests *digests, const struct comparison *comparison)
 {
-    if (point->index < digests->compared_index) {
+    if (comparison->index < digests->compared_index) {
         return;
     }
     bool is_new = digests->alarm_index == 0;
-    digests->compared_index = point->index;
+    digests->compared_index = comparison->index;
     digests->agree = false;
-    digests->alarm_index = point->index;
-    list_reports(point, &digests->alarm);
+    digests->alarm_index = comparison->index;
+    format_alarm(comparison, &digests->alarm);
     if (is_new) {
         digests->env.warn(digests->env.context, digests->alarm.text);
     }
@@ -275,7 +275,7 @@ struct ballot {
     size_t count;
 };
 
-static struct ballot ballot_at(const struct digests *digests, const struct point *point)
+static struct ballot ballot_at(const struct digests *digests, const struct comparison *comparison)
 {
     struct replica_member members[LIMIT_NODES];
     size_t member_count = digests->env.members(digests->env.context, members, LIMIT_NODES);
@@ -283,9 +283,9 @@ static struct ballot ballot_at(const struct digests *digests, const struct point
     for (size_t i = 0; i < member_count; i++) {
         ballot.voters += members[i].role == REPLICA_VOTER;
     }
-    for (size_t i = 0; i < point->count; i++) {
-        if (is_voter(members, member_count, point->reports[i].id)) {
-            ballot.reports[ballot.count++] = &point->reports[i];
+    for (size_t i = 0; i < comparison->count; i++) {
+        if (is_voter(members, member_count, comparison->reports[i].id)) {
+            ballot.reports[ballot.count++] = &comparison->reports[i];
         }
     }
     return ballot;
@@ -296,7 +296,7 @@ typedef unsigned voter_set;
 
 _Static_assert(LIMIT_NODES < 16, "all sets of voters can be gone through");
 
-static bool share_a_state(const struct report *one, const struct report *other)
+static bool share_lineage(const struct report *one, const struct report *other)
 {
     return lineage_is_shared(one->id, &one->lineage, other->id, &other->lineage);
 }
@@ -337,7 +337,7 @@ static size_t count_votes(const struct ballot *ballot, struct hash128 digest)
         bool agrees = hash128_equal(ballot->reports[i]->digest, digest);
         agree |= (voter_set)agrees << i;
         for (size_t k = 0; k < i && !PLANTED(COPIES_COUNT); k++) {
-            related[i] |= (voter_set)share_a_state(ballot->reports[i], ballot->reports[k]) << k;
+            related[i] |= (voter_set)share_lineage(ballot->reports[i], ballot->reports[k]) << k;
         }
     }
     size_t votes = 0;
@@ -349,9 +349,10 @@ static size_t count_votes(const struct ballot *ballot, struct hash128 digest)
     return votes;
 }
 
-static struct count count_reports(const struct digests *digests, const struct point *point)
+static struct count count_reports(const struct digests *digests,
+                                  const struct comparison *comparison)
 {
-    struct ballot ballot = ballot_at(digests, point);
+    struct ballot ballot = ballot_at(digests, comparison);
     struct count count = {.voters = ballot.voters, .reported = ballot.count};
     for (size_t i = 0; i < ballot.count; i++) {
         size_t votes = count_votes(&ballot, ballot.reports[i]->digest);
@@ -367,48 +368,48 @@ static struct count count_reports(const struct digests *digests, const struct po
 
 /* Acts on the reports if a digest is accepted, or raises an alarm if the voters differ. If all
  * voters agree, their digest is accepted regardless of lineage, because no other state exists. */
-static void evaluate(struct digests *digests, struct point *point)
+static void evaluate(struct digests *digests, struct comparison *comparison)
 {
-    struct count count = count_reports(digests, point);
+    struct count count = count_reports(digests, comparison);
     size_t needed = PLANTED(ONE_VOTE_STOPS) ? 1 : count.voters / 2 + 1;
     bool have_all = count.reported == count.voters;
     if (count.max_votes >= needed || (have_all && count.max_votes > 0 && !count.differ)) {
-        decide(digests, point, count.digest);
-    } else if (count.differ && (have_all || point->upkeeps >= DIGEST_UPKEEPS)) {
-        raise_alarm(digests, point);
+        decide(digests, comparison, count.digest);
+    } else if (count.differ && (have_all || comparison->age_in_upkeeps >= DIGEST_UPKEEPS)) {
+        raise_alarm(digests, comparison);
     }
 }
 
 /* Returns the comparison for an index, or NULL if a later index has taken its slot. */
-static struct point *point_at(struct digests *digests, uint64_t index)
+static struct comparison *comparison_at(struct digests *digests, uint64_t index)
 {
-    struct point *point = &digests->points[slot_of(digests, index)];
-    if (point->index < index) {
-        *point = (struct point){.index = index};
+    struct comparison *comparison = &digests->comparisons[slot_of(digests, index)];
+    if (comparison->index < index) {
+        *comparison = (struct comparison){.index = index};
     }
-    return point->index == index ? point : NULL;
+    return comparison->index == index ? comparison : NULL;
 }
 
 static void add_report(struct digests *digests, uint64_t id, uint64_t index, struct hash128 digest,
                        const struct lineage *lineage)
 {
-    struct point *point = point_at(digests, index);
+    struct comparison *comparison = comparison_at(digests, index);
     size_t i = 0;
-    while (point != NULL && i < point->count && point->reports[i].id != id) {
+    while (comparison != NULL && i < comparison->count && comparison->reports[i].id != id) {
         i++;
     }
-    if (point == NULL || i == LIMIT_NODES) {
+    if (comparison == NULL || i == LIMIT_NODES) {
         /* The comparison is gone, or is full after membership changes. The member is compared at a
          * later index. */
         return;
     }
-    if (i == point->count) {
-        point->count++;
-        point->reports[i] = (struct report){.id = id};
+    if (i == comparison->count) {
+        comparison->count++;
+        comparison->reports[i] = (struct report){.id = id};
     }
-    point->reports[i].digest = digest;
-    point->reports[i].lineage = *lineage;
-    evaluate(digests, point);
+    comparison->reports[i].digest = digest;
+    comparison->reports[i].lineage = *lineage;
+    evaluate(digests, comparison);
 }
 
 /* ---- events ---- */
@@ -421,7 +422,7 @@ void digests_role(struct digests *digests, uint64_t leader_id, uint64_t term)
     digests->leader_id = leader_id;
     digests->term = term;
     digests->last_reported = 0;
-    memset(digests->points, 0, sizeof digests->points);
+    memset(digests->comparisons, 0, sizeof digests->comparisons);
     digests->compared_index = 0;
     digests->agree = false;
     digests->alarm_index = 0;
@@ -430,10 +431,10 @@ void digests_role(struct digests *digests, uint64_t leader_id, uint64_t term)
 void digests_peer_connected(struct digests *digests, uint64_t peer_id)
 {
     for (size_t i = 0; i < DIGEST_NOTES; i++) {
-        struct point *point = &digests->points[i];
-        for (size_t k = 0; k < point->count; k++) {
-            if (point->reports[k].id == peer_id) {
-                point->reports[k--] = point->reports[--point->count];
+        struct comparison *comparison = &digests->comparisons[i];
+        for (size_t k = 0; k < comparison->count; k++) {
+            if (comparison->reports[k].id == peer_id) {
+                comparison->reports[k--] = comparison->reports[--comparison->count];
             }
         }
     }
@@ -455,7 +456,7 @@ static void receive_report(struct digests *digests, uint64_t peer_id,
                            const struct peer_message *message, uint64_t last_index)
 {
     uint64_t index = message->digest_report.index;
-    if (!leads(digests) || message->sent_term != digests->term || index == 0 ||
+    if (!is_leader(digests) || message->sent_term != digests->term || index == 0 ||
         index > last_index || !digests_wants(digests, index) || !is_member(digests, peer_id)) {
         return;
     }
@@ -466,24 +467,26 @@ static void receive_report(struct digests *digests, uint64_t peer_id,
                &message->digest_report.lineage);
 }
 
-static void receive_difference(struct digests *digests, uint64_t peer_id,
-                               const struct peer_message *message)
+static void receive_mismatch(struct digests *digests, uint64_t peer_id,
+                             const struct peer_message *message)
 {
-    const struct note *note = note_at(digests, message->digest_differs.index);
-    if (leads(digests) || peer_id != digests->leader_id || message->sent_term != digests->term ||
-        note == NULL || !hash128_equal(note->digest, message->digest_differs.digest) ||
-        hash128_equal(note->digest, message->digest_differs.majority)) {
+    const struct record *record = recorded_digest_at(digests, message->digest_differs.index);
+    if (is_leader(digests) || peer_id != digests->leader_id ||
+        message->sent_term != digests->term || record == NULL ||
+        !hash128_equal(record->digest, message->digest_differs.digest) ||
+        hash128_equal(record->digest, message->digest_differs.majority)) {
         return;
     }
-    stop(digests, note->index, note->digest, message->digest_differs.majority);
+    stop(digests, record->index, record->digest, message->digest_differs.majority);
 }
 
 static void receive_confirmation(struct digests *digests, uint64_t peer_id,
                                  const struct peer_message *message)
 {
-    const struct note *note = note_at(digests, message->digest_borne_out.index);
-    if (!leads(digests) && peer_id == digests->leader_id && message->sent_term == digests->term &&
-        note != NULL && hash128_equal(note->digest, message->digest_borne_out.digest)) {
+    const struct record *record = recorded_digest_at(digests, message->digest_borne_out.index);
+    if (!is_leader(digests) && peer_id == digests->leader_id &&
+        message->sent_term == digests->term && record != NULL &&
+        hash128_equal(record->digest, message->digest_borne_out.digest)) {
         confirm_own_state(digests);
     }
 }
@@ -494,38 +497,39 @@ void digests_receive(struct digests *digests, uint64_t peer_id, const struct pee
     if (message->type == PEER_DIGEST_REPORT) {
         receive_report(digests, peer_id, message, last_index);
     } else if (message->type == PEER_DIGEST_DIFFERS) {
-        receive_difference(digests, peer_id, message);
+        receive_mismatch(digests, peer_id, message);
     } else {
         assert(message->type == PEER_DIGEST_BORNE_OUT);
         receive_confirmation(digests, peer_id, message);
     }
 }
 
-static void report(struct digests *digests, const struct note *note)
+static void report(struct digests *digests, const struct record *record)
 {
     struct peer_message message = {.type = PEER_DIGEST_REPORT, .sent_term = digests->term};
-    if (leads(digests)) {
-        add_report(digests, digests->own_id, note->index, note->digest, &digests->lineage);
+    if (is_leader(digests)) {
+        add_report(digests, digests->own_id, record->index, record->digest, &digests->lineage);
         return;
     }
-    message.digest_report.index = note->index;
-    message.digest_report.digest = note->digest;
+    message.digest_report.index = record->index;
+    message.digest_report.digest = record->digest;
     message.digest_report.lineage = digests->lineage;
     digests->env.send(digests->env.context, digests->leader_id, &message);
 }
 
 /* Reports the digests that the current leader has not received yet, oldest first. */
-static void report_notes(struct digests *digests)
+static void report_new_digests(struct digests *digests)
 {
     uint64_t span = (DIGEST_NOTES - 1) * digests->interval;
-    uint64_t index = digests->last_noted > span ? digests->last_noted - span : digests->interval;
-    for (; index <= digests->last_noted; index += digests->interval) {
-        const struct note *note = note_at(digests, index);
-        if (note != NULL && index > digests->last_reported) {
-            report(digests, note);
+    uint64_t index =
+        digests->last_recorded > span ? digests->last_recorded - span : digests->interval;
+    for (; index <= digests->last_recorded; index += digests->interval) {
+        const struct record *record = recorded_digest_at(digests, index);
+        if (record != NULL && index > digests->last_reported) {
+            report(digests, record);
         }
     }
-    digests->last_reported = digests->last_noted;
+    digests->last_reported = digests->last_recorded;
 }
 
 /* Evaluates recent comparisons again, because a DIGEST_DIFFERS notice may have been lost, and a
@@ -533,10 +537,11 @@ static void report_notes(struct digests *digests)
 static void reevaluate(struct digests *digests)
 {
     for (size_t i = 0; i < DIGEST_NOTES; i++) {
-        struct point *point = &digests->points[i];
-        if (point->index != 0 && point->upkeeps < DIGEST_UPKEEPS * DIGEST_REPEATS &&
-            ++point->upkeeps % DIGEST_UPKEEPS == 0) {
-            evaluate(digests, point);
+        struct comparison *comparison = &digests->comparisons[i];
+        if (comparison->index != 0 &&
+            comparison->age_in_upkeeps < DIGEST_UPKEEPS * DIGEST_REPEATS &&
+            ++comparison->age_in_upkeeps % DIGEST_UPKEEPS == 0) {
+            evaluate(digests, comparison);
         }
     }
 }
@@ -546,8 +551,8 @@ void digests_upkeep(struct digests *digests)
     if (digests->leader_id == 0) {
         return;
     }
-    report_notes(digests);
-    if (leads(digests)) {
+    report_new_digests(digests);
+    if (is_leader(digests)) {
         reevaluate(digests);
     }
 }

@@ -31,7 +31,7 @@ struct disk_watch {
 
     /* Result of the running measurement. */
     bool ok;
-    uint64_t found_bytes;
+    uint64_t measured_bytes;
     struct error error;
 };
 
@@ -87,7 +87,7 @@ static void measure_done(struct pool_work *work)
     } else if (core_is_working(core)) {
         bool was_low = watch->is_low;
         watch->is_known = true;
-        watch->free_bytes = watch->found_bytes;
+        watch->free_bytes = watch->measured_bytes;
         watch->is_low =
             watch->free_bytes < (was_low ? resume_threshold(watch) : reserve_of(watch)) ||
             (was_low && PLANTED(LOW_DISK_FOR_EVER));
@@ -104,7 +104,7 @@ static void measure(struct pool_work *work)
     const struct core *core = watch->core;
     const struct file_system *files = core->config.files;
     watch->ok =
-        files->free_bytes(files->context, core->config.data, &watch->found_bytes, &watch->error);
+        files->free_bytes(files->context, core->config.data, &watch->measured_bytes, &watch->error);
 }
 
 /* ---- leadership transfer ---- */
@@ -119,9 +119,9 @@ static size_t voters_after(const struct core *core, const struct contacts_view *
     for (int lap = 0; lap < 2; lap++) { /* members are sorted by id */
         for (size_t i = 0; i < view->member_count; i++) {
             uint64_t id = view->members[i].id;
-            bool is_due = lap == 0 ? id > self : id < self;
+            bool is_in_lap = lap == 0 ? id > self : id < self;
             /* The differences are distances around the circle. They wrap for ids below `self`. */
-            if (is_due && id - self > after - self && view->members[i].role == REPLICA_VOTER &&
+            if (is_in_lap && id - self > after - self && view->members[i].role == REPLICA_VOTER &&
                 contacts_is_reachable(&core->contacts, view, id)) {
                 ids[count++] = id;
             }
@@ -133,9 +133,9 @@ static size_t voters_after(const struct core *core, const struct contacts_view *
 static size_t voters_with_space(const struct core *core, const struct contacts_view *view,
                                 uint64_t *ids)
 {
-    size_t heard = voters_after(core, view, core->config.id, ids);
+    size_t reachable_count = voters_after(core, view, core->config.id, ids);
     size_t count = 0;
-    for (size_t i = 0; i < heard; i++) {
+    for (size_t i = 0; i < reachable_count; i++) {
         if (contacts_disk(&core->contacts, ids[i]) == PEER_DISK_ENOUGH) {
             ids[count++] = ids[i];
         }

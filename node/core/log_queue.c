@@ -41,23 +41,23 @@ bool log_queue_push(struct log_queue *queue, struct log_write *write)
 
 /* Returns true if the write at `position` can be added to the run. *bytes is the run's size, and is
  * updated if so. */
-static bool continues(const struct log_queue *queue, size_t position, const struct log_run *run,
-                      size_t *bytes)
+static bool can_extend_run(const struct log_queue *queue, size_t position,
+                           const struct log_run *run, size_t *bytes)
 {
     const struct log_write *write = &queue->writes[(queue->head + position) % LIMIT_LOG_WRITES];
-    size_t more = 0;
+    size_t added_bytes = 0;
     for (size_t i = 0; i < write->count; i++) {
-        more += write->entries[i]->data.len + RECORD_OVERHEAD_BYTES;
+        added_bytes += write->entries[i]->data.len + RECORD_OVERHEAD_BYTES;
     }
     if (run->count > 0) {
         const struct log_write *last = &run->writes[run->count - 1];
         if (write->generation != last->generation ||
             write->first_index != last->first_index + last->count ||
-            *bytes + more > LIMIT_LOG_BATCH_BYTES / 2) {
+            *bytes + added_bytes > LIMIT_LOG_BATCH_BYTES / 2) {
             return false;
         }
     }
-    *bytes += more;
+    *bytes += added_bytes;
     return true;
 }
 
@@ -68,7 +68,7 @@ bool log_queue_take(struct log_queue *queue, struct log_run *run)
     if (run->writes == NULL) {
         run->writes = memory_alloc(LIMIT_LOG_WRITES * sizeof *run->writes);
     }
-    while (run->count < queue->length && continues(queue, run->count, run, &bytes)) {
+    while (run->count < queue->length && can_extend_run(queue, run->count, run, &bytes)) {
         const struct log_write *write =
             &queue->writes[(queue->head + run->count) % LIMIT_LOG_WRITES];
         run->record_count += write->count;

@@ -71,14 +71,14 @@ bool core_configured_cluster_id(const struct core_config *config, uint64_t *clus
     if (config->member_count == 0) {
         return true;
     }
-    bool named = replica_bootstrap_entry(config->members, config->member_count, &bootstrap,
-                                         cluster_id, error);
+    bool has_id = replica_bootstrap_entry(config->members, config->member_count, &bootstrap,
+                                          cluster_id, error);
     buffer_free(&bootstrap);
-    return named && (config->cluster_id == 0 || config->cluster_id == *cluster_id ||
-                     error_set(error,
-                               "--initial-cluster gives cluster id %016" PRIx64
-                               ", but --cluster-id is %016" PRIx64 ": correct one of them",
-                               *cluster_id, config->cluster_id));
+    return has_id && (config->cluster_id == 0 || config->cluster_id == *cluster_id ||
+                      error_set(error,
+                                "--initial-cluster gives cluster id %016" PRIx64
+                                ", but --cluster-id is %016" PRIx64 ": correct one of them",
+                                *cluster_id, config->cluster_id));
 }
 
 bool core_open(struct core *core, const struct core_config *config, const struct core_env *env,
@@ -176,7 +176,7 @@ void core_abandon(struct core *core)
     snapshots_abandon(core->snapshots);
 }
 
-void core_tune(struct core *core, const struct core_config *config)
+void core_reconfigure(struct core *core, const struct core_config *config)
 {
     core->config.disk_reserve_bytes = config->disk_reserve_bytes;
     core->config.snapshot_log_entries = config->snapshot_log_entries;
@@ -186,7 +186,7 @@ void core_tune(struct core *core, const struct core_config *config)
 
 bool core_close(struct core *core, struct error *error)
 {
-    assert(core->works == 0);
+    assert(core->pool_jobs == 0);
     if (core->proposer != NULL) {
         core_abandon(core);
         proposer_free(core->proposer);

@@ -73,7 +73,7 @@ static uint64_t applier_iteration_us(void *context)
 static bool applier_has_reads(void *context)
 {
     const struct core *core = context;
-    return reads_has_answers(core->reads, core_applied_index(core));
+    return reads_has_ready(core->reads, core_applied_index(core));
 }
 
 /* Passes a result to the proposer. After a failure, even commands in flight are not
@@ -104,7 +104,7 @@ static void applier_applied(void *context, const struct entry *entry)
     snapshots_applied(core->snapshots, entry->data.len);
 }
 
-static void applier_applied_late(void *context)
+static void applier_applied_in_pool(void *context)
 {
     struct core *core = context;
     struct error error;
@@ -128,7 +128,7 @@ struct applier_env core_applier_env(struct core *core)
         .has_reads = applier_has_reads,
         .result = applier_result,
         .applied = applier_applied,
-        .applied_late = applier_applied_late,
+        .applied_in_pool = applier_applied_in_pool,
         .failed = applier_failed,
     };
 }
@@ -160,7 +160,7 @@ static void proposer_stamp(void *context, struct ledger_entry_header *header)
     struct core *core = context;
     header->ledger_version = (uint16_t)core->applier.facts.version;
     core_stamp(core, header);
-    applier_hold_time(&core->applier, header);
+    applier_freeze_time(&core->applier, header);
     if (PLANTED(STAMP_BY_WALL_CLOCK)) {
         header->time_ms = core->env.wall_ms(core->env.context);
     }

@@ -44,19 +44,19 @@ static void end_failed(struct proposal *proposal, enum proposal_failure failure)
     proposal->ops->failed(proposal, proposal->is_begun ? PROPOSAL_OUTCOME_UNKNOWN : failure);
 }
 
-static size_t limit_or(size_t given, size_t otherwise)
+static size_t limit_or_default(size_t given, size_t default_value)
 {
-    return given != 0 ? given : otherwise;
+    return given != 0 ? given : default_value;
 }
 
 struct proposer_limits proposer_limits_complete(const struct proposer_limits *given)
 {
     const struct proposer_limits limits = {
-        .waiting_commands = limit_or(given->waiting_commands, LIMIT_WAITING_COMMANDS),
-        .waiting_bytes = limit_or(given->waiting_bytes, LIMIT_WAITING_BYTES),
-        .entry_bytes = limit_or(given->entry_bytes, TARGET_ENTRY_BYTES),
-        .entry_lines = limit_or(given->entry_lines, TARGET_ENTRY_LINES),
-        .inflight_entries = limit_or(given->inflight_entries, TARGET_INFLIGHT_ENTRIES),
+        .waiting_commands = limit_or_default(given->waiting_commands, LIMIT_WAITING_COMMANDS),
+        .waiting_bytes = limit_or_default(given->waiting_bytes, LIMIT_WAITING_BYTES),
+        .entry_bytes = limit_or_default(given->entry_bytes, TARGET_ENTRY_BYTES),
+        .entry_lines = limit_or_default(given->entry_lines, TARGET_ENTRY_LINES),
+        .inflight_entries = limit_or_default(given->inflight_entries, TARGET_INFLIGHT_ENTRIES),
     };
     assert(limits.entry_bytes < LIMIT_ENTRY_BYTES);
     assert(limits.inflight_entries < LIMIT_INFLIGHT_ENTRIES); /* must fit in the ring */
@@ -110,7 +110,7 @@ bool proposer_add(struct proposer *proposer, struct proposal *proposal)
 
 /* Moves as many waiting proposals as fit in one entry into the flight, and returns the number of
  * commands. Cancelled proposals fail with PROPOSAL_CANCELLED. */
-static uint32_t gather(struct proposer *proposer, struct flight *flight)
+static uint32_t fill_entry(struct proposer *proposer, struct flight *flight)
 {
     uint32_t commands = 0;
     uint32_t lines = 0;
@@ -151,7 +151,7 @@ static bool submit_one(struct proposer *proposer, struct error *error)
     struct flight *flight = &proposer->flights[slot];
     STAILQ_INIT(&flight->proposals);
     flight->is_traced = false;
-    uint32_t commands = gather(proposer, flight);
+    uint32_t commands = fill_entry(proposer, flight);
     if (commands == 0 && !proposer->tick_wanted && header.outage_credit_ms == 0) {
         return true; /* all proposals were cancelled, and there is no outage credit to record */
     }
@@ -246,8 +246,8 @@ static struct bytes read_commands(struct ledger_entry_reader *reader,
 }
 
 /* Copies the proposal's unexecuted commands from the entry back into the proposal. */
-static void take_back(struct proposal *proposal, struct ledger_entry_reader *reader,
-                      struct ledger_command_lines *scratch)
+static void restore_unexecuted(struct proposal *proposal, struct ledger_entry_reader *reader,
+                               struct ledger_command_lines *scratch)
 {
     uint32_t lines;
     read_commands(reader, scratch, proposal->results, &lines);
@@ -266,7 +266,7 @@ static void requeue_unexecuted(struct proposer *proposer, struct flight *flight,
     struct ledger_entry_reader reader;
     struct ledger_command_lines scratch = {0};
     struct error error;
-    struct proposal *cut = NULL;
+    struct proposal *partly_executed = NULL;
     struct proposal_queue untouched = STAILQ_HEAD_INITIALIZER(untouched);
     bool opened = ledger_entry_open(&reader, entry->data, &error);
     assert(opened);
@@ -278,18 +278,18 @@ static void requeue_unexecuted(struct proposer *proposer, struct flight *flight,
             proposal->ops->applied(proposal);
             continue;
         }
-        take_back(proposal, &reader, &scratch);
+        restore_unexecuted(proposal, &reader, &scratch);
         if (proposal->results > 0) {
             proposal->is_begun = true;
             proposal->results = 0;
-            cut = proposal;
+            partly_executed = proposal;
         } else {
             STAILQ_INSERT_TAIL(&untouched, proposal, next);
         }
     }
     waiting_return(&proposer->waiting, &untouched);
-    if (cut != NULL) {
-        waiting_requeue_last(&proposer->waiting, cut);
+    if (partly_executed != NULL) {
+        waiting_requeue_last(&proposer->waiting, partly_executed);
     }
     ledger_command_lines_free(&scratch);
 }

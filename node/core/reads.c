@@ -1,8 +1,8 @@
 /*
  * reads.c - keeps waiting reads in a queue and a heap. See reads.h.
  *
- * The queue `asked` holds linearizable reads whose round has not finished. They are in order of
- * arrival, which is also the order of their rounds. The heap `due` holds reads that wait for an
+ * The queue `unconfirmed` holds linearizable reads whose round has not finished. They are in order
+ * of arrival, which is also the order of their rounds. The heap `due` holds reads that wait for an
  * index to be applied, ordered by index and then by arrival.
  *
  * Every accepted read is in exactly one of the two, and is included in `count` and `bytes`.
@@ -17,12 +17,12 @@
 
 struct reads {
     struct reads_env env;
-    TAILQ_HEAD(asked_reads, state_read) asked;
+    TAILQ_HEAD(unconfirmed_reads, state_read) unconfirmed;
     struct state_read **due; /* binary min-heap */
     size_t due_count;
     size_t due_capacity;
     uint64_t next_number;
-    size_t count; /* reads in `asked` and `due` together */
+    size_t count; /* reads in `unconfirmed` and `due` together */
     size_t bytes;
 };
 
@@ -31,7 +31,7 @@ struct reads *reads_new(const struct reads_env *env)
     struct reads *reads = memory_zalloc(sizeof *reads);
     reads->env = *env;
     reads->env.max_bytes = env->max_bytes != 0 ? env->max_bytes : LIMIT_WAITING_READ_BYTES;
-    TAILQ_INIT(&reads->asked);
+    TAILQ_INIT(&reads->unconfirmed);
     return reads;
 }
 
@@ -43,7 +43,7 @@ void reads_free(struct reads *reads)
 }
 
 /* Removes a read from the totals. Call it before the read's callback, which may free the read. */
-static void uncount(struct reads *reads, const struct state_read *read)
+static void subtract_from_totals(struct reads *reads, const struct state_read *read)
 {
     reads->count--;
     reads->bytes -= read->bytes;
@@ -51,7 +51,7 @@ static void uncount(struct reads *reads, const struct state_read *read)
 
 static void end_failed(struct reads *reads, struct state_read *read, enum read_failure failure)
 {
-    uncount(reads, read);
+    subtract_from_totals(reads, read);
     read->ops->failed(read, failure);
 }
 
@@ -128,9 +128,9 @@ bool reads_add(struct reads *reads, struct state_read *read)
         if (!reads->env.join(reads->env.context, &read->round)) {
             return false;
         }
-        assert(TAILQ_EMPTY(&reads->asked) ||
-               TAILQ_LAST(&reads->asked, asked_reads)->round <= read->round);
-        TAILQ_INSERT_TAIL(&reads->asked, read, next);
+        assert(TAILQ_EMPTY(&reads->unconfirmed) ||
+               TAILQ_LAST(&reads->unconfirmed, unconfirmed_reads)->round <= read->round);
+        TAILQ_INSERT_TAIL(&reads->unconfirmed, read, next);
         break;
     case READ_STALE:
         due_push(reads, read, PLANTED(MIN_INDEX_IGNORED) ? 0 : read->min_index);
@@ -143,19 +143,19 @@ bool reads_add(struct reads *reads, struct state_read *read)
 
 /* ---- rounds ---- */
 
-static struct state_read *pop_of_round(struct reads *reads, uint64_t round)
+static struct state_read *pop_up_to_round(struct reads *reads, uint64_t round)
 {
-    struct state_read *first = TAILQ_FIRST(&reads->asked);
+    struct state_read *first = TAILQ_FIRST(&reads->unconfirmed);
     if (first == NULL || first->round > round) {
         return NULL;
     }
-    TAILQ_REMOVE(&reads->asked, first, next);
+    TAILQ_REMOVE(&reads->unconfirmed, first, next);
     return first;
 }
 
 void reads_confirmed(struct reads *reads, uint64_t round, uint64_t index)
 {
-    for (struct state_read *read; (read = pop_of_round(reads, round)) != NULL;) {
+    for (struct state_read *read; (read = pop_up_to_round(reads, round)) != NULL;) {
         if (PLANTED(READ_NOT_APPLIED)) {
             index = 0;
         }
@@ -165,21 +165,21 @@ void reads_confirmed(struct reads *reads, uint64_t round, uint64_t index)
 
 void reads_failed(struct reads *reads, uint64_t round)
 {
-    for (struct state_read *read; (read = pop_of_round(reads, round)) != NULL;) {
+    for (struct state_read *read; (read = pop_up_to_round(reads, round)) != NULL;) {
         end_failed(reads, read, READ_UNANSWERED);
     }
 }
 
 /* ---- answering reads ---- */
 
-bool reads_has_answers(const struct reads *reads, uint64_t applied_index)
+bool reads_has_ready(const struct reads *reads, uint64_t applied_index)
 {
     return reads->due_count > 0 && reads->due[0]->index <= applied_index;
 }
 
 bool reads_answer(struct reads *reads, uint64_t applied_index, bool *answered, struct error *error)
 {
-    *answered = reads_has_answers(reads, applied_index);
+    *answered = reads_has_ready(reads, applied_index);
     if (!*answered) {
         return true;
     }
@@ -188,20 +188,20 @@ bool reads_answer(struct reads *reads, uint64_t applied_index, bool *answered, s
         end_failed(reads, read, READ_CANCELLED);
         return true;
     }
-    uncount(reads, read);
+    subtract_from_totals(reads, read);
     return read->ops->answer(read, error);
 }
 
 void reads_sweep(struct reads *reads, uint64_t now_ms)
 {
-    struct asked_reads asked = TAILQ_HEAD_INITIALIZER(asked);
-    TAILQ_CONCAT(&asked, &reads->asked, next);
-    for (struct state_read *read; (read = TAILQ_FIRST(&asked)) != NULL;) {
-        TAILQ_REMOVE(&asked, read, next);
+    struct unconfirmed_reads unconfirmed = TAILQ_HEAD_INITIALIZER(unconfirmed);
+    TAILQ_CONCAT(&unconfirmed, &reads->unconfirmed, next);
+    for (struct state_read *read; (read = TAILQ_FIRST(&unconfirmed)) != NULL;) {
+        TAILQ_REMOVE(&unconfirmed, read, next);
         if (read->cancelled) {
             end_failed(reads, read, READ_CANCELLED);
         } else {
-            TAILQ_INSERT_TAIL(&reads->asked, read, next);
+            TAILQ_INSERT_TAIL(&reads->unconfirmed, read, next);
         }
     }
     size_t count = reads->due_count;
@@ -211,7 +211,7 @@ void reads_sweep(struct reads *reads, uint64_t now_ms)
         if (read->cancelled) {
             end_failed(reads, read, READ_CANCELLED);
         } else if (read->until_ms != 0 && read->until_ms <= now_ms) {
-            end_failed(reads, read, READ_TOO_EARLY);
+            end_failed(reads, read, READ_INDEX_TIMEOUT);
         } else {
             sift_up(reads, reads->due_count++,
                     /* Rebuild the heap in place. This writes only to slots up to i, which were

@@ -33,9 +33,9 @@ enum read_consistency {
 };
 
 enum read_failure {
-    READ_UNANSWERED, /* no leader confirmed an index, or the node is stopping */
-    READ_CANCELLED,  /* cancelled by its owner */
-    READ_TOO_EARLY,  /* the required index was not applied by until_ms */
+    READ_UNANSWERED,    /* no leader confirmed an index, or the node is stopping */
+    READ_CANCELLED,     /* cancelled by its owner */
+    READ_INDEX_TIMEOUT, /* the required index was not applied by until_ms */
 };
 
 struct state_read;
@@ -98,7 +98,7 @@ void reads_failed(struct reads *reads, uint64_t round);
 /* Ends one read whose index is at most `applied_index`. Sets *answered to false if there is none.
  * Returns false if the state cannot be read. */
 bool reads_answer(struct reads *reads, uint64_t applied_index, bool *answered, struct error *error);
-bool reads_has_answers(const struct reads *reads, uint64_t applied_index);
+bool reads_has_ready(const struct reads *reads, uint64_t applied_index);
 
 /* Fails all cancelled reads, and all reads whose deadline has passed. Call it periodically, because
  * the index that a read waits for may never be applied. */

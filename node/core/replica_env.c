@@ -130,11 +130,11 @@ static void replica_make_barrier(void *context, uint64_t term, struct buffer *ou
         .format = LEDGER_ENTRY_FORMAT,
         .ledger_version = (uint16_t)(version != 0 ? version : 1),
     };
-    core_stamp_lead(core, &header);
+    core_stamp_first_entry(core, &header);
     if (PLANTED(CREDIT_LOST)) {
         header.outage_credit_ms = 0;
     }
-    applier_hold_time(&core->applier, &header);
+    applier_freeze_time(&core->applier, &header);
     ledger_entry_begin(out, &header);
     ledger_entry_finish(out, 0);
 }
@@ -151,7 +151,7 @@ static void replica_state_changed(void *context, enum replica_state state, uint6
     digests_role(core->digests, core_leads(core) ? core->config.id : leader_id, term);
     core->env.role_changed(core->env.context);
     if (leadership_ended) {
-        ledger_clock_lost(&core->clock);
+        ledger_clock_end_term(&core->clock);
         proposer_abandon(core->proposer);
     }
 }

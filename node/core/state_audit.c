@@ -87,13 +87,13 @@ void audit_upkeep(struct core *core)
                   "this node skipped log index %" PRIu64 " by installing a snapshot at %" PRIu64
                   "; try again",
                   audit->at_index, applied_index);
-        end_waiting(audit, AUDIT_BEHIND);
+        end_waiting(audit, AUDIT_INDEX_PASSED);
     } else if (++audit->upkeeps > AUDIT_WAIT_UPKEEPS) {
         error_set(&audit->error,
                   "this node has applied %" PRIu64 " and did not reach log index %" PRIu64
                   " within %d s; try again when it has caught up and the cluster has a leader",
                   applied_index, audit->at_index, AUDIT_WAIT_UPKEEPS * CORE_UPKEEP_MS / 1000);
-        end_waiting(audit, AUDIT_GIVEN_UP);
+        end_waiting(audit, AUDIT_ABORTED);
     }
 }
 
@@ -108,7 +108,7 @@ void audit_cancel(struct audit *audit)
 {
     if (audit->core->waiting_audit == audit) {
         error_set(&audit->error, "cancelled by the client");
-        end_waiting(audit, AUDIT_GIVEN_UP);
+        end_waiting(audit, AUDIT_ABORTED);
     }
 }
 
@@ -122,7 +122,7 @@ void audit_abandon(struct core *core)
 {
     if (core->waiting_audit != NULL) {
         error_set(&core->waiting_audit->error, "this node is stopping");
-        end_waiting(core->waiting_audit, AUDIT_GIVEN_UP);
+        end_waiting(core->waiting_audit, AUDIT_ABORTED);
     }
 }
 
@@ -132,7 +132,7 @@ bool audit_start(struct audit *audit, struct core *core, enum audit_refusal *why
                  struct error *error)
 {
     uint64_t applied_index = core_applied_index(core);
-    *why = AUDIT_GIVEN_UP;
+    *why = AUDIT_ABORTED;
     if (atomic_load(&core->audits_stopped)) {
         return error_set(error, "this node is stopping");
     }
@@ -155,7 +155,7 @@ bool audit_start(struct audit *audit, struct core *core, enum audit_refusal *why
         (audit->at_index == applied_index && !applier_is_busy(&core->applier))) {
         return begin(audit, why, error);
     }
-    *why = AUDIT_BEHIND;
+    *why = AUDIT_INDEX_PASSED;
     if (audit->at_index <= applied_index) {
         return error_set(error,
                          "this node has already applied %" PRIu64

@@ -21,10 +21,10 @@
 struct core;
 
 enum audit_refusal {
-    AUDIT_BUSY = 1, /* another audit is active, or the state is about to be replaced */
-    AUDIT_BEHIND,   /* the state is already past the requested index */
-    AUDIT_GIVEN_UP, /* timed out waiting for the index, cancelled, or the node is stopping */
-    AUDIT_FAILED,   /* the state cannot be read, or the pool refused the job */
+    AUDIT_BUSY = 1,     /* another audit is active, or the state is about to be replaced */
+    AUDIT_INDEX_PASSED, /* the state is already past the requested index */
+    AUDIT_ABORTED,      /* timed out waiting for the index, cancelled, or the node is stopping */
+    AUDIT_FAILED,       /* the state cannot be read, or the pool refused the job */
 };
 
 struct audit {

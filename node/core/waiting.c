@@ -9,7 +9,7 @@
  */
 #include "waiting.h"
 
-#define SHARE 8 /* a lane may use this multiple of the free capacity */
+#define LANE_CAPACITY_FACTOR 8 /* a lane may use this multiple of the free capacity */
 
 void waiting_init(struct waiting *waiting)
 {
@@ -27,7 +27,7 @@ static struct waiting_lane *lane_of(struct waiting *waiting, const struct propos
 
 /* Inserts a lane into `busy`, after all lanes that have received the same or less service. Searches
  * from the end, because the lane has just been served. */
-static void queue_up(struct waiting *waiting, struct waiting_lane *lane)
+static void reinsert_lane(struct waiting *waiting, struct waiting_lane *lane)
 {
     struct waiting_lane *before = TAILQ_LAST(&waiting->busy, waiting_lanes);
     while (before != NULL && before->service > lane->service) {
@@ -42,7 +42,7 @@ static void queue_up(struct waiting *waiting, struct waiting_lane *lane)
 
 /* If the lane is empty, inserts it into `busy`. Call it before adding a proposal to the lane.
  * Searches from the front, because an empty lane has had little service. */
-static void begin_lane(struct waiting *waiting, struct waiting_lane *lane)
+static void activate_lane(struct waiting *waiting, struct waiting_lane *lane)
 {
     if (!STAILQ_EMPTY(&lane->proposals)) {
         return;
@@ -59,8 +59,8 @@ static void begin_lane(struct waiting *waiting, struct waiting_lane *lane)
     }
 }
 
-static void count(struct waiting *waiting, struct waiting_lane *lane,
-                  const struct proposal *proposal)
+static void add_to_totals(struct waiting *waiting, struct waiting_lane *lane,
+                          const struct proposal *proposal)
 {
     lane->commands += proposal->command_count;
     lane->bytes += proposal->data.len;
@@ -73,17 +73,17 @@ bool waiting_is_full(const struct waiting *waiting, uint32_t caller, size_t max_
 {
     const struct waiting_lane *lane = &waiting->lanes[caller % WAITING_LANES];
     return waiting->commands >= max_commands || waiting->bytes + bytes > max_bytes ||
-           lane->commands > SHARE * (max_commands - waiting->commands) ||
-           lane->bytes > SHARE * (max_bytes - waiting->bytes);
+           lane->commands > LANE_CAPACITY_FACTOR * (max_commands - waiting->commands) ||
+           lane->bytes > LANE_CAPACITY_FACTOR * (max_bytes - waiting->bytes);
 }
 
 void waiting_add(struct waiting *waiting, struct proposal *proposal)
 {
     struct waiting_lane *lane = lane_of(waiting, proposal);
-    begin_lane(waiting, lane);
+    activate_lane(waiting, lane);
     proposal->sequence = ++waiting->last_sequence;
     STAILQ_INSERT_TAIL(&lane->proposals, proposal, next);
-    count(waiting, lane, proposal);
+    add_to_totals(waiting, lane, proposal);
 }
 
 struct proposal *waiting_first(const struct waiting *waiting)
@@ -108,7 +108,7 @@ void waiting_take_first(struct waiting *waiting)
         TAILQ_REMOVE(&waiting->busy, lane, next);
     } else if (other != NULL && other->service <= lane->service) {
         TAILQ_REMOVE(&waiting->busy, lane, next);
-        queue_up(waiting, lane);
+        reinsert_lane(waiting, lane);
     }
 }
 
@@ -117,15 +117,15 @@ void waiting_take_first(struct waiting *waiting)
 void waiting_return(struct waiting *waiting, struct proposal_queue *proposals)
 {
     for (size_t i = 0; !STAILQ_EMPTY(proposals) && i < WAITING_LANES; i++) {
-        waiting->lanes[i].placed = NULL;
+        waiting->lanes[i].last_returned = NULL;
     }
     for (struct proposal *proposal; (proposal = STAILQ_FIRST(proposals)) != NULL;) {
         struct waiting_lane *lane = lane_of(waiting, proposal);
-        struct proposal *before = lane->placed;
+        struct proposal *before = lane->last_returned;
         struct proposal *after =
             before != NULL ? STAILQ_NEXT(before, next) : STAILQ_FIRST(&lane->proposals);
         STAILQ_REMOVE_HEAD(proposals, next);
-        begin_lane(waiting, lane);
+        activate_lane(waiting, lane);
         for (; after != NULL && after->sequence < proposal->sequence;
              after = STAILQ_NEXT(after, next)) {
             before = after;
@@ -135,8 +135,8 @@ void waiting_return(struct waiting *waiting, struct proposal_queue *proposals)
         } else {
             STAILQ_INSERT_AFTER(&lane->proposals, before, proposal, next);
         }
-        lane->placed = proposal;
-        count(waiting, lane, proposal);
+        lane->last_returned = proposal;
+        add_to_totals(waiting, lane, proposal);
     }
 }
 

@@ -24,8 +24,8 @@ struct waiting_lane {
     struct proposal_queue proposals; /* ordered by `sequence` */
     size_t commands;
     size_t bytes;
-    uint64_t service;        /* total service received, in order lines; never decreases */
-    struct proposal *placed; /* last proposal that waiting_return inserted in this lane */
+    uint64_t service;               /* total service received, in order lines; never decreases */
+    struct proposal *last_returned; /* last proposal that waiting_return inserted in this lane */
     TAILQ_ENTRY(waiting_lane) next;
 };
 

@@ -18,7 +18,7 @@
 
 #define CHECK_NICE 10
 
-static char *join(const char *directory, const char *name)
+static char *join_path(const char *directory, const char *name)
 {
     struct buffer path = {0};
     buffer_printf(&path, "%s/%s", directory, name);
@@ -50,8 +50,8 @@ static bool read_whole(const char *path, struct buffer *out, struct error *error
 bool backup_open(const char *path, struct backup_copy *copy, struct error *error)
 {
     struct buffer bytes = {0};
-    char *name = join(path, BACKUP_DESCRIPTION);
-    *copy = (struct backup_copy){.state = join(path, BACKUP_STATE)};
+    char *name = join_path(path, BACKUP_DESCRIPTION);
+    *copy = (struct backup_copy){.state = join_path(path, BACKUP_STATE)};
     bool opened = read_whole(name, &bytes, error);
     if (!opened) {
         error_wrap(error, "%s is not a backup, or is incomplete", path);
@@ -73,15 +73,16 @@ void backup_close(struct backup_copy *copy)
 /* ---- the files ---- */
 
 static bool read_file(const struct backup_copy *copy, struct checkpoint_reader *reader,
-                      size_t place, backup_take take, void *context, struct error *error)
+                      size_t file_index, backup_chunk_fn take, void *context, struct error *error)
 {
-    const struct checkpoint_file *file = &copy->description.list.files[place];
+    const struct checkpoint_file *file = &copy->description.list.files[file_index];
     struct buffer part = {0};
     uint32_t sum = 0;
     bool read = true;
     for (uint64_t offset = 0; read && offset < file->size; offset += part.len) {
         buffer_clear(&part);
-        read = checkpoint_reader_read(reader, place, offset, CHECKPOINT_READ_BYTES, &part, error);
+        read =
+            checkpoint_reader_read(reader, file_index, offset, CHECKPOINT_READ_BYTES, &part, error);
         sum = read ? crc32c(sum, part.data, part.len) : 0;
         if (read && offset + part.len == file->size && sum != file->crc) {
             read = error_set(error, "%s/%s is damaged: it has changed since the backup was taken",
@@ -93,7 +94,7 @@ static bool read_file(const struct backup_copy *copy, struct checkpoint_reader *
     return read;
 }
 
-bool backup_read_all(const struct backup_copy *copy, backup_take take, void *context,
+bool backup_read_all(const struct backup_copy *copy, backup_chunk_fn take, void *context,
                      struct error *error)
 {
     const struct checkpoint_list *list = &copy->description.list;
@@ -141,9 +142,9 @@ bool backup_audit(const struct backup_copy *copy, struct state_store *state, uin
                   struct backup_findings *findings, struct error *error)
 {
     void *view = state->ops->view_open(state->state);
-    bool good = audit_view(copy, state->ops, view, index, findings, error);
+    bool ok = audit_view(copy, state->ops, view, index, findings, error);
     state->ops->view_close(view);
-    return good;
+    return ok;
 }
 
 /* ---- checking ---- */
@@ -186,9 +187,9 @@ static bool audit_in_place(const struct backup_copy *copy, struct backup_finding
         return false;
     }
     struct state_store state = state_db_interface(db);
-    bool good = backup_audit(copy, &state, copy->description.index, findings, error);
+    bool ok = backup_audit(copy, &state, copy->description.index, findings, error);
     state_db_close(db, &ignored); /* nothing was written, so an error does not matter */
-    return good;
+    return ok;
 }
 
 bool backup_check(const char *path)
@@ -198,13 +199,13 @@ bool backup_check(const char *path)
     struct error error;
     /* Lower the priority, because the check keeps a CPU busy that a running node may need. */
     setpriority(PRIO_PROCESS, 0, CHECK_NICE);
-    bool good = backup_open(path, &copy, &error) && backup_read_all(&copy, NULL, NULL, &error) &&
-                file_check_state(copy.state, &error) == CHECK_SOUND &&
-                audit_in_place(&copy, &findings, &error);
-    if (good) {
+    bool ok = backup_open(path, &copy, &error) && backup_read_all(&copy, NULL, NULL, &error) &&
+              file_check_state(copy.state, &error) == CHECK_SOUND &&
+              audit_in_place(&copy, &findings, &error);
+    if (ok) {
         backup_print_summary(&copy, &findings);
     }
-    printf("sound           %s%s\n", good ? "yes" : "no: ", good ? "" : error.text);
+    printf("sound           %s%s\n", ok ? "yes" : "no: ", ok ? "" : error.text);
     backup_close(&copy);
-    return good;
+    return ok;
 }

@@ -26,9 +26,9 @@ void backup_close(struct backup_copy *copy);
 
 /* Receives the contents of all files, chunk by chunk, in the order in which the description lists
  * them. */
-typedef bool (*backup_take)(void *context, struct bytes data, struct error *error);
+typedef bool (*backup_chunk_fn)(void *context, struct bytes data, struct error *error);
 /* Reads all files and verifies their checksums. Passes the data to `take`, unless it is NULL. */
-bool backup_read_all(const struct backup_copy *copy, backup_take take, void *context,
+bool backup_read_all(const struct backup_copy *copy, backup_chunk_fn take, void *context,
                      struct error *error);
 
 /* The result of a successful verification. */

@@ -16,13 +16,13 @@
 #define STORE_INTERVAL_MS 5000
 
 /* Returns the index of the slot with this id, or LIMIT_PEERS_KNOWN if there is none. */
-static size_t find(const struct peer_marks *marks, uint64_t id)
+static size_t find_slot(const struct peer_marks *marks, uint64_t id)
 {
-    size_t place = 0;
-    while (place < LIMIT_PEERS_KNOWN && marks->peers[place].id != id) {
-        place++;
+    size_t slot = 0;
+    while (slot < LIMIT_PEERS_KNOWN && marks->peers[slot].id != id) {
+        slot++;
     }
-    return place;
+    return slot;
 }
 
 static bool is_member(const struct core *core, uint64_t id)
@@ -39,37 +39,37 @@ static bool is_member(const struct core *core, uint64_t id)
 
 /* Returns the index of the peer's slot, a free slot, or else the slot of a non-member. One always
  * exists, because there are more slots than members. */
-static size_t find_or_make_place(const struct peer_marks *marks, uint64_t id)
+static size_t find_or_assign_slot(const struct peer_marks *marks, uint64_t id)
 {
-    size_t place = find(marks, id);
-    if (place == LIMIT_PEERS_KNOWN) {
-        place = find(marks, 0);
+    size_t slot = find_slot(marks, id);
+    if (slot == LIMIT_PEERS_KNOWN) {
+        slot = find_slot(marks, 0);
     }
-    if (place == LIMIT_PEERS_KNOWN) {
-        place = 0;
-        while (is_member(marks->core, marks->peers[place].id)) {
-            place++;
+    if (slot == LIMIT_PEERS_KNOWN) {
+        slot = 0;
+        while (is_member(marks->core, marks->peers[slot].id)) {
+            slot++;
         }
     }
-    return place;
+    return slot;
 }
 
 void peer_marks_set(struct peer_marks *marks, uint64_t peer_id, const struct peer_mark *mark)
 {
-    size_t place = find_or_make_place(marks, peer_id);
-    const struct peer_mark *known = &marks->peers[place].mark;
+    size_t slot = find_or_assign_slot(marks, peer_id);
+    const struct peer_mark *known = &marks->peers[slot].mark;
     if (mark->session != known->session || mark->term != known->term) {
         marks->due_ms = 0;
     }
-    marks->peers[place].id = peer_id;
-    marks->peers[place].mark = *mark;
+    marks->peers[slot].id = peer_id;
+    marks->peers[slot].mark = *mark;
     marks->is_changed = true;
 }
 
 struct peer_mark peer_marks_get(const struct peer_marks *marks, uint64_t peer_id)
 {
-    size_t place = find(marks, peer_id);
-    return place < LIMIT_PEERS_KNOWN ? marks->peers[place].mark : (struct peer_mark){0};
+    size_t slot = find_slot(marks, peer_id);
+    return slot < LIMIT_PEERS_KNOWN ? marks->peers[slot].mark : (struct peer_mark){0};
 }
 
 /* ---- the file ---- */

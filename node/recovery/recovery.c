@@ -36,8 +36,8 @@
 #include "storage/state_db.h"
 #include "survivor_check.h"
 
-#define READ_AT_ONCE       512
-#define READ_AT_ONCE_BYTES ((size_t)4 << 20)
+#define READ_BATCH_RECORDS 512
+#define READ_BATCH_BYTES   ((size_t)4 << 20)
 
 struct recovery {
     const struct node_options *options;
@@ -159,19 +159,19 @@ static bool check_confirmed(const struct recovery *recovery, struct error *error
                      confirmed_id, cluster_id, cluster_id);
 }
 
-static bool check_sound(const struct recovery *recovery, struct error *error)
+static bool check_undamaged(const struct recovery *recovery, struct error *error)
 {
     if (recovery->options->accept_damage) {
         return true;
     }
-    if (survivor_is_sound(&recovery->check) && recovery->check.log_loss.text[0] != '\0') {
+    if (survivor_state_is_intact(&recovery->check) && recovery->check.log_loss.text[0] != '\0') {
         return error_set(error,
                          "nothing was created: the log in %s has lost acknowledged entries. Use "
                          "another node's directory, or restore an archive. If none goes further, "
                          "add --accept-damage on; the writes in those entries are then lost",
                          recovery->options->data);
     }
-    return survivor_is_sound(&recovery->check) ||
+    return survivor_state_is_intact(&recovery->check) ||
            error_set(error,
                      "nothing was created: the state in %s is damaged. Use another node's "
                      "directory, or restore an archive or a backup. If there is none, add "
@@ -188,7 +188,7 @@ static void print_how_to_confirm(const struct recovery *recovery)
 
 /* ---- the new directory ---- */
 
-static bool is_vacant(const char *path, struct error *error)
+static bool check_absent(const char *path, struct error *error)
 {
     if (access(path, F_OK) == 0) {
         return error_set(error, "%s already exists: specify a new directory", path);
@@ -226,13 +226,13 @@ static bool open_new(struct recovery *recovery, struct error *error)
 
 static bool apply_log(struct recovery *recovery, struct error *error)
 {
-    static struct log_record records[READ_AT_ONCE];
+    static struct log_record records[READ_BATCH_RECORDS];
     uint64_t index = recovery->state.ops->applied_index(recovery->state.state);
     bool ok = true;
     while (ok && index < recovery->last_index) {
         struct buffer memory = {0};
-        size_t count = log_store_read(recovery->old.log, index + 1, READ_AT_ONCE,
-                                      READ_AT_ONCE_BYTES, records, &memory, error);
+        size_t count = log_store_read(recovery->old.log, index + 1, READ_BATCH_RECORDS,
+                                      READ_BATCH_BYTES, records, &memory, error);
         ok = count > 0;
         for (size_t i = 0; ok && i < count; i++) {
             ok = new_cluster_apply(recovery->ledger, &recovery->state, records[i].index,
@@ -278,7 +278,7 @@ static bool recover(struct recovery *recovery, struct error *error)
     const struct ledger_ancestor predecessor = {recovery->old.cluster_id, recovery->last_index,
                                                 build_wall_ms()};
     recovery->timeline.predecessor_id = predecessor.id;
-    return is_vacant(recovery->options->force_new_cluster, error) &&
+    return check_absent(recovery->options->force_new_cluster, error) &&
            new_cluster_random(&recovery->timeline.id, error) && open_new(recovery, error) &&
            apply_log(recovery, error) &&
            ledger_timeline_inherit(recovery->state.ops->records(recovery->state.state), predecessor,
@@ -305,7 +305,7 @@ static bool record_damage(struct recovery *recovery, struct error *error)
         .files = &file_system_posix,
     };
     struct core core;
-    if (survivor_is_sound(&recovery->check)) {
+    if (survivor_state_is_intact(&recovery->check)) {
         return true;
     }
     data_directory_close(recovery->directory);
@@ -331,16 +331,16 @@ static void print_result(const struct recovery *recovery)
         recovery->options->data);
 }
 
-enum recovery_end recovery_run(const struct node_options *options, struct error *error)
+enum recovery_outcome recovery_run(const struct node_options *options, struct error *error)
 {
     struct recovery recovery = {.options = options};
-    enum recovery_end end = RECOVERY_FAILED;
+    enum recovery_outcome end = RECOVERY_FAILED;
     struct error ignored;
     bool opened = open_old(&recovery, error);
     if (opened) {
         describe(&recovery);
     }
-    bool is_usable = opened && check_sound(&recovery, error);
+    bool is_usable = opened && check_undamaged(&recovery, error);
     if (is_usable && options->confirmed_cluster_id == 0) {
         print_how_to_confirm(&recovery);
         end = RECOVERY_UNCONFIRMED;

@@ -15,7 +15,7 @@
 
 #include "config/options.h"
 
-enum recovery_end {
+enum recovery_outcome {
     RECOVERY_DONE,
     RECOVERY_UNCONFIRMED, /* nothing was created, because the operator has not confirmed */
     RECOVERY_FAILED       /* the error says why */
@@ -23,6 +23,6 @@ enum recovery_end {
 
 /* Runs the recovery, and prints a report to stdout. options->force_new_cluster is the directory to
  * create. */
-enum recovery_end recovery_run(const struct node_options *options, struct error *error);
+enum recovery_outcome recovery_run(const struct node_options *options, struct error *error);
 
 #endif

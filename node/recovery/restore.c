@@ -82,7 +82,7 @@ struct file_copy {
     struct restore_progress progress;
 };
 
-static bool take_part(void *context, struct bytes data, struct error *error)
+static bool write_part(void *context, struct bytes data, struct error *error)
 {
     struct file_copy *copy = context;
     enum checkpoint_taken taken = checkpoint_receiver_take(copy->receiver, data, error);
@@ -100,7 +100,7 @@ static bool copy_files(struct restore *restore, struct error *error)
     copy.receiver = checkpoint_receiver_open(
         &file_system_posix, data_directory_staging_path(restore->directory), list, error);
     bool copied = copy.receiver != NULL &&
-                  restore_source_read(&restore->source, take_part, &copy, error) &&
+                  restore_source_read(&restore->source, write_part, &copy, error) &&
                   checkpoint_receiver_finish(copy.receiver, error);
     if (copy.receiver != NULL) {
         checkpoint_receiver_close(copy.receiver);
@@ -143,20 +143,20 @@ static bool check_files(const struct restore *restore, struct error *error)
            file_check_state(data_directory_staging_path(restore->directory), error) == CHECK_SOUND;
 }
 
-/* Copies, replays and verifies the state. After a failure, *may_be_base is true if the base backup
- * could be the cause. */
+/* Copies, replays and verifies the state. After a failure, *is_base_suspect is true if the base
+ * backup could be the cause. */
 static bool build_state(struct restore *restore, struct backup_findings *findings,
-                        bool *may_be_base, struct error *error)
+                        bool *is_base_suspect, struct error *error)
 {
     uint64_t index;
     if (!restore_source_describe(&restore->source, error) || !has_disk_space(restore, error) ||
         !copy_files(restore, error)) {
-        *may_be_base = error->kind == ERROR_DAMAGED;
+        *is_base_suspect = error->kind == ERROR_DAMAGED;
         return false;
     }
-    *may_be_base = true;
+    *is_base_suspect = true;
     if (!check_files(restore, error) || !open_state(restore, error) ||
-        !restore_source_replay(&restore->source, &restore->state, &index, may_be_base, error)) {
+        !restore_source_replay(&restore->source, &restore->state, &index, is_base_suspect, error)) {
         return false;
     }
     printf("progress        verifying every record\n");
@@ -166,15 +166,15 @@ static bool build_state(struct restore *restore, struct backup_findings *finding
 
 /* Builds the state, and falls back to earlier base backups if one is unusable. An earlier base
  * backup and a longer replay produce the same state. */
-static bool build_sound_state(struct restore *restore, struct backup_findings *findings,
-                              struct error *error)
+static bool build_state_with_fallback(struct restore *restore, struct backup_findings *findings,
+                                      struct error *error)
 {
     const struct file_system *files = &file_system_posix;
     const char *staging = data_directory_staging_path(restore->directory);
-    bool may_be_base;
-    while (!build_state(restore, findings, &may_be_base, error)) {
+    bool is_base_suspect;
+    while (!build_state(restore, findings, &is_base_suspect, error)) {
         struct error ignored; /* these errors do not matter, or would hide the first one */
-        if (!may_be_base || error->kind == ERROR_NEWER || !restore_may_continue(&ignored) ||
+        if (!is_base_suspect || error->kind == ERROR_NEWER || !restore_may_continue(&ignored) ||
             !restore_source_fall_back(&restore->source, error)) {
             return false;
         }
@@ -231,7 +231,7 @@ static bool start_timeline(struct restore *restore, struct error *error)
 static bool install(struct restore *restore, struct error *error)
 {
     const struct file_system *files = &file_system_posix;
-    const struct lineage nobody = {0};
+    const struct lineage empty_lineage = {0};
     struct snapshot snapshot = {.index = restore->timeline.start_index, .term = FIRST_TERM};
     return new_cluster_snapshot(restore->options->id, restore->options->advertise_peer, &snapshot,
                                 error) &&
@@ -243,12 +243,12 @@ static bool install(struct restore *restore, struct error *error)
            (!restore->options->fence_predecessor ||
             fence_declare_replacement(restore->directory, error)) &&
            data_directory_store_hard_state(restore->directory, FIRST_TERM, 0, error) &&
-           data_directory_install(restore->directory, &snapshot, &nobody, error);
+           data_directory_install(restore->directory, &snapshot, &empty_lineage, error);
 }
 
 /* ---- the report ---- */
 
-static void print_duration(int64_t ms, char *out, size_t size)
+static void format_duration(int64_t ms, char *out, size_t size)
 {
     int64_t minutes = ms > 0 ? ms / 60000 : 0; /* negative if the source's clock was ahead */
     if (minutes >= INT64_C(2880)) {            /* two days */
@@ -285,8 +285,8 @@ static void print_result(const struct restore *restore, const struct backup_find
     const char *point = is_archive ? "the last restored entry" : "the backup was taken";
     int64_t point_ms = is_archive ? findings->ledger_time_ms : source->copy.description.taken_ms;
     char time[TIME_TEXT_BYTES];
-    char passed[64];
-    print_duration(build_wall_ms() - point_ms, passed, sizeof passed);
+    char elapsed[64];
+    format_duration(build_wall_ms() - point_ms, elapsed, sizeof elapsed);
     if (source->skipped_bases > 0) {
         printf("skipped_bases   %zu\n", source->skipped_bases);
     }
@@ -306,14 +306,15 @@ static void print_result(const struct restore *restore, const struct backup_find
            "Holds keep the time that they had left then.\n\n"
            "start it:   holdfastd --data %s --client-address HOST:PORT\n"
            "add others: holdfast cluster add ID HOST:PORT   (each with an empty directory)\n",
-           options->id, restore->timeline.id, options->data, passed, point, options->data);
+           options->id, restore->timeline.id, options->data, elapsed, point, options->data);
 }
 
 /* ---- the main sequence ---- */
 
-static bool make(struct restore *restore, struct backup_findings *findings, struct error *error)
+static bool build_data_directory(struct restore *restore, struct backup_findings *findings,
+                                 struct error *error)
 {
-    return make_directory(restore, error) && build_sound_state(restore, findings, error) &&
+    return make_directory(restore, error) && build_state_with_fallback(restore, findings, error) &&
            start_timeline(restore, error) && close_state(restore, error) &&
            restore_may_continue(error) && install(restore, error);
 }
@@ -326,7 +327,8 @@ bool restore_run(const struct node_options *options, struct error *error)
     *error = (struct error){0};
     bool done = restore_source_open(&restore.source, options, restore_watch_signals(), error) &&
                 restore_directory_claim(&restore.claim, options->data, error) &&
-                make(&restore, &findings, error) && restore_directory_finish(&restore.claim, error);
+                build_data_directory(&restore, &findings, error) &&
+                restore_directory_finish(&restore.claim, error);
     close_state(&restore, &ignored);
     restore_directory_abandon(&restore.claim);
     if (restore.directory != NULL) {

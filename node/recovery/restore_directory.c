@@ -18,7 +18,7 @@
 
 static const struct file_system *const files = &file_system_posix;
 
-static const char *join(const char *directory, const char *name, char path[PATH_MAX])
+static const char *join_path(const char *directory, const char *name, char path[PATH_MAX])
 {
     snprintf(path, PATH_MAX, "%s/%s", directory, name);
     return path;
@@ -26,7 +26,7 @@ static const char *join(const char *directory, const char *name, char path[PATH_
 
 /* Stores the first name that makes the directory non-empty, and ends the listing. Ignores
  * lost+found and the files that a failed start may leave behind, because they hold no data. */
-static bool note_first(void *context, const char *name)
+static bool record_first_name(void *context, const char *name)
 {
     char *first = context;
     if (strcmp(name, "lost+found") == 0 || strcmp(name, "lock") == 0 ||
@@ -37,10 +37,10 @@ static bool note_first(void *context, const char *name)
     return false;
 }
 
-static bool is_vacant(const char *path, struct error *error)
+static bool check_empty(const char *path, struct error *error)
 {
     char first[LIMIT_CHECKPOINT_NAME_BYTES] = "";
-    return files->list(files->context, path, note_first, first, error) &&
+    return files->list(files->context, path, record_first_name, first, error) &&
            (first[0] == '\0' ||
             error_set(error,
                       "%s is not empty (it contains %s): restore into an empty or new directory",
@@ -59,7 +59,7 @@ static bool remove_contents(const char *directory, struct error *error)
                                         (FENCE_REPLACEMENT_NOTE ".new")};
     char path[PATH_MAX];
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        if (unlink(join(directory, names[i], path)) != 0 && errno != ENOENT &&
+        if (unlink(join_path(directory, names[i], path)) != 0 && errno != ENOENT &&
             !files->remove_tree(files->context, path, error)) {
             return false;
         }
@@ -71,10 +71,10 @@ static bool remove_contents(const char *directory, struct error *error)
 static int open_marker(const char *directory, bool *is_new, struct error *error)
 {
     char path[PATH_MAX];
-    int marker = open(join(directory, DATA_RESTORE_MARKER, path), O_RDWR | O_CLOEXEC);
+    int marker = open(join_path(directory, DATA_RESTORE_MARKER, path), O_RDWR | O_CLOEXEC);
     *is_new = marker < 0 && errno == ENOENT;
     if (*is_new) {
-        if (!is_vacant(directory, error)) {
+        if (!check_empty(directory, error)) {
             return -1;
         }
         marker = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0640);
@@ -110,7 +110,7 @@ bool restore_directory_claim(struct restore_directory *directory, const char *pa
 bool restore_directory_finish(struct restore_directory *directory, struct error *error)
 {
     char path[PATH_MAX];
-    if (unlink(join(directory->path, DATA_RESTORE_MARKER, path)) != 0) {
+    if (unlink(join_path(directory->path, DATA_RESTORE_MARKER, path)) != 0) {
         return error_set(error, "cannot remove %s: %s", path, strerror(errno));
     }
     if (!files->sync_directory(files->context, directory->path, error)) {
@@ -129,7 +129,7 @@ void restore_directory_abandon(struct restore_directory *directory)
         return;
     }
     if (remove_contents(directory->path, &ignored)) {
-        unlink(join(directory->path, DATA_RESTORE_MARKER, path));
+        unlink(join_path(directory->path, DATA_RESTORE_MARKER, path));
     }
     if (!directory->has_existed) {
         rmdir(directory->path);
@@ -141,7 +141,7 @@ void restore_directory_abandon(struct restore_directory *directory)
 bool restore_directory_is_finished(const char *path, struct error *error)
 {
     char marker[PATH_MAX];
-    return access(join(path, DATA_RESTORE_MARKER, marker), F_OK) != 0 ||
+    return access(join_path(path, DATA_RESTORE_MARKER, marker), F_OK) != 0 ||
            error_set(error,
                      "unfinished restore: a restore into %s is still running, or was killed. Wait "
                      "for it, or run the same holdfastd --restore again",

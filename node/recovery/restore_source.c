@@ -129,7 +129,7 @@ bool restore_source_describe(struct restore_source *source, struct error *error)
                         point->base->index, description->index, description->cluster_id);
 }
 
-bool restore_source_read(const struct restore_source *source, backup_take take, void *context,
+bool restore_source_read(const struct restore_source *source, backup_chunk_fn take, void *context,
                          struct error *error)
 {
     return source->store == NULL
@@ -208,9 +208,9 @@ static bool replay_log(const struct restore_source *source, struct replay *repla
 }
 
 bool restore_source_replay(const struct restore_source *source, const struct state_store *state,
-                           uint64_t *index, bool *may_be_base, struct error *error)
+                           uint64_t *index, bool *is_base_suspect, struct error *error)
 {
-    *may_be_base = true;
+    *is_base_suspect = true;
     *index = source->copy.description.index;
     uint64_t found = state->ops->applied_index(state->state);
     if (found != *index) {
@@ -224,7 +224,7 @@ bool restore_source_replay(const struct restore_source *source, const struct sta
     replay.ledger =
         ledger_open_knowing(state->ops->records(state->state), build_ledger_version_known(), error);
     bool replayed = replay.ledger != NULL && replay_log(source, &replay, error);
-    *may_be_base = replayed || replay.ledger == NULL || replay.is_applying;
+    *is_base_suspect = replayed || replay.ledger == NULL || replay.is_applying;
     ledger_close(replay.ledger);
     *index = replay.index;
     return replayed;

@@ -20,17 +20,17 @@ static void append_role(struct buffer *line, enum ledger_role role)
 
 static void append_grants(struct buffer *line, const struct ledger_grants *grants)
 {
-    struct ledger_grant each[LIMIT_GRANTS];
-    uint32_t count = ledger_grants_read(grants, each) ? grants->count : 0;
+    struct ledger_grant decoded[LIMIT_GRANTS];
+    uint32_t count = ledger_grants_read(grants, decoded) ? grants->count : 0;
     for (uint32_t i = 0; i < count; i++) {
         buffer_printf(line, "%s", i > 0 ? ", " : "");
-        append_role(line, each[i].role);
-        if (each[i].warehouse != 0) {
-            buffer_printf(line, " in warehouse %" PRIu32, each[i].warehouse);
+        append_role(line, decoded[i].role);
+        if (decoded[i].warehouse != 0) {
+            buffer_printf(line, " in warehouse %" PRIu32, decoded[i].warehouse);
         }
-        if (each[i].sku_prefix.len > 0) {
-            buffer_printf(line, " on %.*s*", (int)each[i].sku_prefix.len,
-                          (const char *)each[i].sku_prefix.data);
+        if (decoded[i].sku_prefix.len > 0) {
+            buffer_printf(line, " on %.*s*", (int)decoded[i].sku_prefix.len,
+                          (const char *)decoded[i].sku_prefix.data);
         }
     }
     buffer_printf(line, "%s", count == 0 ? "no roles" : "");

@@ -6,7 +6,7 @@
 
 #include "storage/file_check.h"
 
-bool survivor_is_sound(const struct survivor_check *check)
+bool survivor_state_is_intact(const struct survivor_check *check)
 {
     return check->problem.text[0] == '\0';
 }
@@ -38,7 +38,7 @@ bool survivor_check_records(struct survivor_check *check, const struct core *cor
     if (!log_tail_inspect(core, &check->log_loss, error)) {
         return false;
     }
-    if (!survivor_is_sound(check)) {
+    if (!survivor_state_is_intact(check)) {
         return true;
     }
     void *view = state->ops->view_open(state->state);
@@ -50,7 +50,7 @@ bool survivor_check_records(struct survivor_check *check, const struct core *cor
         error_set(&check->problem, "%s (violations in all: %" PRIu64 ")",
                   check->audit.violations[0], check->audit.violation_count);
     }
-    return is_read || !survivor_is_sound(check);
+    return is_read || !survivor_state_is_intact(check);
 }
 
 void survivor_check_print(const struct survivor_check *check, const struct core *core)
@@ -61,7 +61,7 @@ void survivor_check_print(const struct survivor_check *check, const struct core 
             printf("  the node had reported damage: %s\n", damage->message);
         }
     }
-    if (survivor_is_sound(check)) {
+    if (survivor_state_is_intact(check)) {
         printf("  verified: the state's files and records are sound\n");
     } else {
         printf("  THE STATE IS DAMAGED: %s\n", check->problem.text);

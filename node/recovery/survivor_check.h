@@ -29,7 +29,7 @@ bool survivor_check_files(struct survivor_check *check, const char *data, uint64
 bool survivor_check_records(struct survivor_check *check, const struct core *core,
                             struct error *error);
 
-bool survivor_is_sound(const struct survivor_check *check);
+bool survivor_state_is_intact(const struct survivor_check *check);
 /* Prints the result, and any damage that the node had recorded earlier. */
 void survivor_check_print(const struct survivor_check *check, const struct core *core);
 

@@ -6,7 +6,7 @@
  * address. A new caller evicts the least recently used account of its set that has no calls in
  * flight.
  *
- * Errors from reading a user's limits are handled by node_has_read.
+ * Errors from reading a user's limits are handled by node_check_state_read.
  */
 #include "call_limits.h"
 
@@ -184,7 +184,7 @@ static void load_limits(const struct call_limits *limits, struct account *accoun
         applier_is_busy(applier)) {
         return;
     }
-    if (!node_has_read(
+    if (!node_check_state_read(
             limits->peers->core,
             ledger_get_user(applier->ledger, bytes_of_string(name), &user, &found, &error) &&
                 (!found || ledger_limits_read(&user.limits, own)),

@@ -366,7 +366,7 @@ static void read_failed(struct state_read *read, enum read_failure failure)
     case READ_CANCELLED:
         fail_cancelled(pending->call);
         break;
-    case READ_TOO_EARLY:
+    case READ_INDEX_TIMEOUT:
         rpc_call_fail(pending->call,
                       rpc_call_deadline_ms(pending->call) != UINT64_MAX ? RPC_DEADLINE_EXCEEDED
                                                                         : RPC_UNAVAILABLE,

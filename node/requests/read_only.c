@@ -2,7 +2,8 @@
  * read_only.c - see read_only.h.
  *
  * The actor and the reason are read from the state for each rejected call. They are not cached,
- * because a read-only node has little other work. node_has_read handles a failure of that read.
+ * because a read-only node has little other work. node_check_state_read handles a failure of that
+ * read.
  */
 #include "read_only.h"
 
@@ -43,7 +44,8 @@ bool read_only_is_on(struct core *core, struct error *why)
         return true;
     }
     if (applier_is_busy(applier) || /* the state cannot be read while an entry is applied */
-        !node_has_read(core, ledger_get_settings(applier->ledger, &record, &error), &error)) {
+        !node_check_state_read(core, ledger_get_settings(applier->ledger, &record, &error),
+                               &error)) {
         error_set(why, "the ledger is read-only. To allow writes, run: " DISABLE_COMMAND);
         return true;
     }

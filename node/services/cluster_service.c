@@ -89,7 +89,7 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     response.digest_alarm = (char *)(uintptr_t)digests.alarm;
     response.ledger_version = peers->core->applier.facts.version;
     response.ledger_version_known = peers->core->config.ledger_version_known;
-    response.ledger_version_ready = core_version_known_to_all(peers->core);
+    response.ledger_version_ready = core_version_supported_by_all(peers->core);
     response.history_waits = peers->core->applier.facts.history_waits;
     core_clock_warning(peers->core, clock_warning);
     response.clock_warning = clock_warning;

@@ -48,7 +48,7 @@ void snapshot_service_take(void *context, struct rpc_call *call, struct bytes me
     take->snapshot.ended = snapshot_ended;
     take->requests = requests;
     take->call = call;
-    if (!snapshots_call(requests->core->snapshots, &take->snapshot, &error)) {
+    if (!snapshots_request(requests->core->snapshots, &take->snapshot, &error)) {
         rpc_call_fail(call, RPC_FAILED_PRECONDITION, "snapshot failed: %s", error.text);
         free(take);
     }

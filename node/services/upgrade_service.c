@@ -97,7 +97,7 @@ static void propose(struct requests *requests, struct rpc_call *call, unsigned v
  * are not ready. */
 static unsigned newest(const struct core *core)
 {
-    unsigned known = core_version_known_to_all(core);
+    unsigned known = core_version_supported_by_all(core);
     return known >= core->applier.facts.version ? known : core->config.ledger_version_known;
 }
 

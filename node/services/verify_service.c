@@ -93,9 +93,9 @@ static enum rpc_status status_of(enum audit_refusal why)
     switch (why) {
     case AUDIT_BUSY:
         return RPC_RESOURCE_EXHAUSTED;
-    case AUDIT_BEHIND:
+    case AUDIT_INDEX_PASSED:
         return RPC_OUT_OF_RANGE;
-    case AUDIT_GIVEN_UP:
+    case AUDIT_ABORTED:
         return RPC_UNAVAILABLE;
     case AUDIT_FAILED:
         break;
@@ -259,7 +259,7 @@ static void begin(struct verify_service *service, struct rpc_call *call, uint64_
     verify->is_auditing = audit_start(&verify->audit, service->requests->core, &why, &error);
     /* A node with a damaged state reports the known damage, even if the audit cannot start. */
     if (!verify->is_auditing &&
-        (why == AUDIT_BEHIND || damage_find(service->requests->core, DAMAGE_STATE) == NULL)) {
+        (why == AUDIT_INDEX_PASSED || damage_find(service->requests->core, DAMAGE_STATE) == NULL)) {
         rpc_call_fail(call, status_of(why), "%s", error.text);
         free(verify);
         return;

@@ -203,7 +203,7 @@ static void begin_failed(struct state_read *read, enum read_failure failure)
     case READ_CANCELLED:
         rpc_call_fail(watch->call, RPC_CANCELLED, "cancelled before it started");
         break;
-    case READ_TOO_EARLY:
+    case READ_INDEX_TIMEOUT:
         rpc_call_fail(watch->call, RPC_UNAVAILABLE,
                       "this node is behind and has applied only %" PRIu64 "; try another node",
                       core_applied_index(watch->requests->core));
@@ -292,7 +292,7 @@ static void feed(struct watch *watch)
         watch_free(watch);
         break;
     case WATCH_FAILED:
-        node_has_read(watch->requests->core, false, &error);
+        node_check_state_read(watch->requests->core, false, &error);
         rpc_call_fail(watch->call, RPC_UNAVAILABLE,
                       "this node cannot read its state; resume on another node");
         watch_free(watch);

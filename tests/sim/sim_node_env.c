@@ -165,7 +165,7 @@ static bool run_in_pool(void *context, struct pool_work *work, struct error *err
     return node_run_in_pool(context, work, error);
 }
 
-static void quiet(void *context)
+static void jobs_finished(void *context)
 {
     (void)context; /* whoever stops it waits for each piece of work (sim_node_stop) */
 }
@@ -450,5 +450,5 @@ const struct core_env node_env = {
     .run_in_pool = run_in_pool,
     .role_changed = role_changed,
     .warn = warn,
-    .quiet = quiet,
+    .jobs_finished = jobs_finished,
 };

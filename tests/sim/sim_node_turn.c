@@ -496,8 +496,8 @@ static void audit_ended(struct audit *audit)
     struct sim_node *node = (struct sim_node *)audit->core->env.context;
     /* One that waited for an entry was refused by the pool when that was there; or it was jumped
      * over by a snapshot. */
-    bool came_to_nothing = !audit->ok && (node->pool_refused || audit->why == AUDIT_BEHIND ||
-                                          audit->why == AUDIT_BUSY || audit->why == AUDIT_GIVEN_UP);
+    bool came_to_nothing = !audit->ok && (node->pool_refused || audit->why == AUDIT_INDEX_PASSED ||
+                                          audit->why == AUDIT_BUSY || audit->why == AUDIT_ABORTED);
     if (node->is_crashing || node->spoilt_from != 0 || came_to_nothing) {
         free(audit);
         return;

@@ -18,10 +18,10 @@ void contacts_note(struct contacts *contacts, uint64_t peer_id, uint64_t now_ms)
             oldest = i;
         }
     }
-    size_t place = contacts->count < LIMIT_PEERS_KNOWN ? contacts->count++ : oldest;
-    contacts->items[place].peer_id = peer_id;
-    contacts->items[place].heard_ms = now_ms;
-    contacts->items[place].disk = PEER_DISK_UNKNOWN;
+    size_t slot = contacts->count < LIMIT_PEERS_KNOWN ? contacts->count++ : oldest;
+    contacts->items[slot].peer_id = peer_id;
+    contacts->items[slot].heard_ms = now_ms;
+    contacts->items[slot].disk = PEER_DISK_UNKNOWN;
 }
 
 void contacts_note_disk(struct contacts *contacts, uint64_t peer_id, uint32_t reported)
@@ -81,7 +81,7 @@ bool contacts_allow_change(const struct contacts *contacts, const struct contact
 {
     bool changes_voters = false;
     size_t voters = 0;
-    size_t heard = 0;
+    size_t reachable = 0;
     uint64_t silent_id = 0;
     for (size_t i = 0; i < view->member_count; i++) {
         const struct replica_member *member = &view->members[i];
@@ -89,7 +89,7 @@ bool contacts_allow_change(const struct contacts *contacts, const struct contact
         changes_voters = changes_voters || votes != (member->role == REPLICA_VOTER);
         voters += votes;
         if (votes && contacts_is_reachable(contacts, view, member->id)) {
-            heard++;
+            reachable++;
         } else if (votes) {
             silent_id = member->id;
         }
@@ -110,14 +110,14 @@ bool contacts_allow_change(const struct contacts *contacts, const struct contact
                          "caught up",
                          change->id);
     }
-    if (heard * 2 > voters) {
+    if (reachable * 2 > voters) {
         return true;
     }
     return error_set(why,
                      "after this change only %zu of %zu voters would be reachable, so the cluster "
                      "would lose its quorum. Bring node %" PRIu64
                      " back first, or remove it instead",
-                     heard, voters, silent_id);
+                     reachable, voters, silent_id);
 }
 
 uint64_t contacts_successor(const struct contacts *contacts, const struct contacts_view *view,

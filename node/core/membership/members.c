@@ -62,7 +62,7 @@ static struct known_incarnation *find_known(struct core *core, uint64_t id)
 void core_note_registrations(struct core *core, uint64_t first_index, struct entry *const *entries,
                              size_t count)
 {
-    registrations_cut(&core->logged, first_index);
+    registrations_truncate(&core->logged, first_index);
     for (size_t i = 0; i < count; i++) {
         if (entries[i]->type == ENTRY_COMMAND) {
             registrations_note(&core->logged, entries[i]->index, entries[i]->data);
@@ -195,7 +195,7 @@ static uint64_t known_incarnation_of(struct core *core, uint64_t id)
     return known != NULL ? known->incarnation : 0;
 }
 
-static bool was_registered(const struct core *core, uint64_t id)
+static bool is_registration_proposed(const struct core *core, uint64_t id)
 {
     for (size_t i = 0; i < core->registered_count; i++) {
         if (core->registered[i] == id) {
@@ -205,7 +205,7 @@ static bool was_registered(const struct core *core, uint64_t id)
     return false;
 }
 
-static void note_registered(struct core *core, uint64_t id)
+static void note_registration_proposed(struct core *core, uint64_t id)
 {
     if (core->registered_count == LIMIT_PEERS_KNOWN) {
         core->registered_count =
@@ -263,14 +263,14 @@ void core_register_members(struct core *core)
     for (size_t i = 0; i < count; i++) {
         uint64_t id = members[i].id;
         uint64_t incarnation = known_incarnation_of(core, id);
-        if (incarnation == 0 || was_registered(core, id)) {
+        if (incarnation == 0 || is_registration_proposed(core, id)) {
             continue;
         }
         if (!is_registered(core, id) && !propose_registration(core, id, incarnation)) {
             core->registrations_postponed++;
             return; /* the proposer is full; retry at the next upkeep */
         }
-        note_registered(core, id);
+        note_registration_proposed(core, id);
     }
 }
 
@@ -288,7 +288,7 @@ static bool may_be_added(const struct core *core, const struct replica_change *c
     if (change->id == 0 || change->id > UINT32_MAX) {
         return error_set(why, "a node id must be from 1 to %u", UINT32_MAX);
     }
-    if ((is_registered(core, change->id) || was_registered(core, change->id)) &&
+    if ((is_registered(core, change->id) || is_registration_proposed(core, change->id)) &&
         !PLANTED(ID_GIVEN_AGAIN)) {
         return error_set(why,
                          "id %" PRIu64 " was used before, and reusing it could lose acknowledged "

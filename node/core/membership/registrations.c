@@ -43,7 +43,7 @@ void registrations_note(struct registrations *registrations, uint64_t index, str
     }
 }
 
-void registrations_cut(struct registrations *registrations, uint64_t index)
+void registrations_truncate(struct registrations *registrations, uint64_t index)
 {
     /* The items are in log order. */
     while (registrations->count > 0 &&

@@ -42,7 +42,7 @@ void registrations_free(struct registrations *registrations);
  * decoded is skipped; if it is ever committed, applying it stops the node. */
 void registrations_note(struct registrations *registrations, uint64_t index, struct bytes entry);
 /* Discards the registrations at `index` and later, because their entries were overwritten. */
-void registrations_cut(struct registrations *registrations, uint64_t index);
+void registrations_truncate(struct registrations *registrations, uint64_t index);
 /* Returns the incarnation from the node's first registration after `applied_index`, or 0 if there
  * is none. */
 uint64_t registrations_find(const struct registrations *registrations, uint64_t node_id,

@@ -11,18 +11,18 @@
 
 /* Discards the loaded entries from `index` on, because they were overwritten or are no longer in
  * the log. */
-static void cut(struct startup_load *found, uint64_t index)
+static void discard_from(struct startup_load *found, uint64_t index)
 {
     while (found->count > 0 && found->entries[found->count - 1]->index >= index) {
         entry_release(found->entries[--found->count]);
     }
-    registrations_cut(found->logged, index);
+    registrations_truncate(found->logged, index);
 }
 
 static bool load_record(void *context, const struct log_record *record, struct error *error)
 {
     struct startup_load *found = context;
-    cut(found, record->index);
+    discard_from(found, record->index);
     if (found->count > 0 && record->index != found->entries[found->count - 1]->index + 1) {
         /* log_store.h guarantees consecutive entries, so this should not happen. */
         return error_set(error, "entry %" PRIu64 " follows entry %" PRIu64, record->index,
@@ -100,7 +100,7 @@ static bool open_log(struct core *core, struct startup_load *found, struct error
     struct error torn = {0};
     core->log = log_store_open(&log, load_record, found, &torn, error);
     if (core->log == NULL && error->kind == ERROR_DAMAGED && trim_damage(core, &log, error)) {
-        cut(found, 0);
+        discard_from(found, 0);
         core->log = log_store_open(&log, load_record, found, &torn, error);
     }
     if (core->log != NULL && torn.text[0] != '\0') {
@@ -111,9 +111,9 @@ static bool open_log(struct core *core, struct startup_load *found, struct error
     }
     /* log_store_open may have reported entries that it then discarded because a snapshot replaces
      * them. */
-    cut(found, log_store_last_index(core->log) + 1);
+    discard_from(found, log_store_last_index(core->log) + 1);
     if (found->count > 0 && found->entries[0]->index < log_store_first_index(core->log)) {
-        cut(found, 0);
+        discard_from(found, 0);
     }
     return true;
 }

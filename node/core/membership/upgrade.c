@@ -29,7 +29,7 @@
 
 #include "base/planted.h"
 
-static unsigned known_to(const struct core *core, uint64_t id)
+static unsigned version_supported_by(const struct core *core, uint64_t id)
 {
     if (id == core->config.id) {
         return core->config.ledger_version_known;
@@ -53,12 +53,13 @@ static size_t member_versions(const struct core *core, struct member_version *ve
     struct replica_member members[LIMIT_NODES];
     size_t count = replica_members(core->replica, members, LIMIT_NODES);
     for (size_t i = 0; i < count; i++) {
-        versions[i] = (struct member_version){members[i].id, known_to(core, members[i].id)};
+        versions[i] =
+            (struct member_version){members[i].id, version_supported_by(core, members[i].id)};
     }
     return count;
 }
 
-unsigned core_version_known_to_all(const struct core *core)
+unsigned core_version_supported_by_all(const struct core *core)
 {
     struct member_version versions[LIMIT_NODES];
     size_t count = member_versions(core, versions);
@@ -75,11 +76,12 @@ bool core_may_raise_version(const struct core *core, unsigned version, struct er
 {
     struct member_version versions[LIMIT_NODES];
     size_t count = member_versions(core, versions);
-    unsigned now = core->applier.facts.version;
+    unsigned current_version = core->applier.facts.version;
     struct error list = {0};
     size_t len = 0;
-    if (version < now) {
-        return error_set(why, "the ledger version is %u and cannot be lowered to %u", now, version);
+    if (version < current_version) {
+        return error_set(why, "the ledger version is %u and cannot be lowered to %u",
+                         current_version, version);
     }
     for (size_t i = 0; i < count; i++) {
         if (versions[i].known >= version || len >= sizeof list.text) {
@@ -192,7 +194,7 @@ static void propose_raise(struct core *core, unsigned version)
     }
 }
 
-bool core_expects_raise(const struct core *core)
+bool core_expects_version_raise(const struct core *core)
 {
     const struct auto_raise *raise = &core->auto_raise;
     return core->applier.facts.version < core->config.ledger_version_known &&
@@ -200,23 +202,24 @@ bool core_expects_raise(const struct core *core)
            (raise->term != core->term || core_now_ms(core) - raise->since_ms < BOOTSTRAP_WAIT_MS);
 }
 
-void core_raise_new_ledger(struct core *core)
+void core_auto_raise_version(struct core *core)
 {
     struct auto_raise *raise = &core->auto_raise;
-    unsigned now = core->applier.facts.version;
-    unsigned to = core_version_known_to_all(core);
+    unsigned current_version = core->applier.facts.version;
+    unsigned target_version = core_version_supported_by_all(core);
     if (raise->term != core->term) {
         raise->term = core->term;
         raise->since_ms = core_now_ms(core);
     }
-    if (raise->version != 0 || raise->needs_operator || (to <= now && !core_expects_raise(core))) {
+    if (raise->version != 0 || raise->needs_operator ||
+        (target_version <= current_version && !core_expects_version_raise(core))) {
         return;
     }
     unsigned created_with = min_creator_version(core);
     raise->needs_operator =
-        created_with <= now; /* permanent, because `created_with` can only decrease */
-    to = created_with < to ? created_with : to;
-    if (all_are_registered(core) && to > now) {
-        propose_raise(core, to);
+        created_with <= current_version; /* permanent, because `created_with` can only decrease */
+    target_version = created_with < target_version ? created_with : target_version;
+    if (all_are_registered(core) && target_version > current_version) {
+        propose_raise(core, target_version);
     }
 }

@@ -12,7 +12,7 @@
 
 /* Returns the newest version that all members support, or 0 if a member has not reported its
  * version. */
-unsigned core_version_known_to_all(const struct core *core);
+unsigned core_version_supported_by_all(const struct core *core);
 /* Returns true if the ledger may be raised to `version`. Otherwise sets `why`, which lists the
  * members that are not ready. */
 bool core_may_raise_version(const struct core *core, unsigned version, struct error *why);
@@ -27,9 +27,9 @@ void core_fill_raise_version(struct proposal *proposal, unsigned version);
 uint64_t core_new_incarnation(uint64_t random, unsigned version_known);
 /* Proposes a raise if the cluster is new and all members are ready. core_upkeep calls this on a
  * leader whose barrier is applied. */
-void core_raise_new_ledger(struct core *core);
+void core_auto_raise_version(struct core *core);
 /* Returns true if this leader is about to raise the version automatically, or cannot rule that out
  * yet. */
-bool core_expects_raise(const struct core *core);
+bool core_expects_version_raise(const struct core *core);
 
 #endif

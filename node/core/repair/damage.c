@@ -156,7 +156,7 @@ static void find_file(const char *directory, const char *message, char file[DAMA
 
 /* Removes the advice at the end of a storage error, even if the advice is truncated. The advice is
  * meant for a node that has to stop, not for one that repairs itself. */
-static void cut_advice(char *message)
+static void strip_advice(char *message)
 {
     static const char *const advices[] = {"; " ADVICE_STATE_LOST, "; " ADVICE_NODE_LOST,
                                           "; put it back", "; put back"};
@@ -179,7 +179,7 @@ void damage_or_fail(struct core *core, enum damage_source source, const struct e
     }
     struct error finding = *error;
     char file[DAMAGE_FILE_BYTES];
-    cut_advice(finding.text);
+    strip_advice(finding.text);
     find_file(data_directory_state_path(core->directory), finding.text, file);
     damage_report(core, DAMAGE_STATE, source, core->state_generation, file, finding.text);
     if (source == DAMAGE_BY_USE && replica_members(core->replica, NULL, 0) < 2) {
@@ -197,7 +197,7 @@ bool damage_report_log_read(struct core *core, const struct error *error)
     }
     struct error finding = *error;
     char *file = log_store_segment_path(core->log, damage.segment);
-    cut_advice(finding.text);
+    strip_advice(finding.text);
     damage_report(core, DAMAGE_LOG_SEGMENT, DAMAGE_BY_USE, damage.segment, file, finding.text);
     free(file);
     return true;

@@ -8,8 +8,8 @@
 
 #include "core/core.h"
 
-static bool report(struct core *core, uint64_t term, const struct error *finding,
-                   struct error *error)
+static bool report_loss(struct core *core, uint64_t term, const struct error *finding,
+                        struct error *error)
 {
     damage_report(core, DAMAGE_LOG_TAIL, DAMAGE_BY_SCAN, term,
                   data_directory_log_path(core->directory), finding->text);
@@ -40,18 +40,18 @@ bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct er
                   "%s may have lost entries: a peer has seen this node with a later log mark; the "
                   "data directory was replaced by an older copy, or its file log-mark was lost",
                   data_directory_log_path(core->directory));
-        return report(core, term, &finding, error);
+        return report_loss(core, term, &finding, error);
     }
     error_set(&finding,
               "%s has lost entries: this node acknowledged entry %" PRIu64
               " to the leader, but no longer has it; the data directory may have been replaced by "
               "an older copy",
               data_directory_log_path(core->directory), index);
-    return report(core, term, &finding, error);
+    return report_loss(core, term, &finding, error);
 }
 
-bool log_tail_remind(struct core *core, uint64_t peer_id, uint64_t sequence, uint64_t term,
-                     struct error *error)
+bool log_tail_check_peer_mark(struct core *core, uint64_t peer_id, uint64_t sequence, uint64_t term,
+                              struct error *error)
 {
     if (sequence <= core->log_tail.found_sequence || term <= core->config.accepted_loss_term) {
         return true;
@@ -76,11 +76,11 @@ static bool shows_loss(const struct core *core, struct log_end marked, struct er
     return true;
 }
 
-static bool compare(struct core *core, struct log_end marked, struct error *error)
+static bool check_against_mark(struct core *core, struct log_end marked, struct error *error)
 {
     struct error finding;
     return !shows_loss(core, marked, &finding) ||
-           report(core, data_directory_term(core->directory), &finding, error);
+           report_loss(core, data_directory_term(core->directory), &finding, error);
 }
 
 bool log_tail_inspect(const struct core *core, struct error *finding, struct error *error)
@@ -144,7 +144,7 @@ bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error)
     watch->found_sequence =
         log_mark_sequence(watch->mark) + (log_mark_valid_slots(watch->mark) == 1);
     /* Record any damage before lowering the mark. */
-    if (!compare(core, found, error) || !align_mark(watch, found, error)) {
+    if (!check_against_mark(core, found, error) || !align_mark(watch, found, error)) {
         return false;
     }
     watch->ok = true;

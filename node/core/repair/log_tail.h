@@ -48,8 +48,8 @@ bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct er
 /* Handles a peer's report of the last mark (`sequence` and `term`) that it saw from an earlier run
  * of this node. If this node started with a lower sequence number, its data directory is an older
  * copy, and the node abstains from elections. Returns false on a fatal error. */
-bool log_tail_remind(struct core *core, uint64_t peer_id, uint64_t sequence, uint64_t term,
-                     struct error *error);
+bool log_tail_check_peer_mark(struct core *core, uint64_t peer_id, uint64_t sequence, uint64_t term,
+                              struct error *error);
 /* Updates the mark, and clears the damage when the replica has caught up. */
 void log_tail_upkeep(struct core *core);
 /* Stores the final mark. No entries may be appended afterwards. */

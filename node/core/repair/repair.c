@@ -123,7 +123,7 @@ static void report_no_source(struct core *core)
 
 /* Starts fetching an offered copy, or waits until the log has reached it. Returns false if the
  * offer is unusable. */
-static bool take_offer(struct core *core, uint64_t peer_id, const struct repair_reply *reply)
+static bool handle_offer(struct core *core, uint64_t peer_id, const struct repair_reply *reply)
 {
     struct error error;
     struct error status;
@@ -152,7 +152,7 @@ static bool take_offer(struct core *core, uint64_t peer_id, const struct repair_
     return true;
 }
 
-void repair_take_reply(struct core *core, uint64_t peer_id, const struct repair_reply *reply)
+void repair_handle_reply(struct core *core, uint64_t peer_id, const struct repair_reply *reply)
 {
     struct repair *repair = &core->repair;
     if (!repair->is_asking || peer_id != repair->asked_id || !fetching_is_idle(core->fetching) ||
@@ -163,7 +163,7 @@ void repair_take_reply(struct core *core, uint64_t peer_id, const struct repair_
     repair->unanswered = 0;
     repair->next_ask_ms = core_now_ms(core) + POLL_MS;
     bool is_useful = reply->answer == REPAIR_PREPARING ||
-                     (reply->answer == REPAIR_OFFER && take_offer(core, peer_id, reply));
+                     (reply->answer == REPAIR_OFFER && handle_offer(core, peer_id, reply));
     if (!is_useful) {
         repair->is_asking = false;
         repair->next_ask_ms = 0;
@@ -183,7 +183,7 @@ void repair_note_full_disk(struct core *core, uint64_t free_bytes, uint64_t miss
     set_status(core, &status);
 }
 
-static void end_pause_if_space(struct core *core)
+static void resume_if_space_freed(struct core *core)
 {
     struct repair *repair = &core->repair;
     uint64_t free_bytes;
@@ -211,7 +211,7 @@ static uint64_t next_member(const struct core *core, uint64_t after)
     return next;
 }
 
-static void ask(struct core *core)
+static void request_next_copy(struct core *core)
 {
     struct repair *repair = &core->repair;
     if (repair->is_asking && repair->unanswered == MAX_UNANSWERED) {
@@ -284,10 +284,10 @@ void repair_upkeep(struct core *core)
         repair->staged_ms = 0;
     }
     if (is_damaged && fetching_is_idle(core->fetching)) {
-        end_pause_if_space(core);
+        resume_if_space_freed(core);
         if (core_now_ms(core) >= repair->next_ask_ms) {
             repair->needed_bytes = 0;
-            ask(core);
+            request_next_copy(core);
         }
     }
     if (is_damaged) {

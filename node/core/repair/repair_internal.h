@@ -11,7 +11,7 @@ struct repair_reply {
 };
 
 /* repair.c */
-void repair_take_reply(struct core *core, uint64_t peer_id, const struct repair_reply *reply);
+void repair_handle_reply(struct core *core, uint64_t peer_id, const struct repair_reply *reply);
 /* Returns the member's latest answer during this repair. */
 enum repair_answer repair_answer_of(const struct core *core, uint64_t peer_id);
 

@@ -16,12 +16,13 @@
 /* These durations are in election timeouts. */
 #define SWITCH_TIMEOUT 4 /* maximum time that a staged copy waits for the transfer */
 /* A follower that needs a snapshot causes a new request at least this often. */
-#define SNAPSHOT_INTEREST 8
+#define SNAPSHOT_REQUEST_LIFETIME 8
 /* Minimum gap between leadership transfers made for a follower that needs a snapshot. Each transfer
  * delays commands. */
 #define SNAPSHOT_PAUSE 10
 
-_Static_assert(SNAPSHOT_INTEREST > REPLICA_OFFER_ELECTION_TIMEOUTS, "or the need is forgotten");
+_Static_assert(SNAPSHOT_REQUEST_LIFETIME > REPLICA_OFFER_ELECTION_TIMEOUTS,
+               "or the need is forgotten");
 
 static uint64_t timeouts_ms(const struct core *core, unsigned count)
 {
@@ -101,7 +102,7 @@ static bool blocks_a_follower(const struct core *core)
     const struct repair *repair = &core->repair;
     uint64_t now_ms = core_now_ms(core);
     return repair->refused_snapshot_ms != 0 && now_ms >= repair->next_transfer_ms &&
-           now_ms - repair->refused_snapshot_ms < timeouts_ms(core, SNAPSHOT_INTEREST) &&
+           now_ms - repair->refused_snapshot_ms < timeouts_ms(core, SNAPSHOT_REQUEST_LIFETIME) &&
            fetching_is_idle(core->fetching);
 }
 

@@ -15,7 +15,7 @@
 static const struct hash128 copy_name = {.low = 1};
 static const struct hash128 entry_name = {.low = 2};
 
-static void request(struct core *core, uint64_t peer_id, struct hash128 name, uint64_t offset)
+static void send_request(struct core *core, uint64_t peer_id, struct hash128 name, uint64_t offset)
 {
     const struct peer_message ask = {
         .type = PEER_CHECKPOINT_ASK,
@@ -28,7 +28,7 @@ static void request(struct core *core, uint64_t peer_id, struct hash128 name, ui
 
 void repair_request_copy(struct core *core, uint64_t peer_id, uint64_t min_index)
 {
-    request(core, peer_id, copy_name, min_index);
+    send_request(core, peer_id, copy_name, min_index);
 }
 
 static void append_entry(struct core *core)
@@ -43,7 +43,7 @@ void repair_request_entry(struct core *core)
     if (core_leads(core)) {
         append_entry(core);
     } else if (core->leader_id != 0) {
-        request(core, core->leader_id, entry_name, 0);
+        send_request(core, core->leader_id, entry_name, 0);
     }
 }
 
@@ -130,7 +130,7 @@ bool repair_receive(struct core *core, uint64_t peer_id, const struct peer_messa
         answer(core, peer_id, message->checkpoint_ask.offset);
     } else {
         const struct repair_reply reply = decode_reply(message->checkpoint_part.data);
-        repair_take_reply(core, peer_id, &reply);
+        repair_handle_reply(core, peer_id, &reply);
     }
     return true;
 }

@@ -51,7 +51,7 @@ struct backups {
     struct progress *progress; /* one element per file */
     struct checkpoint_reader *reader;
     struct buffer finished; /* encoded description with checksums; empty until backups_finish */
-    uint64_t asked_ms;
+    uint64_t last_request_ms;
 
     /* Arguments and results of the job in the pool. */
     struct backup_wait *wait;
@@ -127,7 +127,7 @@ static void end_work(struct backups *backups, enum backups_phase phase)
     struct backup_wait *wait = backups->wait;
     backups->phase = phase;
     backups->wait = NULL;
-    backups->asked_ms = core_now_ms(core);
+    backups->last_request_ms = core_now_ms(core);
     if (!backups->ok) {
         damage_or_fail(core, DAMAGE_BY_SCAN, &backups->error);
     }
@@ -183,7 +183,7 @@ static bool identify_tables(struct backups *backups)
     return ok;
 }
 
-static void take(struct pool_work *work)
+static void create_checkpoint(struct pool_work *work)
 {
     struct backups *backups = (struct backups *)work;
     const struct core *core = backups->core;
@@ -197,7 +197,7 @@ static void take(struct pool_work *work)
         identify_tables(backups);
 }
 
-static void take_done(struct pool_work *work)
+static void create_checkpoint_done(struct pool_work *work)
 {
     struct backups *backups = (struct backups *)work;
     struct backup_description *description = &backups->description;
@@ -213,9 +213,9 @@ static void take_done(struct pool_work *work)
     end_work(backups, BACKUPS_HELD);
 }
 
-static bool is_wanted(const struct backups *backups)
+static bool is_client_active(const struct backups *backups)
 {
-    return backups->reader != NULL && core_now_ms(backups->core) - backups->asked_ms <
+    return backups->reader != NULL && core_now_ms(backups->core) - backups->last_request_ms <
                                           backups->core->config.checkpoint_kept_ms;
 }
 
@@ -225,7 +225,7 @@ static bool may_begin(const struct backups *backups, struct error *why)
     if (!core_is_working(core)) {
         return error_set(why, "this node is stopping");
     }
-    if (backups->phase == BACKUPS_TAKING || backups->wait != NULL || is_wanted(backups)) {
+    if (backups->phase == BACKUPS_TAKING || backups->wait != NULL || is_client_active(backups)) {
         return error_set(
             why,
             "another backup of this node is in progress, or was active in the last %" PRIu64
@@ -263,7 +263,7 @@ bool backups_begin(struct backups *backups, struct backup_wait *wait, struct err
     if (backups->phase == BACKUPS_REMOVING) {
         return true; /* remove_done starts the backup */
     }
-    if (!start_work(backups, BACKUPS_TAKING, take, take_done, why)) {
+    if (!start_work(backups, BACKUPS_TAKING, create_checkpoint, create_checkpoint_done, why)) {
         backups->wait = NULL;
         return false;
     }
@@ -280,9 +280,9 @@ struct hash128 backups_name(const struct backups *backups)
 const struct backup_description *backups_find(const struct backups *backups, struct hash128 name)
 {
     /* The description must not be read during BACKUPS_TAKING, when a pool thread writes it. */
-    bool is_there = backups->phase != BACKUPS_TAKING && backups->progress != NULL &&
-                    hash128_equal(backups->name, name);
-    return is_there ? &backups->description : NULL;
+    bool exists = backups->phase != BACKUPS_TAKING && backups->progress != NULL &&
+                  hash128_equal(backups->name, name);
+    return exists ? &backups->description : NULL;
 }
 
 static bool refuse_gone(struct error *why)
@@ -331,7 +331,7 @@ bool backups_read(struct backups *backups, struct hash128 name, size_t file, uin
     backups->file = file;
     backups->offset = offset;
     backups->max_bytes = max_bytes;
-    backups->asked_ms = core_now_ms(backups->core);
+    backups->last_request_ms = core_now_ms(backups->core);
     backups->wait = wait;
     if (!start_work(backups, BACKUPS_READING, read_part, read_part_done, why)) {
         backups->wait = NULL;
@@ -394,7 +394,8 @@ bool backups_finish(struct backups *backups, struct hash128 name, struct bytes *
 void backups_abandon(struct backups *backups, struct hash128 name)
 {
     if (backups_find(backups, name) != NULL) { /* make the idle timeout expire now */
-        backups->asked_ms = core_now_ms(backups->core) - backups->core->config.checkpoint_kept_ms;
+        backups->last_request_ms =
+            core_now_ms(backups->core) - backups->core->config.checkpoint_kept_ms;
     }
 }
 
@@ -405,12 +406,13 @@ static void remove_files(struct pool_work *work)
 
 /* Starts a backup that was requested while the previous one was being removed. If it cannot start,
  * fails the request and returns false. */
-static bool take_next(struct backups *backups)
+static bool start_queued_backup(struct backups *backups)
 {
     struct backup_wait *next = backups->wait;
     const struct core *core = backups->core;
     if (core_is_working(core) && !core_is_halted(core) && !fetching_is_staged(core->fetching) &&
-        start_work(backups, BACKUPS_TAKING, take, take_done, &next->error)) {
+        start_work(backups, BACKUPS_TAKING, create_checkpoint, create_checkpoint_done,
+                   &next->error)) {
         return true;
     }
     backups->wait = NULL;
@@ -426,7 +428,7 @@ static void remove_done(struct pool_work *work)
     struct backups *backups = (struct backups *)work;
     bool is_removed = backups->ok;
     backups->has_leftovers = !is_removed;
-    if (is_removed && backups->wait != NULL && take_next(backups)) {
+    if (is_removed && backups->wait != NULL && start_queued_backup(backups)) {
         core_work_ended(backups->core);
         return;
     }
@@ -437,7 +439,7 @@ static void remove_done(struct pool_work *work)
 void backups_upkeep(struct backups *backups)
 {
     struct error ignored; /* if the pool refuses the job, the next upkeep retries */
-    bool is_needed = is_wanted(backups) && backups->finished.len == 0 &&
+    bool is_needed = is_client_active(backups) && backups->finished.len == 0 &&
                      !disk_watch_is_low(backups->core->disk_watch);
     if (backups->phase == BACKUPS_HELD && !is_needed) {
         close_reader(backups);

@@ -33,27 +33,27 @@ void checkpoint_server_offer(struct checkpoint_server *server, char *path, uint6
 bool checkpoint_server_is_busy(const struct checkpoint_server *server)
 {
     for (size_t i = 0; i < LIMIT_CHECKPOINT_READERS; i++) {
-        if (server->readings[i].is_busy) {
+        if (server->slots[i].is_busy) {
             return true;
         }
     }
     return false;
 }
 
-static void free_reading(struct checkpoint_reading *reading)
+static void free_slot(struct checkpoint_slot *slot)
 {
-    assert(!reading->is_busy);
-    if (reading->reader != NULL) {
-        checkpoint_reader_close(reading->reader);
+    assert(!slot->is_busy);
+    if (slot->reader != NULL) {
+        checkpoint_reader_close(slot->reader);
     }
-    *reading = (struct checkpoint_reading){0};
+    *slot = (struct checkpoint_slot){0};
 }
 
 char *checkpoint_server_withdraw(struct checkpoint_server *server)
 {
     char *path = server->path;
     for (size_t i = 0; i < LIMIT_CHECKPOINT_READERS; i++) {
-        free_reading(&server->readings[i]);
+        free_slot(&server->slots[i]);
     }
     checkpoint_list_free(&server->list);
     buffer_free(&server->encoded);
@@ -97,77 +97,77 @@ static void send_list(const struct checkpoint_server *server, uint64_t peer_id,
 /* Updates the checksum of a file that is read sequentially, and compares it with the file list
  * after the last part. Only this node can tell that its file has changed since the list was
  * made. */
-static bool check_sum(struct checkpoint_reading *reading)
+static bool update_checksum(struct checkpoint_slot *slot)
 {
-    const struct checkpoint_server *server = reading->server;
-    const struct checkpoint_file *file = &server->list.files[reading->file - 1];
-    if (reading->offset == 0) {
-        reading->sum_file = reading->file;
-        reading->sum_offset = 0;
-        reading->sum = 0;
+    const struct checkpoint_server *server = slot->server;
+    const struct checkpoint_file *file = &server->list.files[slot->file - 1];
+    if (slot->offset == 0) {
+        slot->sum_file = slot->file;
+        slot->sum_offset = 0;
+        slot->sum = 0;
     }
-    if (reading->sum_file != reading->file || reading->sum_offset != reading->offset) {
+    if (slot->sum_file != slot->file || slot->sum_offset != slot->offset) {
         return true; /* a repeated part, or the file was begun in another slot */
     }
-    reading->sum = crc32c(reading->sum, reading->data.data, reading->data.len);
-    reading->sum_offset += reading->data.len;
-    return reading->sum_offset < file->size || reading->sum == file->crc ||
-           error_refuse(&reading->error, ERROR_DAMAGED,
+    slot->sum = crc32c(slot->sum, slot->data.data, slot->data.len);
+    slot->sum_offset += slot->data.len;
+    return slot->sum_offset < file->size || slot->sum == file->crc ||
+           error_refuse(&slot->error, ERROR_DAMAGED,
                         "%s/%s is damaged: it has changed since the snapshot was taken",
                         server->path, file->name);
 }
 
 static void read_part(struct pool_work *work)
 {
-    struct checkpoint_reading *reading = (struct checkpoint_reading *)work;
-    if (checkpoint_reader_read(reading->reader, reading->file - 1, reading->offset,
-                               reading->max_bytes, &reading->data, &reading->error)) {
-        reading->ok = check_sum(reading);
+    struct checkpoint_slot *slot = (struct checkpoint_slot *)work;
+    if (checkpoint_reader_read(slot->reader, slot->file - 1, slot->offset, slot->max_bytes,
+                               &slot->data, &slot->error)) {
+        slot->ok = update_checksum(slot);
     } else {
-        reading->error.kind = ERROR_OTHER; /* an I/O error is fatal, as for any read of the state */
+        slot->error.kind = ERROR_OTHER; /* an I/O error is fatal, as for any read of the state */
     }
 }
 
 static void read_part_done(struct pool_work *work)
 {
-    struct checkpoint_reading *reading = (struct checkpoint_reading *)work;
-    struct checkpoint_server *server = reading->server;
+    struct checkpoint_slot *slot = (struct checkpoint_slot *)work;
+    struct checkpoint_server *server = slot->server;
     struct core *core = server->core;
-    reading->is_busy = false;
-    if (!reading->ok) {
-        buffer_free(&reading->data);
-        damage_or_fail(core, DAMAGE_BY_SCAN, &reading->error);
+    slot->is_busy = false;
+    if (!slot->ok) {
+        buffer_free(&slot->data);
+        damage_or_fail(core, DAMAGE_BY_SCAN, &slot->error);
     } else if (core_is_working(core)) {
         const struct peer_message ask = {
             .type = PEER_CHECKPOINT_ASK,
             .checkpoint_ask = {.checkpoint = server->name,
-                               .file = reading->file,
-                               .offset = reading->offset},
+                               .file = slot->file,
+                               .offset = slot->offset},
         };
-        send_part(server, reading->peer_id, &ask, server->list.files[reading->file - 1].size,
-                  &reading->data);
+        send_part(server, slot->peer_id, &ask, server->list.files[slot->file - 1].size,
+                  &slot->data);
     } else {
-        buffer_free(&reading->data);
+        buffer_free(&slot->data);
     }
     core_work_ended(core);
 }
 
 /* Returns the peer's slot, or else reassigns the least recently used idle slot. Returns NULL if the
  * peer's slot is busy, or if all slots are. */
-static struct checkpoint_reading *find_reading(struct checkpoint_server *server, uint64_t peer_id)
+static struct checkpoint_slot *find_slot(struct checkpoint_server *server, uint64_t peer_id)
 {
-    struct checkpoint_reading *oldest = NULL;
+    struct checkpoint_slot *oldest = NULL;
     for (size_t i = 0; i < LIMIT_CHECKPOINT_READERS; i++) {
-        struct checkpoint_reading *reading = &server->readings[i];
-        if (reading->peer_id == peer_id) {
-            return reading->is_busy ? NULL : reading;
+        struct checkpoint_slot *slot = &server->slots[i];
+        if (slot->peer_id == peer_id) {
+            return slot->is_busy ? NULL : slot;
         }
-        if (!reading->is_busy && (oldest == NULL || reading->asked_ms < oldest->asked_ms)) {
-            oldest = reading;
+        if (!slot->is_busy && (oldest == NULL || slot->asked_ms < oldest->asked_ms)) {
+            oldest = slot;
         }
     }
     if (oldest != NULL) {
-        free_reading(oldest);
+        free_slot(oldest);
         oldest->server = server;
         oldest->peer_id = peer_id;
         oldest->reader =
@@ -176,66 +176,66 @@ static struct checkpoint_reading *find_reading(struct checkpoint_server *server,
     return oldest;
 }
 
-static void begin_reading(struct checkpoint_server *server, uint64_t peer_id,
-                          const struct peer_message *ask, size_t max_bytes)
+static void start_read(struct checkpoint_server *server, uint64_t peer_id,
+                       const struct peer_message *ask, size_t max_bytes)
 {
     struct error ignored;
-    struct checkpoint_reading *reading = find_reading(server, peer_id);
-    if (reading == NULL) {
+    struct checkpoint_slot *slot = find_slot(server, peer_id);
+    if (slot == NULL) {
         return;
     }
-    reading->work = (struct pool_work){read_part, read_part_done};
-    reading->asked_ms = server->asked_ms;
-    reading->file = ask->checkpoint_ask.file;
-    reading->offset = ask->checkpoint_ask.offset;
-    reading->max_bytes = max_bytes;
-    reading->ok = false;
-    reading->error = (struct error){0};
-    buffer_clear(&reading->data);
-    reading->is_busy = core_work_start(server->core, &reading->work, &ignored);
+    slot->work = (struct pool_work){read_part, read_part_done};
+    slot->asked_ms = server->asked_ms;
+    slot->file = ask->checkpoint_ask.file;
+    slot->offset = ask->checkpoint_ask.offset;
+    slot->max_bytes = max_bytes;
+    slot->ok = false;
+    slot->error = (struct error){0};
+    buffer_clear(&slot->data);
+    slot->is_busy = core_work_start(server->core, &slot->work, &ignored);
 }
 
 static void check_files(struct pool_work *work)
 {
-    struct checkpoint_reading *reading = (struct checkpoint_reading *)work;
-    const struct core_env *env = &reading->server->core->env;
-    reading->ok = env->check_state(env->context, reading->server->path, &reading->error);
+    struct checkpoint_slot *slot = (struct checkpoint_slot *)work;
+    const struct core_env *env = &slot->server->core->env;
+    slot->ok = env->check_state(env->context, slot->server->path, &slot->error);
 }
 
 static void check_files_done(struct pool_work *work)
 {
-    struct checkpoint_reading *reading = (struct checkpoint_reading *)work;
-    struct core *core = reading->server->core;
-    reading->is_busy = false;
-    if (reading->ok) {
-        error_set(&reading->error,
+    struct checkpoint_slot *slot = (struct checkpoint_slot *)work;
+    struct core *core = slot->server->core;
+    slot->is_busy = false;
+    if (slot->ok) {
+        error_set(&slot->error,
                   "node %" PRIu64 " rejected this node's snapshot as damaged, but the local files "
                   "are intact; check the disk of that node",
-                  reading->peer_id);
+                  slot->peer_id);
     }
-    if (!reading->ok && reading->error.kind == ERROR_DAMAGED) {
-        damage_or_fail(core, DAMAGE_BY_SCAN, &reading->error);
+    if (!slot->ok && slot->error.kind == ERROR_DAMAGED) {
+        damage_or_fail(core, DAMAGE_BY_SCAN, &slot->error);
     } else {
-        core->env.warn(core->env.context, "snapshot", reading->error.text);
+        core->env.warn(core->env.context, "snapshot", slot->error.text);
     }
     core_work_ended(core);
 }
 
-static void take_notice(struct checkpoint_server *server, uint64_t peer_id)
+static void handle_damage_notice(struct checkpoint_server *server, uint64_t peer_id)
 {
     if (server->is_checked || server->is_held || server->core->env.check_state == NULL) {
         return;
     }
-    struct checkpoint_reading *reading = find_reading(server, peer_id);
-    if (reading != NULL) {
+    struct checkpoint_slot *slot = find_slot(server, peer_id);
+    if (slot != NULL) {
         struct error ignored; /* if the pool refuses the job, the peer repeats its notice */
-        reading->work = (struct pool_work){check_files, check_files_done};
-        reading->is_busy = core_work_start(server->core, &reading->work, &ignored);
-        server->is_checked = reading->is_busy;
+        slot->work = (struct pool_work){check_files, check_files_done};
+        slot->is_busy = core_work_start(server->core, &slot->work, &ignored);
+        server->is_checked = slot->is_busy;
     }
 }
 
-static bool is_range(const struct checkpoint_server *server, const struct peer_message *ask)
+static bool is_valid_range(const struct checkpoint_server *server, const struct peer_message *ask)
 {
     uint32_t file = ask->checkpoint_ask.file;
     return file <= server->list.count &&
@@ -245,8 +245,9 @@ static bool is_range(const struct checkpoint_server *server, const struct peer_m
 void checkpoint_server_answer(struct checkpoint_server *server, uint64_t peer_id,
                               const struct peer_message *ask)
 {
-    uint32_t asked = ask->checkpoint_ask.max_bytes;
-    size_t max_bytes = asked < LIMIT_CHECKPOINT_PART_BYTES ? asked : LIMIT_CHECKPOINT_PART_BYTES;
+    uint32_t requested_bytes = ask->checkpoint_ask.max_bytes;
+    size_t max_bytes = requested_bytes < LIMIT_CHECKPOINT_PART_BYTES ? requested_bytes
+                                                                     : LIMIT_CHECKPOINT_PART_BYTES;
     if (server->path == NULL || !repair_may_offer_state(server->core) ||
         !hash128_equal(server->name, ask->checkpoint_ask.checkpoint)) {
         send_part(server, peer_id, ask, 0, NULL);
@@ -254,12 +255,12 @@ void checkpoint_server_answer(struct checkpoint_server *server, uint64_t peer_id
     }
     server->asked_ms = core_now_ms(server->core);
     if (max_bytes == 0) {
-        take_notice(server, peer_id);
+        handle_damage_notice(server, peer_id);
         return;
     }
     if (ask->checkpoint_ask.file == 0) {
         send_list(server, peer_id, ask, max_bytes);
-    } else if (is_range(server, ask) && !server->is_held) {
-        begin_reading(server, peer_id, ask, max_bytes);
+    } else if (is_valid_range(server, ask) && !server->is_held) {
+        start_read(server, peer_id, ask, max_bytes);
     }
 }

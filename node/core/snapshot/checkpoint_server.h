@@ -29,7 +29,7 @@ struct core;
 struct checkpoint_server;
 
 /* The read state for one peer that is fetching the checkpoint. */
-struct checkpoint_reading {
+struct checkpoint_slot {
     struct pool_work work; /* must be the first member */
     struct checkpoint_server *server;
     uint64_t peer_id; /* 0 if the slot is free */
@@ -58,7 +58,7 @@ struct checkpoint_server {
     uint64_t asked_ms;     /* time of the last request */
     bool is_held;          /* if set, no new reads are started */
     bool is_checked;       /* a damage notice has already triggered a check of this checkpoint */
-    struct checkpoint_reading readings[LIMIT_CHECKPOINT_READERS];
+    struct checkpoint_slot slots[LIMIT_CHECKPOINT_READERS];
 };
 
 /* Starts serving the checkpoint at `path`, whose applied index is `index`. Takes ownership of

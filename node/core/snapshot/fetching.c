@@ -88,13 +88,13 @@ bool fetching_is_staged(const struct fetching *fetching)
     return fetching->phase == FETCHING_STAGED || fetching->phase == FETCHING_INSTALLING;
 }
 
-static void begin(struct fetching *fetching);
+static void begin_fetch(struct fetching *fetching);
 
 /* Submits the current job. If the pool refuses it, the next upkeep retries. */
 static void start_step(struct fetching *fetching)
 {
     struct error ignored;
-    fetching->is_refused = !core_work_start(fetching->core, &fetching->work, &ignored);
+    fetching->needs_resubmit = !core_work_start(fetching->core, &fetching->work, &ignored);
 }
 
 void fetching_run_step(struct fetching *fetching, enum fetching_phase phase,
@@ -109,7 +109,7 @@ void fetching_run_step(struct fetching *fetching, enum fetching_phase phase,
 
 /* ---- aborting and cleaning up ---- */
 
-static void give_up(struct fetching *fetching, const char *why)
+static void abort_fetch(struct fetching *fetching, const char *why)
 {
     struct core *core = fetching->core;
     struct error warning;
@@ -137,9 +137,9 @@ static void clean(struct pool_work *work)
     }
 }
 
-static bool is_held(const struct fetching *fetching)
+static bool is_paused(const struct fetching *fetching)
 {
-    return core_now_ms(fetching->core) < fetching->held_until_ms;
+    return core_now_ms(fetching->core) < fetching->paused_until_ms;
 }
 
 static void clean_done(struct pool_work *work)
@@ -150,11 +150,11 @@ static void clean_done(struct pool_work *work)
     fetching->old_checkpoint = NULL;
     fetching->has_leftovers = false;
     fetching->has_switched = false;
-    fetching->phase = is_held(fetching) ? FETCHING_WAITING : FETCHING_IDLE;
+    fetching->phase = is_paused(fetching) ? FETCHING_WAITING : FETCHING_IDLE;
     if (!fetching->ok) {
         core_fail(core, &fetching->error);
     } else if (fetching->next.peer_id != 0 && core_is_working(core)) {
-        begin(fetching);
+        begin_fetch(fetching);
     }
     core_work_ended(core);
 }
@@ -166,14 +166,14 @@ void fetching_clean(struct fetching *fetching)
 
 void fetching_drop_staged(struct fetching *fetching)
 {
-    snapshots_release(fetching->core->snapshots);
+    snapshots_resume(fetching->core->snapshots);
     fetching_free_transfer(fetching);
     fetching_clean(fetching);
 }
 
 /* ---- requests ---- */
 
-static void ask(struct fetching *fetching)
+static void send_request(struct fetching *fetching)
 {
     struct core *core = fetching->core;
     const struct peer_message request = {
@@ -196,8 +196,8 @@ static void request_part(struct fetching *fetching, enum fetching_phase phase, u
     fetching->phase = phase;
     fetching->file = file;
     fetching->offset = offset;
-    fetching->asks = 1;
-    ask(fetching);
+    fetching->attempts = 1;
+    send_request(fetching);
 }
 
 /* A request for no bytes tells the sender that its checkpoint is damaged (checkpoint_server.h). */
@@ -211,7 +211,7 @@ static void notify_sender(const struct fetching *fetching)
     core->env.send_bulk(core->env.context, fetching->offer.peer_id, &notice);
 }
 
-static void begin(struct fetching *fetching)
+static void begin_fetch(struct fetching *fetching)
 {
     fetching_free_transfer(fetching);
     fetching->offer = fetching->next;
@@ -224,7 +224,7 @@ static void begin(struct fetching *fetching)
         fetching->asked_ms = fetching->begun_ms;
         return;
     }
-    fetching->wrong = 0;
+    fetching->bad_file_count = 0;
     fetching->bytes = 0;
     fetching->total_bytes = 0;
     free(fetching->path);
@@ -235,7 +235,7 @@ static void begin(struct fetching *fetching)
 void fetching_offer(struct fetching *fetching, uint64_t peer_id,
                     const struct replica_snapshot *snapshot, struct hash128 checkpoint)
 {
-    if (is_held(fetching)) {
+    if (is_paused(fetching)) {
         return; /* the offer is repeated after fetching_upkeep calls replica_snapshot_fetch_failed
                  */
     }
@@ -248,7 +248,7 @@ void fetching_offer(struct fetching *fetching, uint64_t peer_id,
     case FETCHING_WAITING:
     case FETCHING_LIST:
     case FETCHING_PARTS:
-        begin(fetching);
+        begin_fetch(fetching);
         break;
     case FETCHING_STAGED:
         fetching_drop_staged(fetching);
@@ -278,7 +278,7 @@ void fetching_repair(struct fetching *fetching, uint64_t peer_id, const struct r
         .is_repair = true,
         .copy = *copy,
     };
-    begin(fetching);
+    begin_fetch(fetching);
 }
 
 /* Called when a job has finished. Returns true if the fetch may continue. Returns false after an
@@ -298,7 +298,7 @@ static bool can_continue(struct fetching *fetching)
     if (fetching->state.ops != NULL) {
         fetching_drop_staged(fetching);
     } else {
-        begin(fetching);
+        begin_fetch(fetching);
     }
     return false;
 }
@@ -341,7 +341,7 @@ static void check(struct pool_work *work)
 /* Discards a state that arrived intact but cannot be opened, for example because the sender has a
  * newer release or database library. The local state is unaffected. Fetching pauses, because an
  * immediate retry would only waste bandwidth. */
-static void refuse_foreign(struct fetching *fetching)
+static void discard_incompatible(struct fetching *fetching)
 {
     struct core *core = fetching->core;
     struct error warning;
@@ -350,13 +350,13 @@ static void refuse_foreign(struct fetching *fetching)
               " s. If the sender runs a newer release, upgrade this node",
               fetching->error.text, core->config.staging_kept_ms / 1000);
     core->env.warn(core->env.context, "snapshot", warning.text);
-    fetching->held_until_ms = core_now_ms(core) + core->config.staging_kept_ms;
+    fetching->paused_until_ms = core_now_ms(core) + core->config.staging_kept_ms;
     fetching_drop_staged(fetching);
 }
 
 /* Discards a damaged state and notifies its sender. Only this checkpoint is blocked, so any other
  * offer is fetched immediately. */
-static void refuse_damaged(struct fetching *fetching)
+static void discard_damaged(struct fetching *fetching)
 {
     struct core *core = fetching->core;
     struct error message;
@@ -381,12 +381,12 @@ static void check_done(struct pool_work *work)
         return;
     }
     if (fetching->is_damaged) {
-        refuse_damaged(fetching);
+        discard_damaged(fetching);
         core_work_ended(core);
         return;
     }
     if (fetching->is_foreign) {
-        refuse_foreign(fetching);
+        discard_incompatible(fetching);
         core_work_ended(core);
         return;
     }
@@ -436,9 +436,9 @@ static void write_part_done(struct pool_work *work)
     entry_release(fetching->part);
     fetching->part = NULL;
     if (can_continue(fetching)) {
-        fetching->wrong += fetching->taken == CHECKPOINT_WRONG;
-        if (fetching->wrong > MAX_BAD_FILES) {
-            give_up(fetching, fetching->error.text);
+        fetching->bad_file_count += fetching->taken == CHECKPOINT_WRONG;
+        if (fetching->bad_file_count > MAX_BAD_FILES) {
+            abort_fetch(fetching, fetching->error.text);
         } else {
             fetch_next(fetching);
         }
@@ -479,7 +479,7 @@ static void open_receiver_done(struct pool_work *work)
             struct error warning;
             error_set(&warning, "not enough disk space: %" PRIu64 " more bytes are needed",
                       fetching->missing_bytes);
-            give_up(fetching, warning.text);
+            abort_fetch(fetching, warning.text);
             if (fetching->offer.is_repair) {
                 repair_note_full_disk(fetching->core, fetching->free_bytes,
                                       fetching->missing_bytes);
@@ -493,14 +493,14 @@ static void open_receiver_done(struct pool_work *work)
 
 /* ---- replies ---- */
 
-static void take_list(struct fetching *fetching, const struct peer_message *part)
+static void receive_list_part(struct fetching *fetching, const struct peer_message *part)
 {
     struct error why;
     struct buffer *bytes = &fetching->list_bytes;
     struct bytes data = part->checkpoint_part.data->data;
     if (part->checkpoint_part.size > LIMIT_PEER_FRAME_BYTES ||
         data.len > part->checkpoint_part.size - bytes->len) {
-        give_up(fetching, "the file list is too long");
+        abort_fetch(fetching, "the file list is too long");
         return;
     }
     buffer_append_bytes(bytes, data);
@@ -509,9 +509,9 @@ static void take_list(struct fetching *fetching, const struct peer_message *part
         return;
     }
     if (!hash128_equal(hash128_of(buffer_bytes(bytes)), fetching->offer.checkpoint)) {
-        give_up(fetching, "the file list does not match the offer");
+        abort_fetch(fetching, "the file list does not match the offer");
     } else if (!checkpoint_list_decode(buffer_bytes(bytes), &fetching->list, &why)) {
-        give_up(fetching, why.text);
+        abort_fetch(fetching, why.text);
     } else {
         buffer_free(bytes);
         fetching->lineage = fetching->list.lineage;
@@ -524,24 +524,24 @@ static void take_list(struct fetching *fetching, const struct peer_message *part
 void fetching_part(struct fetching *fetching, uint64_t peer_id, const struct peer_message *part)
 {
     struct checkpoint_range range;
-    bool is_asked = fetching->phase == FETCHING_LIST || fetching->phase == FETCHING_PARTS;
-    if (!is_asked || peer_id != fetching->offer.peer_id ||
+    bool expects_reply = fetching->phase == FETCHING_LIST || fetching->phase == FETCHING_PARTS;
+    if (!expects_reply || peer_id != fetching->offer.peer_id ||
         !hash128_equal(part->checkpoint_part.checkpoint, fetching->offer.checkpoint) ||
         part->checkpoint_part.file != fetching->file ||
         part->checkpoint_part.offset != fetching->offset) {
         return; /* a duplicate, or a reply to an abandoned request */
     }
     if (part->checkpoint_part.data == NULL) {
-        give_up(fetching, "the sender no longer has it");
+        abort_fetch(fetching, "the sender no longer has it");
         return;
     }
     if (fetching->phase == FETCHING_LIST) {
-        take_list(fetching, part);
+        receive_list_part(fetching, part);
         return;
     }
     if (!checkpoint_receiver_wants(fetching->receiver, &range) ||
         part->checkpoint_part.data->data.len > range.left) {
-        give_up(fetching, "a file is larger than announced");
+        abort_fetch(fetching, "a file is larger than announced");
         return;
     }
     fetching->part = entry_reference(part->checkpoint_part.data);
@@ -584,25 +584,25 @@ void fetching_upkeep(struct fetching *fetching)
 {
     struct core *core = fetching->core;
     uint64_t waited_ms = core_now_ms(core) - fetching->asked_ms;
-    bool has_waited = waited_ms >= core->config.checkpoint_ask_ms;
+    bool has_timed_out = waited_ms >= core->config.checkpoint_ask_ms;
     switch (fetching->phase) {
     case FETCHING_LIST:
     case FETCHING_PARTS:
         if (cancel_if_obsolete(fetching)) {
             break;
         }
-        if (has_waited && fetching->asks == LIMIT_CHECKPOINT_ASKS) {
-            give_up(fetching, "the sender does not respond");
-        } else if (has_waited) {
-            fetching->asks++;
-            ask(fetching);
+        if (has_timed_out && fetching->attempts == LIMIT_CHECKPOINT_ASKS) {
+            abort_fetch(fetching, "the sender does not respond");
+        } else if (has_timed_out) {
+            fetching->attempts++;
+            send_request(fetching);
         }
         break;
     case FETCHING_WAITING:
         /* Make the replica accept the next offer, which the leader repeats regularly. */
-        if (has_waited && !is_held(fetching)) {
+        if (has_timed_out && !is_paused(fetching)) {
             fetching->phase = FETCHING_IDLE;
-            fetching->left_ms = core_now_ms(core);
+            fetching->unused_since_ms = core_now_ms(core);
             replica_snapshot_fetch_failed(core->replica);
         }
         break;
@@ -610,7 +610,7 @@ void fetching_upkeep(struct fetching *fetching)
         fetching_try_install(fetching);
         break;
     case FETCHING_IDLE:
-        if (core_now_ms(core) - fetching->left_ms >= core->config.staging_kept_ms) {
+        if (core_now_ms(core) - fetching->unused_since_ms >= core->config.staging_kept_ms) {
             remove_staged(fetching);
         }
         break;
@@ -619,7 +619,7 @@ void fetching_upkeep(struct fetching *fetching)
     case FETCHING_CHECKING:
     case FETCHING_INSTALLING:
     case FETCHING_CLEANING:
-        if (fetching->is_refused) {
+        if (fetching->needs_resubmit) {
             start_step(fetching);
         }
         break;

@@ -34,7 +34,7 @@ static bool replace_state(struct core *core, const struct state_store *state,
     return true;
 }
 
-static void make_switch(struct pool_work *work)
+static void persist_install(struct pool_work *work)
 {
     struct fetching *fetching = (struct fetching *)work;
     const struct core *core = fetching->core;
@@ -44,7 +44,7 @@ static void make_switch(struct pool_work *work)
         log_store_reset(core->log, snapshot->index, &fetching->error);
 }
 
-static void make_repair_switch(struct pool_work *work)
+static void persist_repair(struct pool_work *work)
 {
     struct fetching *fetching = (struct fetching *)work;
     const struct core *core = fetching->core;
@@ -71,7 +71,7 @@ static bool resume(struct fetching *fetching, struct error *error)
     return replica_resume(core->replica, &fetching->offer.copy, core_now_ms(core), error);
 }
 
-static void make_switch_done(struct pool_work *work)
+static void finish_install(struct pool_work *work)
 {
     struct fetching *fetching = (struct fetching *)work;
     struct core *core = fetching->core;
@@ -108,12 +108,12 @@ static void make_switch_done(struct pool_work *work)
 void fetching_install(struct fetching *fetching)
 {
     assert(fetching->phase == FETCHING_INSTALLING && fetching->state.ops != NULL);
-    fetching_run_step(fetching, FETCHING_INSTALLING, make_switch, make_switch_done);
+    fetching_run_step(fetching, FETCHING_INSTALLING, persist_install, finish_install);
 }
 
 static bool is_state_in_use(const struct core *core)
 {
-    return !snapshots_hold(core->snapshots) || backups_is_taking(core->backups) ||
+    return !snapshots_suspend(core->snapshots) || backups_is_taking(core->backups) ||
            core->is_auditing || core->view_read_count > 0;
 }
 
@@ -138,7 +138,7 @@ static void try_repair(struct fetching *fetching)
     core_halt(core);
     if (!applier_is_applying(&core->applier)) {
         fetching_free_transfer(fetching);
-        fetching_run_step(fetching, FETCHING_INSTALLING, make_repair_switch, make_switch_done);
+        fetching_run_step(fetching, FETCHING_INSTALLING, persist_repair, finish_install);
     }
 }
 

@@ -43,24 +43,24 @@ struct fetching {
     uint32_t file;
     uint64_t offset;
     uint64_t asked_ms;
-    unsigned asks;
-    unsigned wrong;
+    unsigned attempts;
+    unsigned bad_file_count;
 
     struct buffer list_bytes;
     struct checkpoint_list list;
     struct lineage lineage; /* lineage of the state being fetched */
     char *path;             /* staging directory */
-    bool has_leftovers;     /* files of a fetch may remain at `path`, unused since left_ms */
-    uint64_t left_ms;
+    bool has_leftovers; /* files of a fetch may remain at `path`, unused since unused_since_ms */
+    uint64_t unused_since_ms;
     struct checkpoint_receiver *receiver;
     struct state_store state;  /* staged state; `ops` is NULL until it is open */
-    uint64_t held_until_ms;    /* offers from the leader are ignored until this time */
+    uint64_t paused_until_ms;  /* offers from the leader are ignored until this time */
     struct hash128 damaged;    /* name of a checkpoint that failed verification */
     uint64_t damaged_until_ms; /* that checkpoint is not fetched again until this time */
 
-    /* Arguments and results of the current pool job. is_refused is set if the pool refused the
+    /* Arguments and results of the current pool job. needs_resubmit is set if the pool refused the
      * job. */
-    bool is_refused;
+    bool needs_resubmit;
     bool ok;
     bool is_foreign; /* the state cannot be opened, although the local disk works */
     bool is_damaged; /* a file has a wrong checksum */

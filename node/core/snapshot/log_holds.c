@@ -26,20 +26,20 @@ void log_holds_set(struct core *core, uint64_t holder, uint64_t first_index)
 static const char *reason_to_drop(const struct core *core, const struct log_hold *hold)
 {
     uint64_t last_index = log_store_last_index(core->log);
-    uint64_t all = last_index + 1 - log_store_first_index(core->log);
-    uint64_t held = last_index + 1 - hold->first_index;
+    uint64_t total_entries = last_index + 1 - log_store_first_index(core->log);
+    uint64_t held_entries = last_index + 1 - hold->first_index;
     if (disk_watch_is_low(core->disk_watch)) {
         return "the disk is nearly full";
     }
     if (damage_find(core, DAMAGE_LOG_SEGMENT) != NULL) {
         return "a log segment is damaged";
     }
-    if (held >= LIMIT_HELD_LOG_ENTRIES) {
+    if (held_entries >= LIMIT_HELD_LOG_ENTRIES) {
         return "it is too many entries behind";
     }
     /* This is an estimate from the average entry size. It is exact once the entries before the hold
      * have been trimmed. */
-    uint64_t held_bytes = log_store_disk_bytes(core->log) * held / all;
+    uint64_t held_bytes = log_store_disk_bytes(core->log) * held_entries / total_entries;
     return held_bytes >= core->config.held_log_bytes ? "the log has reached --held-log-bytes"
                                                      : NULL;
 }

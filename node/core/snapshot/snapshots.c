@@ -25,9 +25,9 @@
 
 /* A request for a checkpoint expires after this time. A peer that still needs the checkpoint
  * repeats its request. */
-#define WANTED_MS 2000
+#define PEER_REQUEST_LIFETIME_MS 2000
 /* Timeout of a snapshot_call. It is much longer than a memtable flush takes. */
-#define CALL_MS 30000
+#define CALL_TIMEOUT_MS 30000
 
 enum snapshots_phase {
     SNAPSHOTS_IDLE,
@@ -57,13 +57,13 @@ struct snapshots {
     size_t call_count;
 
     /* State of the operation in progress. */
-    bool is_refused; /* the pool refused the current step */
+    bool needs_resubmit; /* the pool refused the current step */
     bool ok;
     struct error error;
     struct buffer incarnations;
     char *old_path; /* checkpoint to remove first, or NULL */
     char *path;
-    bool is_kept; /* the checkpoint will be offered, so it needs a file list */
+    bool will_offer; /* the checkpoint will be offered, so it needs a file list */
     uint64_t bytes_before;
     uint64_t index; /* applied index of the checkpoint */
     struct checkpoint_list list;
@@ -72,7 +72,7 @@ struct snapshots {
     uint64_t trim_up_to;
 };
 
-static void note_stored(struct snapshots *snapshots)
+static void reload_stored_snapshot(struct snapshots *snapshots)
 {
     data_directory_snapshot(snapshots->core->directory, &snapshots->snapshot);
     snapshots->stored_index = snapshots->snapshot.index;
@@ -83,7 +83,7 @@ struct snapshots *snapshots_new(struct core *core)
     struct snapshots *snapshots = memory_zalloc(sizeof *snapshots);
     snapshots->core = core;
     snapshots->server.core = core;
-    note_stored(snapshots);
+    reload_stored_snapshot(snapshots);
     STAILQ_INIT(&snapshots->calls);
     return snapshots;
 }
@@ -123,7 +123,7 @@ uint64_t snapshots_stored_index(const struct snapshots *snapshots)
 
 /* Returns the index after which libraft's log starts. This is the manifest's snapshot, or the
  * applied index at startup. */
-static uint64_t last_snapshot(const struct snapshots *snapshots)
+static uint64_t last_snapshot_index(const struct snapshots *snapshots)
 {
     struct replica_status status;
     replica_status_get(snapshots->core->replica, &status);
@@ -136,7 +136,7 @@ static uint64_t last_snapshot(const struct snapshots *snapshots)
 static void start_step(struct snapshots *snapshots)
 {
     struct error ignored;
-    snapshots->is_refused = !core_work_start(snapshots->core, &snapshots->work, &ignored);
+    snapshots->needs_resubmit = !core_work_start(snapshots->core, &snapshots->work, &ignored);
 }
 
 static void run_step(struct snapshots *snapshots, enum snapshots_phase phase,
@@ -171,14 +171,14 @@ static void trim(struct pool_work *work)
     snapshots->ok =
         (snapshots->trim_up_to == 0 ||
          log_store_trim(snapshots->core->log, snapshots->trim_up_to, &snapshots->error)) &&
-        (snapshots->is_kept || remove_tree(snapshots, snapshots->path, &snapshots->error));
+        (snapshots->will_offer || remove_tree(snapshots, snapshots->path, &snapshots->error));
 }
 
 static void trim_done(struct pool_work *work)
 {
     struct snapshots *snapshots = (struct snapshots *)work;
     struct core *core = snapshots->core;
-    if (can_continue(snapshots) && snapshots->is_kept) {
+    if (can_continue(snapshots) && snapshots->will_offer) {
         /* Restart the idle timeout only if a peer has asked for this checkpoint. Otherwise the
          * checkpoint inherits the expiry time of the previous one. */
         if (snapshots->is_wanted) {
@@ -219,7 +219,7 @@ static void store_done(struct pool_work *work)
         clear_work(snapshots);
     } else {
         snapshots->applied_bytes -= snapshots->bytes_before;
-        note_stored(snapshots);
+        reload_stored_snapshot(snapshots);
         snapshots->trim_up_to = log_holds_limit_trim(core, snapshots->trim_up_to);
         if (PLANTED(TRIM_PAST_SNAPSHOT)) {
             snapshots->trim_up_to = core_applied_index(core);
@@ -230,7 +230,7 @@ static void store_done(struct pool_work *work)
     core_work_ended(core);
 }
 
-static void take(struct pool_work *work)
+static void create_checkpoint(struct pool_work *work)
 {
     struct snapshots *snapshots = (struct snapshots *)work;
     const struct core *core = snapshots->core;
@@ -239,16 +239,16 @@ static void take(struct pool_work *work)
         remove_tree(snapshots, snapshots->old_path, &snapshots->error) &&
         state->ops->checkpoint(state->state, snapshots->path, &snapshots->index,
                                &snapshots->error) &&
-        (!snapshots->is_kept || checkpoint_list_make(core->config.files, snapshots->path,
-                                                     &snapshots->list, &snapshots->error));
-    if (snapshots->ok && snapshots->is_kept) {
+        (!snapshots->will_offer || checkpoint_list_make(core->config.files, snapshots->path,
+                                                        &snapshots->list, &snapshots->error));
+    if (snapshots->ok && snapshots->will_offer) {
         data_directory_lineage(core->directory, &snapshots->list.lineage);
     }
 }
 
 /* Removes the checkpoint directory. Creates the directory first, because a failed checkpoint may
  * have left none, and removing a missing directory is an error. */
-static void remove_taken(struct pool_work *work)
+static void remove_new_checkpoint(struct pool_work *work)
 {
     struct snapshots *snapshots = (struct snapshots *)work;
     const struct file_system *files = snapshots->core->config.files;
@@ -259,8 +259,8 @@ static void remove_taken(struct pool_work *work)
 /* Removes the checkpoint of a damaged state, without storing or offering it. */
 static void discard(struct snapshots *snapshots)
 {
-    snapshots->is_kept = false;
-    run_step(snapshots, SNAPSHOTS_REMOVING, remove_taken, trim_done);
+    snapshots->will_offer = false;
+    run_step(snapshots, SNAPSHOTS_REMOVING, remove_new_checkpoint, trim_done);
 }
 
 /* Continues after the checkpoint was created. The checkpoint may include an entry that the pool has
@@ -280,7 +280,7 @@ static void store_when_applied(struct snapshots *snapshots)
     if (PLANTED(SNAPSHOT_AHEAD)) {
         snapshots->index = core_applied_index(core);
     }
-    if (snapshots->index == last_snapshot(snapshots)) {
+    if (snapshots->index == last_snapshot_index(snapshots)) {
         /* Nothing was applied since the last snapshot, so the manifest needs no update. */
         snapshots->trim_up_to = 0;
         run_step(snapshots, SNAPSHOTS_TRIMMING, trim, trim_done);
@@ -295,7 +295,7 @@ static void store_when_applied(struct snapshots *snapshots)
     }
 }
 
-static void take_done(struct pool_work *work)
+static void create_checkpoint_done(struct pool_work *work)
 {
     struct snapshots *snapshots = (struct snapshots *)work;
     struct core *core = snapshots->core;
@@ -379,11 +379,12 @@ static bool is_due(const struct snapshots *snapshots)
 static bool is_wanted(struct snapshots *snapshots)
 {
     const struct core *core = snapshots->core;
-    if (core_now_ms(core) - snapshots->wanted_ms >= WANTED_MS || !repair_may_offer_state(core)) {
+    if (core_now_ms(core) - snapshots->wanted_ms >= PEER_REQUEST_LIFETIME_MS ||
+        !repair_may_offer_state(core)) {
         snapshots->is_wanted = false;
     }
     return snapshots->is_wanted && (replica_can_snapshot(core->replica) ||
-                                    core_applied_index(core) == last_snapshot(snapshots));
+                                    core_applied_index(core) == last_snapshot_index(snapshots));
 }
 
 /* ---- operator requests ---- */
@@ -404,12 +405,12 @@ static void end_first_call(struct snapshots *snapshots, bool ok, uint64_t index,
 static void end_calls(struct snapshots *snapshots)
 {
     const struct core *core = snapshots->core;
-    uint64_t index = last_snapshot(snapshots);
+    uint64_t index = last_snapshot_index(snapshots);
     const struct snapshot_call *first;
     while ((first = STAILQ_FIRST(&snapshots->calls)) != NULL) {
         if (first->min_index <= index) {
             end_first_call(snapshots, true, index, "");
-        } else if (core_now_ms(core) - first->begun_ms >= CALL_MS) {
+        } else if (core_now_ms(core) - first->begun_ms >= CALL_TIMEOUT_MS) {
             end_first_call(
                 snapshots, false, 0,
                 "timed out: this node is catching up, has no leader, or has a very slow disk");
@@ -442,7 +443,7 @@ static bool is_stuck_at_start(const struct snapshots *snapshots)
            status.snapshot_index >= status.first_index + trailing;
 }
 
-bool snapshots_call(struct snapshots *snapshots, struct snapshot_call *call, struct error *why)
+bool snapshots_request(struct snapshots *snapshots, struct snapshot_call *call, struct error *why)
 {
     const struct core *core = snapshots->core;
     if (!core_is_working(core) || snapshots->is_abandoned) {
@@ -490,14 +491,14 @@ static bool is_requested(const struct snapshots *snapshots)
 
 /* ---- periodic work ---- */
 
-static void begin(struct snapshots *snapshots, bool is_kept)
+static void begin_snapshot(struct snapshots *snapshots, bool will_offer)
 {
     struct core *core = snapshots->core;
     snapshots->old_path = checkpoint_server_withdraw(&snapshots->server);
     snapshots->path = data_directory_checkpoint_path(core->directory, core_applied_index(core));
-    snapshots->is_kept = is_kept;
+    snapshots->will_offer = will_offer;
     snapshots->bytes_before = snapshots->applied_bytes;
-    run_step(snapshots, SNAPSHOTS_TAKING, take, take_done);
+    run_step(snapshots, SNAPSHOTS_TAKING, create_checkpoint, create_checkpoint_done);
 }
 
 void snapshots_upkeep(struct snapshots *snapshots)
@@ -506,7 +507,7 @@ void snapshots_upkeep(struct snapshots *snapshots)
     end_calls(snapshots);
     if (snapshots->phase == SNAPSHOTS_TAKEN) {
         store_when_applied(snapshots);
-    } else if (snapshots->phase != SNAPSHOTS_IDLE && snapshots->is_refused) {
+    } else if (snapshots->phase != SNAPSHOTS_IDLE && snapshots->needs_resubmit) {
         start_step(snapshots);
     }
     if (snapshots->phase != SNAPSHOTS_IDLE || snapshots->is_held) {
@@ -523,7 +524,7 @@ void snapshots_upkeep(struct snapshots *snapshots)
         return;
     }
     if (wanted || due) {
-        begin(snapshots, wanted || is_being_fetched(snapshots));
+        begin_snapshot(snapshots, wanted || is_being_fetched(snapshots));
     } else {
         snapshots->old_path = checkpoint_server_withdraw(server);
         run_step(snapshots, SNAPSHOTS_REMOVING, remove_checkpoint, remove_checkpoint_done);
@@ -557,7 +558,7 @@ bool snapshots_describe_since(struct snapshots *snapshots, uint64_t min_index,
     if (server->path != NULL && server->index >= min_index) {
         /* The offered checkpoint always belongs to the last snapshot, because it is withdrawn
          * before a new snapshot starts. */
-        assert(server->index == last_snapshot(snapshots));
+        assert(server->index == last_snapshot_index(snapshots));
         server->asked_ms = now;
         *checkpoint = server->name;
         return true;
@@ -574,14 +575,14 @@ void snapshots_answer(struct snapshots *snapshots, uint64_t peer_id, const struc
 
 /* ---- replacing the state ---- */
 
-bool snapshots_hold(struct snapshots *snapshots)
+bool snapshots_suspend(struct snapshots *snapshots)
 {
     snapshots->is_held = true;
     snapshots->server.is_held = true;
     return snapshots->phase == SNAPSHOTS_IDLE && !checkpoint_server_is_busy(&snapshots->server);
 }
 
-void snapshots_release(struct snapshots *snapshots)
+void snapshots_resume(struct snapshots *snapshots)
 {
     snapshots->is_held = false;
     snapshots->server.is_held = false;
@@ -592,9 +593,9 @@ char *snapshots_replaced(struct snapshots *snapshots)
     assert(snapshots->phase == SNAPSHOTS_IDLE);
     char *path = checkpoint_server_withdraw(&snapshots->server);
     snapshots->applied_bytes = 0;
-    note_stored(snapshots);
+    reload_stored_snapshot(snapshots);
     snapshots->taken_ms = snapshots->core->env.wall_ms(snapshots->core->env.context);
     snapshots->is_wanted = false;
-    snapshots_release(snapshots);
+    snapshots_resume(snapshots);
     return path;
 }

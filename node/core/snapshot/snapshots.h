@@ -60,7 +60,7 @@ void snapshots_upkeep(struct snapshots *snapshots);
 
 /* Queues a request for a snapshot. Returns false and sets `why` if no snapshot can be taken now, or
  * if too many requests are waiting. `ended` is never called before this function returns. */
-bool snapshots_call(struct snapshots *snapshots, struct snapshot_call *call, struct error *why);
+bool snapshots_request(struct snapshots *snapshots, struct snapshot_call *call, struct error *why);
 /* Returns when this process last took or installed a snapshot, in Unix milliseconds, or 0 if it
  * never has. */
 int64_t snapshots_taken_ms(const struct snapshots *snapshots);
@@ -84,11 +84,11 @@ uint64_t snapshots_stored_index(const struct snapshots *snapshots);
 
 /* Suspends snapshots and checkpoint reads. Returns true once none is running, so that the state can
  * be replaced. */
-bool snapshots_hold(struct snapshots *snapshots);
-/* Resumes after snapshots_hold, with the same state. */
-void snapshots_release(struct snapshots *snapshots);
-/* Resumes after snapshots_hold, with a new state. Returns the path of the old state's checkpoint,
- * or NULL if there is none. The caller must remove that directory and free the path. */
+bool snapshots_suspend(struct snapshots *snapshots);
+/* Resumes after snapshots_suspend, with the same state. */
+void snapshots_resume(struct snapshots *snapshots);
+/* Resumes after snapshots_suspend, with a new state. Returns the path of the old state's
+ * checkpoint, or NULL if there is none. The caller must remove that directory and free the path. */
 char *snapshots_replaced(struct snapshots *snapshots);
 
 #endif

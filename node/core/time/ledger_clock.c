@@ -15,7 +15,7 @@ void ledger_clock_received(struct ledger_clock *clock, uint64_t monotonic_ms, in
                            int64_t announced_ms)
 {
     clock->heard_ms = announced_ms;
-    clock->heard_own_ms = own_wall_ms;
+    clock->heard_wall_ms = own_wall_ms;
     clock->heard_monotonic_ms = monotonic_ms;
 }
 
@@ -28,7 +28,7 @@ int64_t ledger_clock_peek(const struct ledger_clock *clock, uint64_t monotonic_m
 int64_t ledger_clock_announced(const struct ledger_clock *clock, uint64_t monotonic_ms)
 {
     if (!clock->is_leading || !clock->is_begun || clock->base_ms == 0 ||
-        ledger_clock_is_blind(clock)) {
+        ledger_clock_lacks_time(clock)) {
         return 0;
     }
     return ledger_clock_peek(clock, monotonic_ms) - clock->stepped_ms;
@@ -44,21 +44,21 @@ int64_t ledger_clock_now(const struct ledger_clock *clock, uint64_t monotonic_ms
                : 0;
 }
 
-void ledger_clock_leading(struct ledger_clock *clock, uint64_t monotonic_ms)
+void ledger_clock_still_leading(struct ledger_clock *clock, uint64_t monotonic_ms)
 {
     if (clock->leading_ms > clock->heard_monotonic_ms) {
-        ledger_clock_received(clock, clock->leading_ms, clock->heard_own_ms,
+        ledger_clock_received(clock, clock->leading_ms, clock->heard_wall_ms,
                               ledger_clock_announced(clock, clock->leading_ms));
     }
     clock->leading_ms = monotonic_ms;
 }
 
-void ledger_clock_lost(struct ledger_clock *clock)
+void ledger_clock_end_term(struct ledger_clock *clock)
 {
     clock->is_leading = false;
 }
 
-bool ledger_clock_is_blind(const struct ledger_clock *clock)
+bool ledger_clock_lacks_time(const struct ledger_clock *clock)
 {
     return !clock->is_settled && !clock->is_continued;
 }
@@ -81,14 +81,14 @@ static struct ledger_stamp make_stamp(struct ledger_clock *clock, uint64_t monot
     clock->last_stamp_ms = now_ms < LIMIT_TIME_MS ? now_ms : LIMIT_TIME_MS;
     clock->stamped_ms = monotonic_ms;
     if (clock->owed_ms > 0) {
-        clock->stepped_stamp_ms = clock->last_stamp_ms;
+        clock->last_step_stamp_ms = clock->last_stamp_ms;
         clock->owed_ms = 0;
     }
     return (struct ledger_stamp){clock->last_stamp_ms, credit_ms};
 }
 
-struct ledger_stamp ledger_clock_lead(struct ledger_clock *clock, uint64_t monotonic_ms,
-                                      const struct wall_time *wall, int64_t applied_ms)
+struct ledger_stamp ledger_clock_begin_term(struct ledger_clock *clock, uint64_t monotonic_ms,
+                                            const struct wall_time *wall, int64_t applied_ms)
 {
     int64_t heard_ms = clock->heard_ms;
     int64_t base_ms = applied_ms;
@@ -104,8 +104,8 @@ struct ledger_stamp ledger_clock_lead(struct ledger_clock *clock, uint64_t monot
     clock->stepped_ms = 0;
     clock->leading_ms = monotonic_ms;
     int64_t credit_ms = clock->base_ms - heard_ms;
-    if (PLANTED(CREDIT_BY_WALL_CLOCK) && clock->heard_own_ms != 0) {
-        credit_ms = wall->own_ms - clock->heard_own_ms;
+    if (PLANTED(CREDIT_BY_WALL_CLOCK) && clock->heard_wall_ms != 0) {
+        credit_ms = wall->own_ms - clock->heard_wall_ms;
     }
     clock->is_leading = true;
     clock->heard_ms = 0;
@@ -113,14 +113,14 @@ struct ledger_stamp ledger_clock_lead(struct ledger_clock *clock, uint64_t monot
     return make_stamp(clock, monotonic_ms, credit_ms > 0 ? credit_ms : 0);
 }
 
-void ledger_clock_begun(struct ledger_clock *clock)
+void ledger_clock_barrier_applied(struct ledger_clock *clock)
 {
     clock->is_begun = true;
 }
 
 void ledger_clock_applied(struct ledger_clock *clock, int64_t applied_ms)
 {
-    if (clock->owed_ms == 0 && applied_ms >= clock->stepped_stamp_ms) {
+    if (clock->owed_ms == 0 && applied_ms >= clock->last_step_stamp_ms) {
         clock->stepped_ms = 0;
     }
 }
@@ -141,13 +141,14 @@ static int64_t slew_ms(int64_t elapsed_ms, int64_t behind_ms)
 
 /* Steps the base forward if the trusted time is far enough ahead. Otherwise slews it, at most once
  * per SLEW_EVERY_MS. */
-static void settle(struct ledger_clock *clock, uint64_t monotonic_ms, const struct wall_time *wall)
+static void adjust_base(struct ledger_clock *clock, uint64_t monotonic_ms,
+                        const struct wall_time *wall)
 {
     int64_t elapsed_ms = (int64_t)(monotonic_ms - clock->base_monotonic_ms);
     int64_t now_ms = clock->base_ms + elapsed_ms;
     int64_t behind_ms = wall->is_known ? wall->ms - now_ms : 0;
     bool is_step = behind_ms > (clock->is_settled ? LIMIT_CLOCK_STEP_MS : 0);
-    if (is_step && ledger_clock_is_blind(clock)) {
+    if (is_step && ledger_clock_lacks_time(clock)) {
         clock->is_begun = false; /* announce no time until the entry with this step is applied */
     }
     clock->is_settled = clock->is_settled || wall->is_known;
@@ -169,7 +170,7 @@ struct ledger_stamp ledger_clock_stamp(struct ledger_clock *clock, uint64_t mono
         set_base(clock, monotonic_ms, applied_ms);
     }
     ledger_clock_applied(clock, applied_ms);
-    settle(clock, monotonic_ms, wall);
+    adjust_base(clock, monotonic_ms, wall);
     ledger_clock_received(clock, monotonic_ms, wall->own_ms,
                           ledger_clock_announced(clock, monotonic_ms));
     return make_stamp(clock, monotonic_ms, clock->owed_ms);

@@ -33,16 +33,16 @@ struct ledger_clock {
     uint64_t base_monotonic_ms;
     uint64_t stamped_ms; /* monotonic time of the last timestamp */
     bool is_leading;
-    bool is_begun;            /* the first entry of this term has been applied */
-    bool is_continued;        /* the term began with a ledger time received from a leader */
-    bool is_settled;          /* the base has been compared with the trusted time in this term */
-    int64_t owed_ms;          /* credit for the next entry to carry */
-    int64_t stepped_ms;       /* sum of this term's steps that may not be applied yet */
-    int64_t stepped_stamp_ms; /* timestamp of the entry that credited the last step */
-    uint64_t leading_ms;      /* monotonic time of the last call of ledger_clock_leading */
+    bool is_begun;              /* the first entry of this term has been applied */
+    bool is_continued;          /* the term began with a ledger time received from a leader */
+    bool is_settled;            /* the base has been compared with the trusted time in this term */
+    int64_t owed_ms;            /* credit for the next entry to carry */
+    int64_t stepped_ms;         /* sum of this term's steps that may not be applied yet */
+    int64_t last_step_stamp_ms; /* timestamp of the entry that credited the last step */
+    uint64_t leading_ms;        /* monotonic time of the last call of ledger_clock_still_leading */
     int64_t heard_ms; /* last ledger time announced by a leader (possibly this node), or 0 */
     uint64_t heard_monotonic_ms; /* monotonic time of that announcement */
-    int64_t heard_own_ms;        /* local wall clock at that time; used only by a planted bug */
+    int64_t heard_wall_ms;       /* local wall clock at that time; used only by a planted bug */
 };
 
 /* The time and credit for an entry's header. */
@@ -60,9 +60,10 @@ void ledger_clock_received(struct ledger_clock *clock, uint64_t monotonic_ms, in
 /* Records that this node is still the leader. Call it periodically, so that an idle period is not
  * mistaken for an outage. Only the time up to the previous call is counted, because the process may
  * have been paused since then and lost leadership without knowing it. */
-void ledger_clock_leading(struct ledger_clock *clock, uint64_t monotonic_ms);
-/* Records that this node's term as leader has ended. A new term starts with ledger_clock_lead. */
-void ledger_clock_lost(struct ledger_clock *clock);
+void ledger_clock_still_leading(struct ledger_clock *clock, uint64_t monotonic_ms);
+/* Records that this node's term as leader has ended. A new term starts with
+ * ledger_clock_begin_term. */
+void ledger_clock_end_term(struct ledger_clock *clock);
 
 /*
  * Starts the clock on a new leader, and returns the stamp for the term's first entry. `applied_ms`
@@ -75,12 +76,12 @@ void ledger_clock_lost(struct ledger_clock *clock);
  * previous entry. The error is small, because a leader writes an entry every LEDGER_IDLE_STAMP_MS
  * while holds exist.
  */
-struct ledger_stamp ledger_clock_lead(struct ledger_clock *clock, uint64_t monotonic_ms,
-                                      const struct wall_time *wall, int64_t applied_ms);
+struct ledger_stamp ledger_clock_begin_term(struct ledger_clock *clock, uint64_t monotonic_ms,
+                                            const struct wall_time *wall, int64_t applied_ms);
 
 /* Records that the term's first entry has been applied. The applied time alone cannot show this: if
  * the wall clocks are behind or unknown, that entry may have the same timestamp as earlier ones. */
-void ledger_clock_begun(struct ledger_clock *clock);
+void ledger_clock_barrier_applied(struct ledger_clock *clock);
 
 /* Records the timestamp of an applied entry. If that entry carried the last step, the step can no
  * longer be lost. */
@@ -99,7 +100,7 @@ int64_t ledger_clock_peek(const struct ledger_clock *clock, uint64_t monotonic_m
  *
  * The result is 0 until the term's first entry is applied, and excludes steps that are not applied
  * yet. If such an entry were lost, the announced time would survive without the entry's credit, and
- * holds would expire early. The result is also 0 while ledger_clock_is_blind is true, because
+ * holds would expire early. The result is also 0 while ledger_clock_lacks_time is true, because
  * followers would otherwise mistake the end of an outage for a step.
  */
 int64_t ledger_clock_announced(const struct ledger_clock *clock, uint64_t monotonic_ms);
@@ -108,6 +109,6 @@ int64_t ledger_clock_announced(const struct ledger_clock *clock, uint64_t monoto
 bool ledger_clock_is_idle(const struct ledger_clock *clock, uint64_t monotonic_ms);
 /* Returns true if the leader has neither the trusted time nor a time from an earlier leader. Such a
  * leader does not know the time, and must not timestamp commands. */
-bool ledger_clock_is_blind(const struct ledger_clock *clock);
+bool ledger_clock_lacks_time(const struct ledger_clock *clock);
 
 #endif

@@ -38,7 +38,7 @@ static const char *span_text(int64_t ms, char text[SPAN_BYTES])
     return text;
 }
 
-static const char *side_text(int64_t ahead_ms)
+static const char *direction_text(int64_t ahead_ms)
 {
     return ahead_ms < 0 ? "behind" : "ahead of";
 }
@@ -96,7 +96,7 @@ static void note_ledger_time(struct core *core)
 {
     uint64_t now_ms = core_now_ms(core);
     const struct ledger_clock *clock = &core->clock;
-    int64_t time_ms = clock->is_leading && !ledger_clock_is_blind(clock)
+    int64_t time_ms = clock->is_leading && !ledger_clock_lacks_time(clock)
                           ? ledger_clock_peek(clock, now_ms)
                           : ledger_clock_now(clock, now_ms);
     if (time_ms > 0) {
@@ -129,14 +129,15 @@ static void set_stamp(const struct core *core, struct ledger_stamp stamp,
     header->outage_credit_ms = stamp.credit_ms;
 }
 
-void core_stamp_lead(struct core *core, struct ledger_entry_header *header)
+void core_stamp_first_entry(struct core *core, struct ledger_entry_header *header)
 {
     uint64_t now_ms = core_now_ms(core);
     core->leader_rewound_ms = core->applier.facts.rewound_ms;
     struct wall_time wall = observe_clocks(core);
-    core->leads_from_start = !core->clock_steps.knows_time;
+    core->began_term_without_time = !core->clock_steps.knows_time;
     wall = clock_steps_filter(&core->clock_steps, now_ms, wall, core->applier.facts.can_rewind);
-    set_stamp(core, ledger_clock_lead(&core->clock, now_ms, &wall, applied_time_ms(core)), header);
+    set_stamp(core, ledger_clock_begin_term(&core->clock, now_ms, &wall, applied_time_ms(core)),
+              header);
 }
 
 /* Returns the offset of the wall clocks from ledger time, for an entry's header. The ledger may
@@ -173,21 +174,21 @@ void core_stamp(struct core *core, struct ledger_entry_header *header)
 
 void core_clocks_applied(struct core *core)
 {
-    ledger_clock_begun(&core->clock);
+    ledger_clock_barrier_applied(&core->clock);
     ledger_clock_applied(&core->clock, applied_time_ms(core));
     /* If the log held a rewind that was not yet applied when the term began, the leader has
      * converted the wall clocks with the wrong offset. In that case, take the trusted time again.
      * Otherwise the outage before this leader started would count as a step. */
-    if (core->leads_from_start && core->applier.facts.rewound_ms > core->leader_rewound_ms) {
+    if (core->began_term_without_time && core->applier.facts.rewound_ms > core->leader_rewound_ms) {
         core->clock.is_settled = false;
         core->clock_steps = (struct clock_steps){0};
     }
-    core->leads_from_start = false;
+    core->began_term_without_time = false;
 }
 
 bool core_knows_time(const struct core *core)
 {
-    return !ledger_clock_is_blind(&core->clock) || wall_time(core).is_known;
+    return !ledger_clock_lacks_time(&core->clock) || wall_time(core).is_known;
 }
 
 int64_t core_ledger_time_ms(const struct core *core)
@@ -271,7 +272,7 @@ bool core_confirm_time(struct core *core, int64_t expected_ms, struct time_chang
                        struct error *why)
 {
     struct wall_time wall = observe_clocks(core);
-    char by[SPAN_BYTES];
+    char span[SPAN_BYTES];
     if (applier_is_frozen(&core->applier)) {
         return error_set(why, "this cluster was restored read-only, so its time stands still");
     }
@@ -285,7 +286,8 @@ bool core_confirm_time(struct core *core, int64_t expected_ms, struct time_chang
         return error_set(why,
                          "the voters' clocks are %s %s the caller's. Correct the clocks that are "
                          "wrong; if that is the caller's, use --force",
-                         span_text(wall_ms - expected_ms, by), side_text(wall_ms - expected_ms));
+                         span_text(wall_ms - expected_ms, span),
+                         direction_text(wall_ms - expected_ms));
     }
     int64_t ledger_ms = clock_steps_time(&core->clock_steps, core_now_ms(core)) - shift_ms;
     *change = (struct time_change){ledger_ms, core->clock_steps.is_pending ? wall_ms : ledger_ms};
@@ -295,7 +297,7 @@ bool core_confirm_time(struct core *core, int64_t expected_ms, struct time_chang
     }
     if (!may_rewind(core, wall_ms, why)) {
         return error_wrap(why, "ledger time is %s ahead of the clocks, and cannot be set back",
-                          span_text(ledger_ms - wall_ms, by));
+                          span_text(ledger_ms - wall_ms, span));
     }
     core->leader_rewound_ms = shift_ms + ledger_ms - wall_ms;
     return true;
@@ -306,7 +308,7 @@ bool core_confirm_time(struct core *core, int64_t expected_ms, struct time_chang
 static void ping(struct core *core, uint64_t peer_id)
 {
     uint64_t now_ms = core_now_ms(core);
-    if (wall_clocks_ask(&core->wall_clocks, peer_id, now_ms)) {
+    if (wall_clocks_begin_ping(&core->wall_clocks, peer_id, now_ms)) {
         const struct peer_message message = {.type = PEER_PING, .ping = {.clock_ms = now_ms}};
         core->env.send(core->env.context, peer_id, &message);
     }
@@ -314,7 +316,7 @@ static void ping(struct core *core, uint64_t peer_id)
 
 /* Returns true if the peer accepts ledger_time_ms in a PONG. Earlier releases close the connection
  * when a message has an unknown field. */
-static bool takes_time(const struct core *core, uint64_t peer_id)
+static bool accepts_ledger_time(const struct core *core, uint64_t peer_id)
 {
     const struct wall_clock *peer = wall_clocks_of(&core->wall_clocks, peer_id);
     return peer != NULL && peer->ledger_version_known >= LEDGER_VERSION_CLOCKS;
@@ -328,7 +330,7 @@ static void pong(struct core *core, uint64_t peer_id, uint64_t echo_ms)
         .pong = {.echo_ms = echo_ms,
                  .wall_ms = own_wall_ms(core),
                  .ledger_version_known = core->config.ledger_version_known,
-                 .ledger_time_ms = takes_time(core, peer_id) ? time_ms : 0},
+                 .ledger_time_ms = accepts_ledger_time(core, peer_id) ? time_ms : 0},
     };
     core->env.send(core->env.context, peer_id, &message);
 }
@@ -336,10 +338,10 @@ static void pong(struct core *core, uint64_t peer_id, uint64_t echo_ms)
 void core_clocks_receive(struct core *core, uint64_t peer_id, const struct peer_message *message)
 {
     if (message->type == PEER_PONG) {
-        bool took_time = takes_time(core, peer_id);
-        wall_clocks_answered(&core->wall_clocks, peer_id, message->pong.echo_ms,
-                             message->pong.wall_ms, message->pong.ledger_version_known,
-                             core_now_ms(core));
+        bool accepted_time_before = accepts_ledger_time(core, peer_id);
+        wall_clocks_record_reply(&core->wall_clocks, peer_id, message->pong.echo_ms,
+                                 message->pong.wall_ms, message->pong.ledger_version_known,
+                                 core_now_ms(core));
         if (message->pong.ledger_time_ms != 0 && !core->clock_steps.knows_time) {
             clock_steps_set_time(&core->clock_steps, core_now_ms(core),
                                  message->pong.ledger_time_ms);
@@ -347,7 +349,8 @@ void core_clocks_receive(struct core *core, uint64_t peer_id, const struct peer_
         /* Send an unsolicited PONG, because a peer that has just started needs this node's ledger
          * time before that peer can become the leader. The message's echo_ms lies in the future, so
          * the peer does not use the message as a wall clock reading. */
-        if (!took_time && takes_time(core, peer_id) && core->clock_steps.knows_time) {
+        if (!accepted_time_before && accepts_ledger_time(core, peer_id) &&
+            core->clock_steps.knows_time) {
             pong(core, peer_id, UINT64_MAX);
         }
         return;
@@ -397,14 +400,14 @@ bool core_clock_offset(const struct core *core, uint64_t id, int64_t *offset_ms)
 static void describe_step(const struct core *core, int64_t offset_ms,
                           char text[CLOCK_WARNING_BYTES])
 {
-    char by[SPAN_BYTES];
+    char span[SPAN_BYTES];
     char wait[SPAN_BYTES];
     if (offset_ms < 0) {
         snprintf(text, CLOCK_WARNING_BYTES,
                  "ledger time is %s ahead of the wall clocks of a majority of the voters. If the "
                  "clocks are wrong, correct them. If they are right, set ledger time back: %s"
                  "holdfast cluster confirm-time",
-                 span_text(offset_ms, by),
+                 span_text(offset_ms, span),
                  core->applier.facts.version < LEDGER_VERSION_CLOCKS
                      ? "holdfast cluster upgrade, then "
                      : "");
@@ -414,7 +417,7 @@ static void describe_step(const struct core *core, int64_t offset_ms,
              "the wall clocks of a majority of the voters have stepped %s ahead of ledger time, "
              "which follows them in %s. If they are wrong, correct them before then. If they are "
              "right, run: holdfast cluster confirm-time",
-             span_text(offset_ms, by),
+             span_text(offset_ms, span),
              span_text((int64_t)clock_steps_wait_ms(&core->clock_steps, core_now_ms(core)), wait));
 }
 
@@ -422,7 +425,7 @@ void core_clock_warning(const struct core *core, char text[CLOCK_WARNING_BYTES])
 {
     struct wall_time wall = wall_time(core);
     int64_t offset_ms = offset_of(core, &wall);
-    char by[SPAN_BYTES];
+    char span[SPAN_BYTES];
     text[0] = '\0';
     if (!wall.is_known) {
         return;
@@ -434,7 +437,7 @@ void core_clock_warning(const struct core *core, char text[CLOCK_WARNING_BYTES])
                  span_text(wall.latest_ms - wall.majority_ms > LIMIT_CLOCK_SKEW_MS
                                ? wall.latest_ms - wall.majority_ms
                                : LIMIT_CLOCK_SKEW_MS,
-                           by));
+                           span));
     } else if (llabs(offset_ms) > LIMIT_CLOCK_STEP_MS) {
         describe_step(core, offset_ms, text);
     } else if (!wall.is_own) {
@@ -443,7 +446,7 @@ void core_clock_warning(const struct core *core, char text[CLOCK_WARNING_BYTES])
                  "this node's wall clock is %" PRId64
                  " ms %s the clocks of a majority of the voters, and is ignored. Correct it and "
                  "synchronize it with NTP",
-                 off_ms < 0 ? -off_ms : off_ms, side_text(off_ms));
+                 off_ms < 0 ? -off_ms : off_ms, direction_text(off_ms));
     } else if (core_leads(core) && -offset_ms > LIMIT_CLOCK_SKEW_MS) {
         snprintf(text, CLOCK_WARNING_BYTES,
                  "ledger time is %" PRId64

@@ -7,9 +7,9 @@
 
 #include "core/core.h"
 
-/* These functions set the time, credit and clock fields of an entry's header. core_stamp_lead is
- * for the first entry of a term, and core_stamp for later ones. */
-void core_stamp_lead(struct core *core, struct ledger_entry_header *header);
+/* These functions set the time, credit and clock fields of an entry's header.
+ * core_stamp_first_entry is for the first entry of a term, and core_stamp for later ones. */
+void core_stamp_first_entry(struct core *core, struct ledger_entry_header *header);
 void core_stamp(struct core *core, struct ledger_entry_header *header);
 /* Updates the clock after the leader has applied an entry of its own term. */
 void core_clocks_applied(struct core *core);

@@ -75,7 +75,7 @@ static bool is_fresh(const struct wall_clock *peer, uint64_t monotonic_ms)
     return peer != NULL && peer->is_known && monotonic_ms - peer->heard_ms <= LIMIT_CLOCK_AGE_MS;
 }
 
-bool wall_clocks_ask(struct wall_clocks *clocks, uint64_t id, uint64_t monotonic_ms)
+bool wall_clocks_begin_ping(struct wall_clocks *clocks, uint64_t id, uint64_t monotonic_ms)
 {
     struct wall_clock *peer = slot_or_evict(clocks, id);
     uint64_t gap_ms = is_fresh(peer, monotonic_ms) ? CLOCK_ASK_MS : CLOCK_ASK_SOON_MS;
@@ -86,9 +86,9 @@ bool wall_clocks_ask(struct wall_clocks *clocks, uint64_t id, uint64_t monotonic
     return true;
 }
 
-void wall_clocks_answered(struct wall_clocks *clocks, uint64_t id, uint64_t echo_ms,
-                          int64_t peer_wall_ms, uint32_t ledger_version_known,
-                          uint64_t monotonic_ms)
+void wall_clocks_record_reply(struct wall_clocks *clocks, uint64_t id, uint64_t echo_ms,
+                              int64_t peer_wall_ms, uint32_t ledger_version_known,
+                              uint64_t monotonic_ms)
 {
     struct wall_clock *peer = slot(clocks, id);
     /* Ignore a reply that is out of order, or whose echo lies in the future. Such an echo can come
@@ -96,15 +96,15 @@ void wall_clocks_answered(struct wall_clocks *clocks, uint64_t id, uint64_t echo
     if (peer == NULL || echo_ms > monotonic_ms || echo_ms < peer->echo_ms) {
         return;
     }
-    uint64_t round_ms = monotonic_ms - echo_ms;
+    uint64_t round_trip_ms = monotonic_ms - echo_ms;
     peer->echo_ms = echo_ms;
     peer->replied_ms = monotonic_ms;
     peer->ledger_version_known = ledger_version_known;
-    if (round_ms <= LIMIT_CLOCK_ROUND_MS) {
+    if (round_trip_ms <= LIMIT_CLOCK_ROUND_MS) {
         peer->is_known = true;
         peer->heard_ms = monotonic_ms;
         peer->offset_ms = peer_wall_ms - (int64_t)monotonic_ms;
-        peer->error_ms = (uint32_t)round_ms;
+        peer->error_ms = (uint32_t)round_trip_ms;
     }
 }
 
@@ -119,18 +119,18 @@ bool wall_clocks_offset(const struct wall_clocks *clocks, uint64_t id, uint64_t 
     return true;
 }
 
-static int later_first(const void *a, const void *b)
+static int compare_descending(const void *a, const void *b)
 {
     int64_t x = *(const int64_t *)a;
     int64_t y = *(const int64_t *)b;
     return x < y ? 1 : x > y ? -1 : 0;
 }
 
-/* Returns the latest time that a majority of the clocks has reached. Sorts `shown_ms`. */
-static int64_t reached_by_majority(int64_t *shown_ms, size_t count)
+/* Returns the latest time that a majority of the clocks has reached. Sorts `readings_ms`. */
+static int64_t reached_by_majority(int64_t *readings_ms, size_t count)
 {
-    qsort(shown_ms, count, sizeof shown_ms[0], later_first);
-    return count > 0 ? shown_ms[count / 2] : INT64_MIN;
+    qsort(readings_ms, count, sizeof readings_ms[0], compare_descending);
+    return count > 0 ? readings_ms[count / 2] : INT64_MIN;
 }
 
 struct wall_time wall_clocks_time(const struct wall_clocks *clocks, uint64_t own_id,

@@ -48,12 +48,12 @@ struct wall_clocks {
 void wall_clocks_connected(struct wall_clocks *clocks, uint64_t id);
 /* Returns true if a ping to this peer is due, and records it as sent. The caller must then send the
  * ping, with `monotonic_ms` in it. */
-bool wall_clocks_ask(struct wall_clocks *clocks, uint64_t id, uint64_t monotonic_ms);
+bool wall_clocks_begin_ping(struct wall_clocks *clocks, uint64_t id, uint64_t monotonic_ms);
 /* Records a reply. `echo_ms` is the monotonic time from the ping. The clock reading is ignored if
  * the round trip took longer than LIMIT_CLOCK_ROUND_MS. */
-void wall_clocks_answered(struct wall_clocks *clocks, uint64_t id, uint64_t echo_ms,
-                          int64_t peer_wall_ms, uint32_t ledger_version_known,
-                          uint64_t monotonic_ms);
+void wall_clocks_record_reply(struct wall_clocks *clocks, uint64_t id, uint64_t echo_ms,
+                              int64_t peer_wall_ms, uint32_t ledger_version_known,
+                              uint64_t monotonic_ms);
 
 /* Returns the peer's record, or NULL if there is none. */
 const struct wall_clock *wall_clocks_of(const struct wall_clocks *clocks, uint64_t id);

@@ -9,13 +9,13 @@ static void test_an_entry_waits_until_the_answer_has_left(void **state)
     struct answer_first answer = {0};
     assert_false(answer_first_defers(&answer, 9, 0));
     answer_first_writing(&answer, 10, 100);
-    assert_false(answer_first_take(&answer));
+    assert_false(answer_first_end_if_written(&answer));
     assert_true(answer_first_defers(&answer, 9, 100));
     answer_first_written(&answer);
     assert_true(answer_first_defers(&answer, 9, 100));
-    assert_true(answer_first_take(&answer));
+    assert_true(answer_first_end_if_written(&answer));
     assert_false(answer_first_defers(&answer, 9, 100));
-    assert_false(answer_first_take(&answer));
+    assert_false(answer_first_end_if_written(&answer));
 }
 
 static void test_catching_up_does_not_wait(void **state)
@@ -42,7 +42,7 @@ static void test_a_leader_owes_no_answer(void **state)
     (void)state;
     struct answer_first answer = {0};
     answer_first_written(&answer);
-    assert_false(answer_first_take(&answer));
+    assert_false(answer_first_end_if_written(&answer));
 }
 
 int main(void)

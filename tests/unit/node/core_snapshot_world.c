@@ -66,5 +66,5 @@ static void call_ended(struct snapshot_call *call)
 bool world_call_for(struct world_node *node, struct snapshot_wait *wait, struct error *why)
 {
     *wait = (struct snapshot_wait){.call = {.ended = call_ended}};
-    return snapshots_call(node->core.snapshots, &wait->call, why);
+    return snapshots_request(node->core.snapshots, &wait->call, why);
 }

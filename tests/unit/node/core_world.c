@@ -97,7 +97,7 @@ static bool run_in_pool(void *context, struct pool_work *work, struct error *err
     if (node->pool_refuses && node->refused++ % 2 == 0) {
         return error_set(error, "the pool refuses");
     }
-    node->works[node->work_count++] = work;
+    node->pool_jobs[node->work_count++] = work;
     return true;
 }
 
@@ -113,7 +113,7 @@ static void warn(void *context, const char *what, const char *words)
     error_set(&node->warnings[node->warning_count++], "%s: %s", what, words);
 }
 
-static void quiet(void *context)
+static void jobs_finished(void *context)
 {
     ((struct world_node *)context)->quiets++;
 }
@@ -174,7 +174,7 @@ bool world_start(struct world *world, uint64_t id)
         .run_in_pool = run_in_pool,
         .role_changed = role_changed,
         .warn = warn,
-        .quiet = quiet,
+        .jobs_finished = jobs_finished,
     };
     bool founds = id <= world->founder_count;
     const struct core_config config = {
@@ -239,7 +239,7 @@ static void forget_process(struct world_node *node)
 {
     struct error ignored;
     while (node->work_count > 0) { /* `done` alone: it must cope with what was not run */
-        struct pool_work *work = node->works[--node->work_count];
+        struct pool_work *work = node->pool_jobs[--node->work_count];
         work->done(work);
     }
     core_close(&node->core, &ignored);
@@ -262,9 +262,9 @@ void world_crash(struct world *world, uint64_t id, enum sim_loss loss)
 
 static void do_work(struct world_node *node)
 {
-    struct pool_work *work = node->works[0];
+    struct pool_work *work = node->pool_jobs[0];
     node->work_count--;
-    memmove((void *)node->works, (void *)(node->works + 1),
+    memmove((void *)node->pool_jobs, (void *)(node->pool_jobs + 1),
             node->work_count * sizeof(struct pool_work *));
     work->run(work);
     work->done(work);
@@ -308,7 +308,7 @@ void world_stop(struct world *world, uint64_t id)
     assert_true(runs(node));
     write_logs(node);
     core_abandon(&node->core);
-    bool worked = node->core.works > 0;
+    bool worked = node->core.pool_jobs > 0;
     while (node->work_count > 0) {
         do_work(node);
     }

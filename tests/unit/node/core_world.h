@@ -42,7 +42,7 @@ struct world_node {
     uint64_t accepted_loss_term;   /* likewise */
     struct log_queue *log;
     struct log_run run;
-    struct pool_work *works[WORLD_WORKS];
+    struct pool_work *pool_jobs[WORLD_WORKS];
     size_t work_count;
     bool pool_is_shut;    /* works wait */
     bool pool_refuses;    /* every other one */

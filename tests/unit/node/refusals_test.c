@@ -13,7 +13,7 @@ static const struct replica_member members[] = {
 
 static bool majority_is_left(const struct refusals *refusals)
 {
-    return refusals_leave_majority(refusals, members, MEMBERS);
+    return refusals_majority_remains(refusals, members, MEMBERS);
 }
 
 static void test_a_majority_of_the_voters(void **state)
@@ -38,7 +38,7 @@ static void test_without_members_nobody_counts(void **state)
     (void)state;
     struct refusals refusals = {0};
     refusals_add(&refusals, 1, NULL, 0);
-    assert_true(refusals_leave_majority(&refusals, NULL, 0));
+    assert_true(refusals_majority_remains(&refusals, NULL, 0));
 }
 
 /* However many were members once, and refuse. */

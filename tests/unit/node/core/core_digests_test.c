@@ -239,7 +239,7 @@ static void an_index_that_is_passed_is_refused(void **state)
     uint64_t leader = world_leader(world);
     uint64_t index = core_applied_index(&world->nodes[leader].core);
     assert_false(ask(world, leader, index - 1, &answer, &why));
-    assert_int_equal(why, AUDIT_BEHIND);
+    assert_int_equal(why, AUDIT_INDEX_PASSED);
     assert_true(ask(world, leader, index, &answer, &why));
     WORLD_UNTIL(world, 1000, answer.ended);
     expect_audit(&answer, index);
@@ -261,7 +261,7 @@ static void an_index_that_does_not_come_is_given_up(void **state)
     assert_false(answer.ended);
     WORLD_UNTIL(world, 2000, answer.ended);
     assert_false(answer.audit.ok);
-    assert_int_equal(answer.audit.why, AUDIT_GIVEN_UP);
+    assert_int_equal(answer.audit.why, AUDIT_ABORTED);
     assert_int_equal(core_applied_index(&world->nodes[leader].core), index);
     /* Nobody waits; a node that stops. */
     assert_true(ask(world, leader, index + 5, &answer, &why));
@@ -270,7 +270,7 @@ static void an_index_that_does_not_come_is_given_up(void **state)
     assert_true(ask(world, leader, index + 5, &answer, &why));
     core_abandon(&world->nodes[leader].core);
     assert_true(answer.ended && !answer.audit.ok);
-    assert_int_equal(answer.audit.why, AUDIT_GIVEN_UP);
+    assert_int_equal(answer.audit.why, AUDIT_ABORTED);
     world_free(world);
 }
 

@@ -54,7 +54,7 @@ static struct pool_work *begin_audit(struct world_node *node)
     struct audit *audit = memory_zalloc(sizeof *audit);
     audit->ended = audit_ended;
     assert_true(audit_start(audit, &node->core, &why, &error));
-    return node->works[--node->work_count];
+    return node->pool_jobs[--node->work_count];
 }
 
 static void an_audit_is_waited_for(void **state)
@@ -195,13 +195,13 @@ static void an_audit_is_told_to_stop(void **state)
     audits_stop(&node->core);
     struct audit second = {.ended = audit_ended};
     assert_false(audit_start(&second, &node->core, &why, &error));
-    assert_int_equal(why, AUDIT_GIVEN_UP);
+    assert_int_equal(why, AUDIT_ABORTED);
     assert_non_null(strstr(error.text, "stopping"));
     assert_true(node->core.is_auditing);
     work->run(work);
     work->done(work);
     assert_false(node->core.is_auditing);
-    assert_int_equal(node->core.works, 0);
+    assert_int_equal(node->core.pool_jobs, 0);
     world_free(world);
 }
 

@@ -229,7 +229,8 @@ static void an_older_copy_of_the_directory_is_found_out(void **state)
 static void remind(struct world *world, uint64_t id, uint64_t sequence, uint64_t term)
 {
     struct error error;
-    assert_true(log_tail_remind(&world->nodes[id].core, id % 3 + 1, sequence, term, &error));
+    assert_true(
+        log_tail_check_peer_mark(&world->nodes[id].core, id % 3 + 1, sequence, term, &error));
 }
 
 static void remind_of_a_later_mark(struct world *world, uint64_t id, uint64_t term)

@@ -189,15 +189,15 @@ static void what_is_under_way_is_waited_for(void **state)
     node->core.config.snapshot_log_entries = 100;
     node->pool_is_shut = true;
     WORLD_UNTIL(world, 200, node->work_count > 0);
-    assert_false(snapshots_hold(node->core.snapshots));
+    assert_false(snapshots_suspend(node->core.snapshots));
     node->pool_is_shut = false;
-    WORLD_UNTIL(world, 200, snapshots_hold(node->core.snapshots));
+    WORLD_UNTIL(world, 200, snapshots_suspend(node->core.snapshots));
     uint64_t index = world_status(world, 1).snapshot_index;
     assert_true(index > 0); /* it came to its end */
     world_write(world, 150);
     world_go(world, 200);
     assert_int_equal(world_status(world, 1).snapshot_index, index); /* and no other began */
-    snapshots_release(node->core.snapshots);
+    snapshots_resume(node->core.snapshots);
     world_go(world, 200);
     assert_true(world_status(world, 1).snapshot_index > index);
     world_free(world);

@@ -50,13 +50,13 @@ static void all_must_know_it(void **state)
     (void)state;
     struct world *world = world_of(3, 1);
     struct error why;
-    assert_int_equal(core_version_known_to_all(leader(world)), 1);
+    assert_int_equal(core_version_supported_by_all(leader(world)), 1);
     assert_false(core_may_raise_version(leader(world), 2, &why));
     assert_non_null(strstr(why.text, "node 1 supports 1, node 2 supports 1, node 3 supports 1"));
     for (uint64_t id = 1; id <= 3; id++) {
         start_again(world, id, (uint16_t)(id + 1));
     }
-    assert_int_equal(core_version_known_to_all(leader(world)), 2);
+    assert_int_equal(core_version_supported_by_all(leader(world)), 2);
     assert_true(core_may_raise_version(leader(world), 2, &why));
     assert_false(core_may_raise_version(leader(world), 3, &why));
     assert_non_null(strstr(why.text, "ledger version 3: node 1 supports 2; upgrade them first"));
@@ -85,7 +85,7 @@ static void who_is_away_has_not_told(void **state)
     assert_true(core_may_raise_version(leader(world), 2, &why));
     world->is_cut[away] = true;
     world_go(world, LIMIT_CLOCK_AGE_MS + 2000);
-    assert_int_equal(core_version_known_to_all(leader(world)), 0);
+    assert_int_equal(core_version_supported_by_all(leader(world)), 0);
     assert_false(core_may_raise_version(leader(world), 2, &why));
     snprintf(words, sizeof words, "node %d has not reported", (int)away);
     assert_non_null(strstr(why.text, words));

@@ -21,7 +21,7 @@ static struct wall_time unknown(int64_t own_ms)
 static struct ledger_stamp lead(struct ledger_clock *clock, uint64_t monotonic_ms,
                                 struct wall_time wall, int64_t applied_ms)
 {
-    return ledger_clock_lead(clock, monotonic_ms, &wall, applied_ms);
+    return ledger_clock_begin_term(clock, monotonic_ms, &wall, applied_ms);
 }
 
 static struct ledger_stamp stamp(struct ledger_clock *clock, uint64_t monotonic_ms,
@@ -92,9 +92,9 @@ static void an_idle_leader_is_no_outage(void **state)
     (void)state;
     struct ledger_clock clock = {0};
     lead(&clock, 5000, at(1000000), 0);
-    ledger_clock_begun(&clock);
+    ledger_clock_barrier_applied(&clock);
     for (uint64_t ms = 5050; ms <= 65000; ms += 50) {
-        ledger_clock_leading(&clock, ms);
+        ledger_clock_still_leading(&clock, ms);
     }
     assert_in_range(lead(&clock, 65700, at(1060700), 1000000).credit_ms, 700, 750);
 }
@@ -105,9 +105,9 @@ static void a_stopped_leader_does_not_lead(void **state)
     (void)state;
     struct ledger_clock clock = {0};
     lead(&clock, 5000, at(1000000), 0);
-    ledger_clock_begun(&clock);
-    ledger_clock_leading(&clock, 5050);
-    ledger_clock_leading(&clock, 65000);
+    ledger_clock_barrier_applied(&clock);
+    ledger_clock_still_leading(&clock, 5050);
+    ledger_clock_still_leading(&clock, 65000);
     assert_in_range(lead(&clock, 65100, at(1060100), 1000000).credit_ms, 60000, 60100);
 }
 
@@ -208,7 +208,7 @@ static void what_may_be_lost_is_not_told(void **state)
     assert_int_equal(ledger_clock_announced(&clock, 0), 0);
     lead(&clock, 0, at(1000000), 900000);
     assert_int_equal(ledger_clock_announced(&clock, 50), 0);
-    ledger_clock_begun(&clock);
+    ledger_clock_barrier_applied(&clock);
     assert_int_equal(ledger_clock_announced(&clock, 50), 1000050);
     int64_t stepped = stamp(&clock, 60, at(1000060 + HOUR_MS)).time_ms;
     assert_int_equal(ledger_clock_announced(&clock, 80), 1000080);
@@ -217,7 +217,7 @@ static void what_may_be_lost_is_not_told(void **state)
     assert_int_equal(ledger_clock_announced(&clock, 100), 1000100);
     ledger_clock_stamp(&clock, 90, &wall, stepped);
     assert_int_equal(ledger_clock_announced(&clock, 100), 1000100 + HOUR_MS);
-    ledger_clock_lost(&clock);
+    ledger_clock_end_term(&clock);
     assert_int_equal(ledger_clock_announced(&clock, 100), 0);
 }
 
@@ -230,12 +230,12 @@ static void nor_is_it_where_clocks_are_behind_or_unknown(void **state)
     assert_int_equal(ledger_clock_announced(&clock, 50), 0);
     lead(&clock, 100, unknown(0), 1000000);
     assert_int_equal(ledger_clock_announced(&clock, 150), 0);
-    ledger_clock_begun(&clock);
+    ledger_clock_barrier_applied(&clock);
     assert_int_equal(ledger_clock_announced(&clock, 150), 0); /* it is blind */
     stamp(&clock, 150, at(1000150 + HOUR_MS));
     assert_int_equal(ledger_clock_announced(&clock, 150),
                      0); /* its first time is not applied yet */
-    ledger_clock_begun(&clock);
+    ledger_clock_barrier_applied(&clock);
     ledger_clock_applied(&clock, 1000150 + HOUR_MS);
     assert_int_equal(ledger_clock_announced(&clock, 150), 1000150 + HOUR_MS);
     lead(&clock, 200, unknown(0), 1000000);
@@ -249,9 +249,9 @@ static void a_lead_without_an_applied_entry_gave_holds_nothing(void **state)
     struct ledger_clock clock = {0};
     ledger_clock_received(&clock, 4000, 0, 1000000);
     lead(&clock, 4700, at(1000700 + HOUR_MS), 999000);
-    ledger_clock_leading(&clock, 4750);
-    ledger_clock_leading(&clock, 4800);
-    ledger_clock_lost(&clock);
+    ledger_clock_still_leading(&clock, 4750);
+    ledger_clock_still_leading(&clock, 4800);
+    ledger_clock_end_term(&clock);
     assert_int_equal(lead(&clock, 5000, at(1001000 + HOUR_MS), 999000).credit_ms,
                      1001000 + HOUR_MS);
 }
@@ -276,7 +276,7 @@ static void each_node_knows_what_time_it_is(void **state)
     assert_int_equal(ledger_clock_now(&clock, 4000), 1000000);
     assert_int_equal(ledger_clock_now(&clock, 9000), 1005000);
     lead(&clock, 9000, at(1005000), 1000000);
-    ledger_clock_begun(&clock);
+    ledger_clock_barrier_applied(&clock);
     assert_int_equal(ledger_clock_now(&clock, 9500), 1005500);
 }
 
@@ -290,7 +290,7 @@ static void without_clocks_time_goes_on_as_it_was_told(void **state)
     struct ledger_stamp barrier = lead(&clock, 4700, unknown(99 * HOUR_MS), 990000);
     assert_int_equal(barrier.time_ms, 1000700);
     assert_int_equal(barrier.credit_ms, 700);
-    assert_false(ledger_clock_is_blind(&clock));
+    assert_false(ledger_clock_lacks_time(&clock));
     assert_int_equal(stamp(&clock, 5700, unknown(99 * HOUR_MS)).time_ms, 1001700);
     /* Once they are known the base is taken: the first time however far ahead it is. */
     struct ledger_stamp entry = stamp(&clock, 5800, at(1001900));
@@ -304,11 +304,11 @@ static void without_clocks_and_leader_time_stands(void **state)
     struct ledger_clock clock = {0};
     struct ledger_stamp barrier = lead(&clock, 4700, unknown(99 * HOUR_MS), 990000);
     assert_int_equal(barrier.time_ms, 990000);
-    assert_true(ledger_clock_is_blind(&clock));
+    assert_true(ledger_clock_lacks_time(&clock));
     struct ledger_stamp entry = stamp(&clock, 4800, at(990100 + HOUR_MS));
     assert_int_equal(entry.time_ms, 990100 + HOUR_MS);
     assert_int_equal(entry.credit_ms, HOUR_MS);
-    assert_false(ledger_clock_is_blind(&clock));
+    assert_false(ledger_clock_lacks_time(&clock));
 }
 
 static void a_new_ledger_without_clocks_tells_no_time(void **state)
@@ -317,7 +317,7 @@ static void a_new_ledger_without_clocks_tells_no_time(void **state)
     struct ledger_clock clock = {0};
     assert_int_equal(lead(&clock, 4700, unknown(1000000), 0).time_ms, 0);
     assert_int_equal(ledger_clock_announced(&clock, 4700), 0);
-    assert_true(ledger_clock_is_blind(&clock));
+    assert_true(ledger_clock_lacks_time(&clock));
 }
 
 /* Entries before this lead that were not applied when it began. */

@@ -96,7 +96,7 @@ static bool answer(struct reads *reads, uint64_t applied_index)
 {
     struct error error;
     bool answered;
-    bool had = reads_has_answers(reads, applied_index);
+    bool had = reads_has_ready(reads, applied_index);
     assert_true(reads_answer(reads, applied_index, &answered, &error));
     assert_true(had == answered);
     return answered;
@@ -296,7 +296,7 @@ static void a_read_waits_for_its_index_as_long_as_it_may(void **state)
     reads_sweep(reads, 99);
     assert_waits(&hasty);
     reads_sweep(reads, 100);
-    assert_ended(&hasty, READ_TOO_EARLY);
+    assert_ended(&hasty, READ_INDEX_TIMEOUT);
     assert_waits(&patient);
     assert_int_equal(answer_all(reads, 20), 2);
     assert_ended(&patient, ANSWERED);

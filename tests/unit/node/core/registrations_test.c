@@ -58,14 +58,14 @@ static void what_was_replaced_does_not_count(void **state)
     note(&registrations, 3, 1, 11);
     note(&registrations, 4, 2, 22);
     note(&registrations, 6, 3, 33);
-    registrations_cut(&registrations, 7);
+    registrations_truncate(&registrations, 7);
     assert_int_equal(registrations.count, 3);
-    registrations_cut(&registrations, 4);
+    registrations_truncate(&registrations, 4);
     assert_int_equal(registrations_find(&registrations, 1, 0), 11);
     assert_int_equal(registrations_find(&registrations, 2, 0), 0);
     note(&registrations, 4, 2, 99);
     assert_int_equal(registrations_find(&registrations, 2, 0), 99);
-    registrations_cut(&registrations, 0);
+    registrations_truncate(&registrations, 0);
     assert_int_equal(registrations.count, 0);
     registrations_free(&registrations);
 }

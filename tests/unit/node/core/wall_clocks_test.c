@@ -11,7 +11,7 @@ static const uint64_t voters[] = {1, 2, 3, 4, 5};
 /* The peer was asked at 1000 - round and answers at once: at 1000 it shows NOW_MS + off. */
 static void tell(struct wall_clocks *clocks, uint64_t id, int64_t off_ms, uint64_t round_ms)
 {
-    wall_clocks_answered(clocks, id, 1000 - round_ms, NOW_MS + off_ms, 1, 1000);
+    wall_clocks_record_reply(clocks, id, 1000 - round_ms, NOW_MS + off_ms, 1, 1000);
 }
 
 static struct wall_time told(const struct wall_clocks *clocks, size_t voter_count, int64_t own_off)
@@ -125,7 +125,7 @@ static void an_answer_that_took_long_says_little(void **state)
     assert_true(wall_clocks_offset(&clocks, 2, 1000, NOW_MS, &off_ms));
     assert_int_equal(off_ms, 400);
     struct wall_clocks none = {0};
-    wall_clocks_answered(&none, 2, 1000, NOW_MS, 7, 1001 + LIMIT_CLOCK_ROUND_MS);
+    wall_clocks_record_reply(&none, 2, 1000, NOW_MS, 7, 1001 + LIMIT_CLOCK_ROUND_MS);
     assert_false(wall_clocks_of(&none, 2)->is_known);
     assert_int_equal(wall_clocks_of(&none, 2)->ledger_version_known, 7);
 }
@@ -149,10 +149,10 @@ static void answers_of_another_life_and_overtaken_ones_do_not_count(void **state
 {
     (void)state;
     struct wall_clocks clocks = {0};
-    wall_clocks_answered(&clocks, 2, 1001, NOW_MS, 1, 1000);
+    wall_clocks_record_reply(&clocks, 2, 1001, NOW_MS, 1, 1000);
     assert_false(wall_clocks_of(&clocks, 2)->is_known);
-    wall_clocks_answered(&clocks, 2, 990, NOW_MS, 1, 1000);
-    wall_clocks_answered(&clocks, 2, 980, NOW_MS + DAY_MS, 2, 1000);
+    wall_clocks_record_reply(&clocks, 2, 990, NOW_MS, 1, 1000);
+    wall_clocks_record_reply(&clocks, 2, 980, NOW_MS + DAY_MS, 2, 1000);
     assert_int_equal(wall_clocks_of(&clocks, 2)->ledger_version_known, 1);
     int64_t off_ms;
     assert_true(wall_clocks_offset(&clocks, 2, 1000, NOW_MS, &off_ms));
@@ -167,15 +167,15 @@ static void peers_are_asked_each_second_and_sooner_while_unknown(void **state)
 {
     (void)state;
     struct wall_clocks clocks = {0};
-    assert_true(wall_clocks_ask(&clocks, 2, 1000));
-    assert_true(wall_clocks_ask(&clocks, 3, 1000));
-    assert_false(wall_clocks_ask(&clocks, 2, 1000 + CLOCK_ASK_SOON_MS - 1));
-    assert_true(wall_clocks_ask(&clocks, 2, 1000 + CLOCK_ASK_SOON_MS));
-    wall_clocks_answered(&clocks, 2, 1100, NOW_MS, 1, 1101);
-    assert_false(wall_clocks_ask(&clocks, 2, 1099 + CLOCK_ASK_MS));
-    assert_true(wall_clocks_ask(&clocks, 2, 1100 + CLOCK_ASK_MS));
+    assert_true(wall_clocks_begin_ping(&clocks, 2, 1000));
+    assert_true(wall_clocks_begin_ping(&clocks, 3, 1000));
+    assert_false(wall_clocks_begin_ping(&clocks, 2, 1000 + CLOCK_ASK_SOON_MS - 1));
+    assert_true(wall_clocks_begin_ping(&clocks, 2, 1000 + CLOCK_ASK_SOON_MS));
+    wall_clocks_record_reply(&clocks, 2, 1100, NOW_MS, 1, 1101);
+    assert_false(wall_clocks_begin_ping(&clocks, 2, 1099 + CLOCK_ASK_MS));
+    assert_true(wall_clocks_begin_ping(&clocks, 2, 1100 + CLOCK_ASK_MS));
     wall_clocks_connected(&clocks, 2);
-    assert_true(wall_clocks_ask(&clocks, 2, 1101 + CLOCK_ASK_MS));
+    assert_true(wall_clocks_begin_ping(&clocks, 2, 1101 + CLOCK_ASK_MS));
 }
 
 /* A cluster whose nodes are replaced one by one, each by one with a new id, for as long as this
@@ -190,8 +190,8 @@ static void who_was_asked_longest_ago_makes_room(void **state)
         now_ms += CLOCK_ASK_MS;
         for (size_t i = 1; i < 3; i++) {
             wall_clocks_connected(&clocks, members[i]);
-            assert_true(wall_clocks_ask(&clocks, members[i], now_ms));
-            wall_clocks_answered(&clocks, members[i], now_ms, NOW_MS, 1, now_ms);
+            assert_true(wall_clocks_begin_ping(&clocks, members[i], now_ms));
+            wall_clocks_record_reply(&clocks, members[i], now_ms, NOW_MS, 1, now_ms);
         }
         assert_true(wall_clocks_time(&clocks, 1, members, 3, now_ms, NOW_MS + DAY_MS).is_known);
         assert_int_equal(
@@ -204,14 +204,14 @@ static void strangers_take_no_place(void **state)
 {
     (void)state;
     struct wall_clocks clocks = {0};
-    assert_true(wall_clocks_ask(&clocks, 2, 1000));
+    assert_true(wall_clocks_begin_ping(&clocks, 2, 1000));
     tell(&clocks, 2, 0, 0);
     for (uint64_t id = 3; id < UINT64_C(4) * LIMIT_PEERS_KNOWN; id++) {
         wall_clocks_connected(&clocks, id);
         tell(&clocks, id, DAY_MS, 0);
     }
     assert_int_equal(told(&clocks, 2, 0).majority_ms, NOW_MS);
-    assert_true(wall_clocks_ask(&clocks, UINT64_C(4) * LIMIT_PEERS_KNOWN, 1000));
+    assert_true(wall_clocks_begin_ping(&clocks, UINT64_C(4) * LIMIT_PEERS_KNOWN, 1000));
     assert_true(told(&clocks, 2, 0).is_known);
 }
 
