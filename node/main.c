@@ -155,7 +155,7 @@ int main(int argc, char **argv)
         return refuse_options(&options, &error);
     case IDENTITY_UNREADABLE:
         log_fatal("start", error.text);
-    case IDENTITY_AWAITED:
+    case IDENTITY_AWAITS_ENROLLMENT:
     case IDENTITY_FOUND:
         break;
     }
@@ -163,8 +163,8 @@ int main(int argc, char **argv)
     if (options.force_new_cluster != NULL) {
         return force_new_cluster(&options);
     }
-    for (size_t i = 0; i < options.doubts.count; i++) {
-        log_warning("options", LOG_TEXT("message", options.doubts.items[i].text));
+    for (size_t i = 0; i < options.warnings.count; i++) {
+        log_warning("options", LOG_TEXT("message", options.warnings.items[i].text));
     }
     if (options.raw_options.only_check) {
         return run_config_check(&options);
@@ -175,7 +175,7 @@ int main(int argc, char **argv)
     signal(SIGPIPE, SIG_IGN);
     process_allow_descriptors(LIMIT_CONNECTIONS + NODE_OWN_DESCRIPTORS);
     node_size_pool();
-    if (identity == IDENTITY_AWAITED && !await_identity(&options)) {
+    if (identity == IDENTITY_AWAITS_ENROLLMENT && !await_identity(&options)) {
         options_free(&options);
         log_file_flush();
         return 0;

@@ -371,7 +371,7 @@ static void on_admitted(void *context, struct rpc_call *call,
 static bool acquire_call_slot(void *context, struct rpc_call *call, size_t method,
                               struct rpc_denial *denial)
 {
-    return call_limits_count_in(((struct node *)context)->ledger.limits, call, method, denial);
+    return call_limits_begin_call(((struct node *)context)->ledger.limits, call, method, denial);
 }
 
 static void *begin_trace(void *context, struct rpc_call *call)
@@ -456,9 +456,10 @@ static void on_upkeep(uv_timer_t *timer)
 {
     struct node *node = timer->data;
     struct error error;
-    node_must("manifest",
-              cluster_guard_learn(&node->guard, &node->core, node->peers.transport, &error),
-              &error);
+    node_must(
+        "manifest",
+        cluster_guard_learn_predecessor(&node->guard, &node->core, node->peers.transport, &error),
+        &error);
     update_health(node);
     peers_sync_leader(&node->peers);
     node_must("replication", core_upkeep(&node->core, &error), &error);
@@ -580,7 +581,7 @@ static bool open_network(struct node *node, struct error *error)
         .on_fallback_denial = on_fallback_denial,
         .release_caller = caller_release,
         .acquire_call_slot = node->ledger.limits != NULL ? acquire_call_slot : NULL,
-        .release_call_slot = call_limits_count_out,
+        .release_call_slot = call_limits_end_call,
         .call_tracer = &call_tracer,
     };
     node->server = rpc_server_open(node->loop, &server, error);

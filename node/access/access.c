@@ -20,16 +20,16 @@
 #include "services/pages.h"
 #include "services/service.h"
 
-#define UNDECIDED_PER_S 200
+#define MAX_UNDECIDED_PER_S 200
 
 /* ---- startup ---- */
 
-static void take_needs(struct access *access, const struct service *service)
+static void index_command_needs(struct access *access, const struct service *service)
 {
     for (size_t i = 0; i < service->method_count; i++) {
-        const struct service_method *about = &service->about[i];
-        if (about->command != 0) {
-            access->command_needs[about->command] = about->need;
+        const struct service_method *info = &service->info[i];
+        if (info->command != 0) {
+            access->command_needs[info->command] = info->need;
         }
     }
 }
@@ -46,7 +46,7 @@ static const struct rpc_page *find_page(const struct pages *pages, const char *p
 }
 
 /* Warns about missing access control or TLS if the node is reachable from other machines. */
-static void warn_if_open(const struct node_options *options)
+static void warn_if_unprotected(const struct node_options *options)
 {
     const char *message = NULL;
     if (!options->access) {
@@ -60,7 +60,7 @@ static void warn_if_open(const struct node_options *options)
     exposure_warn(options->client_address, message);
 }
 
-static void warn_of_audience(const struct node_options *options)
+static void warn_if_no_audience(const struct node_options *options)
 {
     if (!options->access || options->jwt_keys == NULL || options->jwt_audience != NULL) {
         return;
@@ -88,23 +88,23 @@ static struct callers_config config_of(const struct node_options *options, struc
     };
 }
 
-bool access_check(const struct node_options *options, struct error *error)
+bool access_check_files(const struct node_options *options, struct error *error)
 {
     const struct callers_config config = config_of(options, (struct users){0});
     struct callers *callers = options->access ? callers_open(&config, error) : NULL;
-    bool is_good = callers != NULL || !options->access;
+    bool is_valid = callers != NULL || !options->access;
     callers_close(callers);
-    warn_of_audience(options);
-    return is_good;
+    warn_if_no_audience(options);
+    return is_valid;
 }
 
 bool access_open(struct access *access, const struct node_options *options,
                  const struct pages *pages, struct error *error)
 {
     access->audit.fd = -1;
-    take_needs(access, access->service);
-    warn_if_open(options);
-    warn_of_audience(options);
+    index_command_needs(access, access->service);
+    warn_if_unprotected(options);
+    warn_if_no_audience(options);
     if (!options->access) {
         return true;
     }
@@ -145,11 +145,11 @@ struct requirement {
     enum access_need need;
     /* Whether the permission must cover all stock levels. If not, any scope is admitted, and the
      * stock levels that the request touches are checked later. */
-    bool is_whole;
+    bool needs_all_stock;
 };
 
-static bool refuse_need(struct rpc_denial *denial, const struct caller *caller,
-                        struct requirement requirement)
+static bool refuse_missing_role(struct rpc_denial *denial, const struct caller *caller,
+                                struct requirement requirement)
 {
     struct buffer may = {0};
     caller_describe(caller, &may);
@@ -157,7 +157,7 @@ static bool refuse_need(struct rpc_denial *denial, const struct caller *caller,
               "this call requires the role %s%s, but '%.100s' has %.*s. An admin can grant it with "
               "`holdfast user set`",
               access_need_name(requirement.need),
-              requirement.is_whole ? " for all SKUs and warehouses" : "", caller->name,
+              requirement.needs_all_stock ? " for all SKUs and warehouses" : "", caller->name,
               bytes_shown_len(buffer_bytes(&may), 200), (const char *)may.data);
     buffer_free(&may);
     return refuse(denial, RPC_PERMISSION_DENIED);
@@ -165,7 +165,7 @@ static bool refuse_need(struct rpc_denial *denial, const struct caller *caller,
 
 /* Returns the original client's address, as reported by a gateway or a forwarding follower. Returns
  * NULL if the client called this node directly. */
-static const char *behalf_of(const struct rpc_call *call)
+static const char *original_client_address(const struct rpc_call *call)
 {
     const char *on_behalf_of = rpc_call_metadata(call, METADATA_FOR);
     return on_behalf_of != NULL ? on_behalf_of : rpc_call_metadata(call, METADATA_FORWARDED);
@@ -174,7 +174,7 @@ static const char *behalf_of(const struct rpc_call *call)
 /* Returns the address from which the forwarding follower received the call, if the call was
  * forwarded and has METADATA_FOR. Otherwise returns NULL. The audit log records this address too,
  * because any client can set METADATA_FOR to a false one. */
-static const char *via_of(const struct rpc_call *call)
+static const char *intermediary_address(const struct rpc_call *call)
 {
     return rpc_call_metadata(call, METADATA_FOR) != NULL
                ? rpc_call_metadata(call, METADATA_FORWARDED)
@@ -188,8 +188,8 @@ static void audit_refusal(struct access *access, const struct rpc_call *call, co
     snprintf(outcome, sizeof outcome, "%s: %s", rpc_status_name(status), why);
     audit_log_refusal(&access->audit, &(struct audit_event){.who = who,
                                                             .from = rpc_call_origin(call),
-                                                            .behalf = behalf_of(call),
-                                                            .via = via_of(call),
+                                                            .behalf = original_client_address(call),
+                                                            .via = intermediary_address(call),
                                                             .what = what,
                                                             .outcome = outcome});
 }
@@ -204,7 +204,7 @@ static void audit_refusal(struct access *access, const struct rpc_call *call, co
  * because a process that was paused may have been replaced without noticing. If this leader has
  * heard from a majority within the last election timeout, no other leader can exist.
  */
-static bool knows_latest(const struct access *access)
+static bool has_recent_users(const struct access *access)
 {
     const struct core *core = access->core;
     uint64_t age_ms;
@@ -231,8 +231,8 @@ static bool authenticate(struct access *access, const struct credential *credent
     case CALLER_UNAVAILABLE:
         return refuse(denial, RPC_UNAVAILABLE);
     }
-    if (requirement.is_whole ? caller_may_all(*caller, requirement.need)
-                             : caller_may(*caller, requirement.need)) {
+    if (requirement.needs_all_stock ? caller_may_all(*caller, requirement.need)
+                                    : caller_may(*caller, requirement.need)) {
         return true;
     }
     if (credential->kind == CREDENTIAL_NONE) {
@@ -240,7 +240,7 @@ static bool authenticate(struct access *access, const struct credential *credent
         error_set(&denial->why, "no credentials were provided");
         return refuse(denial, RPC_UNAUTHENTICATED);
     }
-    return refuse_need(denial, *caller, requirement);
+    return refuse_missing_role(denial, *caller, requirement);
 }
 
 /* Replaces the reason with a generic message if the client is not authenticated. */
@@ -257,7 +257,7 @@ static void mask_reason(bool hides_reason, struct rpc_denial *denial)
 static void finish_denial(struct access *access, const struct rpc_call *call, const char *what,
                           const struct caller *caller, bool hides_reason, struct rpc_denial *denial)
 {
-    if (!knows_latest(access)) {
+    if (!has_recent_users(access)) {
         error_set(&denial->why, "this node is starting or catching up, and cannot authenticate "
                                 "callers yet; nothing was executed, try again or use another node");
         denial->status = RPC_UNAVAILABLE;
@@ -271,20 +271,20 @@ static void finish_denial(struct access *access, const struct rpc_call *call, co
 /* ---- admission ---- */
 
 static const struct service_method *method_of(const struct access *access,
-                                              const struct rpc_request_target *errand)
+                                              const struct rpc_request_target *target)
 {
-    return errand->method != SIZE_MAX ? &access->service->about[errand->method] : NULL;
+    return target->method != SIZE_MAX ? &access->service->info[target->method] : NULL;
 }
 
 /* Returns the permission that a request requires. Pages and unknown paths require `read`. A
  * generated page (/metrics) requires `read` for all stock levels, because it reports totals and
  * names the best-selling SKUs. */
 static struct requirement requirement_of(const struct service_method *method,
-                                         const struct rpc_request_target *errand)
+                                         const struct rpc_request_target *target)
 {
     return (struct requirement){
         .need = method != NULL ? method->need : NEED_READ,
-        .is_whole = errand->page != NULL && errand->page->make != NULL,
+        .needs_all_stock = target->page != NULL && target->page->make != NULL,
     };
 }
 
@@ -304,54 +304,54 @@ static bool should_defer_decision(struct access *access, const struct service_me
  * undecided calls are rare, because a new token reaches this node quickly. Without the limit, an
  * unauthenticated client could make followers accept any number of requests that the leader then
  * refuses. */
-static bool may_go_undecided(struct access *access)
+static bool take_undecided_quota(struct access *access)
 {
     uint64_t second = uv_now(access->loop) / 1000;
     access->undecided_count = second == access->undecided_second ? access->undecided_count + 1 : 1;
     access->undecided_second = second;
-    return access->undecided_count <= UNDECIDED_PER_S;
+    return access->undecided_count <= MAX_UNDECIDED_PER_S;
 }
 
 static const char *requested_path(const struct service_method *method,
-                                  const struct rpc_request_target *errand)
+                                  const struct rpc_request_target *target)
 {
     return method != NULL         ? method->path
-           : errand->page != NULL ? errand->page->path
+           : target->page != NULL ? target->page->path
                                   : "unknown method";
 }
 
 bool access_admit(struct access *access, struct rpc_call *call,
-                  const struct rpc_request_target *errand, struct rpc_denial *denial)
+                  const struct rpc_request_target *target, struct rpc_denial *denial)
 {
-    const struct service_method *method = method_of(access, errand);
+    const struct service_method *method = method_of(access, target);
     struct credential credential;
     struct caller *caller = NULL;
     bool hides_reason;
-    if (errand->is_health) {
+    if (target->is_health) {
         return true;
     }
-    if (login_is_public(call, errand->page)) {
-        login_end(call, errand->page);
+    if (login_is_public(call, target->page)) {
+        login_handle_logout(call, target->page);
         return true;
     }
     credential_read(call, &credential);
-    if (authenticate(access, &credential, requirement_of(method, errand), &caller, denial,
+    if (authenticate(access, &credential, requirement_of(method, target), &caller, denial,
                      &hides_reason)) {
         rpc_call_set_caller(call, caller_retain(caller));
-        if (errand->page == access->login) {
-            login_begin(call, &credential, caller->name);
+        if (target->page == access->login) {
+            login_set_cookies(call, &credential, caller->name);
         }
         return true;
     }
     if (should_defer_decision(access, method, &credential)) {
-        if (!may_go_undecided(access)) {
+        if (!take_undecided_quota(access)) {
             audit_refusal(access, call, caller != NULL ? caller->name : "", method->path,
                           RPC_RESOURCE_EXHAUSTED, denial->why.text);
             error_set(
                 &denial->why,
                 "this node does not know the caller yet, and forwards at most %d such calls per "
                 "second to the leader; nothing was executed, try again or call the leader",
-                UNDECIDED_PER_S);
+                MAX_UNDECIDED_PER_S);
             return refuse(denial, RPC_RESOURCE_EXHAUSTED);
         }
         mask_reason(hides_reason, denial);
@@ -359,9 +359,9 @@ bool access_admit(struct access *access, struct rpc_call *call,
         rpc_call_set_caller(call, caller_retain(access->undecided));
         return true;
     }
-    finish_denial(access, call, requested_path(method, errand), caller, hides_reason, denial);
-    if (denial->status != RPC_UNAVAILABLE && errand->page != NULL &&
-        login_replaces_error(errand->page)) {
+    finish_denial(access, call, requested_path(method, target), caller, hides_reason, denial);
+    if (denial->status != RPC_UNAVAILABLE && target->page != NULL &&
+        login_replaces_error(target->page)) {
         denial->page = access->login;
         login_clear_cookies(call);
     }
@@ -369,18 +369,18 @@ bool access_admit(struct access *access, struct rpc_call *call,
 }
 
 void access_audit_fallback_denial(struct access *access, const struct rpc_call *call,
-                                  const struct rpc_denial *doubt)
+                                  const struct rpc_denial *fallback)
 {
     const struct service_method *method = service_method_of(access->service, call);
     struct credential credential;
     struct caller *caller = NULL;
-    struct rpc_denial whole; /* the full reason, which `doubt` may hide */
+    struct rpc_denial full_denial; /* the full reason, which `fallback` may hide */
     bool hides_reason;
     credential_read(call, &credential);
     bool may = authenticate(access, &credential, (struct requirement){method->need, false}, &caller,
-                            &whole, &hides_reason);
-    audit_refusal(access, call, caller != NULL ? caller->name : "", method->path, doubt->status,
-                  may ? doubt->why.text : whole.why.text);
+                            &full_denial, &hides_reason);
+    audit_refusal(access, call, caller != NULL ? caller->name : "", method->path, fallback->status,
+                  may ? fallback->why.text : full_denial.why.text);
 }
 
 /* ---- functions for handlers ---- */
@@ -449,7 +449,7 @@ bool access_authorize_command(void *context, const struct ledger_command *comman
     }
     struct rpc_denial denial;
     if (!caller_may(caller, need)) {
-        refuse_need(&denial, caller, (struct requirement){need, false});
+        refuse_missing_role(&denial, caller, (struct requirement){need, false});
         *error = denial.why;
         authorization->status = denial.status;
         return false;
@@ -488,12 +488,13 @@ static void audit_action(struct access *access, const struct rpc_call *call, con
                          const char *outcome)
 {
     const struct caller *caller = rpc_call_caller(call);
-    audit_log_admin_action(&access->audit, &(struct audit_event){.who = caller->name,
-                                                                 .from = rpc_call_origin(call),
-                                                                 .behalf = behalf_of(call),
-                                                                 .via = via_of(call),
-                                                                 .what = what,
-                                                                 .outcome = outcome});
+    audit_log_admin_action(&access->audit,
+                           &(struct audit_event){.who = caller->name,
+                                                 .from = rpc_call_origin(call),
+                                                 .behalf = original_client_address(call),
+                                                 .via = intermediary_address(call),
+                                                 .what = what,
+                                                 .outcome = outcome});
 }
 
 void access_audit_batch(struct access *access, const struct rpc_call *call)
@@ -505,7 +506,7 @@ void access_audit_batch(struct access *access, const struct rpc_call *call)
 void access_audit_outcome(struct access *access, const struct rpc_call_outcome *outcome,
                           enum ledger_verdict verdict)
 {
-    const struct service_method *method = &access->service->about[outcome->method];
+    const struct service_method *method = &access->service->info[outcome->method];
     if (!access_is_on(access) || (method->need != NEED_ADMIN && method->need != NEED_BACKUP) ||
         !access_is_audited(method->path) || access_is_undecided(access, outcome->call) ||
         outcome->status == RPC_PERMISSION_DENIED || outcome->status == RPC_UNAUTHENTICATED) {

@@ -45,7 +45,7 @@ struct access {
 };
 
 /* Validates the admin token file and the JWT key file, without keeping them open. */
-bool access_check(const struct node_options *options, struct error *error);
+bool access_check_files(const struct node_options *options, struct error *error);
 /* Initializes access control. `core`, `service` and `loop` must already be set. */
 bool access_open(struct access *access, const struct node_options *options,
                  const struct pages *pages, struct error *error);
@@ -60,11 +60,11 @@ static inline bool access_is_on(const struct access *access)
 
 /* Implements rpc_server_config.admit. */
 bool access_admit(struct access *access, struct rpc_call *call,
-                  const struct rpc_request_target *errand, struct rpc_denial *denial);
+                  const struct rpc_request_target *target, struct rpc_denial *denial);
 /* Implements rpc_server_config.on_fallback_denial. The server calls it if an undecided call was
  * refused before it could be forwarded. Writes that refusal to the audit log. */
 void access_audit_fallback_denial(struct access *access, const struct rpc_call *call,
-                                  const struct rpc_denial *doubt);
+                                  const struct rpc_denial *fallback);
 
 /* Returns true if this node admitted the call without being able to authorize it. A follower must
  * forward such a call to the leader. */

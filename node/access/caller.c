@@ -33,22 +33,22 @@ static unsigned needs_of(enum access_need role)
 void caller_grant(struct caller *caller, enum access_need role, struct bytes sku_prefix,
                   uint32_t warehouse)
 {
-    bool is_whole = sku_prefix.len == 0 && warehouse == 0;
-    if ((role == NEED_ADMIN || role == NEED_BACKUP) && !is_whole) {
+    bool is_unscoped = sku_prefix.len == 0 && warehouse == 0;
+    if ((role == NEED_ADMIN || role == NEED_BACKUP) && !is_unscoped) {
         return; /* these roles apply to the whole cluster and cannot be scoped */
     }
     struct caller_grant grant = {
         .needs = needs_of(role),
-        .prefix = caller->texts.len,
+        .prefix = caller->sku_prefixes.len,
         .prefix_len = sku_prefix.len,
         .warehouse = warehouse,
     };
-    buffer_append_bytes(&caller->texts, sku_prefix);
+    buffer_append_bytes(&caller->sku_prefixes, sku_prefix);
     caller->grants =
         memory_realloc(caller->grants, (caller->grant_count + 1) * sizeof *caller->grants);
     caller->grants[caller->grant_count++] = grant;
     caller->needs |= grant.needs;
-    caller->whole_needs |= is_whole ? grant.needs : 0;
+    caller->unscoped_needs |= is_unscoped ? grant.needs : 0;
 }
 
 void caller_release(void *context)
@@ -59,7 +59,7 @@ void caller_release(void *context)
     }
     assert(caller->references > 0);
     if (--caller->references == 0) {
-        buffer_free(&caller->texts);
+        buffer_free(&caller->sku_prefixes);
         free(caller->grants);
         free(caller);
     }
@@ -67,7 +67,7 @@ void caller_release(void *context)
 
 static struct bytes prefix_of(const struct caller *caller, const struct caller_grant *grant)
 {
-    return bytes_of(caller->texts.data + grant->prefix, grant->prefix_len);
+    return bytes_of(caller->sku_prefixes.data + grant->prefix, grant->prefix_len);
 }
 
 bool caller_may_touch(const struct caller *caller, enum access_need need, struct bytes sku,

@@ -14,21 +14,21 @@
 
 struct caller_grant {
     unsigned needs; /* bit set of the access_need values that the grant satisfies */
-    size_t prefix;  /* offset of the SKU prefix in the caller's `texts` */
+    size_t prefix;  /* offset of the SKU prefix in the caller's `sku_prefixes` */
     size_t prefix_len;
     uint32_t warehouse; /* 0 means all warehouses */
 };
 
 struct caller {
     unsigned references;
-    uint64_t changes; /* the change counter of callers.c when the caller was looked up */
-    int64_t until_s;  /* Unix time at which the cached lookup expires; 0 counts as expired */
+    uint64_t changes;  /* the change counter of callers.c when the caller was looked up */
+    int64_t expires_s; /* Unix time at which the cached lookup expires; 0 counts as expired */
     char name[LIMIT_ID_BYTES + 1];
-    unsigned needs;       /* bit set of the needs satisfied for at least some stock levels */
-    unsigned whole_needs; /* bit set of the needs satisfied for all stock levels */
+    unsigned needs;          /* bit set of the needs satisfied for at least some stock levels */
+    unsigned unscoped_needs; /* bit set of the needs satisfied for all stock levels */
     struct caller_grant *grants;
     size_t grant_count;
-    struct buffer texts;
+    struct buffer sku_prefixes;
 };
 
 /* Creates a caller with one reference and no grants. A name that is too long is truncated. */
@@ -55,7 +55,7 @@ static inline bool caller_may(const struct caller *caller, enum access_need need
 /* Returns true if the caller has the permission for all stock levels. */
 static inline bool caller_may_all(const struct caller *caller, enum access_need need)
 {
-    return (caller->whole_needs & 1u << need) != 0;
+    return (caller->unscoped_needs & 1u << need) != 0;
 }
 
 /* Returns true if the caller has the permission for all SKUs that begin with `sku` in `warehouse`.

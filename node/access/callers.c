@@ -19,13 +19,13 @@
 
 /* Number of cache slots, which equals the connection limit. An entry takes a few hundred bytes plus
  * the credential. */
-#define LIMIT_KNOWN_CALLERS 4096
+#define LIMIT_CACHED_CALLERS 4096
 /* Maximum lifetime of a cache entry, even if the credential is valid for longer. */
 #define CACHE_TTL_S 300
 /* Minimum length of the admin token, which attackers may try to guess. */
 #define MIN_TOKEN_BYTES 16
 
-struct known {
+struct cached {
     struct caller *caller; /* NULL if the slot is free */
     enum credential_kind kind;
     struct buffer credential_text;
@@ -38,7 +38,7 @@ struct callers {
     struct buffer admin_token;
     struct jwk_set *keys;
     uint64_t reloads; /* number of times that a file was reloaded */
-    struct known known[LIMIT_KNOWN_CALLERS];
+    struct cached cached[LIMIT_CACHED_CALLERS];
 };
 
 /* ---- credential files ---- */
@@ -55,7 +55,7 @@ static void warn_if_world_readable(const char *path, const struct stat *status)
     }
 }
 
-static bool take_admin_token(struct callers *callers, struct buffer *text, struct error *error)
+static bool load_admin_token(struct callers *callers, struct buffer *text, struct error *error)
 {
     struct bytes token = bytes_trim(buffer_bytes(text));
     if (token.len < MIN_TOKEN_BYTES) {
@@ -70,7 +70,7 @@ static bool take_admin_token(struct callers *callers, struct buffer *text, struc
     return true;
 }
 
-static bool take_keys(struct callers *callers, struct buffer *text, struct error *error)
+static bool load_keys(struct callers *callers, struct buffer *text, struct error *error)
 {
     struct jwk_set *keys = jwk_set_read(buffer_bytes(text), error);
     if (keys == NULL) {
@@ -89,27 +89,27 @@ static bool take_keys(struct callers *callers, struct buffer *text, struct error
     return true;
 }
 
-typedef bool (*take_function)(struct callers *callers, struct buffer *text, struct error *error);
+typedef bool (*load_function)(struct callers *callers, struct buffer *text, struct error *error);
 
 static bool open_file(struct callers *callers, struct watched_file *file, const char *path,
-                      take_function take, struct error *error)
+                      load_function load, struct error *error)
 {
     struct buffer text = {0};
     file->path = path;
-    bool good = path == NULL || (watched_file_read(file, LIMIT_JWK_SET_BYTES, &text, error) &&
-                                 take(callers, &text, error));
+    bool ok = path == NULL || (watched_file_read(file, LIMIT_JWK_SET_BYTES, &text, error) &&
+                               load(callers, &text, error));
     secret_free(&text);
-    return good;
+    return ok;
 }
 
-static void poll_file(struct callers *callers, struct watched_file *file, take_function take,
+static void poll_file(struct callers *callers, struct watched_file *file, load_function load,
                       uint64_t now_ms)
 {
     struct buffer text = {0};
     struct error why;
     enum watched_file_status file_status =
         watched_file_poll(file, now_ms, LIMIT_JWK_SET_BYTES, &text, &why);
-    if (file_status == WATCHED_FILE_CHANGED && take(callers, &text, &why)) {
+    if (file_status == WATCHED_FILE_CHANGED && load(callers, &text, &why)) {
         callers->reloads++;
         log_info("access", LOG_TEXT("message", "reloaded the file"), LOG_TEXT("file", file->path));
     } else if (file_status != WATCHED_FILE_UNCHANGED) {
@@ -121,27 +121,27 @@ static void poll_file(struct callers *callers, struct watched_file *file, take_f
 
 void callers_poll_files(struct callers *callers, uint64_t now_ms)
 {
-    poll_file(callers, &callers->admin_file, take_admin_token, now_ms);
-    poll_file(callers, &callers->keys_file, take_keys, now_ms);
+    poll_file(callers, &callers->admin_file, load_admin_token, now_ms);
+    poll_file(callers, &callers->keys_file, load_keys, now_ms);
 }
 
 struct callers *callers_open(const struct callers_config *config, struct error *error)
 {
     struct callers *callers = memory_zalloc(sizeof *callers);
     callers->config = *config;
-    if (!open_file(callers, &callers->admin_file, config->admin_token, take_admin_token, error) ||
-        !open_file(callers, &callers->keys_file, config->jwt_keys, take_keys, error)) {
+    if (!open_file(callers, &callers->admin_file, config->admin_token, load_admin_token, error) ||
+        !open_file(callers, &callers->keys_file, config->jwt_keys, load_keys, error)) {
         callers_close(callers);
         return NULL;
     }
     return callers;
 }
 
-static void clear_entry(struct known *known)
+static void clear_entry(struct cached *cached)
 {
-    caller_release(known->caller);
-    secret_free(&known->credential_text);
-    known->caller = NULL;
+    caller_release(cached->caller);
+    secret_free(&cached->credential_text);
+    cached->caller = NULL;
 }
 
 void callers_close(struct callers *callers)
@@ -149,8 +149,8 @@ void callers_close(struct callers *callers)
     if (callers == NULL) {
         return;
     }
-    for (size_t i = 0; i < LIMIT_KNOWN_CALLERS; i++) {
-        clear_entry(&callers->known[i]);
+    for (size_t i = 0; i < LIMIT_CACHED_CALLERS; i++) {
+        clear_entry(&callers->cached[i]);
     }
     secret_free(&callers->admin_token);
     jwk_set_free(callers->keys);
@@ -171,7 +171,7 @@ static struct caller *new_user_caller(const struct callers *callers, struct byte
     return caller;
 }
 
-static int64_t earlier(int64_t a, int64_t b)
+static int64_t min_int64(int64_t a, int64_t b)
 {
     return a < b ? a : b;
 }
@@ -194,7 +194,7 @@ static enum callers_result find_jwt(const struct callers *callers, struct bytes 
     for (size_t i = 0; i < claims.role_count; i++) {
         (void)users->grant(users->context, bytes_of_string(jwt_role(&claims, i)), *out);
     }
-    (*out)->until_s = earlier(claims.end_s, now_s + CACHE_TTL_S);
+    (*out)->expires_s = min_int64(claims.expires_s, now_s + CACHE_TTL_S);
     return CALLER_FOUND;
 }
 
@@ -216,7 +216,7 @@ static enum callers_result find_token(const struct callers *callers, struct byte
         return CALLER_REJECTED;
     }
     *out = new_user_caller(callers, bytes_of_string(name));
-    (*out)->until_s = now_s + earlier(left_ms / 1000, CACHE_TTL_S);
+    (*out)->expires_s = now_s + min_int64(left_ms / 1000, CACHE_TTL_S);
     return CALLER_FOUND;
 }
 
@@ -256,7 +256,7 @@ static enum callers_result look_up(const struct callers *callers, enum credentia
 }
 
 /* Returns a counter that increases whenever a user or a credential file changes. */
-static uint64_t changes_of(const struct callers *callers)
+static uint64_t change_counter(const struct callers *callers)
 {
     const struct users *users = &callers->config.users;
     return users->changes(users->context) + callers->reloads;
@@ -264,7 +264,7 @@ static uint64_t changes_of(const struct callers *callers)
 
 bool callers_is_current(const struct callers *callers, const struct caller *caller, int64_t now_s)
 {
-    return now_s < caller->until_s && caller->changes == changes_of(callers);
+    return now_s < caller->expires_s && caller->changes == change_counter(callers);
 }
 
 enum callers_result callers_find(struct callers *callers, const struct credential *credential,
@@ -277,11 +277,11 @@ enum callers_result callers_find(struct callers *callers, const struct credentia
         error_set(why, "the authorization header is not a bearer token");
         return CALLER_UNKNOWN;
     }
-    struct known *known = &callers->known[hash128_of(text).low % LIMIT_KNOWN_CALLERS];
-    if (known->caller != NULL && known->kind == kind &&
-        callers_is_current(callers, known->caller, now_s) &&
-        secret_equal(buffer_bytes(&known->credential_text), text)) {
-        *found = known->caller;
+    struct cached *cached = &callers->cached[hash128_of(text).low % LIMIT_CACHED_CALLERS];
+    if (cached->caller != NULL && cached->kind == kind &&
+        callers_is_current(callers, cached->caller, now_s) &&
+        secret_equal(buffer_bytes(&cached->credential_text), text)) {
+        *found = cached->caller;
         return CALLER_FOUND;
     }
     const struct users *users = &callers->config.users;
@@ -295,12 +295,12 @@ enum callers_result callers_find(struct callers *callers, const struct credentia
     if (answer != CALLER_FOUND) {
         return answer;
     }
-    clear_entry(known);
-    caller->changes = changes_of(callers);
-    caller->until_s = caller->until_s != 0 ? caller->until_s : now_s + CACHE_TTL_S;
-    known->kind = kind;
-    known->caller = caller;
-    buffer_append_bytes(&known->credential_text, text);
+    clear_entry(cached);
+    caller->changes = change_counter(callers);
+    caller->expires_s = caller->expires_s != 0 ? caller->expires_s : now_s + CACHE_TTL_S;
+    cached->kind = kind;
+    cached->caller = caller;
+    buffer_append_bytes(&cached->credential_text, text);
     *found = caller;
     return CALLER_FOUND;
 }

@@ -9,13 +9,13 @@
 #include "requests/forwarder.h"
 #include "tls/subject.h"
 
-static void take_token(struct credential *out, struct bytes token)
+static void set_token(struct credential *out, struct bytes token)
 {
     out->kind = CREDENTIAL_TOKEN;
     out->text = bytes_trim(token);
 }
 
-static void take_name(struct credential *out, struct bytes name)
+static void set_certificate_name(struct credential *out, struct bytes name)
 {
     bool fits = name.len > 0 && name.len <= LIMIT_ID_BYTES;
     out->kind = fits ? CREDENTIAL_CERTIFICATE : CREDENTIAL_UNKNOWN;
@@ -35,7 +35,7 @@ static void read_certificate(const struct rpc_call *call, struct credential *out
     if (is_forwarded) {
         const char *caller = rpc_call_metadata(call, METADATA_CALLER);
         if (caller != NULL && rpc_call_is_from_node(call)) {
-            take_name(out, bytes_of_string(caller));
+            set_certificate_name(out, bytes_of_string(caller));
         }
         return;
     }
@@ -54,7 +54,7 @@ void credential_read(const struct rpc_call *call, struct credential *out)
     out->text = bytes_of(NULL, 0);
     if (authorization != NULL) {
         if (strncasecmp(authorization, scheme, sizeof scheme - 1) == 0) {
-            take_token(out, bytes_of_string(authorization + sizeof scheme - 1));
+            set_token(out, bytes_of_string(authorization + sizeof scheme - 1));
         } else {
             out->kind = CREDENTIAL_UNKNOWN;
         }
@@ -62,7 +62,7 @@ void credential_read(const struct rpc_call *call, struct credential *out)
     }
     struct bytes cookie = rpc_call_cookie(call, ACCESS_COOKIE);
     if (cookie.len > 0) {
-        take_token(out, cookie);
+        set_token(out, cookie);
         return;
     }
     read_certificate(call, out);

@@ -24,15 +24,15 @@ static bool is_one_of(const char *path, const char *const *paths, size_t count)
 
 bool login_is_public(const struct rpc_call *call, const struct rpc_page *page)
 {
-    static const char *const parts[] = {"/console/login.js", "/console/dom.js",
-                                        "/console/style.css", "/console/parts.css",
-                                        "/console/icon.svg"};
+    static const char *const assets[] = {"/console/login.js", "/console/dom.js",
+                                         "/console/style.css", "/console/parts.css",
+                                         "/console/icon.svg"};
     if (page == NULL) {
         return false;
     }
     bool is_login = strcmp(page->path, LOGIN_PATH) == 0;
     return (is_login && rpc_call_metadata(call, "authorization") == NULL) ||
-           is_one_of(page->path, parts, sizeof parts / sizeof parts[0]);
+           is_one_of(page->path, assets, sizeof assets / sizeof assets[0]);
 }
 
 bool login_replaces_error(const struct rpc_page *page)
@@ -67,19 +67,20 @@ static void append_encoded(struct buffer *out, const char *text)
     }
 }
 
-static void set_cookie(struct rpc_call *call, const char *name, const char *value, const char *more)
+static void set_cookie(struct rpc_call *call, const char *name, const char *value,
+                       const char *attributes)
 {
     struct buffer cookie = {0};
     buffer_printf(&cookie, "%s=", name);
     append_encoded(&cookie, value);
     buffer_printf(&cookie, "; Path=/; SameSite=Strict%s%s",
-                  rpc_call_uses_tls(call) ? "; Secure" : "", more);
+                  rpc_call_uses_tls(call) ? "; Secure" : "", attributes);
     buffer_append(&cookie, "", 1);
     rpc_call_set_metadata(call, "set-cookie", (const char *)cookie.data);
     buffer_free(&cookie);
 }
 
-void login_begin(struct rpc_call *call, const struct credential *credential, const char *name)
+void login_set_cookies(struct rpc_call *call, const struct credential *credential, const char *name)
 {
     if (credential->kind != CREDENTIAL_TOKEN || !fits_cookie(credential->text)) {
         return;
@@ -92,22 +93,22 @@ void login_begin(struct rpc_call *call, const struct credential *credential, con
     secret_free(&token);
 }
 
-static void end_cookies(struct rpc_call *call)
+static void expire_cookies(struct rpc_call *call)
 {
     set_cookie(call, ACCESS_COOKIE, "", "; HttpOnly; Max-Age=0");
     set_cookie(call, USER_COOKIE, "", "; Max-Age=0");
 }
 
-void login_end(struct rpc_call *call, const struct rpc_page *page)
+void login_handle_logout(struct rpc_call *call, const struct rpc_page *page)
 {
     if (strcmp(page->path, LOGIN_PATH) == 0 && rpc_call_metadata(call, LOGOUT) != NULL) {
-        end_cookies(call);
+        expire_cookies(call);
     }
 }
 
 void login_clear_cookies(struct rpc_call *call)
 {
     if (rpc_call_cookie(call, ACCESS_COOKIE).len > 0) {
-        end_cookies(call);
+        expire_cookies(call);
     }
 }

@@ -23,9 +23,10 @@ bool login_is_public(const struct rpc_call *call, const struct rpc_page *page);
 bool login_replaces_error(const struct rpc_page *page);
 /* Adds two cookies to the response after a successful login. One holds the token, and the other
  * holds the user name for the console to display. */
-void login_begin(struct rpc_call *call, const struct credential *credential, const char *name);
+void login_set_cookies(struct rpc_call *call, const struct credential *credential,
+                       const char *name);
 /* Deletes the cookies if the call is a logout request. */
-void login_end(struct rpc_call *call, const struct rpc_page *page);
+void login_handle_logout(struct rpc_call *call, const struct rpc_page *page);
 /* Deletes the cookies after their token was refused, so that the browser becomes anonymous
  * again. */
 void login_clear_cookies(struct rpc_call *call);

@@ -23,12 +23,12 @@ static const struct {
     {"/grpc.reflection.v1alpha." REFLECTION, NEED_READ},
 };
 
-#define METHODS (sizeof needs / sizeof needs[0])
+#define METHOD_COUNT (sizeof needs / sizeof needs[0])
 
 static size_t find(const char *path)
 {
     size_t i = 0;
-    while (i < METHODS && strcmp(needs[i].path, path) != 0) {
+    while (i < METHOD_COUNT && strcmp(needs[i].path, path) != 0) {
         i++;
     }
     return i;
@@ -37,15 +37,16 @@ static size_t find(const char *path)
 enum access_need access_need_of(const char *path)
 {
     size_t at = find(path);
-    return at < METHODS ? needs[at].need : NEED_UNSPECIFIED;
+    return at < METHOD_COUNT ? needs[at].need : NEED_UNSPECIFIED;
 }
 
 bool access_is_audited(const char *path)
 {
     /* One backup makes thousands of these calls, and the backup itself has already been logged. */
-    bool is_part = strcmp(path, CLUSTER "ReadBackup") == 0 || strcmp(path, CLUSTER "ReadLog") == 0;
+    bool is_backup_part =
+        strcmp(path, CLUSTER "ReadBackup") == 0 || strcmp(path, CLUSTER "ReadLog") == 0;
     enum access_need need = access_need_of(path);
-    return (need == NEED_ADMIN || need == NEED_BACKUP) && !is_part;
+    return (need == NEED_ADMIN || need == NEED_BACKUP) && !is_backup_part;
 }
 
 const char *access_need_name(enum access_need need)

@@ -3,7 +3,7 @@
  * count.
  *
  * Records are read from this node's current state. If a read fails, the result is
- * SCOPE_UNKNOWN_YET, and handling the failure is left to the other readers of the state.
+ * SCOPE_UNAVAILABLE, and handling the failure is left to the other readers of the state.
  */
 #include "scope.h"
 
@@ -12,12 +12,12 @@
 static enum scope_answer refuse(const struct caller *caller, enum access_need need,
                                 const char *what, struct error *error)
 {
-    struct buffer may = {0};
-    caller_describe(caller, &may);
+    struct buffer grants_text = {0};
+    caller_describe(caller, &grants_text);
     error_set(error, "%s requires the role %s, but '%.100s' has: %.*s", what,
-              access_need_name(need), caller->name, bytes_shown_len(buffer_bytes(&may), 200),
-              (const char *)may.data);
-    buffer_free(&may);
+              access_need_name(need), caller->name,
+              bytes_shown_len(buffer_bytes(&grants_text), 200), (const char *)grants_text.data);
+    buffer_free(&grants_text);
     return SCOPE_OUTSIDE;
 }
 
@@ -41,11 +41,11 @@ enum scope_answer scope_stock(const struct caller *caller, enum access_need need
     return refuse(caller, need, what, error);
 }
 
-static enum scope_answer fail_later(struct error *error)
+static enum scope_answer report_unavailable(struct error *error)
 {
     error_set(error, "this node cannot check the command's permissions right now; nothing was "
                      "executed, try again");
-    return SCOPE_UNKNOWN_YET;
+    return SCOPE_UNAVAILABLE;
 }
 
 /* Uses one message for a missing record and a forbidden one, so that the caller cannot learn
@@ -67,7 +67,7 @@ enum scope_answer scope_order(const struct caller *caller, enum access_need need
     struct error why;
     bool found;
     if (ledger == NULL || !ledger_get_order(ledger, order_id, &order, &found, &why)) {
-        return fail_later(error);
+        return report_unavailable(error);
     }
     if (!found) {
         return must_exist ? refuse_unknown("order", order_id, error) : SCOPE_WITHIN;
@@ -90,15 +90,16 @@ enum scope_answer scope_transfer(const struct caller *caller, enum access_need n
     bool found;
     if (ledger == NULL ||
         !ledger_get_transfer(ledger, transfer_id, closed, &transfer, &found, &why)) {
-        return fail_later(error);
+        return report_unavailable(error);
     }
     if (!found) {
         return command != NULL ? refuse_unknown("transfer", transfer_id, error) : SCOPE_WITHIN;
     }
     bool is_receipt = command != NULL && command->kind == LEDGER_RECEIVE_TRANSFER;
-    bool names_lines = is_receipt && command->line_count > 0;
-    for (uint32_t i = 0; i < (names_lines ? command->line_count : transfer.line_count); i++) {
-        struct bytes sku = names_lines ? command->lines[i].sku : transfer.lines[i].sku;
+    bool has_explicit_lines = is_receipt && command->line_count > 0;
+    for (uint32_t i = 0; i < (has_explicit_lines ? command->line_count : transfer.line_count);
+         i++) {
+        struct bytes sku = has_explicit_lines ? command->lines[i].sku : transfer.lines[i].sku;
         bool by_destination = is_receipt || command == NULL || transfer.from_outside;
         bool by_source = !is_receipt && !transfer.from_outside;
         if (!(by_destination && caller_may_touch(caller, need, sku, transfer.to_warehouse)) &&
@@ -109,16 +110,16 @@ enum scope_answer scope_transfer(const struct caller *caller, enum access_need n
     return SCOPE_WITHIN;
 }
 
-struct counter {
+struct count_scope {
     const struct caller *caller;
     enum access_need need;
     uint32_t warehouse;
 };
 
-static bool may_count(void *context, struct bytes sku)
+static bool may_access_counted_sku(void *context, struct bytes sku)
 {
-    const struct counter *counter = context;
-    return caller_may_touch(counter->caller, counter->need, sku, counter->warehouse);
+    const struct count_scope *count_scope = context;
+    return caller_may_touch(count_scope->caller, count_scope->need, sku, count_scope->warehouse);
 }
 
 enum scope_answer scope_count(const struct caller *caller, enum access_need need,
@@ -129,13 +130,14 @@ enum scope_answer scope_count(const struct caller *caller, enum access_need need
     struct error why;
     bool found;
     if (ledger == NULL || !ledger_get_count(ledger, count_id, &count, &found, &why)) {
-        return fail_later(error);
+        return report_unavailable(error);
     }
-    struct counter counter = {caller, need, count.warehouse};
-    bool is_within = found ? may_count(&counter, sku) : !must_exist;
+    struct count_scope count_scope = {caller, need, count.warehouse};
+    bool is_within = found ? may_access_counted_sku(&count_scope, sku) : !must_exist;
     if (found && !is_within && sku.len == 0 && !count.whole &&
-        !ledger_count_all_skus_match(ledger, &count, may_count, &counter, &is_within, &why)) {
-        return fail_later(error);
+        !ledger_count_all_skus_match(ledger, &count, may_access_counted_sku, &count_scope,
+                                     &is_within, &why)) {
+        return report_unavailable(error);
     }
     return is_within ? SCOPE_WITHIN : refuse_unknown("count", count_id, error);
 }

@@ -13,7 +13,7 @@
 enum scope_answer {
     SCOPE_WITHIN,
     SCOPE_OUTSIDE,
-    SCOPE_UNKNOWN_YET, /* the ledger cannot be read right now */
+    SCOPE_UNAVAILABLE, /* the ledger cannot be read right now */
 };
 
 /* Checks access to a SKU or a SKU prefix, as caller_may_touch does. */

@@ -19,60 +19,63 @@ struct scope_check {
     struct error *error;
 };
 
-static enum scope_answer touch(const struct scope_check *scope_check, struct bytes sku,
-                               uint32_t warehouse)
+static enum scope_answer check_stock(const struct scope_check *scope_check, struct bytes sku,
+                                     uint32_t warehouse)
 {
     return scope_stock(scope_check->caller, scope_check->need, sku, warehouse, scope_check->error);
 }
 
 /* Checks one line. If the line has no warehouse and the command lists sources, the ledger may
  * choose any of the sources, so all of them are checked. */
-static enum scope_answer touch_line(const struct scope_check *scope_check,
+static enum scope_answer check_line(const struct scope_check *scope_check,
                                     const struct ledger_line *line)
 {
     const struct ledger_sources *sources = &scope_check->command->sources;
     enum scope_answer answer = SCOPE_WITHIN;
     if (line->warehouse != 0 || sources->count == 0) {
-        return touch(scope_check, line->sku, ledger_warehouse(line->warehouse));
+        return check_stock(scope_check, line->sku, ledger_warehouse(line->warehouse));
     }
     for (uint32_t i = 0; i < sources->count && answer == SCOPE_WITHIN; i++) {
-        answer = touch(scope_check, line->sku, ledger_warehouse(sources->warehouses[i]));
+        answer = check_stock(scope_check, line->sku, ledger_warehouse(sources->warehouses[i]));
     }
     return answer;
 }
 
-static enum scope_answer touch_lines(const struct scope_check *scope_check)
+static enum scope_answer check_lines(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;
     enum scope_answer answer = SCOPE_WITHIN;
     for (uint32_t i = 0; i < command->line_count && answer == SCOPE_WITHIN; i++) {
-        answer = touch_line(scope_check, &command->lines[i]);
+        answer = check_line(scope_check, &command->lines[i]);
     }
     return answer;
 }
 
 /* Checks the SKUs of the command's lines in `warehouse`. If there are no lines, checks the whole
  * warehouse. */
-static enum scope_answer touch_in(const struct scope_check *scope_check, uint32_t warehouse)
+static enum scope_answer check_skus_in_warehouse(const struct scope_check *scope_check,
+                                                 uint32_t warehouse)
 {
     const struct ledger_command *command = scope_check->command;
-    enum scope_answer answer =
-        command->line_count == 0 ? touch(scope_check, bytes_of(NULL, 0), warehouse) : SCOPE_WITHIN;
+    enum scope_answer answer = command->line_count == 0
+                                   ? check_stock(scope_check, bytes_of(NULL, 0), warehouse)
+                                   : SCOPE_WITHIN;
     for (uint32_t i = 0; i < command->line_count && answer == SCOPE_WITHIN; i++) {
-        answer = touch(scope_check, command->lines[i].sku, warehouse);
+        answer = check_stock(scope_check, command->lines[i].sku, warehouse);
     }
     return answer;
 }
 
 /* Checks the warehouse to which a return or a receipt is redirected, if any. */
-static enum scope_answer touch_destination(const struct scope_check *scope_check)
+static enum scope_answer check_destination(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;
-    return command->has_destination ? touch_in(scope_check, ledger_warehouse(command->destination))
-                                    : SCOPE_WITHIN;
+    return command->has_destination
+               ? check_skus_in_warehouse(scope_check, ledger_warehouse(command->destination))
+               : SCOPE_WITHIN;
 }
 
-static enum scope_answer touch_order(const struct scope_check *scope_check, struct bytes order_id,
+static enum scope_answer check_order(const struct scope_check *scope_check, struct bytes order_id,
                                      bool must_exist)
 {
     return scope_order(scope_check->caller, scope_check->need, scope_check->ledger, order_id,
@@ -86,34 +89,36 @@ static enum scope_answer touch_order(const struct scope_check *scope_check, stru
 static enum scope_answer authorize_new_order(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;
-    bool is_whole = command->mode == LEDGER_RESERVE_SET_LINES || command->confirm ||
-                    (command->mode == LEDGER_RESERVE_ADD_LINES &&
-                     (command->has_ttl || command->replaces.len > 0));
-    enum scope_answer answer = touch_lines(scope_check);
+    bool needs_whole_order = command->mode == LEDGER_RESERVE_SET_LINES || command->confirm ||
+                             (command->mode == LEDGER_RESERVE_ADD_LINES &&
+                              (command->has_ttl || command->replaces.len > 0));
+    enum scope_answer answer = check_lines(scope_check);
     if (answer == SCOPE_WITHIN && command->replaces.len > 0) {
-        answer = touch_order(scope_check, command->replaces, true);
+        answer = check_order(scope_check, command->replaces, true);
     }
-    return answer == SCOPE_WITHIN && is_whole ? touch_order(scope_check, command->order_id, false)
-                                              : answer;
+    return answer == SCOPE_WITHIN && needs_whole_order
+               ? check_order(scope_check, command->order_id, false)
+               : answer;
 }
 
 static enum scope_answer authorize_order(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;
-    enum scope_answer answer = touch_lines(scope_check);
-    bool is_whole = command->line_count == 0 || command->final;
-    if (answer == SCOPE_WITHIN && is_whole) {
-        answer = touch_order(scope_check, command->order_id, true);
+    enum scope_answer answer = check_lines(scope_check);
+    bool needs_whole_order = command->line_count == 0 || command->final;
+    if (answer == SCOPE_WITHIN && needs_whole_order) {
+        answer = check_order(scope_check, command->order_id, true);
     }
-    return answer == SCOPE_WITHIN ? touch_destination(scope_check) : answer;
+    return answer == SCOPE_WITHIN ? check_destination(scope_check) : answer;
 }
 
 static enum scope_answer authorize_new_transfer(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;
-    enum scope_answer answer = command->from_outside ? SCOPE_WITHIN : touch_lines(scope_check);
-    return answer == SCOPE_WITHIN ? touch_in(scope_check, ledger_warehouse(command->to_warehouse))
-                                  : answer;
+    enum scope_answer answer = command->from_outside ? SCOPE_WITHIN : check_lines(scope_check);
+    return answer == SCOPE_WITHIN
+               ? check_skus_in_warehouse(scope_check, ledger_warehouse(command->to_warehouse))
+               : answer;
 }
 
 /* Checks only the source, or the destination for a supplier delivery. Shipped goods are not in the
@@ -121,7 +126,7 @@ static enum scope_answer authorize_new_transfer(const struct scope_check *scope_
 static enum scope_answer authorize_shipment(const struct scope_check *scope_check)
 {
     return scope_check->command->from_outside ? authorize_new_transfer(scope_check)
-                                              : touch_lines(scope_check);
+                                              : check_lines(scope_check);
 }
 
 /* Checks the command's SKUs in the count's warehouse. The lines have no warehouse of their own. */
@@ -140,8 +145,8 @@ static enum scope_answer authorize_count(const struct scope_check *scope_check)
 
 static enum scope_answer authorize_stock(const struct scope_check *scope_check)
 {
-    return touch(scope_check, scope_check->command->sku,
-                 ledger_warehouse(scope_check->command->warehouse));
+    return check_stock(scope_check, scope_check->command->sku,
+                       ledger_warehouse(scope_check->command->warehouse));
 }
 
 static enum scope_answer authorize_transfer(const struct scope_check *scope_check)
@@ -149,23 +154,23 @@ static enum scope_answer authorize_transfer(const struct scope_check *scope_chec
     enum scope_answer answer = scope_transfer(
         scope_check->caller, scope_check->need, scope_check->ledger,
         scope_check->command->transfer_id, false, scope_check->command, scope_check->error);
-    return answer == SCOPE_WITHIN ? touch_destination(scope_check) : answer;
+    return answer == SCOPE_WITHIN ? check_destination(scope_check) : answer;
 }
 
 static enum scope_answer authorize_warehouse(const struct scope_check *scope_check)
 {
-    return touch_in(scope_check, ledger_warehouse(scope_check->command->warehouse));
+    return check_skus_in_warehouse(scope_check, ledger_warehouse(scope_check->command->warehouse));
 }
 
 /* An item is shared by all warehouses, so changing it requires access to the SKU in all of them. */
 static enum scope_answer authorize_item(const struct scope_check *scope_check)
 {
-    return touch(scope_check, scope_check->command->sku, 0);
+    return check_stock(scope_check, scope_check->command->sku, 0);
 }
 
 static enum scope_answer authorize_all(const struct scope_check *scope_check)
 {
-    return touch(scope_check, bytes_of(NULL, 0), 0);
+    return check_stock(scope_check, bytes_of(NULL, 0), 0);
 }
 
 enum scope_answer scope_command(const struct caller *caller, enum access_need need,

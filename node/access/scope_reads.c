@@ -113,7 +113,8 @@ static enum scope_answer authorize_count(const struct scope_check *scope_check)
 
 /* Checks a SKU in any warehouse. An item contains no quantities, so a grant for one warehouse is
  * enough. */
-static enum scope_answer authorize_anywhere(const struct scope_check *scope_check, const char *sku)
+static enum scope_answer authorize_in_any_warehouse(const struct scope_check *scope_check,
+                                                    const char *sku)
 {
     const struct caller *caller = scope_check->caller;
     for (size_t i = 0; i < caller->grant_count; i++) {
@@ -127,7 +128,7 @@ static enum scope_answer authorize_anywhere(const struct scope_check *scope_chec
 
 static enum scope_answer authorize_item(const struct scope_check *scope_check)
 {
-    return authorize_anywhere(scope_check, text_of(scope_check, "sku"));
+    return authorize_in_any_warehouse(scope_check, text_of(scope_check, "sku"));
 }
 
 static enum scope_answer authorize_each_item(const struct scope_check *scope_check)
@@ -135,7 +136,7 @@ static enum scope_answer authorize_each_item(const struct scope_check *scope_che
     const Holdfast__V1__BatchGetItemsRequest *request = scope_check->request;
     enum scope_answer answer = SCOPE_WITHIN;
     for (size_t i = 0; i < request->n_skus && answer == SCOPE_WITHIN; i++) {
-        answer = authorize_anywhere(scope_check, request->skus[i]);
+        answer = authorize_in_any_warehouse(scope_check, request->skus[i]);
     }
     return answer;
 }
@@ -146,7 +147,7 @@ static enum scope_answer authorize_items(const struct scope_check *scope_check)
 {
     const Holdfast__V1__SearchItemsRequest *request = scope_check->request;
     bool uses_index = request->query[0] != '\0' || request->barcode[0] != '\0';
-    return authorize_anywhere(scope_check, uses_index ? "" : request->sku_prefix);
+    return authorize_in_any_warehouse(scope_check, uses_index ? "" : request->sku_prefix);
 }
 
 static enum scope_answer authorize_keys(const struct scope_check *scope_check)
@@ -183,11 +184,11 @@ static enum scope_answer authorize_lines(const struct scope_check *scope_check)
 }
 
 static enum scope_answer narrow(const struct scope_check *scope_check, enum scope_answer answer,
-                                const char *how)
+                                const char *hint)
 {
-    if (answer == SCOPE_OUTSIDE && how[0] != '\0') {
+    if (answer == SCOPE_OUTSIDE && hint[0] != '\0') {
         struct error why = *scope_check->error;
-        error_set(scope_check->error, "%.400s. Narrow the request: %s", why.text, how);
+        error_set(scope_check->error, "%.400s. Narrow the request: %s", why.text, hint);
     }
     return answer;
 }

@@ -58,14 +58,15 @@ static bool grant(void *context, struct bytes name, struct caller *to)
 
 /* Returns a token's remaining lifetime. The expiry is in ledger time, which can differ from this
  * node's wall clock. */
-static int64_t left_ms(const struct core *core, int64_t expires_ms)
+static int64_t token_lifetime_ms(const struct core *core, int64_t expires_ms)
 {
     int64_t now_ms = core_ledger_now_ms(core);
     now_ms = now_ms != 0 ? now_ms : core->applier.facts.time_ms;
     return expires_ms - now_ms;
 }
 
-static bool find(void *context, const char *text, char name[LIMIT_ID_BYTES + 1], int64_t *left)
+static bool find(void *context, const char *text, char name[LIMIT_ID_BYTES + 1],
+                 int64_t *remaining_ms)
 {
     const struct core *core = core_of(context);
     struct user_record user;
@@ -80,11 +81,11 @@ static bool find(void *context, const char *text, char name[LIMIT_ID_BYTES + 1],
     }
     memcpy(name, user.name.data, user.name.len);
     name[user.name.len] = '\0';
-    *left = INT64_MAX;
+    *remaining_ms = INT64_MAX;
     for (uint32_t i = 0; i < user.token_count; i++) {
         const struct user_token *token = &user.tokens[i];
         if (bytes_equal(token->hash, hash) && token->expires_ms != 0) {
-            *left = left_ms(core, token->expires_ms);
+            *remaining_ms = token_lifetime_ms(core, token->expires_ms);
         }
     }
     return true;

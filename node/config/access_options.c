@@ -8,8 +8,8 @@
 #include "option_table.h"
 #include "options.h"
 
-bool options_take_switch(const struct raw_options *raw_options, int option, bool *is_on,
-                         struct error *error)
+bool options_parse_switch(const struct raw_options *raw_options, int option, bool *is_on,
+                          struct error *error)
 {
     const char *value = raw_options->value[option];
     *is_on = value != NULL && strcasecmp(value, "on") == 0;
@@ -17,12 +17,12 @@ bool options_take_switch(const struct raw_options *raw_options, int option, bool
            error_set(error, "%s: '%s' must be on or off", raw_options->where[option], value);
 }
 
-bool options_take_access(struct node_options *options, const struct raw_options *raw_options,
-                         struct error *error)
+bool options_parse_access(struct node_options *options, const struct raw_options *raw_options,
+                          struct error *error)
 {
-    if (!options_take_switch(raw_options, OPTION_ACCESS, &options->access, error) ||
-        !options_take_switch(raw_options, OPTION_JWT_ANY_AUDIENCE, &options->jwt_any_audience,
-                             error)) {
+    if (!options_parse_switch(raw_options, OPTION_ACCESS, &options->access, error) ||
+        !options_parse_switch(raw_options, OPTION_JWT_ANY_AUDIENCE, &options->jwt_any_audience,
+                              error)) {
         return false;
     }
     options->admin_token = raw_options_copy(raw_options, OPTION_ADMIN_TOKEN);

@@ -8,18 +8,18 @@
 
 #include "daemon/server_certificate.h"
 
-static void warn_of_client_host(const struct certificates *certificates)
+static void warn_if_client_host_uncovered(const struct certificates *certificates)
 {
     certificate_warn_wrong_host(certificates->server, certificates->client_host,
                                 "clients and nodes", "--advertise-client");
 }
 
-static void warn_of_peer_host(const struct certificates *certificates)
+static void warn_if_peer_host_uncovered(const struct certificates *certificates)
 {
     const char *host = certificates->peer_host;
-    bool is_checked =
+    bool is_already_checked =
         !certificates->has_server_cert && strcmp(host, certificates->client_host) == 0;
-    if (host[0] != '\0' && !is_checked) {
+    if (host[0] != '\0' && !is_already_checked) {
         certificate_warn_wrong_host(certificates->peers.accept, host, "other nodes",
                                     "--advertise-peer");
     }
@@ -57,14 +57,14 @@ static bool open_peer_port(struct transport_tls *peers, const struct node_option
 static bool open_client_port(struct certificates *certificates, const struct node_options *options,
                              struct error *error)
 {
-    bool asks = options->needs_client_certs || options->access;
+    bool requests_client_cert = options->needs_client_certs || options->access;
     certificates->has_server_cert = options->server_cert != NULL;
     const struct tls_config config = {
         .is_server = true,
         .certificate = certificates->has_server_cert ? options->server_cert : options->node_cert,
         .key = certificates->has_server_cert ? options->server_key : options->node_key,
-        .authorities = asks ? options->tls_ca : NULL,
-        .other_authorities = asks ? options->client_ca : NULL,
+        .authorities = requests_client_cert ? options->tls_ca : NULL,
+        .other_authorities = requests_client_cert ? options->client_ca : NULL,
         .is_client_cert_optional =
             !options->needs_client_certs, /* clients may use a token instead */
     };
@@ -115,7 +115,7 @@ bool certificates_open(struct certificates *certificates, const struct node_opti
         return false;
     }
     snprintf(certificates->client_host, sizeof certificates->client_host, "%s", address.host);
-    warn_of_client_host(certificates);
+    warn_if_client_host_uncovered(certificates);
     return true;
 }
 
@@ -126,7 +126,7 @@ void certificates_set_peer_address(struct certificates *certificates, const char
     if (certificates->server != NULL &&
         address_parse(text, ADDRESS_TO_CONNECT, &address, &ignored)) {
         snprintf(certificates->peer_host, sizeof certificates->peer_host, "%s", address.host);
-        warn_of_peer_host(certificates);
+        warn_if_peer_host_uncovered(certificates);
     }
 }
 
@@ -146,8 +146,8 @@ void certificates_poll(struct certificates *certificates, uint64_t now_ms)
         (void)tls_context_poll(certificates->server, now_ms, &ignored);
     }
     if (is_renewed) {
-        warn_of_client_host(certificates);
-        warn_of_peer_host(certificates);
+        warn_if_client_host_uncovered(certificates);
+        warn_if_peer_host_uncovered(certificates);
     }
 }
 

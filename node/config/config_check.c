@@ -90,13 +90,13 @@ static bool check_new_data(const char *path, struct error *error)
 {
     char *copy = memory_strdup(path);
     const char *parent = dirname(copy);
-    bool can_make = access(parent, W_OK | X_OK) == 0;
-    if (!can_make) {
+    bool can_create = access(parent, W_OK | X_OK) == 0;
+    if (!can_create) {
         error_set(error, "cannot create the data directory %s in %s: %s", path, parent,
                   strerror(errno));
     }
     free(copy);
-    return can_make;
+    return can_create;
 }
 
 static bool check_data(const struct node_options *options, struct error *error)
@@ -148,17 +148,17 @@ static bool check_addresses(const struct node_options *options, struct error *er
 static bool check_certificates(const struct node_options *options, struct error *error)
 {
     struct certificates certificates;
-    bool are_good = certificates_open(&certificates, options, error);
-    if (are_good) {
+    bool ok = certificates_open(&certificates, options, error);
+    if (ok) {
         certificates_poll(&certificates, 0); /* warns if a certificate expires soon */
     }
     certificates_close(&certificates);
-    return are_good;
+    return ok;
 }
 
 bool config_check(const struct node_options *options, struct error *error)
 {
     return check_data(options, error) && check_certificates(options, error) &&
-           access_check(options, error) && check_addresses(options, error) &&
+           access_check_files(options, error) && check_addresses(options, error) &&
            (options->log_file == NULL || log_file_check(options->log_file, error));
 }

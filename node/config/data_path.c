@@ -20,7 +20,7 @@ static bool is_directory(const char *path)
 
 /* Returns true if `path` is the data directory of node `node_id`, or of any node if `node_id` is
  * 0. */
-static bool is_own(const char *path, uint64_t node_id)
+static bool is_data_directory_of(const char *path, uint64_t node_id)
 {
     struct data_owner owner;
     struct error ignored;
@@ -30,12 +30,12 @@ static bool is_own(const char *path, uint64_t node_id)
 
 /* Expands a leading ~ or the first $NAME or ${NAME} as a shell would, for use in an error message.
  * Returns false if the path contains none of them. */
-static bool expand_path(const char *path, char *filled, size_t size)
+static bool expand_path(const char *path, char *expanded, size_t size)
 {
     if (path[0] == '~') {
         const char *home = getenv("HOME");
         bool is_own_home = path[1] == '/' || path[1] == '\0';
-        snprintf(filled, size, "%s%s", is_own_home && home != NULL ? home : "/home/...",
+        snprintf(expanded, size, "%s%s", is_own_home && home != NULL ? home : "/home/...",
                  path + strcspn(path, "/"));
         return true;
     }
@@ -48,7 +48,7 @@ static bool expand_path(const char *path, char *filled, size_t size)
             snprintf(variable, sizeof variable, "%.*s", (int)len, name);
             const char *found = getenv(variable);
             const char *rest = name + len + (in_braces && name[len] == '}');
-            snprintf(filled, size, "%.*s%s%s", (int)(at - path), path,
+            snprintf(expanded, size, "%.*s%s%s", (int)(at - path), path,
                      found != NULL ? found : "...", rest);
             return true;
         }
@@ -56,25 +56,25 @@ static bool expand_path(const char *path, char *filled, size_t size)
     return false;
 }
 
-char *data_path_find(const char *value, const char *released, uint64_t node_id, struct error *doubt,
-                     struct error *why)
+char *data_path_find(const char *value, const char *legacy_path, uint64_t node_id,
+                     struct error *warning, struct error *why)
 {
-    char filled[300];
-    doubt->text[0] = '\0';
+    char expanded[300];
+    warning->text[0] = '\0';
     if (is_directory(value)) {
         return memory_strdup(value);
     }
-    if (strcmp(value, released) != 0 && is_own(released, node_id)) {
-        error_set(doubt,
+    if (strcmp(value, legacy_path) != 0 && is_data_directory_of(legacy_path, node_id)) {
+        error_set(warning,
                   "using the data in %.150s, where the first release stored it, instead of %.150s. "
                   "Rename the directory, or set the option to its actual path",
-                  released, value);
-        return memory_strdup(released);
+                  legacy_path, value);
+        return memory_strdup(legacy_path);
     }
-    size_t len = strlen(released);
-    if (strncmp(value, released, len) == 0 && value[len] == '#') {
+    size_t len = strlen(legacy_path);
+    if (strncmp(value, legacy_path, len) == 0 && value[len] == '#') {
         error_set(
-            doubt,
+            warning,
             "the directory %.200s is new; if # is meant to start a comment, put a space before it",
             value);
     }
@@ -83,11 +83,11 @@ char *data_path_find(const char *value, const char *released, uint64_t node_id, 
                   value);
         return NULL;
     }
-    if (expand_path(value, filled, sizeof filled)) {
+    if (expand_path(value, expanded, sizeof expanded)) {
         error_set(why,
                   "'%.150s' contains ~ or a variable, which is not expanded. Use the full path, "
                   "such as %.150s",
-                  value, filled);
+                  value, expanded);
         return NULL;
     }
     return memory_strdup(value);

@@ -18,11 +18,11 @@
  * Returns the resolved path, which the caller frees. Returns NULL and sets `why` if the path is
  * refused.
  *
- * `released` is `value` as the first release parsed it. `node_id` is this node's id, or 0 if --id
- * is not set. `doubt` receives a warning if `released` is used, or if the name of a new directory
- * seems to include a comment. Otherwise its text is empty.
+ * `legacy_path` is `value` as the first release parsed it. `node_id` is this node's id, or 0 if
+ * --id is not set. `warning` receives a warning if `legacy_path` is used, or if the name of a new
+ * directory seems to include a comment. Otherwise its text is empty.
  */
-char *data_path_find(const char *value, const char *released, uint64_t node_id, struct error *doubt,
-                     struct error *why);
+char *data_path_find(const char *value, const char *legacy_path, uint64_t node_id,
+                     struct error *warning, struct error *why);
 
 #endif

@@ -79,7 +79,7 @@ enum identity_outcome identity_find(struct node_options *options, struct error *
     struct data_owner owner;
     if (!identity_has_manifest(options->data)) {
         return !has_required_options(options, error) ? IDENTITY_INCOMPLETE
-               : options->join != NULL               ? IDENTITY_AWAITED
+               : options->join != NULL               ? IDENTITY_AWAITS_ENROLLMENT
                                                      : IDENTITY_FOUND;
     }
     if (options->id != 0) {

@@ -17,8 +17,8 @@
 
 enum identity_outcome {
     IDENTITY_FOUND,
-    IDENTITY_AWAITED,    /* the node is empty and must wait to be enrolled */
-    IDENTITY_INCOMPLETE, /* required options are missing */
+    IDENTITY_AWAITS_ENROLLMENT, /* the node is empty and must wait to be enrolled */
+    IDENTITY_INCOMPLETE,        /* required options are missing */
     IDENTITY_UNREADABLE,
 };
 

@@ -27,14 +27,14 @@ static bool parse_member(char *item, const char *where, struct replica_member *m
     }
     *member = (struct replica_member){
         .id = id, .role = REPLICA_VOTER, .address = option_trim(equals + 1)};
-    char place[320];
-    snprintf(place, sizeof place, "%s: node %llu", where, id);
+    char error_prefix[320];
+    snprintf(error_prefix, sizeof error_prefix, "%s: node %llu", where, id);
     struct address address;
     return address_parse(member->address, ADDRESS_TO_ADVERTISE, &address, error) ||
-           error_wrap(error, "%s", place);
+           error_wrap(error, "%s", error_prefix);
 }
 
-bool option_members_take(struct node_options *options, const char *where, struct error *error)
+bool option_members_parse(struct node_options *options, const char *where, struct error *error)
 {
     char *rest = options->initial_cluster;
     for (char *item = strsep(&rest, ","); item != NULL; item = strsep(&rest, ",")) {
@@ -57,7 +57,7 @@ bool option_members_take(struct node_options *options, const char *where, struct
     return true;
 }
 
-bool option_join_take(struct node_options *options, const char *where, struct error *error)
+bool option_join_parse(struct node_options *options, const char *where, struct error *error)
 {
     char *rest = options->join;
     for (char *item = strsep(&rest, ","); item != NULL; item = strsep(&rest, ",")) {

@@ -6,9 +6,9 @@
 
 /* Parses options->initial_cluster into options->members. The commas in the string are replaced with
  * NULs, and the members' addresses point into it. */
-bool option_members_take(struct node_options *options, const char *where, struct error *error);
+bool option_members_parse(struct node_options *options, const char *where, struct error *error);
 
 /* Splits options->join into options->join_addresses and options->join_hosts. */
-bool option_join_take(struct node_options *options, const char *where, struct error *error);
+bool option_join_parse(struct node_options *options, const char *where, struct error *error);
 
 #endif

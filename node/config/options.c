@@ -26,8 +26,8 @@
 /* ---- numbers and ids ---- */
 
 /* Parses a numeric option, or uses the row's default if the option is not set. */
-static bool take_number(const struct raw_options *raw_options, enum option_name option,
-                        uint64_t *number, struct error *error)
+static bool parse_number(const struct raw_options *raw_options, enum option_name option,
+                         uint64_t *number, struct error *error)
 {
     const struct option_row *row = &option_table[option];
     struct error why;
@@ -37,8 +37,8 @@ static bool take_number(const struct raw_options *raw_options, enum option_name 
            error_set(error, "%s: %s", raw_options->where[option], why.text);
 }
 
-static bool take_cluster_id(const struct raw_options *raw_options, enum option_name option,
-                            uint64_t *cluster_id, struct error *error)
+static bool parse_cluster_id(const struct raw_options *raw_options, enum option_name option,
+                             uint64_t *cluster_id, struct error *error)
 {
     const char *text = raw_options->value[option];
     if (text == NULL) {
@@ -54,13 +54,13 @@ static bool take_cluster_id(const struct raw_options *raw_options, enum option_n
     return true;
 }
 
-static bool take_timing(struct node_options *options, struct raw_options *raw_options,
-                        struct error *error)
+static bool parse_timing(struct node_options *options, struct raw_options *raw_options,
+                         struct error *error)
 {
     uint64_t election;
     uint64_t heartbeat;
-    if (!take_number(raw_options, OPTION_ELECTION_TIMEOUT, &election, error) ||
-        !take_number(raw_options, OPTION_HEARTBEAT, &heartbeat, error)) {
+    if (!parse_number(raw_options, OPTION_ELECTION_TIMEOUT, &election, error) ||
+        !parse_number(raw_options, OPTION_HEARTBEAT, &heartbeat, error)) {
         return false;
     }
     options->election_timeout_ms = (uint32_t)election;
@@ -80,8 +80,8 @@ static bool take_timing(struct node_options *options, struct raw_options *raw_op
     return true;
 }
 
-static bool take_memory(struct node_options *options, struct raw_options *raw_options,
-                        struct error *error)
+static bool parse_memory(struct node_options *options, struct raw_options *raw_options,
+                         struct error *error)
 {
     if (raw_options->value[OPTION_MEMORY] == NULL) {
         char text[32];
@@ -89,7 +89,7 @@ static bool take_memory(struct node_options *options, struct raw_options *raw_op
                             sizeof text);
         raw_options_set_default(raw_options, OPTION_MEMORY, text, "default");
     }
-    if (!take_number(raw_options, OPTION_MEMORY, &options->memory_bytes, error)) {
+    if (!parse_number(raw_options, OPTION_MEMORY, &options->memory_bytes, error)) {
         return false;
     }
     options->memory = memory_plan_of(options->memory_bytes);
@@ -97,25 +97,26 @@ static bool take_memory(struct node_options *options, struct raw_options *raw_op
 }
 
 /* Reads the limits on calls from one client address. */
-static bool take_call_limits(struct node_options *options, const struct raw_options *raw_options,
-                             struct error *error)
+static bool parse_call_limits(struct node_options *options, const struct raw_options *raw_options,
+                              struct error *error)
 {
-    return take_number(raw_options, OPTION_CALL_RATE, &options->call_rate, error) &&
-           take_number(raw_options, OPTION_CALLS_AT_ONCE, &options->calls_at_once, error);
+    return parse_number(raw_options, OPTION_CALL_RATE, &options->call_rate, error) &&
+           parse_number(raw_options, OPTION_CALLS_AT_ONCE, &options->calls_at_once, error);
 }
 
 /* Reads the options for snapshots, log retention and the scrubber. */
-static bool take_snapshots(struct node_options *options, const struct raw_options *raw_options,
-                           struct error *error)
+static bool parse_storage_options(struct node_options *options,
+                                  const struct raw_options *raw_options, struct error *error)
 {
-    if (!take_number(raw_options, OPTION_SNAPSHOT_LOG_ENTRIES, &options->snapshot_log_entries,
-                     error) ||
-        !take_number(raw_options, OPTION_SNAPSHOT_LOG_BYTES, &options->snapshot_log_bytes, error) ||
-        !take_number(raw_options, OPTION_HELD_LOG_BYTES, &options->held_log_bytes, error) ||
-        !take_number(raw_options, OPTION_LOG_SEGMENT_BYTES, &options->log_segment_bytes, error) ||
-        !take_number(raw_options, OPTION_SCRUB_INTERVAL, &options->scrub_interval_ms, error) ||
-        !take_number(raw_options, OPTION_SCRUB_RATE, &options->scrub_rate_bytes, error) ||
-        !take_number(raw_options, OPTION_SNAPSHOT_RATE, &options->snapshot_rate_bytes, error)) {
+    if (!parse_number(raw_options, OPTION_SNAPSHOT_LOG_ENTRIES, &options->snapshot_log_entries,
+                      error) ||
+        !parse_number(raw_options, OPTION_SNAPSHOT_LOG_BYTES, &options->snapshot_log_bytes,
+                      error) ||
+        !parse_number(raw_options, OPTION_HELD_LOG_BYTES, &options->held_log_bytes, error) ||
+        !parse_number(raw_options, OPTION_LOG_SEGMENT_BYTES, &options->log_segment_bytes, error) ||
+        !parse_number(raw_options, OPTION_SCRUB_INTERVAL, &options->scrub_interval_ms, error) ||
+        !parse_number(raw_options, OPTION_SCRUB_RATE, &options->scrub_rate_bytes, error) ||
+        !parse_number(raw_options, OPTION_SNAPSHOT_RATE, &options->snapshot_rate_bytes, error)) {
         return false;
     }
     if (options->held_log_bytes < options->snapshot_log_bytes) {
@@ -128,19 +129,19 @@ static bool take_snapshots(struct node_options *options, const struct raw_option
 
 /* ---- TLS ---- */
 
-/* Sets *choice to the index of the option's value in the NULL-terminated list `words`, or to 0 if
+/* Sets *choice to the index of the option's value in the NULL-terminated list `choices`, or to 0 if
  * the option is not set. */
-static bool take_choice(const struct raw_options *raw_options, enum option_name option,
-                        const char *const *words, int *choice, struct error *error)
+static bool parse_choice(const struct raw_options *raw_options, enum option_name option,
+                         const char *const *choices, int *choice, struct error *error)
 {
     const char *text = raw_options->value[option];
     struct buffer all = {0};
-    for (*choice = 0; text != NULL && words[*choice] != NULL; (*choice)++) {
-        if (strcasecmp(text, words[*choice]) == 0) {
+    for (*choice = 0; text != NULL && choices[*choice] != NULL; (*choice)++) {
+        if (strcasecmp(text, choices[*choice]) == 0) {
             buffer_free(&all);
             return true;
         }
-        buffer_printf(&all, "%s%s", all.len > 0 ? ", " : "", words[*choice]);
+        buffer_printf(&all, "%s%s", all.len > 0 ? ", " : "", choices[*choice]);
     }
     if (text != NULL) {
         error_set(error, "%s: '%s' is not one of %.*s", raw_options->where[option], text,
@@ -150,15 +151,15 @@ static bool take_choice(const struct raw_options *raw_options, enum option_name 
     return text == NULL;
 }
 
-static bool take_tls(struct node_options *options, struct raw_options *raw_options,
-                     struct error *error)
+static bool parse_tls(struct node_options *options, struct raw_options *raw_options,
+                      struct error *error)
 {
     static const char *const steps[] = {"off", "accept", "dial", "require", NULL};
     static const char *const needs[] = {"none", "require", NULL};
     int step;
     int need;
-    if (!take_choice(raw_options, OPTION_TLS, steps, &step, error) ||
-        !take_choice(raw_options, OPTION_CLIENT_CERTS, needs, &need, error)) {
+    if (!parse_choice(raw_options, OPTION_TLS, steps, &step, error) ||
+        !parse_choice(raw_options, OPTION_CLIENT_CERTS, needs, &need, error)) {
         return false;
     }
     options->tls = (enum tls_step)step;
@@ -197,23 +198,23 @@ static bool take_tls(struct node_options *options, struct raw_options *raw_optio
 
 /* ---- directories ---- */
 
-static char *take_path(struct node_options *options, const struct raw_options *raw_options,
-                       enum option_name option, struct error *error)
+static char *parse_path(struct node_options *options, const struct raw_options *raw_options,
+                        enum option_name option, struct error *error)
 {
-    struct error doubt;
+    struct error warning;
     struct error why;
     char *path = data_path_find(raw_options->value[option], raw_options->legacy_value[option],
-                                options->id, &doubt, &why);
+                                options->id, &warning, &why);
     if (path == NULL) {
         error_set(error, "%s: %s", raw_options->where[option], why.text);
-    } else if (doubt.text[0] != '\0') {
-        option_warnings_add(&options->doubts, "%s: %s", raw_options->where[option], doubt.text);
+    } else if (warning.text[0] != '\0') {
+        option_warnings_add(&options->warnings, "%s: %s", raw_options->where[option], warning.text);
     }
     return path;
 }
 
-static bool take_data(struct node_options *options, struct raw_options *raw_options,
-                      struct error *error)
+static bool parse_data(struct node_options *options, struct raw_options *raw_options,
+                       struct error *error)
 {
     const char *value = raw_options->value[OPTION_DATA];
     if (value == NULL) {
@@ -223,7 +224,7 @@ static bool take_data(struct node_options *options, struct raw_options *raw_opti
     if (value[0] == '\0') {
         return error_set(error, "%s: the path is empty", raw_options->where[OPTION_DATA]);
     }
-    options->data = take_path(options, raw_options, OPTION_DATA, error);
+    options->data = parse_path(options, raw_options, OPTION_DATA, error);
     if (options->data != NULL) { /* the resolved path may differ from the raw value */
         free(raw_options->value[OPTION_DATA]);
         raw_options->value[OPTION_DATA] = memory_strdup(options->data);
@@ -232,8 +233,8 @@ static bool take_data(struct node_options *options, struct raw_options *raw_opti
 }
 
 /* Reads --restore, which requires an id and a peer address for the restored node. */
-static bool take_restore(struct node_options *options, const struct raw_options *raw_options,
-                         struct error *error)
+static bool parse_restore(struct node_options *options, const struct raw_options *raw_options,
+                          struct error *error)
 {
     if (raw_options->value[OPTION_RESTORE] == NULL) {
         return true;
@@ -252,17 +253,17 @@ static bool take_restore(struct node_options *options, const struct raw_options 
                      raw_options->where[OPTION_RESTORE]);
 }
 
-static bool take_recovery(struct node_options *options, const struct raw_options *raw_options,
-                          struct error *error)
+static bool parse_recovery(struct node_options *options, const struct raw_options *raw_options,
+                           struct error *error)
 {
-    if (!take_cluster_id(raw_options, OPTION_CONFIRM_DATA_LOSS, &options->confirmed_cluster_id,
-                         error) ||
-        !options_take_switch(raw_options, OPTION_ACCEPT_DAMAGE, &options->accept_damage, error)) {
+    if (!parse_cluster_id(raw_options, OPTION_CONFIRM_DATA_LOSS, &options->confirmed_cluster_id,
+                          error) ||
+        !options_parse_switch(raw_options, OPTION_ACCEPT_DAMAGE, &options->accept_damage, error)) {
         return false;
     }
     if (raw_options->value[OPTION_FORCE_NEW_CLUSTER] != NULL) {
         options->force_new_cluster =
-            take_path(options, raw_options, OPTION_FORCE_NEW_CLUSTER, error);
+            parse_path(options, raw_options, OPTION_FORCE_NEW_CLUSTER, error);
         return options->force_new_cluster != NULL;
     }
     if (options->accept_damage) {
@@ -285,7 +286,7 @@ static bool check_address(const struct raw_options *raw_options, enum option_nam
            error_wrap(error, "%s", raw_options->where[option]);
 }
 
-static bool check_reachable(const char *text, const char *where, struct error *error)
+static bool check_advertisable(const char *text, const char *where, struct error *error)
 {
     struct address address;
     return address_parse(text, ADDRESS_TO_ADVERTISE, &address, error) ||
@@ -303,25 +304,25 @@ static bool is_loopback(const char *text)
 
 static void warn_if_loopback(struct node_options *options)
 {
-    bool elsewhere = false;
+    bool has_remote_peer = false;
     for (size_t i = 0; i < options->member_count; i++) {
-        elsewhere = elsewhere || (options->members[i].id != options->id &&
-                                  !is_loopback(options->members[i].address));
+        has_remote_peer = has_remote_peer || (options->members[i].id != options->id &&
+                                              !is_loopback(options->members[i].address));
     }
     for (size_t i = 0; i < options->join_count; i++) {
-        elsewhere = elsewhere || !is_loopback(options->join_addresses[i]);
+        has_remote_peer = has_remote_peer || !is_loopback(options->join_addresses[i]);
     }
-    if (elsewhere && is_loopback(options->advertise_client)) {
+    if (has_remote_peer && is_loopback(options->advertise_client)) {
         option_warnings_add(
-            &options->doubts,
+            &options->warnings,
             "the advertised client address %s is local to this machine, so nodes on "
             "other machines cannot forward calls to it: set --advertise-client",
             options->advertise_client);
     }
 }
 
-static bool take_client_addresses(struct node_options *options, struct raw_options *raw_options,
-                                  struct error *error)
+static bool parse_client_addresses(struct node_options *options, struct raw_options *raw_options,
+                                   struct error *error)
 {
     raw_options_set_default(raw_options, OPTION_CLIENT_ADDRESS, DEFAULT_CLIENT_ADDRESS, "default");
     if (!check_address(raw_options, OPTION_CLIENT_ADDRESS, error) ||
@@ -334,7 +335,7 @@ static bool take_client_addresses(struct node_options *options, struct raw_optio
     raw_options_set_default(raw_options, OPTION_ADVERTISE_CLIENT, options->client_address,
                             "--client-address");
     options->advertise_client = memory_strdup(raw_options->value[OPTION_ADVERTISE_CLIENT]);
-    if (!check_reachable(options->advertise_client, "--advertise-client", error)) {
+    if (!check_advertisable(options->advertise_client, "--advertise-client", error)) {
         return false;
     }
     options->host_names = host_names_of(raw_options->value[OPTION_HOST_NAMES],
@@ -345,8 +346,8 @@ static bool take_client_addresses(struct node_options *options, struct raw_optio
 
 /* Reads the peer addresses, each of which defaults to the other. If neither is set, the node later
  * takes its address from the member list on disk. */
-static bool take_peer_addresses(struct node_options *options, struct raw_options *raw_options,
-                                struct error *error)
+static bool parse_peer_addresses(struct node_options *options, struct raw_options *raw_options,
+                                 struct error *error)
 {
     if (raw_options->value[OPTION_PEER_ADDRESS] != NULL) {
         raw_options_set_default(raw_options, OPTION_ADVERTISE_PEER,
@@ -361,8 +362,8 @@ static bool take_peer_addresses(struct node_options *options, struct raw_options
                             raw_options->where[OPTION_ADVERTISE_PEER]);
     options->peer_address = memory_strdup(raw_options->value[OPTION_PEER_ADDRESS]);
     options->advertise_peer = memory_strdup(raw_options->value[OPTION_ADVERTISE_PEER]);
-    return check_reachable(options->advertise_peer, raw_options->where[OPTION_ADVERTISE_PEER],
-                           error);
+    return check_advertisable(options->advertise_peer, raw_options->where[OPTION_ADVERTISE_PEER],
+                              error);
 }
 
 /* ---- initial members ---- */
@@ -379,12 +380,12 @@ static const char *own_peer_address(const struct node_options *options)
 
 /* Reads --initial-cluster, which must list this node. The option may still be set after the cluster
  * has been bootstrapped. */
-static bool take_founders(struct node_options *options, struct raw_options *raw_options,
-                          struct error *error)
+static bool parse_initial_cluster(struct node_options *options, struct raw_options *raw_options,
+                                  struct error *error)
 {
     const char *where = raw_options->where[OPTION_INITIAL_CLUSTER];
     options->initial_cluster = memory_strdup(raw_options->value[OPTION_INITIAL_CLUSTER]);
-    if (!option_members_take(options, where, error)) {
+    if (!option_members_parse(options, where, error)) {
         return false;
     }
     if (options->id == 0) {
@@ -413,8 +414,8 @@ static bool take_founders(struct node_options *options, struct raw_options *raw_
 
 /* Reads --join. It excludes --id, because the cluster assigns the id, and assigns a new one when
  * the node is replaced. */
-static bool take_join(struct node_options *options, const struct raw_options *raw_options,
-                      struct error *error)
+static bool parse_join(struct node_options *options, const struct raw_options *raw_options,
+                       struct error *error)
 {
     static const enum option_name others[] = {OPTION_INITIAL_CLUSTER, OPTION_CLUSTER_ID, OPTION_ID};
     const char *where = raw_options->where[OPTION_JOIN];
@@ -431,39 +432,39 @@ static bool take_join(struct node_options *options, const struct raw_options *ra
         }
     }
     options->join = memory_strdup(raw_options->value[OPTION_JOIN]);
-    return option_join_take(options, where, error);
+    return option_join_parse(options, where, error);
 }
 
 /* ---- all options ---- */
 
-static bool take_all(struct node_options *options, struct raw_options *raw_options,
-                     struct error *error)
+static bool parse_all(struct node_options *options, struct raw_options *raw_options,
+                      struct error *error)
 {
-    return take_number(raw_options, OPTION_ID, &options->id, error) &&
-           take_data(options, raw_options, error) &&
-           take_cluster_id(raw_options, OPTION_CLUSTER_ID, &options->cluster_id, error) &&
-           take_number(raw_options, OPTION_ACCEPT_LOG_LOSS, &options->accepted_loss_term, error) &&
-           take_recovery(options, raw_options, error) &&
-           take_restore(options, raw_options, error) &&
-           options_take_restore_point(options, raw_options, error) &&
-           take_cluster_id(raw_options, OPTION_TIMELINE, &options->timeline_id, error) &&
-           take_number(raw_options, OPTION_ABOVE_INDEX, &options->above_index, error) &&
-           options_take_switch(raw_options, OPTION_REMOTE, &options->remote, error) &&
-           take_join(options, raw_options, error) && take_timing(options, raw_options, error) &&
-           take_memory(options, raw_options, error) &&
-           take_number(raw_options, OPTION_DISK_RESERVE, &options->disk_reserve_bytes, error) &&
+    return parse_number(raw_options, OPTION_ID, &options->id, error) &&
+           parse_data(options, raw_options, error) &&
+           parse_cluster_id(raw_options, OPTION_CLUSTER_ID, &options->cluster_id, error) &&
+           parse_number(raw_options, OPTION_ACCEPT_LOG_LOSS, &options->accepted_loss_term, error) &&
+           parse_recovery(options, raw_options, error) &&
+           parse_restore(options, raw_options, error) &&
+           options_parse_restore_point(options, raw_options, error) &&
+           parse_cluster_id(raw_options, OPTION_TIMELINE, &options->timeline_id, error) &&
+           parse_number(raw_options, OPTION_ABOVE_INDEX, &options->above_index, error) &&
+           options_parse_switch(raw_options, OPTION_REMOTE, &options->remote, error) &&
+           parse_join(options, raw_options, error) && parse_timing(options, raw_options, error) &&
+           parse_memory(options, raw_options, error) &&
+           parse_number(raw_options, OPTION_DISK_RESERVE, &options->disk_reserve_bytes, error) &&
            log_options_parse(raw_options, OPTION_LOG_LEVEL, OPTION_LOG_FILE, &options->log_level,
                              &options->log_file, error) &&
            trace_options_parse(raw_options, OPTION_TRACE_TO, OPTION_TRACE_SAMPLE,
                                &options->trace_to, &options->trace_sample, error) &&
-           take_snapshots(options, raw_options, error) &&
-           take_client_addresses(options, raw_options, error) &&
-           take_tls(options, raw_options, error) &&
-           options_take_access(options, raw_options, error) &&
-           take_call_limits(options, raw_options, error) &&
+           parse_storage_options(options, raw_options, error) &&
+           parse_client_addresses(options, raw_options, error) &&
+           parse_tls(options, raw_options, error) &&
+           options_parse_access(options, raw_options, error) &&
+           parse_call_limits(options, raw_options, error) &&
            (raw_options->value[OPTION_INITIAL_CLUSTER] != NULL
-                ? take_founders(options, raw_options, error)
-                : take_peer_addresses(options, raw_options, error));
+                ? parse_initial_cluster(options, raw_options, error)
+                : parse_peer_addresses(options, raw_options, error));
 }
 
 /* Refuses --check-config together with an option that does not start a node. */
@@ -488,7 +489,7 @@ enum options_outcome options_read(struct node_options *options, int argc, char *
     *options = (struct node_options){0};
     struct raw_options *raw_options = &options->raw_options;
     enum options_outcome outcome =
-        raw_options_read(raw_options, &node_option_list, &options->doubts, argc, argv, error);
+        raw_options_read(raw_options, &node_option_list, &options->warnings, argc, argv, error);
     if (outcome != OPTIONS_RUN) {
         return outcome;
     }
@@ -499,7 +500,7 @@ enum options_outcome options_read(struct node_options *options, int argc, char *
         options->check_backup = memory_strdup(raw_options->value[OPTION_CHECK_BACKUP]);
         return OPTIONS_RUN;
     }
-    if (!take_all(options, raw_options, error)) {
+    if (!parse_all(options, raw_options, error)) {
         return OPTIONS_REFUSED;
     }
     warn_if_loopback(options);

@@ -101,7 +101,7 @@ struct node_options {
     const char *join_addresses[LIMIT_NODES]; /* pointers into `join` */
     size_t join_count;
     struct buffer join_hosts; /* their hosts as a comma-separated string; empty without `join` */
-    struct option_warnings doubts;
+    struct option_warnings warnings;
     struct raw_options raw_options; /* the raw value and the source of each option */
 };
 
@@ -112,18 +112,18 @@ void options_print_help(void);
 
 /* ---- access_options.c, for options.c ---- */
 
-bool options_take_access(struct node_options *options, const struct raw_options *raw_options,
-                         struct error *error);
+bool options_parse_access(struct node_options *options, const struct raw_options *raw_options,
+                          struct error *error);
 void options_free_access(struct node_options *options);
 /* Reads an option whose value is off or on. */
-bool options_take_switch(const struct raw_options *raw_options, int option, bool *is_on,
-                         struct error *error);
+bool options_parse_switch(const struct raw_options *raw_options, int option, bool *is_on,
+                          struct error *error);
 
 /* ---- recovery_options.c, for options.c ---- */
 
 /* Reads the options that qualify a restore. `restore` and `force_new_cluster` must already be
  * set. */
-bool options_take_restore_point(struct node_options *options, const struct raw_options *raw_options,
-                                struct error *error);
+bool options_parse_restore_point(struct node_options *options,
+                                 const struct raw_options *raw_options, struct error *error);
 
 #endif

@@ -75,16 +75,16 @@ static bool read_time(const char *text, int64_t *time_ms)
     }
     /* timegm and mktime normalize fields that are out of range, so a changed field reveals an
      * invalid date. */
-    struct tm normal = fields;
-    time_t seconds = *text != '\0' ? timegm(&normal) - offset : mktime(&normal);
+    struct tm normalized = fields;
+    time_t seconds = *text != '\0' ? timegm(&normalized) - offset : mktime(&normalized);
     *time_ms = (int64_t)seconds * 1000 + ms;
-    return seconds > 0 && normal.tm_mon == fields.tm_mon && normal.tm_mday == fields.tm_mday &&
-           normal.tm_hour == fields.tm_hour && normal.tm_min == fields.tm_min &&
-           normal.tm_sec == fields.tm_sec;
+    return seconds > 0 && normalized.tm_mon == fields.tm_mon &&
+           normalized.tm_mday == fields.tm_mday && normalized.tm_hour == fields.tm_hour &&
+           normalized.tm_min == fields.tm_min && normalized.tm_sec == fields.tm_sec;
 }
 
-static bool take_until(struct node_options *options, const struct raw_options *raw_options,
-                       struct error *error)
+static bool parse_until(struct node_options *options, const struct raw_options *raw_options,
+                        struct error *error)
 {
     const char *text = raw_options->value[OPTION_UNTIL];
     if (text == NULL) {
@@ -100,30 +100,31 @@ static bool take_until(struct node_options *options, const struct raw_options *r
                      raw_options->where[OPTION_UNTIL], text);
 }
 
-bool options_take_restore_point(struct node_options *options, const struct raw_options *raw_options,
-                                struct error *error)
+bool options_parse_restore_point(struct node_options *options,
+                                 const struct raw_options *raw_options, struct error *error)
 {
-    static const enum option_name of_restore[] = {OPTION_UNTIL, OPTION_TIMELINE, OPTION_DROP_TOKENS,
-                                                  OPTION_REHEARSAL, OPTION_READ_ONLY};
-    for (size_t i = 0; i < sizeof of_restore / sizeof of_restore[0]; i++) {
-        if (options->restore == NULL && raw_options->value[of_restore[i]] != NULL) {
-            return error_set(error, "%s requires --restore", raw_options->where[of_restore[i]]);
+    static const enum option_name restore_only[] = {
+        OPTION_UNTIL, OPTION_TIMELINE, OPTION_DROP_TOKENS, OPTION_REHEARSAL, OPTION_READ_ONLY};
+    for (size_t i = 0; i < sizeof restore_only / sizeof restore_only[0]; i++) {
+        if (options->restore == NULL && raw_options->value[restore_only[i]] != NULL) {
+            return error_set(error, "%s requires --restore", raw_options->where[restore_only[i]]);
         }
     }
-    static const enum option_name of_recovery[] = {OPTION_ABOVE_INDEX, OPTION_FENCE_PREDECESSOR};
-    for (size_t i = 0; i < sizeof of_recovery / sizeof of_recovery[0]; i++) {
+    static const enum option_name restore_or_force_only[] = {OPTION_ABOVE_INDEX,
+                                                             OPTION_FENCE_PREDECESSOR};
+    for (size_t i = 0; i < sizeof restore_or_force_only / sizeof restore_or_force_only[0]; i++) {
         if (options->restore == NULL && options->force_new_cluster == NULL &&
-            raw_options->value[of_recovery[i]] != NULL) {
+            raw_options->value[restore_or_force_only[i]] != NULL) {
             return error_set(error, "%s requires --restore or --force-new-cluster",
-                             raw_options->where[of_recovery[i]]);
+                             raw_options->where[restore_or_force_only[i]]);
         }
     }
-    return options_take_switch(raw_options, OPTION_FENCE_PREDECESSOR, &options->fence_predecessor,
-                               error) &&
-           take_until(options, raw_options, error) &&
-           options_take_switch(raw_options, OPTION_REHEARSAL, &options->is_rehearsal, error) &&
-           options_take_switch(raw_options, OPTION_READ_ONLY, &options->is_read_only, error) &&
-           options_take_switch(raw_options, OPTION_DROP_TOKENS, &options->drop_tokens, error) &&
+    return options_parse_switch(raw_options, OPTION_FENCE_PREDECESSOR, &options->fence_predecessor,
+                                error) &&
+           parse_until(options, raw_options, error) &&
+           options_parse_switch(raw_options, OPTION_REHEARSAL, &options->is_rehearsal, error) &&
+           options_parse_switch(raw_options, OPTION_READ_ONLY, &options->is_read_only, error) &&
+           options_parse_switch(raw_options, OPTION_DROP_TOKENS, &options->drop_tokens, error) &&
            (!options->fence_predecessor || !(options->is_rehearsal || options->is_read_only) ||
             error_set(error,
                       "%s cannot be combined with --rehearsal or --read-only, because a rehearsal "

@@ -42,7 +42,7 @@ static bool read_again(struct node_options *fresh, int argc, char **argv, struct
         return false;
     }
     enum identity_outcome identity = identity_find(fresh, error);
-    return identity == IDENTITY_AWAITED
+    return identity == IDENTITY_AWAITS_ENROLLMENT
                ? error_set(error, "the data directory %s has no manifest", fresh->data)
                : identity == IDENTITY_FOUND;
 }
@@ -57,7 +57,7 @@ void node_reload(struct node *node, struct node_options *options, int argc, char
     if (read_again(&fresh, argc, argv, &error) && log_file_open(fresh.log_file, &error)) {
         apply_reloadable(options, &fresh);
         node_apply_options(node);
-        reload_report(&options->raw_options, &fresh.raw_options, &fresh.doubts);
+        reload_report(&options->raw_options, &fresh.raw_options, &fresh.warnings);
     } else {
         reload_refuse(options->log_file, &error);
     }

@@ -65,7 +65,7 @@ static void on_drained(void *context)
     close_handles(context);
 }
 
-static void on_drain_over(uv_timer_t *timer)
+static void on_drain_timeout(uv_timer_t *timer)
 {
     close_handles(timer->data);
 }
@@ -73,7 +73,7 @@ static void on_drain_over(uv_timer_t *timer)
 static void on_committed(uv_timer_t *timer)
 {
     struct waiting *waiting = timer->data;
-    uv_timer_start(timer, on_drain_over, UPKEEP_MS, 0);
+    uv_timer_start(timer, on_drain_timeout, UPKEEP_MS, 0);
     rpc_server_drain(waiting->server, on_drained, waiting);
 }
 
@@ -265,17 +265,17 @@ static void replace_handlers(struct service *service)
 
 /* ---- authentication ---- */
 
-static bool admit(void *context, struct rpc_call *call, const struct rpc_request_target *errand,
+static bool admit(void *context, struct rpc_call *call, const struct rpc_request_target *target,
                   struct rpc_denial *denial)
 {
     struct waiting *waiting = context;
     struct credential credential;
-    if (errand->is_health) {
+    if (target->is_health) {
         return true;
     }
     /* The status is not UNAUTHENTICATED, because the caller may be a valid user of the cluster. */
-    if (errand->method == SIZE_MAX ||
-        waiting->service.methods[errand->method].handler == handle_other) {
+    if (target->method == SIZE_MAX ||
+        waiting->service.methods[target->method].handler == handle_other) {
         denial->status = RPC_UNAVAILABLE;
         return error_set(&denial->why, NOT_A_MEMBER);
     }
@@ -286,7 +286,7 @@ static bool admit(void *context, struct rpc_call *call, const struct rpc_request
     audit_log_refusal(&waiting->audit,
                       &(struct audit_event){.who = "",
                                             .from = rpc_call_origin(call),
-                                            .what = waiting->service.methods[errand->method].path,
+                                            .what = waiting->service.methods[target->method].path,
                                             .outcome = "UNAUTHENTICATED: not the admin token"});
     denial->status = RPC_UNAUTHENTICATED;
     return error_set(

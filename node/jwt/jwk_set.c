@@ -38,7 +38,7 @@ struct algorithm {
     const char *type;              /* kty */
     const char *curve;             /* crv; NULL if the key type has no curve */
     const EVP_MD *(*digest)(void); /* NULL for EdDSA, whose digest is built in */
-    bool (*take)(const json_t *from, struct jwk *key, struct error *error);
+    bool (*parse)(const json_t *json, struct jwk *key, struct error *error);
     bool (*verify)(const struct jwk *key, struct bytes text, struct bytes signature);
     size_t bytes; /* size of an EC coordinate, or minimum size of an HMAC secret */
 };
@@ -53,32 +53,32 @@ struct jwk_set {
 /* ---- key parameters ---- */
 
 /* Decodes the base64url member `name` and appends it to `out`. */
-static bool take_bytes(const json_t *from, const char *name, struct buffer *out,
-                       struct error *error)
+static bool decode_member(const json_t *json, const char *name, struct buffer *out,
+                          struct error *error)
 {
-    const json_t *value = json_object_get(from, name);
+    const json_t *value = json_object_get(json, name);
     struct bytes text = bytes_of_string(json_string_value(value));
     return (text.len > 0 && base64_decode(out, text) && out->len > 0) ||
            error_set(error, "%s is missing or is not valid base64url", name);
 }
 
-static bool take_number(const json_t *from, const char *name, BIGNUM **out, struct error *error)
+static bool parse_bignum(const json_t *json, const char *name, BIGNUM **out, struct error *error)
 {
     struct buffer bytes = {0};
-    bool good = take_bytes(from, name, &bytes, error);
-    if (good && bytes.len * 8 > MAX_RSA_BITS) {
-        good = error_set(error, "%s has more than %d bits", name, MAX_RSA_BITS);
+    bool ok = decode_member(json, name, &bytes, error);
+    if (ok && bytes.len * 8 > MAX_RSA_BITS) {
+        ok = error_set(error, "%s has more than %d bits", name, MAX_RSA_BITS);
     }
-    *out = good ? BN_bin2bn(bytes.data, (int)bytes.len, NULL) : NULL;
+    *out = ok ? BN_bin2bn(bytes.data, (int)bytes.len, NULL) : NULL;
     buffer_free(&bytes);
-    return good;
+    return ok;
 }
 
 /* ---- key types ---- */
 
-static bool take_secret(const json_t *from, struct jwk *key, struct error *error)
+static bool parse_secret(const json_t *json, struct jwk *key, struct error *error)
 {
-    return take_bytes(from, "k", &key->secret, error) &&
+    return decode_member(json, "k", &key->secret, error) &&
            (key->secret.len >= key->algorithm->bytes ||
             error_set(error, "k has %zu bytes; %s needs at least %zu", key->secret.len,
                       key->algorithm->name, key->algorithm->bytes));
@@ -100,51 +100,51 @@ static EVP_PKEY *make_key(const char *kind, OSSL_PARAM_BLD *parts)
     return key;
 }
 
-static bool take_rsa(const json_t *from, struct jwk *key, struct error *error)
+static bool parse_rsa(const json_t *json, struct jwk *key, struct error *error)
 {
     BIGNUM *modulus = NULL;
     BIGNUM *exponent = NULL;
     OSSL_PARAM_BLD *parts = OSSL_PARAM_BLD_new();
-    bool good = take_number(from, "n", &modulus, error) && take_number(from, "e", &exponent, error);
-    if (good && BN_num_bits(modulus) < MIN_RSA_BITS) {
-        good = error_set(error, "n has %d bits; RSA keys need at least %d", BN_num_bits(modulus),
-                         MIN_RSA_BITS);
+    bool ok = parse_bignum(json, "n", &modulus, error) && parse_bignum(json, "e", &exponent, error);
+    if (ok && BN_num_bits(modulus) < MIN_RSA_BITS) {
+        ok = error_set(error, "n has %d bits; RSA keys need at least %d", BN_num_bits(modulus),
+                       MIN_RSA_BITS);
     }
-    if (good) {
+    if (ok) {
         OSSL_PARAM_BLD_push_BN(parts, OSSL_PKEY_PARAM_RSA_N, modulus);
         OSSL_PARAM_BLD_push_BN(parts, OSSL_PKEY_PARAM_RSA_E, exponent);
         key->key = make_key("RSA", parts);
-        good = key->key != NULL || error_set(error, "n and e are not a valid RSA key");
+        ok = key->key != NULL || error_set(error, "n and e are not a valid RSA key");
     }
     OSSL_PARAM_BLD_free(parts);
     BN_free(modulus);
     BN_free(exponent);
-    return good;
+    return ok;
 }
 
 /* Decodes an EC coordinate, and restores the leading zeros that some providers omit. */
-static bool take_coordinate(const json_t *from, const char *name, const struct algorithm *algorithm,
-                            uint8_t *out, struct error *error)
+static bool parse_coordinate(const json_t *json, const char *name,
+                             const struct algorithm *algorithm, uint8_t *out, struct error *error)
 {
     struct buffer bytes = {0};
-    bool good = take_bytes(from, name, &bytes, error);
-    if (good && bytes.len > algorithm->bytes) {
-        good = error_set(error, "%s is too long for %s", name, algorithm->curve);
+    bool ok = decode_member(json, name, &bytes, error);
+    if (ok && bytes.len > algorithm->bytes) {
+        ok = error_set(error, "%s is too long for %s", name, algorithm->curve);
     }
-    for (size_t i = 0; good && i < algorithm->bytes; i++) {
+    for (size_t i = 0; ok && i < algorithm->bytes; i++) {
         size_t zeros = algorithm->bytes - bytes.len;
         out[i] = i < zeros ? 0 : bytes.data[i - zeros];
     }
     buffer_free(&bytes);
-    return good;
+    return ok;
 }
 
-static bool take_ec(const json_t *from, struct jwk *key, struct error *error)
+static bool parse_ec(const json_t *json, struct jwk *key, struct error *error)
 {
     const struct algorithm *algorithm = key->algorithm;
     uint8_t point[1 + 2 * MAX_COORDINATE_BYTES] = {4}; /* 4 marks an uncompressed point */
-    if (!take_coordinate(from, "x", algorithm, point + 1, error) ||
-        !take_coordinate(from, "y", algorithm, point + 1 + algorithm->bytes, error)) {
+    if (!parse_coordinate(json, "x", algorithm, point + 1, error) ||
+        !parse_coordinate(json, "y", algorithm, point + 1 + algorithm->bytes, error)) {
         return false;
     }
     OSSL_PARAM_BLD *parts = OSSL_PARAM_BLD_new();
@@ -157,29 +157,29 @@ static bool take_ec(const json_t *from, struct jwk *key, struct error *error)
 }
 
 /* Reads an Ed25519 or Ed448 key (RFC 8037). */
-static bool take_edwards(const json_t *from, struct jwk *key, struct error *error)
+static bool parse_edwards(const json_t *json, struct jwk *key, struct error *error)
 {
     const char *curve = key->algorithm->curve;
     struct buffer x = {0};
-    bool good = take_bytes(from, "x", &x, error);
-    if (good) {
+    bool ok = decode_member(json, "x", &x, error);
+    if (ok) {
         key->key = EVP_PKEY_new_raw_public_key_ex(NULL, curve, NULL, x.data, x.len);
-        good = key->key != NULL || error_set(error, "x is not an %s key", curve);
+        ok = key->key != NULL || error_set(error, "x is not an %s key", curve);
         ERR_clear_error();
     }
     buffer_free(&x);
-    return good;
+    return ok;
 }
 
 /* ---- signatures ---- */
 
 static bool verify_hmac(const struct jwk *key, struct bytes text, struct bytes signature)
 {
-    uint8_t wanted[EVP_MAX_MD_SIZE];
+    uint8_t expected[EVP_MAX_MD_SIZE];
     unsigned len = 0;
     return HMAC(key->algorithm->digest(), key->secret.data, (int)key->secret.len, text.data,
-                text.len, wanted, &len) != NULL &&
-           secret_equal(bytes_of(wanted, len), signature);
+                text.len, expected, &len) != NULL &&
+           secret_equal(bytes_of(expected, len), signature);
 }
 
 /* Selects PSS padding with a salt as long as the digest (RFC 7518, section 3.5). */
@@ -195,13 +195,13 @@ static bool verify_signature(const struct jwk *key, bool is_pss, struct bytes te
     const EVP_MD *digest = key->algorithm->digest != NULL ? key->algorithm->digest() : NULL;
     EVP_MD_CTX *context = EVP_MD_CTX_new();
     EVP_PKEY_CTX *parameters = NULL;
-    bool good = context != NULL &&
-                EVP_DigestVerifyInit(context, &parameters, digest, NULL, key->key) == 1 &&
-                (!is_pss || use_pss(parameters)) &&
-                EVP_DigestVerify(context, signature.data, signature.len, text.data, text.len) == 1;
+    bool ok = context != NULL &&
+              EVP_DigestVerifyInit(context, &parameters, digest, NULL, key->key) == 1 &&
+              (!is_pss || use_pss(parameters)) &&
+              EVP_DigestVerify(context, signature.data, signature.len, text.data, text.len) == 1;
     EVP_MD_CTX_free(context);
     ERR_clear_error();
-    return good;
+    return ok;
 }
 
 static bool verify_plain(const struct jwk *key, struct bytes text, struct bytes signature)
@@ -227,28 +227,28 @@ static bool verify_ecdsa(const struct jwk *key, struct bytes text, struct bytes 
     ECDSA_SIG_set0(numbers, BN_bin2bn(signature.data, (int)half, NULL),
                    BN_bin2bn(signature.data + half, (int)half, NULL));
     int len = i2d_ECDSA_SIG(numbers, &der);
-    bool good = len > 0 && verify_plain(key, text, bytes_of(der, (size_t)len));
+    bool ok = len > 0 && verify_plain(key, text, bytes_of(der, (size_t)len));
     OPENSSL_free(der);
     ECDSA_SIG_free(numbers);
-    return good;
+    return ok;
 }
 
 /* A public key without `alg` gets the first row that fits its kty and crv. */
 static const struct algorithm algorithms[] = {
-    {"HS256", "oct", NULL, EVP_sha256, take_secret, verify_hmac, 32},
-    {"HS384", "oct", NULL, EVP_sha384, take_secret, verify_hmac, 48},
-    {"HS512", "oct", NULL, EVP_sha512, take_secret, verify_hmac, 64},
-    {"RS256", "RSA", NULL, EVP_sha256, take_rsa, verify_plain, 0},
-    {"RS384", "RSA", NULL, EVP_sha384, take_rsa, verify_plain, 0},
-    {"RS512", "RSA", NULL, EVP_sha512, take_rsa, verify_plain, 0},
-    {"PS256", "RSA", NULL, EVP_sha256, take_rsa, verify_pss, 0},
-    {"PS384", "RSA", NULL, EVP_sha384, take_rsa, verify_pss, 0},
-    {"PS512", "RSA", NULL, EVP_sha512, take_rsa, verify_pss, 0},
-    {"ES256", "EC", "P-256", EVP_sha256, take_ec, verify_ecdsa, 32},
-    {"ES384", "EC", "P-384", EVP_sha384, take_ec, verify_ecdsa, 48},
-    {"ES512", "EC", "P-521", EVP_sha512, take_ec, verify_ecdsa, MAX_COORDINATE_BYTES},
-    {"EdDSA", "OKP", "Ed25519", NULL, take_edwards, verify_plain, 0},
-    {"EdDSA", "OKP", "Ed448", NULL, take_edwards, verify_plain, 0},
+    {"HS256", "oct", NULL, EVP_sha256, parse_secret, verify_hmac, 32},
+    {"HS384", "oct", NULL, EVP_sha384, parse_secret, verify_hmac, 48},
+    {"HS512", "oct", NULL, EVP_sha512, parse_secret, verify_hmac, 64},
+    {"RS256", "RSA", NULL, EVP_sha256, parse_rsa, verify_plain, 0},
+    {"RS384", "RSA", NULL, EVP_sha384, parse_rsa, verify_plain, 0},
+    {"RS512", "RSA", NULL, EVP_sha512, parse_rsa, verify_plain, 0},
+    {"PS256", "RSA", NULL, EVP_sha256, parse_rsa, verify_pss, 0},
+    {"PS384", "RSA", NULL, EVP_sha384, parse_rsa, verify_pss, 0},
+    {"PS512", "RSA", NULL, EVP_sha512, parse_rsa, verify_pss, 0},
+    {"ES256", "EC", "P-256", EVP_sha256, parse_ec, verify_ecdsa, 32},
+    {"ES384", "EC", "P-384", EVP_sha384, parse_ec, verify_ecdsa, 48},
+    {"ES512", "EC", "P-521", EVP_sha512, parse_ec, verify_ecdsa, MAX_COORDINATE_BYTES},
+    {"EdDSA", "OKP", "Ed25519", NULL, parse_edwards, verify_plain, 0},
+    {"EdDSA", "OKP", "Ed448", NULL, parse_edwards, verify_plain, 0},
 };
 
 bool jwk_verify(const struct jwk *key, struct bytes text, struct bytes signature)
@@ -258,10 +258,10 @@ bool jwk_verify(const struct jwk *key, struct bytes text, struct bytes signature
 
 /* ---- the set ---- */
 
-static bool has_text(const json_t *object, const char *name, const char *wanted)
+static bool has_text(const json_t *object, const char *name, const char *expected)
 {
     const char *text = json_string_value(json_object_get(object, name));
-    return text != NULL && strcmp(text, wanted) == 0;
+    return text != NULL && strcmp(text, expected) == 0;
 }
 
 /* Returns the key's algorithm. Returns NULL and sets `error` if no supported algorithm fits. */
@@ -297,12 +297,12 @@ static void free_key(struct jwk *key)
     free(key->id);
 }
 
-static bool take_key(const json_t *from, struct jwk *key, struct error *error)
+static bool parse_key(const json_t *json, struct jwk *key, struct error *error)
 {
-    const char *id = json_string_value(json_object_get(from, "kid"));
-    key->algorithm = algorithm_of(from, error);
+    const char *id = json_string_value(json_object_get(json, "kid"));
+    key->algorithm = algorithm_of(json, error);
     key->id = id != NULL ? memory_strdup(id) : NULL;
-    return key->algorithm != NULL && key->algorithm->take(from, key, error);
+    return key->algorithm != NULL && key->algorithm->parse(json, key, error);
 }
 
 static bool is_for_signatures(const json_t *key)
@@ -337,14 +337,14 @@ static bool check_id(const struct jwk_set *set, struct error *error)
 
 /* Adds a key to the set. An unusable key is skipped, and the others stay usable (RFC 7517, section
  * 5). */
-static bool add_key(struct jwk_set *set, const json_t *from, size_t place, struct error *error)
+static bool add_key(struct jwk_set *set, const json_t *json, size_t key_index, struct error *error)
 {
     struct jwk key = {0};
     struct error why;
-    if (!take_key(from, &key, &why)) {
+    if (!parse_key(json, &key, &why)) {
         free_key(&key);
         if (set->skipped++ == 0) {
-            error_set(&set->first_skipped, "keys[%zu]: %s", place, why.text);
+            error_set(&set->first_skipped, "keys[%zu]: %s", key_index, why.text);
         }
         return true;
     }
@@ -353,18 +353,18 @@ static bool add_key(struct jwk_set *set, const json_t *from, size_t place, struc
         return error_set(error, "it has more than %d keys", LIMIT_JWK_KEYS);
     }
     set->keys[set->count++] = key;
-    return check_id(set, error) || error_wrap(error, "keys[%zu]", place);
+    return check_id(set, error) || error_wrap(error, "keys[%zu]", key_index);
 }
 
-static bool take_keys(const json_t *root, struct jwk_set *set, struct error *error)
+static bool parse_keys(const json_t *root, struct jwk_set *set, struct error *error)
 {
     const json_t *keys = json_object_get(root, "keys");
     if (!json_is_array(keys)) {
         return error_set(error, "not a JWK set: expected an object with a `keys` array (RFC 7517)");
     }
     for (size_t i = 0; i < json_array_size(keys); i++) {
-        const json_t *from = json_array_get(keys, i);
-        if (is_for_signatures(from) && !add_key(set, from, i, error)) {
+        const json_t *json = json_array_get(keys, i);
+        if (is_for_signatures(json) && !add_key(set, json, i, error)) {
             return false;
         }
     }
@@ -385,9 +385,9 @@ struct jwk_set *jwk_set_read(struct bytes text, struct error *error)
         return NULL;
     }
     struct jwk_set *set = memory_zalloc(sizeof *set);
-    bool good = take_keys(root, set, error);
+    bool ok = parse_keys(root, set, error);
     json_decref(root);
-    if (!good) {
+    if (!ok) {
         jwk_set_free(set);
         return NULL;
     }

@@ -61,29 +61,30 @@ static json_t *read_part(struct bytes part)
 
 /* ---- the signature ---- */
 
-static bool is_signed(const struct jwk_set *keys, const struct parts *parts, struct error *error)
+static bool verify_signature(const struct jwk_set *keys, const struct parts *parts,
+                             struct error *error)
 {
     json_t *header = read_part(parts->header);
     const char *algorithm = json_string_value(json_object_get(header, "alg"));
     const char *id = json_string_value(json_object_get(header, "kid"));
     struct buffer signature = {0};
-    bool good = false;
+    bool ok = false;
     if (algorithm == NULL) {
         error_set(error, "its header is malformed");
     } else if (json_object_get(header, "crit") != NULL) {
         error_set(error, "its header has `crit`, which is not supported");
     } else {
         const struct jwk *key = jwk_set_find(keys, id, algorithm);
-        good = key != NULL && base64_decode(&signature, parts->signature) &&
-               jwk_verify(key, parts->signed_text, buffer_bytes(&signature));
-        if (!good) {
+        ok = key != NULL && base64_decode(&signature, parts->signature) &&
+             jwk_verify(key, parts->signed_text, buffer_bytes(&signature));
+        if (!ok) {
             error_set(error,
                       key == NULL ? "no key matches its kid and alg" : "its signature is invalid");
         }
     }
     buffer_free(&signature);
     json_decref(header);
-    return good;
+    return ok;
 }
 
 /* ---- the claims ---- */
@@ -119,7 +120,7 @@ static bool is_name(struct bytes name)
     return name.len > 0 && name.len <= LIMIT_ID_BYTES && bytes_is_text(name);
 }
 
-static bool take_user(const json_t *payload, const struct jwt_rules *rules,
+static bool read_user(const json_t *payload, const struct jwt_rules *rules,
                       struct jwt_claims *claims, struct error *error)
 {
     const char *path = rules->user_claim != NULL ? rules->user_claim : JWT_DEFAULT_USER_CLAIM;
@@ -153,14 +154,14 @@ static bool add_role(struct bytes name, struct jwt_claims *claims, struct error 
 }
 
 /* Adds the roles in one claim, which is a string or an array of strings. */
-static bool take_role_claim(const json_t *payload, struct bytes path, struct jwt_claims *claims,
+static bool read_role_claim(const json_t *payload, struct bytes path, struct jwt_claims *claims,
                             struct error *error)
 {
-    const json_t *from = find_claim(payload, path);
+    const json_t *claim = find_claim(payload, path);
     size_t count =
-        json_is_array(from) ? json_array_size(from) : from != NULL && !json_is_null(from);
+        json_is_array(claim) ? json_array_size(claim) : claim != NULL && !json_is_null(claim);
     for (size_t i = 0; i < count; i++) {
-        const json_t *role = json_is_array(from) ? json_array_get(from, i) : from;
+        const json_t *role = json_is_array(claim) ? json_array_get(claim, i) : claim;
         if (!json_is_string(role)) {
             return error_set(error, "its role claim (%.*s) is not a string or a list of strings",
                              bytes_shown_len(path, 100), (const char *)path.data);
@@ -172,13 +173,13 @@ static bool take_role_claim(const json_t *payload, struct bytes path, struct jwt
     return true;
 }
 
-static bool take_roles(const json_t *payload, const struct jwt_rules *rules,
+static bool read_roles(const json_t *payload, const struct jwt_rules *rules,
                        struct jwt_claims *claims, struct error *error)
 {
     const char *rest = rules->role_claims != NULL ? rules->role_claims : JWT_DEFAULT_ROLE_CLAIMS;
     while (*rest != '\0') {
         size_t len = strcspn(rest, ",");
-        if (!take_role_claim(payload, bytes_trim(bytes_of(rest, len)), claims, error)) {
+        if (!read_role_claim(payload, bytes_trim(bytes_of(rest, len)), claims, error)) {
             return false;
         }
         rest += len + (rest[len] == ',');
@@ -188,40 +189,40 @@ static bool take_roles(const json_t *payload, const struct jwt_rules *rules,
 
 /* Reads a time in seconds since 1970, which may have a fraction (RFC 7519, section 2). Returns
  * false if it is not a number or is out of range. */
-static bool take_time(const json_t *from, int64_t *out)
+static bool read_time(const json_t *claim, int64_t *out)
 {
-    double seconds = json_number_value(from);
-    *out = json_is_number(from) && fabs(seconds) < LIMIT_TIME_MS / 1000.0 ? (int64_t)seconds : 0;
+    double seconds = json_number_value(claim);
+    *out = json_is_number(claim) && fabs(seconds) < LIMIT_TIME_MS / 1000.0 ? (int64_t)seconds : 0;
     return *out > 0;
 }
 
 static bool check_times(const json_t *payload, int64_t now_s, struct jwt_claims *claims,
                         struct error *error)
 {
-    const json_t *begin = json_object_get(payload, "nbf");
-    int64_t begin_s = 0;
-    if (!take_time(json_object_get(payload, "exp"), &claims->end_s)) {
+    const json_t *not_before = json_object_get(payload, "nbf");
+    int64_t not_before_s = 0;
+    if (!read_time(json_object_get(payload, "exp"), &claims->expires_s)) {
         return error_set(error, "it has no expiration time (exp)");
     }
-    claims->end_s += JWT_MARGIN_S;
-    if (now_s >= claims->end_s) {
+    claims->expires_s += JWT_MARGIN_S;
+    if (now_s >= claims->expires_s) {
         return error_set(error, "it expired %" PRId64 " s ago: get a new one",
-                         now_s - claims->end_s + JWT_MARGIN_S);
+                         now_s - claims->expires_s + JWT_MARGIN_S);
     }
-    if (begin != NULL && !take_time(begin, &begin_s)) {
+    if (not_before != NULL && !read_time(not_before, &not_before_s)) {
         return error_set(error, "its not-before claim (nbf) is not a valid time");
     }
-    return begin_s <= now_s + JWT_MARGIN_S || error_set(error, "it is not valid yet (nbf)");
+    return not_before_s <= now_s + JWT_MARGIN_S || error_set(error, "it is not valid yet (nbf)");
 }
 
 /* Returns true if the claim is the string `wanted`, or an array that contains it. */
-static bool claim_contains(const json_t *from, const char *wanted)
+static bool claim_contains(const json_t *claim, const char *wanted)
 {
-    if (!json_is_array(from)) {
-        return json_is_string(from) && strcmp(json_string_value(from), wanted) == 0;
+    if (!json_is_array(claim)) {
+        return json_is_string(claim) && strcmp(json_string_value(claim), wanted) == 0;
     }
-    for (size_t i = 0; i < json_array_size(from); i++) {
-        const char *name = json_string_value(json_array_get(from, i));
+    for (size_t i = 0; i < json_array_size(claim); i++) {
+        const char *name = json_string_value(json_array_get(claim, i));
         if (name != NULL && strcmp(name, wanted) == 0) {
             return true;
         }
@@ -256,14 +257,14 @@ enum jwt_outcome jwt_read(const struct jwk_set *keys, const struct jwt_rules *ru
         error_set(error, "it is not a JWT, or is longer than %d bytes", LIMIT_TOKEN_BYTES);
         return JWT_UNVERIFIED;
     }
-    if (!is_signed(keys, &parts, error)) {
+    if (!verify_signature(keys, &parts, error)) {
         return JWT_UNVERIFIED;
     }
     json_t *payload = read_part(parts.payload);
-    bool good = payload != NULL || error_set(error, "its payload is not a JSON object");
-    good = good && check_times(payload, now_s, claims, error) &&
-           check_issuer_and_audience(payload, rules, error) &&
-           take_user(payload, rules, claims, error) && take_roles(payload, rules, claims, error);
+    bool ok = payload != NULL || error_set(error, "its payload is not a JSON object");
+    ok = ok && check_times(payload, now_s, claims, error) &&
+         check_issuer_and_audience(payload, rules, error) &&
+         read_user(payload, rules, claims, error) && read_roles(payload, rules, claims, error);
     json_decref(payload);
-    return good ? JWT_VALID : JWT_REFUSED;
+    return ok ? JWT_VALID : JWT_REFUSED;
 }

@@ -40,7 +40,7 @@ struct jwt_claims {
     size_t role_bytes;
     uint32_t role_offsets[LIMIT_JWT_ROLES];
     size_t role_count;
-    int64_t end_s; /* expiry as Unix time, including JWT_MARGIN_S */
+    int64_t expires_s; /* expiry as Unix time, including JWT_MARGIN_S */
 };
 
 static inline const char *jwt_role(const struct jwt_claims *claims, size_t i)

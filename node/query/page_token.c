@@ -15,11 +15,11 @@ static int hex_digit(char c)
 bool page_token_check(const char *token, struct error *error)
 {
     size_t len = strlen(token);
-    bool good = len <= LIMIT_PAGE_TOKEN_BYTES && len % 2 == 0;
-    for (size_t i = 0; good && i < len; i++) {
-        good = hex_digit(token[i]) >= 0;
+    bool is_valid = len <= LIMIT_PAGE_TOKEN_BYTES && len % 2 == 0;
+    for (size_t i = 0; is_valid && i < len; i++) {
+        is_valid = hex_digit(token[i]) >= 0;
     }
-    return good ||
+    return is_valid ||
            error_set(error,
                      "page_token is invalid. Use the next_page_token of the previous response");
 }

@@ -53,12 +53,12 @@ static bool pack_changes(const struct changes *changes)
 }
 
 static bool find_changes(struct changes *changes, const struct ledger_history_filter *filter,
-                         struct bytes cursor, struct buffer *stopped)
+                         struct bytes cursor, struct buffer *resume_cursor)
 {
     struct query_run *run = changes->page.run;
     changes->rows = memory_alloc(changes->page.size * sizeof(Holdfast__V1__HistoryRow *));
-    bool found = ledger_find_changes(run->ledger, filter, cursor, visit_change, changes, stopped,
-                                     run->error) &&
+    bool found = ledger_find_changes(run->ledger, filter, cursor, visit_change, changes,
+                                     resume_cursor, run->error) &&
                  pack_changes(changes);
     free((void *)changes->rows);
     return found;
@@ -97,7 +97,7 @@ bool query_run_list_history(struct query_run *run, const void *decoded)
     Holdfast__V1__ListHistoryResponse response = HOLDFAST__V1__LIST_HISTORY_RESPONSE__INIT;
     struct changes changes = {.page = page_of(run, request->page_size)};
     struct bytes cursor = page_token_decode(run->arena, request->page_token);
-    struct buffer stopped = {0};
+    struct buffer resume_cursor = {0};
     Google__Protobuf__Timestamp incomplete;
     int64_t since_ms;
     const struct ledger_history_filter filter = {
@@ -111,13 +111,13 @@ bool query_run_list_history(struct query_run *run, const void *decoded)
     };
     if (!check_filter_exists(run, &filter, &response.verdict, &since_ms) ||
         (response.verdict == HOLDFAST__V1__VERDICT__OK &&
-         !find_changes(&changes, &filter, cursor, &stopped))) {
-        buffer_free(&stopped);
+         !find_changes(&changes, &filter, cursor, &resume_cursor))) {
+        buffer_free(&resume_cursor);
         return false;
     }
     response.incomplete_until = proto_time_to(
         &incomplete, ledger_incomplete_until_ms(run->ledger, filter.sku.len > 0, since_ms));
-    PAGE_ANSWER(&changes.page, &stopped, &response);
+    PAGE_ANSWER(&changes.page, &resume_cursor, &response);
     return true;
 }
 
@@ -141,7 +141,7 @@ bool query_run_sum_history(struct query_run *run, const void *decoded)
     Holdfast__V1__SumHistoryResponse response = HOLDFAST__V1__SUM_HISTORY_RESPONSE__INIT;
     struct page page = page_of(run, request->page_size);
     struct bytes cursor = page_token_decode(run->arena, request->page_token);
-    struct buffer stopped = {0};
+    struct buffer resume_cursor = {0};
     Google__Protobuf__Timestamp incomplete;
     int64_t since_ms;
     const struct ledger_history_filter filter = {
@@ -152,21 +152,21 @@ bool query_run_sum_history(struct query_run *run, const void *decoded)
         .until_ms = query_time_ms(request->until),
     };
     if (!check_filter_exists(run, &filter, &response.verdict, &since_ms) ||
-        !ledger_sum_changes(run->ledger, &filter, cursor, run->breaks, visit_sums, &page, &stopped,
-                            run->error)) {
-        buffer_free(&stopped);
+        !ledger_sum_changes(run->ledger, &filter, cursor, run->breaks, visit_sums, &page,
+                            &resume_cursor, run->error)) {
+        buffer_free(&resume_cursor);
         return false;
     }
     response.incomplete_until =
         proto_time_to(&incomplete, ledger_incomplete_until_ms(run->ledger, true, since_ms));
-    PAGE_ANSWER(&page, &stopped, &response);
+    PAGE_ANSWER(&page, &resume_cursor, &response);
     return true;
 }
 
 /* ---- ListPastStock ---- */
 
-static void pack_past(struct query_run *run, struct bytes sku, uint32_t warehouse,
-                      const struct ledger_past_stock *stock)
+static void pack_past_stock(struct query_run *run, struct bytes sku, uint32_t warehouse,
+                            const struct ledger_past_stock *stock)
 {
     reply_pack_field(run->response, 1, &reply_past_stock(run->arena, sku, warehouse, stock)->base);
 }
@@ -175,18 +175,18 @@ static bool visit_key(void *context, struct bytes sku, uint32_t warehouse,
                       const struct ledger_past_stock *stock, struct bytes cursor)
 {
     (void)cursor;
-    pack_past(context, sku, warehouse, stock);
+    pack_past_stock(context, sku, warehouse, stock);
     return true;
 }
 
-static bool visit_past(void *context, struct bytes sku, uint32_t warehouse,
-                       const struct ledger_past_stock *stock, struct bytes cursor)
+static bool visit_past_stock(void *context, struct bytes sku, uint32_t warehouse,
+                             const struct ledger_past_stock *stock, struct bytes cursor)
 {
     struct page *page = context;
     if (!page_add_row(page, cursor)) {
         return false;
     }
-    pack_past(page->run, sku, warehouse, stock);
+    pack_past_stock(page->run, sku, warehouse, stock);
     return true;
 }
 
@@ -221,7 +221,7 @@ bool query_run_list_past_stock(struct query_run *run, const void *decoded)
     Holdfast__V1__ListPastStockResponse response = HOLDFAST__V1__LIST_PAST_STOCK_RESPONSE__INIT;
     struct page page = page_of(run, request->page_size);
     struct bytes cursor = page_token_decode(run->arena, request->page_token);
-    struct buffer stopped = {0};
+    struct buffer resume_cursor = {0};
     int64_t at_ms = query_time_ms(request->at);
     int64_t incomplete_ms = ledger_incomplete_until_ms(run->ledger, true, at_ms);
     if (incomplete_ms != 0) {
@@ -229,11 +229,11 @@ bool query_run_list_past_stock(struct query_run *run, const void *decoded)
     }
     bool listed = request->n_keys > 0
                       ? list_keys(run, request, at_ms)
-                      : ledger_list_past_stock(run->ledger, at_ms, cursor, visit_past, &page,
-                                               &stopped, run->error);
+                      : ledger_list_past_stock(run->ledger, at_ms, cursor, visit_past_stock, &page,
+                                               &resume_cursor, run->error);
     if (listed) {
-        PAGE_ANSWER(&page, &stopped, &response);
+        PAGE_ANSWER(&page, &resume_cursor, &response);
     }
-    buffer_free(&stopped);
+    buffer_free(&resume_cursor);
     return listed;
 }

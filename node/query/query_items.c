@@ -75,12 +75,12 @@ bool query_run_search_items(struct query_run *run, const void *decoded)
                                        .sku_prefix = bytes_of_string(request->sku_prefix)};
     struct page page = page_of(run, request->page_size);
     struct bytes cursor = page_token_decode(run->arena, request->page_token);
-    struct buffer stopped = {0};
-    bool done =
-        ledger_search_items(run->ledger, &filter, cursor, visit_item, &page, &stopped, run->error);
-    if (done) {
-        PAGE_ANSWER(&page, &stopped, &response);
+    struct buffer resume_cursor = {0};
+    bool ok = ledger_search_items(run->ledger, &filter, cursor, visit_item, &page, &resume_cursor,
+                                  run->error);
+    if (ok) {
+        PAGE_ANSWER(&page, &resume_cursor, &response);
     }
-    buffer_free(&stopped);
-    return done;
+    buffer_free(&resume_cursor);
+    return ok;
 }

@@ -9,11 +9,11 @@
  * records have been examined. */
 static bool page_skip_record(struct page *page, struct bytes cursor)
 {
-    page->more = page->records >= LIMIT_PAGE_RECORDS;
-    if (page->more) {
+    page->has_more = page->records >= LIMIT_PAGE_RECORDS;
+    if (page->has_more) {
         page->next_token = page_token_encode(page->run->arena, cursor);
     }
-    return !page->more;
+    return !page->has_more;
 }
 
 static bool visit_stock(void *context, struct bytes sku, uint32_t warehouse,
@@ -21,10 +21,10 @@ static bool visit_stock(void *context, struct bytes sku, uint32_t warehouse,
 {
     struct page *page = context;
     page->records++;
-    bool is_hidden = (page->warehouse != 0 && page->warehouse != warehouse) ||
-                     (page->overcommitted_only ? stock_overcommitted(stock) == 0
-                                               : stock->retired && !page->retired_too);
-    if (is_hidden ||
+    bool is_filtered_out = (page->warehouse != 0 && page->warehouse != warehouse) ||
+                           (page->overcommitted_only ? stock_overcommitted(stock) == 0
+                                                     : stock->retired && !page->retired_too);
+    if (is_filtered_out ||
         (page->low_only && stock_available_if_enabled(stock) > stock->low_stock_threshold)) {
         return page_skip_record(page, cursor);
     }
@@ -114,15 +114,15 @@ bool query_run_list_orders(struct query_run *run, const void *decoded)
     };
     struct page page = page_of(run, request->page_size);
     struct bytes cursor = page_token_decode(run->arena, request->page_token);
-    struct buffer stopped = {0};
-    bool done =
-        ledger_list_orders(run->ledger, &filter, cursor, visit_order, &page, &stopped, run->error);
-    if (done) {
+    struct buffer resume_cursor = {0};
+    bool ok = ledger_list_orders(run->ledger, &filter, cursor, visit_order, &page, &resume_cursor,
+                                 run->error);
+    if (ok) {
         Holdfast__V1__ListOrdersResponse response = HOLDFAST__V1__LIST_ORDERS_RESPONSE__INIT;
-        PAGE_ANSWER(&page, &stopped, &response);
+        PAGE_ANSWER(&page, &resume_cursor, &response);
     }
-    buffer_free(&stopped);
-    return done;
+    buffer_free(&resume_cursor);
+    return ok;
 }
 
 bool query_run_list_waiting_adjustments(struct query_run *run, const void *decoded)
@@ -207,16 +207,16 @@ bool query_run_list_count_lines(struct query_run *run, const void *decoded)
     struct page page = page_of(run, request->page_size);
     struct bytes cursor = page_token_decode(run->arena, request->page_token);
     struct bytes id = bytes_of_string(request->count_id);
-    struct buffer stopped = {0};
+    struct buffer resume_cursor = {0};
     struct count_record count;
     bool found;
-    bool done = ledger_get_count(run->ledger, id, &count, &found, run->error) &&
-                ledger_list_count_lines(run->ledger, id, (enum ledger_count_lines)request->which,
-                                        cursor, visit_counted, &page, &stopped, run->error);
-    if (done) {
+    bool ok = ledger_get_count(run->ledger, id, &count, &found, run->error) &&
+              ledger_list_count_lines(run->ledger, id, (enum ledger_count_lines)request->which,
+                                      cursor, visit_counted, &page, &resume_cursor, run->error);
+    if (ok) {
         response.verdict = found ? HOLDFAST__V1__VERDICT__OK : HOLDFAST__V1__VERDICT__COUNT_CLOSED;
-        PAGE_ANSWER(&page, &stopped, &response);
+        PAGE_ANSWER(&page, &resume_cursor, &response);
     }
-    buffer_free(&stopped);
-    return done;
+    buffer_free(&resume_cursor);
+    return ok;
 }

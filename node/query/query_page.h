@@ -20,9 +20,9 @@ struct page {
     uint32_t warehouse; /* 0 means all warehouses */
     bool overcommitted_only;
     /* The cursor after the last row of the page, or after the last record examined. It is returned
-     * only if `more` is set. */
+     * only if `has_more` is set. */
     char *next_token;
-    bool more;
+    bool has_more;
 };
 
 static inline struct page page_of(struct query_run *run, int32_t page_size)
@@ -36,7 +36,7 @@ static inline struct page page_of(struct query_run *run, int32_t page_size)
 static inline bool page_add_row(struct page *page, struct bytes cursor)
 {
     if (page->rows == page->size) {
-        page->more = true;
+        page->has_more = true;
         return false;
     }
     page->rows++;
@@ -49,27 +49,27 @@ static inline bool page_add_row(struct page *page, struct bytes cursor)
 /*
  * Encodes the response's fields other than its rows.
  *
- * If the ledger ended the list early to limit its work, `stopped` holds the cursor at which to
- * continue. Otherwise that buffer is empty. The macro frees the buffer. Pass NULL for lists that
+ * If the ledger ended the list early to limit its work, `resume_cursor` holds the cursor at which
+ * to continue. Otherwise that buffer is empty. The macro frees the buffer. Pass NULL for lists that
  * the ledger never ends early.
  */
-#define PAGE_ANSWER(page, stopped, response)                                                       \
-    page_answer((page), (stopped), &(response)->base, &(response)->log_index, &(response)->age,    \
-                &(response)->next_page_token)
-static inline void page_answer(const struct page *page, struct buffer *stopped,
+#define PAGE_ANSWER(page, resume_cursor, response)                                                 \
+    page_answer((page), (resume_cursor), &(response)->base, &(response)->log_index,                \
+                &(response)->age, &(response)->next_page_token)
+static inline void page_answer(const struct page *page, struct buffer *resume_cursor,
                                const ProtobufCMessage *response, uint64_t *log_index,
                                Google__Protobuf__Duration **age, char **next_page_token)
 {
     struct query_run *run = page->run;
     *log_index = run->applied_index;
     *age = run->age;
-    if (stopped != NULL && stopped->len > 0) {
-        *next_page_token = page_token_encode(run->arena, buffer_bytes(stopped));
-    } else if (page->more) {
+    if (resume_cursor != NULL && resume_cursor->len > 0) {
+        *next_page_token = page_token_encode(run->arena, buffer_bytes(resume_cursor));
+    } else if (page->has_more) {
         *next_page_token = page->next_token;
     }
-    if (stopped != NULL) {
-        buffer_free(stopped);
+    if (resume_cursor != NULL) {
+        buffer_free(resume_cursor);
     }
     reply_pack(run->response, response);
 }

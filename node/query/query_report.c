@@ -215,9 +215,9 @@ bool query_run_get_report(struct query_run *run, const void *decoded)
         .keep_safety_stock = message->keep_safety_stock,
     };
     struct report report = {0};
-    bool done = read_lead_time(message->lead_time, &request.lead_time_ms, run->error) &&
-                ledger_report(run->ledger, &request, run->breaks, &report, run->error) &&
-                reply_report(run, &request, &report);
+    bool ok = read_lead_time(message->lead_time, &request.lead_time_ms, run->error) &&
+              ledger_report(run->ledger, &request, run->breaks, &report, run->error) &&
+              reply_report(run, &request, &report);
     report_free(&report);
-    return done;
+    return ok;
 }

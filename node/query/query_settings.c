@@ -16,7 +16,7 @@ bool query_run_get_settings(struct query_run *run, const void *decoded)
 {
     Holdfast__V1__GetSettingsResponse response = HOLDFAST__V1__GET_SETTINGS_RESPONSE__INIT;
     Holdfast__V1__Setting settings[LEDGER_SETTING_COUNT];
-    Holdfast__V1__Setting *each[LEDGER_SETTING_COUNT];
+    Holdfast__V1__Setting *pointers[LEDGER_SETTING_COUNT];
     Google__Protobuf__Timestamp changed_at;
     struct settings_record record;
     char actor[LIMIT_TEXT_BYTES + 1] = "";
@@ -35,13 +35,13 @@ bool query_run_get_settings(struct query_run *run, const void *decoded)
         settings[i].most = setting->most;
         settings[i].zero = (char *)(setting->zero != NULL ? setting->zero : "");
         settings[i].about = (char *)setting->about;
-        each[i] = &settings[i];
+        pointers[i] = &settings[i];
     }
     if (record.actor.len != 0) {
         memcpy(actor, record.actor.data, record.actor.len);
     }
     response.n_settings = LEDGER_SETTING_COUNT;
-    response.settings = each;
+    response.settings = pointers;
     response.changed_at = proto_time_to(&changed_at, record.changed_ms);
     response.actor = actor;
     response.log_index = run->applied_index;

@@ -6,11 +6,12 @@
 #include "requests/reply.h"
 
 /* Encodes one SKU's sum directly into the response, which avoids an array of all sums. */
-static bool add_sum(struct query_run *run, const char *sku, const struct ledger_promise_time *by,
-                    uint32_t *record_budget)
+static bool add_sum(struct query_run *run, const char *sku,
+                    const struct ledger_promise_time *promise_time, uint32_t *record_budget)
 {
     struct ledger_stock_sum sum;
-    if (!ledger_sum_stock(run->ledger, bytes_of_string(sku), by, record_budget, &sum, run->error)) {
+    if (!ledger_sum_stock(run->ledger, bytes_of_string(sku), promise_time, record_budget, &sum,
+                          run->error)) {
         return false;
     }
     reply_pack_field(run->response, 1,
@@ -22,10 +23,12 @@ bool query_run_sum_stock(struct query_run *run, const void *decoded)
 {
     const Holdfast__V1__SumStockRequest *request = decoded;
     const Google__Protobuf__Timestamp *promise_by = request->promise_by;
-    struct ledger_promise_time by = {.now_ms = run->now_ms, .by_ms = query_time_ms(promise_by)};
+    struct ledger_promise_time promise_time = {.now_ms = run->now_ms,
+                                               .by_ms = query_time_ms(promise_by)};
     uint32_t record_budget = LIMIT_PAGE_RECORDS;
     for (size_t i = 0; i < request->n_skus; i++) {
-        if (!add_sum(run, request->skus[i], promise_by != NULL ? &by : NULL, &record_budget)) {
+        if (!add_sum(run, request->skus[i], promise_by != NULL ? &promise_time : NULL,
+                     &record_budget)) {
             return false;
         }
     }

@@ -6,7 +6,7 @@
 
 #include <time.h>
 
-#define MAX_BREAK_NS UINT64_C(100000000)
+#define MAX_PAUSE_NS UINT64_C(100000000)
 
 static uint64_t now_ns(void)
 {
@@ -15,20 +15,21 @@ static uint64_t now_ns(void)
     return (uint64_t)now.tv_sec * 1000000000 + (uint64_t)now.tv_nsec;
 }
 
-static bool take_break(void *context)
+static bool pause_read(void *context)
 {
-    struct view_breaks *pace = context;
-    uint64_t worked_ns = now_ns() - pace->since_ns;
-    if (atomic_load(&pace->read->stop)) {
+    struct view_breaks *throttle = context;
+    uint64_t worked_ns = now_ns() - throttle->since_ns;
+    if (atomic_load(&throttle->read->stop)) {
         return false;
     }
-    uint64_t rest_ns = worked_ns < MAX_BREAK_NS ? worked_ns : MAX_BREAK_NS;
-    nanosleep(&(struct timespec){.tv_nsec = (long)rest_ns}, NULL);
-    pace->since_ns = now_ns();
+    uint64_t pause_ns = worked_ns < MAX_PAUSE_NS ? worked_ns : MAX_PAUSE_NS;
+    nanosleep(&(struct timespec){.tv_nsec = (long)pause_ns}, NULL);
+    throttle->since_ns = now_ns();
     return true;
 }
 
-void view_breaks_begin(struct view_breaks *pace, struct view_read *read)
+void view_breaks_begin(struct view_breaks *throttle, struct view_read *read)
 {
-    *pace = (struct view_breaks){.breaks = {take_break, pace}, .read = read, .since_ns = now_ns()};
+    *throttle =
+        (struct view_breaks){.breaks = {pause_read, throttle}, .read = read, .since_ns = now_ns()};
 }

@@ -16,6 +16,6 @@ struct view_breaks {
 };
 
 /* Call when the read begins to run. */
-void view_breaks_begin(struct view_breaks *pace, struct view_read *read);
+void view_breaks_begin(struct view_breaks *throttle, struct view_read *read);
 
 #endif

@@ -41,14 +41,14 @@ static void view_query_free(struct view_query *running)
 static bool run(struct view_read *read, struct ledger *ledger)
 {
     struct view_query *running = (struct view_query *)read;
-    struct view_breaks pace;
-    view_breaks_begin(&pace, read);
+    struct view_breaks throttle;
+    view_breaks_begin(&throttle, read);
     const struct query_state state = {
         .ledger = ledger,
         .applied_index = read->applied_index,
         .now_ms = running->ledger_now_ms,
         .age_ms = running->is_stale ? &running->age_ms : NULL,
-        .breaks = &pace.breaks,
+        .breaks = &throttle.breaks,
     };
     return query_run(running->query, &running->arena, &running->replies, &state,
                      buffer_bytes(&running->request), &running->reply, &read->error) == QUERY_DONE;

@@ -98,7 +98,7 @@ static bool is_permitted(const struct ledger_command *command, const struct admi
         return false;
     }
     if (admitted->count != NULL && command->kind != LEDGER_BATCH &&
-        !admitted->count(admitted->counting, command->kind, error)) {
+        !admitted->count(admitted->rate_count, command->kind, error)) {
         return false;
     }
     return admitted->read_only == NULL || read_only_allows(command) ||
@@ -109,8 +109,8 @@ static bool is_permitted(const struct ledger_command *command, const struct admi
 static void encode(struct decoding *decoding, struct admitted *admitted)
 {
     struct ledger_command *command = &decoding->command;
-    if (admitted->follower != NULL) {
-        admitted->follower->take(admitted->follower, admitted->command_count, command);
+    if (admitted->hook != NULL) {
+        admitted->hook->on_command(admitted->hook, admitted->command_count, command);
     }
     ledger_command_encode(&admitted->encoded, command);
     admitted->command_count++;
@@ -162,7 +162,7 @@ struct batch {
     struct admitted *admitted;
     size_t count;
     bool atomic;
-    struct ledger_command whole; /* the fields that apply to the whole batch */
+    struct ledger_command batch_command; /* the fields that apply to the whole batch */
 };
 
 /* The visitor for the first pass over an ExecuteRequest. Counts the commands and reads the other
@@ -178,28 +178,30 @@ static bool scan_batch_field(void *context, struct message_reading *reading,
     } else if (strcmp(field->name, "atomic") == 0) {
         batch->atomic = value != 0;
     } else if (strcmp(field->name, "request_id") == 0) {
-        batch->whole.request_id = part;
+        batch->batch_command.request_id = part;
     } else if (strcmp(field->name, "requested_at") == 0) {
-        return command_read_moment(&ledger_fields[LEDGER_FIELD_requested_at], reading, field, part,
-                                   &batch->whole.requested_at_ms);
+        return command_read_time(&ledger_fields[LEDGER_FIELD_requested_at], reading, field, part,
+                                 &batch->batch_command.requested_at_ms);
     } else {
         assert(strcmp(field->name, "resent") == 0);
-        batch->whole.resent = value != 0;
+        batch->batch_command.resent = value != 0;
     }
     return true;
 }
 
 /* Decodes the member of Command's oneof. If there are several, the last one wins, as in
  * protobuf. */
-static bool take_member(void *context, struct message_reading *reading,
-                        const ProtobufCFieldDescriptor *field, uint64_t value, struct bytes part)
+static bool decode_oneof_member(void *context, struct message_reading *reading,
+                                const ProtobufCFieldDescriptor *field, uint64_t value,
+                                struct bytes part)
 {
     (void)value;
     return decode(context, reading, field->id, part);
 }
 
-static bool take_command(void *context, struct message_reading *reading,
-                         const ProtobufCFieldDescriptor *field, uint64_t value, struct bytes part)
+static bool admit_batch_command(void *context, struct message_reading *reading,
+                                const ProtobufCFieldDescriptor *field, uint64_t value,
+                                struct bytes part)
 {
     struct batch *batch = context;
     struct error *error = reading->error;
@@ -209,7 +211,7 @@ static bool take_command(void *context, struct message_reading *reading,
         return true;
     }
     batch->decoding.request = NULL;
-    if (!message_read(reading, field->descriptor, part, take_member, &batch->decoding)) {
+    if (!message_read(reading, field->descriptor, part, decode_oneof_member, &batch->decoding)) {
         return error_wrap(error, "commands[%u]", at);
     }
     if (batch->decoding.request == NULL) {
@@ -227,7 +229,7 @@ static bool take_command(void *context, struct message_reading *reading,
         encode(&batch->decoding, batch->admitted);
         return true;
     }
-    batch->decoding.command.resent |= batch->whole.resent;
+    batch->decoding.command.resent |= batch->batch_command.resent;
     if (!admit(&batch->decoding, batch->admitted, error)) {
         return error_wrap(error, "commands[%u]", at);
     }
@@ -245,24 +247,24 @@ static bool admit_atomic(struct batch *batch, struct bytes message, struct admit
                                .authorize = admitted->authorize,
                                .authorization = admitted->authorization,
                                .count = admitted->count,
-                               .counting = admitted->counting,
+                               .rate_count = admitted->rate_count,
                                .read_only = admitted->read_only,
-                               .follower = admitted->follower};
+                               .hook = admitted->hook};
     const ProtobufCMessageDescriptor *descriptor = &holdfast__v1__execute_request__descriptor;
     batch->admitted = &members;
-    admitted->follower = NULL; /* trace the batch's commands, but not the batch itself */
-    bool good = message_read(&reading, descriptor, message, take_command, batch);
-    if (good) {
+    admitted->hook = NULL; /* trace the batch's commands, but not the batch itself */
+    bool ok = message_read(&reading, descriptor, message, admit_batch_command, batch);
+    if (ok) {
         admitted->needs_disk_reserve = members.needs_disk_reserve;
-        batch->whole.kind = LEDGER_BATCH;
-        batch->whole.commands =
+        batch->batch_command.kind = LEDGER_BATCH;
+        batch->batch_command.commands =
             (struct ledger_commands){members.command_count, buffer_bytes(&members.encoded)};
         batch->decoding.request = descriptor->short_name;
-        batch->decoding.command = batch->whole;
-        good = admit(&batch->decoding, admitted, error);
+        batch->decoding.command = batch->batch_command;
+        ok = admit(&batch->decoding, admitted, error);
     }
     buffer_free(&members.encoded);
-    return good;
+    return ok;
 }
 
 bool admission_execute(struct admission *admission, struct bytes message, struct admitted *admitted,
@@ -284,9 +286,9 @@ bool admission_execute(struct admission *admission, struct bytes message, struct
     if (batch.atomic) {
         return admit_atomic(&batch, message, admitted, error);
     }
-    if (batch.whole.request_id.len != 0 || batch.whole.requested_at_ms != 0) {
+    if (batch.batch_command.request_id.len != 0 || batch.batch_command.requested_at_ms != 0) {
         return error_set(error, "request_id and requested_at can be set on Execute only if it is "
                                 "atomic. Otherwise set them on each command");
     }
-    return message_read(&reading, descriptor, message, take_command, &batch);
+    return message_read(&reading, descriptor, message, admit_batch_command, &batch);
 }

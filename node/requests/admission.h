@@ -19,11 +19,11 @@
 
 struct admission;
 
-/* A hook that is called for each valid command, and may set the command's trace id. `place` is the
- * command's position within the call. */
+/* A hook that is called for each valid command, and may set the command's trace id. `command_index`
+ * is the command's position within the call. */
 struct command_hook {
-    void (*take)(const struct command_hook *follower, uint32_t place,
-                 struct ledger_command *command);
+    void (*on_command)(const struct command_hook *hook, uint32_t command_index,
+                       struct ledger_command *command);
 };
 
 /* The parameters and the result of admitting one call. The result is `encoded`, which holds the
@@ -31,7 +31,7 @@ struct command_hook {
 struct admitted {
     /* The caller sets the members from here to `times`. */
     bool resent;             /* the call is a retry, regardless of the message's flag */
-    uint32_t turn;           /* the caller's fair-queuing key, from call_queue_key */
+    uint32_t queue_key;      /* the caller's fair-queuing key, from call_queue_key */
     unsigned ledger_version; /* the leader's version; commands that need a later one fail */
     /* The authenticated user, which overrides the actor in each command. If it is empty, the
      * commands keep their own actors. */
@@ -43,12 +43,12 @@ struct admitted {
     void *authorization;
     /* Counts one command of an Execute against the caller's rate limits. Returns false, with an
      * error, to reject it. NULL skips the count. */
-    bool (*count)(void *counting, enum ledger_command_kind kind, struct error *error);
-    void *counting;
+    bool (*count)(void *rate_count, enum ledger_command_kind kind, struct error *error);
+    void *rate_count;
     /* The error message for commands that read_only_allows does not exempt. NULL unless the ledger
      * is read-only. */
     const char *read_only;
-    const struct command_hook *follower; /* NULL if tracing is off */
+    const struct command_hook *hook; /* NULL if tracing is off */
     /* A requested_at in (after_ms, until_ms] is replaced by replacement_ms. See core_request_times.
      */
     struct {

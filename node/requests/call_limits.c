@@ -28,8 +28,8 @@
 
 /* The cost of one call in tokens. The token bucket was designed to count bytes, and its minimum
  * rate is 1,024 tokens per second. With this cost, that minimum is one call per second. */
-#define CALL_BYTES 1024u
-_Static_assert((uint64_t)LIMIT_CALL_RATE *CALL_BYTES <= 1u << 30,
+#define TOKENS_PER_CALL 1024u
+_Static_assert((uint64_t)LIMIT_CALL_RATE *TOKENS_PER_CALL <= 1u << 30,
                "a bucket holds the largest burst");
 
 #define ALL_METHODS SIZE_MAX
@@ -45,8 +45,8 @@ struct limit {
 struct account {
     struct hash128 key;
     bool is_used;
-    bool is_known;    /* true once a user's limits have been loaded from the ledger */
-    uint64_t changes; /* facts.users_changed at the time of that load */
+    bool has_loaded_limits; /* true once a user's limits have been loaded from the ledger */
+    uint64_t changes;       /* facts.users_changed at the time of that load */
     uint64_t last_ms;
     uint32_t calls; /* number of calls in flight */
     uint32_t count;
@@ -105,33 +105,34 @@ uint32_t call_queue_key(const struct peers *peers, const struct rpc_call *call)
 
 /* Finds or creates an account. `kind` is 'u' if `who` is a user name, and 'a' if it is an address.
  * Returns NULL if every slot of the set belongs to a caller with calls in flight. */
-static struct account *find(struct call_limits *limits, char kind, const char *who, uint64_t now_ms)
+static struct account *find_account(struct call_limits *limits, char kind, const char *who,
+                                    uint64_t now_ms)
 {
     struct hash128 key = hash128_of(bytes_of_string(who));
     key.high ^= (uint64_t)kind;
     struct account *set = limits->accounts[key.low % SETS];
-    struct account *place = NULL;
+    struct account *victim = NULL;
     for (size_t i = 0; i < WAYS; i++) {
         struct account *at = &set[i];
         if (at->is_used && at->key.low == key.low && at->key.high == key.high) {
             at->last_ms = now_ms;
             return at;
         }
-        if (at->calls == 0 && (place == NULL || at->last_ms < place->last_ms)) {
-            place = at;
+        if (at->calls == 0 && (victim == NULL || at->last_ms < victim->last_ms)) {
+            victim = at;
         }
     }
-    if (place != NULL) {
-        *place = (struct account){.key = key, .is_used = true, .last_ms = now_ms};
+    if (victim != NULL) {
+        *victim = (struct account){.key = key, .is_used = true, .last_ms = now_ms};
     }
-    return place;
+    return victim;
 }
 
 static size_t method_by_name(const struct call_limits *limits, struct bytes name)
 {
     const struct service *service = limits->service;
     for (size_t i = 0; name.len > 0 && i < service->method_count; i++) {
-        const char *own = strrchr(service->about[i].path, '/') + 1;
+        const char *own = strrchr(service->info[i].path, '/') + 1;
         if (bytes_equal(name, bytes_of_string(own))) {
             return i;
         }
@@ -148,8 +149,8 @@ static struct limit make_limit(const struct call_limits *limits, const struct ac
     struct limit limit = {
         .method = method_by_name(limits, from->method),
         .per_second = from->per_second,
-        .bucket =
-            token_bucket_of((uint64_t)from->per_second * CALL_BYTES, (uint64_t)burst * CALL_BYTES),
+        .bucket = token_bucket_of((uint64_t)from->per_second * TOKENS_PER_CALL,
+                                  (uint64_t)burst * TOKENS_PER_CALL),
         .at_once = from->at_once,
     };
     for (uint32_t i = 0; i < before->count; i++) {
@@ -180,7 +181,7 @@ static void load_limits(const struct call_limits *limits, struct account *accoun
     struct user_record user;
     struct error error = {.text = "cannot decode a user's limits"};
     bool found;
-    if ((account->is_known && account->changes == applier->facts.users_changed) ||
+    if ((account->has_loaded_limits && account->changes == applier->facts.users_changed) ||
         applier_is_busy(applier)) {
         return;
     }
@@ -191,7 +192,7 @@ static void load_limits(const struct call_limits *limits, struct account *accoun
             &error)) {
         return;
     }
-    account->is_known = true;
+    account->has_loaded_limits = true;
     account->changes = applier->facts.users_changed;
     set_limits(limits, account, own, found ? user.limits.count : 0);
 }
@@ -203,7 +204,7 @@ static struct account *account_of(struct call_limits *limits, const struct rpc_c
     uint64_t now_ms = uv_now(limits->loop);
     struct account *account = NULL;
     if (user != NULL) {
-        account = find(limits, 'u', user->name, now_ms);
+        account = find_account(limits, 'u', user->name, now_ms);
         if (account != NULL) {
             load_limits(limits, account, user->name);
         }
@@ -211,14 +212,14 @@ static struct account *account_of(struct call_limits *limits, const struct rpc_c
             return account;
         }
     }
-    const struct ledger_limit *common = &limits->per_address;
-    if ((common->per_second == 0 && common->at_once == 0) ||
+    const struct ledger_limit *address_limit = &limits->per_address;
+    if ((address_limit->per_second == 0 && address_limit->at_once == 0) ||
         forwarded_for(limits->peers, call) != NULL) {
         return NULL;
     }
-    account = find(limits, 'a', rpc_call_origin(call), now_ms);
+    account = find_account(limits, 'a', rpc_call_origin(call), now_ms);
     if (account != NULL && account->count == 0) {
-        set_limits(limits, account, common, 1);
+        set_limits(limits, account, address_limit, 1);
     }
     return account;
 }
@@ -227,18 +228,19 @@ static struct account *account_of(struct call_limits *limits, const struct rpc_c
 
 static const char *name_of(const struct call_limits *limits, size_t method)
 {
-    return method == ALL_METHODS ? "" : strrchr(limits->service->about[method].path, '/') + 1;
+    return method == ALL_METHODS ? "" : strrchr(limits->service->info[method].path, '/') + 1;
 }
 
-static bool refuse(const struct call_limits *limits, const struct limit *limit, bool is_at_once,
-                   struct error *error)
+static bool refuse(const struct call_limits *limits, const struct limit *limit,
+                   bool is_concurrency_limit, struct error *error)
 {
     const char *name = name_of(limits, limit->method);
     return error_set(error,
                      "limit reached: this caller may %s %" PRIu32
                      " %s%scalls %s; nothing was executed, try again later",
-                     is_at_once ? "have" : "send", is_at_once ? limit->at_once : limit->per_second,
-                     name, name[0] != '\0' ? " " : "", is_at_once ? "in flight" : "per second");
+                     is_concurrency_limit ? "have" : "send",
+                     is_concurrency_limit ? limit->at_once : limit->per_second, name,
+                     name[0] != '\0' ? " " : "", is_concurrency_limit ? "in flight" : "per second");
 }
 
 static bool applies_to(const struct limit *limit, size_t method)
@@ -252,7 +254,7 @@ static uint64_t now_ns(void)
 }
 
 /* Returns the milliseconds until the rate limit allows another call, or 0 if it does now. */
-static uint64_t wait_of(const struct limit *limit)
+static uint64_t rate_wait_ms(const struct limit *limit)
 {
     uint64_t wait_ns = limit->per_second != 0 ? token_bucket_wait_ns(&limit->bucket, now_ns()) : 0;
     return (wait_ns + 999999) / 1000000;
@@ -272,7 +274,7 @@ static bool is_within_limits(const struct call_limits *limits, const struct acco
         if (limit->at_once != 0 && limit->in_flight >= limit->at_once) {
             return refuse(limits, limit, true, error);
         }
-        *wait_ms = wait_of(limit);
+        *wait_ms = rate_wait_ms(limit);
         if (*wait_ms > 0) {
             return refuse(limits, limit, false, error);
         }
@@ -280,11 +282,11 @@ static bool is_within_limits(const struct call_limits *limits, const struct acco
     return true;
 }
 
-bool call_limits_count_in(struct call_limits *limits, struct rpc_call *call, size_t method,
-                          struct rpc_denial *denial)
+bool call_limits_begin_call(struct call_limits *limits, struct rpc_call *call, size_t method,
+                            struct rpc_denial *denial)
 {
-    const struct service_method *about = &limits->service->about[method];
-    struct account *account = about->may_defer_authorization ? account_of(limits, call) : NULL;
+    const struct service_method *info = &limits->service->info[method];
+    struct account *account = info->may_defer_authorization ? account_of(limits, call) : NULL;
     if (account == NULL || account->count == 0) {
         return true;
     }
@@ -299,7 +301,7 @@ bool call_limits_count_in(struct call_limits *limits, struct rpc_call *call, siz
     for (uint32_t i = 0; i < account->count; i++) {
         struct limit *limit = &account->limits[i];
         if (applies_to(limit, method)) {
-            token_bucket_take(&limit->bucket, now_ns(), CALL_BYTES);
+            token_bucket_take(&limit->bucket, now_ns(), TOKENS_PER_CALL);
             limit->in_flight++;
         }
     }
@@ -310,7 +312,7 @@ bool call_limits_count_in(struct call_limits *limits, struct rpc_call *call, siz
 
 /* Records that a call has ended. `in_flight` may already be 0, because a limit that was added after
  * the call began has not counted the call. */
-void call_limits_count_out(void *context, size_t method)
+void call_limits_end_call(void *context, size_t method)
 {
     struct account *account = context;
     account->calls--;
@@ -341,7 +343,7 @@ bool call_batch_count(void *context, enum ledger_command_kind kind, struct error
         /* Check each per-method limit once, at the first command that it covers. The limit on all
          * methods was already checked for the Execute call itself. */
         bool is_first = batch->counts[i]++ == 0;
-        batch->wait_ms = is_first && limit->method != ALL_METHODS ? wait_of(limit) : 0;
+        batch->wait_ms = is_first && limit->method != ALL_METHODS ? rate_wait_ms(limit) : 0;
         if (batch->wait_ms > 0) {
             return refuse(batch->limits, limit, false, error);
         }
@@ -349,7 +351,7 @@ bool call_batch_count(void *context, enum ledger_command_kind kind, struct error
     return true;
 }
 
-void call_batch_take(const struct call_batch *batch)
+void call_batch_charge(const struct call_batch *batch)
 {
     struct account *account = batch->account;
     for (uint32_t i = 0; account != NULL && i < account->count; i++) {
@@ -358,7 +360,7 @@ void call_batch_take(const struct call_batch *batch)
         if (limit->method == ALL_METHODS && calls > 0) {
             calls--; /* the Execute call itself has already been charged */
         }
-        token_bucket_take(&limit->bucket, now_ns(), calls * CALL_BYTES);
+        token_bucket_take(&limit->bucket, now_ns(), calls * TOKENS_PER_CALL);
     }
 }
 
@@ -378,8 +380,8 @@ struct call_limits *call_limits_new(const struct peers *peers, const struct serv
     limits->per_address.per_second = (uint32_t)options->call_rate;
     limits->per_address.at_once = (uint32_t)options->calls_at_once;
     for (size_t i = 0; i < service->method_count; i++) {
-        if (service->about[i].command != 0) {
-            limits->methods[service->about[i].command] = i;
+        if (service->info[i].command != 0) {
+            limits->methods[service->info[i].command] = i;
         }
     }
     return limits;

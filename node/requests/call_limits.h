@@ -5,9 +5,9 @@
  * A user's limits are stored in the ledger (ledger/user.h). Other callers are limited by their
  * address, according to this node's options.
  *
- *   call_limits_count_in    checks and counts a call once its headers are accepted
+ *   call_limits_begin_call    checks and counts a call once its headers are accepted
  *   call_batch_count        counts each command of an Execute as a call
- *   call_limits_count_out   records that a call has ended
+ *   call_limits_end_call   records that a call has ended
  *
  * Only methods of the Ledger service are limited, so that cluster administration always gets
  * through. The leader counts a user's forwarded calls again, so a user's limits on commands apply
@@ -34,11 +34,11 @@ struct call_limits *call_limits_new(const struct peers *peers, const struct serv
 void call_limits_free(struct call_limits *limits); /* accepts NULL */
 
 /* The hooks rpc_server_config.count_in and rpc_server_config.count_out. */
-bool call_limits_count_in(struct call_limits *limits, struct rpc_call *call, size_t method,
-                          struct rpc_denial *denial);
-void call_limits_count_out(void *account, size_t method);
+bool call_limits_begin_call(struct call_limits *limits, struct rpc_call *call, size_t method,
+                            struct rpc_denial *denial);
+void call_limits_end_call(void *account, size_t method);
 
-/* Counts the commands of one Execute. call_batch_take charges them to the caller once all of them
+/* Counts the commands of one Execute. call_batch_charge charges them to the caller once all of them
  * have been admitted. */
 struct call_batch {
     const struct call_limits *limits;
@@ -50,7 +50,7 @@ struct call_batch call_batch_of(const struct call_limits *limits, const struct r
 /* Counts one command. Returns false if the caller has already used up its rate for that method. A
  * batch may exceed the remaining allowance, in which case the caller's next call waits longer. */
 bool call_batch_count(void *batch, enum ledger_command_kind kind, struct error *error);
-void call_batch_take(const struct call_batch *batch);
+void call_batch_charge(const struct call_batch *batch);
 
 /* Returns the key that identifies the caller for fair queuing (core/proposal.h). */
 uint32_t call_queue_key(const struct peers *peers, const struct rpc_call *call);

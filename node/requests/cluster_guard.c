@@ -33,8 +33,8 @@ void cluster_guard_open(struct cluster_guard *guard, const struct core *core)
     }
 }
 
-bool cluster_guard_learn(struct cluster_guard *guard, struct core *core,
-                         struct transport *transport, struct error *error)
+bool cluster_guard_learn_predecessor(struct cluster_guard *guard, struct core *core,
+                                     struct transport *transport, struct error *error)
 {
     if (guard->predecessor[0] != '\0') {
         return true;
@@ -71,14 +71,14 @@ bool cluster_guard_check(const struct cluster_guard *guard, const struct rpc_cal
 }
 
 void cluster_guard_label(const struct cluster_guard *guard, struct rpc_call *call,
-                         const struct rpc_request_target *errand, bool is_authenticated)
+                         const struct rpc_request_target *target, bool is_authenticated)
 {
-    if (errand->method != SIZE_MAX && is_authenticated) {
+    if (target->method != SIZE_MAX && is_authenticated) {
         rpc_call_set_metadata(call, RPC_CLUSTER, guard->cluster);
         if (guard->predecessor[0] != '\0') {
             rpc_call_set_metadata(call, RPC_PREDECESSOR, guard->predecessor);
         }
-    } else if (errand->is_health && rpc_call_metadata(call, RPC_EXPECT) != NULL) {
+    } else if (target->is_health && rpc_call_metadata(call, RPC_EXPECT) != NULL) {
         rpc_call_set_metadata(call, RPC_CLUSTER, guard->cluster);
     }
 }

@@ -34,8 +34,8 @@ void cluster_guard_format_identity(char text[GUARD_IDENTITY_BYTES], uint64_t clu
 void cluster_guard_open(struct cluster_guard *guard, const struct core *core);
 /* Stores the predecessor's id if this node lacks it and a peer has reported it. Returns false if
  * the manifest cannot be written. */
-bool cluster_guard_learn(struct cluster_guard *guard, struct core *core,
-                         struct transport *transport, struct error *error);
+bool cluster_guard_learn_predecessor(struct cluster_guard *guard, struct core *core,
+                                     struct transport *transport, struct error *error);
 
 /* Hooks for rpc_server_config. cluster_guard_check returns false if the call is meant for another
  * node or cluster. cluster_guard_label adds the cluster ids to the response, but does not reveal
@@ -43,6 +43,6 @@ bool cluster_guard_learn(struct cluster_guard *guard, struct core *core,
 bool cluster_guard_check(const struct cluster_guard *guard, const struct rpc_call *call,
                          struct rpc_denial *denial);
 void cluster_guard_label(const struct cluster_guard *guard, struct rpc_call *call,
-                         const struct rpc_request_target *errand, bool is_authenticated);
+                         const struct rpc_request_target *target, bool is_authenticated);
 
 #endif

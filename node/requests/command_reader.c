@@ -16,13 +16,13 @@
 #include "proto_time.h"
 
 /* Maps each field of a request, in descriptor order, to its index in ledger_fields. */
-struct form {
+struct field_map {
     const ProtobufCMessageDescriptor *descriptor; /* NULL if clients cannot send this kind */
     uint8_t numbers[LEDGER_FIELD_COUNT];
 };
 
 struct command_reader {
-    struct form forms[LEDGER_FIRST_INTERNAL_KIND];
+    struct field_map field_maps[LEDGER_FIRST_INTERNAL_KIND];
     struct ledger_command_lines line_buffer;
     struct buffer grants; /* encoded grants of the current command */
     struct buffer limits;
@@ -30,10 +30,10 @@ struct command_reader {
 
 /* ---- mapping fields by name ---- */
 
-static unsigned find_field(ledger_field_set among, const char *name)
+static unsigned find_field(ledger_field_set candidates, const char *name)
 {
-    for (; among != 0; among &= among - 1) {
-        unsigned number = ledger_first_field(among);
+    for (; candidates != 0; candidates &= candidates - 1) {
+        unsigned number = ledger_first_field(candidates);
         if (strcmp(ledger_fields[number].name, name) == 0) {
             return number;
         }
@@ -42,19 +42,19 @@ static unsigned find_field(ledger_field_set among, const char *name)
     return 0;
 }
 
-static struct form make_form(const ProtobufCFieldDescriptor *member)
+static struct field_map make_field_map(const ProtobufCFieldDescriptor *member)
 {
     const struct ledger_command_row *row = ledger_command_row(member->id);
     assert(member->id < LEDGER_FIRST_INTERNAL_KIND && row != NULL &&
            strcmp(row->name, member->name) == 0);
-    struct form form = {.descriptor = member->descriptor};
-    ledger_field_set left = row->fields | LEDGER_COMMON_FIELDS;
-    for (unsigned i = 0; i < form.descriptor->n_fields; i++) {
-        form.numbers[i] = (uint8_t)find_field(left, form.descriptor->fields[i].name);
-        left &= ~LEDGER_FIELD_BIT(form.numbers[i]);
+    struct field_map field_map = {.descriptor = member->descriptor};
+    ledger_field_set unmatched = row->fields | LEDGER_COMMON_FIELDS;
+    for (unsigned i = 0; i < field_map.descriptor->n_fields; i++) {
+        field_map.numbers[i] = (uint8_t)find_field(unmatched, field_map.descriptor->fields[i].name);
+        unmatched &= ~LEDGER_FIELD_BIT(field_map.numbers[i]);
     }
-    assert(left == 0 && "command_table.h has a field that ledger.proto does not have");
-    return form;
+    assert(unmatched == 0 && "command_table.h has a field that ledger.proto does not have");
+    return field_map;
 }
 
 struct command_reader *command_reader_new(void)
@@ -62,7 +62,7 @@ struct command_reader *command_reader_new(void)
     struct command_reader *reader = memory_zalloc(sizeof *reader);
     const ProtobufCMessageDescriptor *commands = &holdfast__v1__command__descriptor;
     for (unsigned i = 0; i < commands->n_fields; i++) {
-        reader->forms[commands->fields[i].id] = make_form(&commands->fields[i]);
+        reader->field_maps[commands->fields[i].id] = make_field_map(&commands->fields[i]);
     }
     return reader;
 }
@@ -77,7 +77,7 @@ void command_reader_free(struct command_reader *reader)
 
 const char *command_request_name(const struct command_reader *reader, unsigned kind)
 {
-    return reader->forms[kind].descriptor->short_name;
+    return reader->field_maps[kind].descriptor->short_name;
 }
 
 /* ---- fields ---- */
@@ -85,11 +85,11 @@ const char *command_request_name(const struct command_reader *reader, unsigned k
 /* The command that is being read. */
 struct decoding {
     struct command_reader *reader;
-    const struct form *form;
+    const struct field_map *field_map;
     struct ledger_command *command;
 };
 
-static bool take_line_field(void *context, struct message_reading *reading,
+static bool read_line_field(void *context, struct message_reading *reading,
                             const ProtobufCFieldDescriptor *field, uint64_t value,
                             struct bytes part)
 {
@@ -108,7 +108,7 @@ static bool take_line_field(void *context, struct message_reading *reading,
     }
 }
 
-static bool take_line(struct decoding *decoding, struct message_reading *reading,
+static bool read_line(struct decoding *decoding, struct message_reading *reading,
                       const ProtobufCFieldDescriptor *field, struct bytes part)
 {
     struct ledger_command_lines *line_buffer = &decoding->reader->line_buffer;
@@ -121,42 +121,43 @@ static bool take_line(struct decoding *decoding, struct message_reading *reading
     line_buffer->items[count] = (struct ledger_line){0};
     decoding->command->lines = line_buffer->items;
     decoding->command->line_count = count + 1;
-    return message_read(reading, field->descriptor, part, take_line_field,
+    return message_read(reading, field->descriptor, part, read_line_field,
                         &line_buffer->items[count]);
 }
 
 /* The fields that Timestamp and Duration have in common. */
-struct moment {
+struct time_value {
     int64_t seconds;
     int32_t nanos;
 };
 
-static bool take_moment_field(void *context, struct message_reading *reading,
-                              const ProtobufCFieldDescriptor *field, uint64_t value,
-                              struct bytes part)
+static bool read_time_field(void *context, struct message_reading *reading,
+                            const ProtobufCFieldDescriptor *field, uint64_t value,
+                            struct bytes part)
 {
-    struct moment *moment = context;
+    struct time_value *time_value = context;
     (void)reading;
     (void)part;
     if (field->id == 1) {
-        moment->seconds = (int64_t)value;
+        time_value->seconds = (int64_t)value;
     } else {
-        moment->nanos = (int32_t)value;
+        time_value->nanos = (int32_t)value;
     }
     return true;
 }
 
-bool command_read_moment(const struct ledger_field *to, struct message_reading *reading,
-                         const ProtobufCFieldDescriptor *field, struct bytes part, int64_t *ms)
+bool command_read_time(const struct ledger_field *to, struct message_reading *reading,
+                       const ProtobufCFieldDescriptor *field, struct bytes part, int64_t *ms)
 {
-    struct moment moment = {0};
-    return message_read(reading, field->descriptor, part, take_moment_field, &moment) &&
-           (to->type == FIELD_TIME
-                ? proto_time_from(moment.seconds, moment.nanos, to->name, ms, reading->error)
-                : proto_duration_from(moment.seconds, moment.nanos, to->name, ms, reading->error));
+    struct time_value time_value = {0};
+    return message_read(reading, field->descriptor, part, read_time_field, &time_value) &&
+           (to->type == FIELD_TIME ? proto_time_from(time_value.seconds, time_value.nanos, to->name,
+                                                     ms, reading->error)
+                                   : proto_duration_from(time_value.seconds, time_value.nanos,
+                                                         to->name, ms, reading->error));
 }
 
-static bool take_source(struct ledger_sources *sources, uint32_t warehouse, struct error *error)
+static bool add_source(struct ledger_sources *sources, uint32_t warehouse, struct error *error)
 {
     if (sources->count == LIMIT_SOURCES) {
         return error_set(error, "sources has more than %d warehouses", LIMIT_SOURCES);
@@ -165,7 +166,7 @@ static bool take_source(struct ledger_sources *sources, uint32_t warehouse, stru
     return true;
 }
 
-static bool take_grant_field(void *context, struct message_reading *reading,
+static bool read_grant_field(void *context, struct message_reading *reading,
                              const ProtobufCFieldDescriptor *field, uint64_t value,
                              struct bytes part)
 {
@@ -184,7 +185,7 @@ static bool take_grant_field(void *context, struct message_reading *reading,
     }
 }
 
-static bool take_grant(struct decoding *decoding, struct message_reading *reading,
+static bool read_grant(struct decoding *decoding, struct message_reading *reading,
                        const ProtobufCFieldDescriptor *field, struct bytes part)
 {
     struct ledger_grants *grants = &decoding->command->grants;
@@ -193,7 +194,7 @@ static bool take_grant(struct decoding *decoding, struct message_reading *readin
     if (grants->count == LIMIT_GRANTS) {
         return error_set(reading->error, "there are more than %d grants", LIMIT_GRANTS);
     }
-    if (!message_read(reading, field->descriptor, part, take_grant_field, &grant) ||
+    if (!message_read(reading, field->descriptor, part, read_grant_field, &grant) ||
         !ledger_grant_check(&grant, reading->error)) {
         return error_wrap(reading->error, "grants[%u]", (unsigned)grants->count);
     }
@@ -205,7 +206,7 @@ static bool take_grant(struct decoding *decoding, struct message_reading *readin
     return true;
 }
 
-static bool take_limit_field(void *context, struct message_reading *reading,
+static bool read_limit_field(void *context, struct message_reading *reading,
                              const ProtobufCFieldDescriptor *field, uint64_t value,
                              struct bytes part)
 {
@@ -241,7 +242,7 @@ static bool check_method(struct bytes name, struct error *error)
            error_set(error, "the ledger has no method %s", text);
 }
 
-static bool take_limit(struct decoding *decoding, struct message_reading *reading,
+static bool read_limit(struct decoding *decoding, struct message_reading *reading,
                        const ProtobufCFieldDescriptor *field, struct bytes part)
 {
     struct ledger_limits *limits = &decoding->command->limits;
@@ -250,7 +251,7 @@ static bool take_limit(struct decoding *decoding, struct message_reading *readin
     if (limits->count == LIMIT_CALL_LIMITS) {
         return error_set(reading->error, "there are more than %d limits", LIMIT_CALL_LIMITS);
     }
-    if (!message_read(reading, field->descriptor, part, take_limit_field, &limit) ||
+    if (!message_read(reading, field->descriptor, part, read_limit_field, &limit) ||
         !ledger_limit_check(&limit, reading->error) ||
         !check_method(limit.method, reading->error)) {
         return error_wrap(reading->error, "limits[%u]", (unsigned)limits->count);
@@ -263,12 +264,13 @@ static bool take_limit(struct decoding *decoding, struct message_reading *readin
     return true;
 }
 
-static bool take_field(void *context, struct message_reading *reading,
+static bool read_field(void *context, struct message_reading *reading,
                        const ProtobufCFieldDescriptor *field, uint64_t value, struct bytes part)
 {
     struct decoding *decoding = context;
-    const struct form *form = decoding->form;
-    const struct ledger_field *to = &ledger_fields[form->numbers[field - form->descriptor->fields]];
+    const struct field_map *field_map = decoding->field_map;
+    const struct ledger_field *to =
+        &ledger_fields[field_map->numbers[field - field_map->descriptor->fields]];
     void *member = (char *)decoding->command + to->offset;
     if (to->has_offset != 0) {
         *(bool *)((char *)decoding->command + to->has_offset) = true;
@@ -304,15 +306,15 @@ static bool take_field(void *context, struct message_reading *reading,
     case FIELD_TIME:
     case FIELD_DURATION:
     case FIELD_SETTING_MS:
-        return command_read_moment(to, reading, field, part, member);
+        return command_read_time(to, reading, field, part, member);
     case FIELD_LINES:
-        return take_line(decoding, reading, field, part);
+        return read_line(decoding, reading, field, part);
     case FIELD_SOURCES:
-        return take_source(member, (uint32_t)value, reading->error);
+        return add_source(member, (uint32_t)value, reading->error);
     case FIELD_GRANTS:
-        return take_grant(decoding, reading, field, part);
+        return read_grant(decoding, reading, field, part);
     case FIELD_LIMITS:
-        return take_limit(decoding, reading, field, part);
+        return read_limit(decoding, reading, field, part);
     case FIELD_COMMANDS:
         break; /* only batches have this field, and admission_execute builds them */
     }
@@ -322,8 +324,8 @@ static bool take_field(void *context, struct message_reading *reading,
 bool command_read(struct command_reader *reader, struct message_reading *reading, unsigned kind,
                   struct bytes message, struct ledger_command *command)
 {
-    struct decoding decoding = {reader, &reader->forms[kind], command};
-    assert(decoding.form->descriptor != NULL);
+    struct decoding decoding = {reader, &reader->field_maps[kind], command};
+    assert(decoding.field_map->descriptor != NULL);
     *command = (struct ledger_command){.kind = (enum ledger_command_kind)kind};
-    return message_read(reading, decoding.form->descriptor, message, take_field, &decoding);
+    return message_read(reading, decoding.field_map->descriptor, message, read_field, &decoding);
 }

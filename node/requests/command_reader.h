@@ -27,7 +27,7 @@ bool command_read(struct command_reader *reader, struct message_reading *reading
 const char *command_request_name(const struct command_reader *reader, unsigned kind);
 
 /* Decodes a Timestamp or a Duration, depending on the type of the field `to`, into milliseconds. */
-bool command_read_moment(const struct ledger_field *to, struct message_reading *reading,
-                         const ProtobufCFieldDescriptor *field, struct bytes part, int64_t *ms);
+bool command_read_time(const struct ledger_field *to, struct message_reading *reading,
+                       const ProtobufCFieldDescriptor *field, struct bytes part, int64_t *ms);
 
 #endif

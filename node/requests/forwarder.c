@@ -55,7 +55,7 @@ const char *forwarder_leader(const struct forwarder *forwarder)
     return forwarder->leader != NULL ? forwarder->leader->address : NULL;
 }
 
-static void forwarder_finish(struct forwarder *forwarder)
+static void free_if_closed(struct forwarder *forwarder)
 {
     if (forwarder->closing && forwarder->open_targets == 0) {
         void (*closed)(void *) = forwarder->closed;
@@ -72,7 +72,7 @@ static void on_target_closed(void *context)
     forwarder->open_targets--;
     free(target->address);
     free(target);
-    forwarder_finish(forwarder);
+    free_if_closed(forwarder);
 }
 
 static void target_close(struct target *target)
@@ -84,7 +84,7 @@ static void target_close(struct target *target)
 }
 
 /* Closes the connections to former leaders that have no calls in flight. */
-static void former_sweep(struct forwarder *forwarder)
+static void close_idle_former_leaders(struct forwarder *forwarder)
 {
     struct target **link = &forwarder->former;
     while (*link != NULL) {
@@ -101,9 +101,10 @@ static void former_sweep(struct forwarder *forwarder)
 void forwarder_set_leader(struct forwarder *forwarder, const char *client_address,
                           const char *identity)
 {
-    const char *present = forwarder_leader(forwarder);
-    if (forwarder->closing || (present == NULL && client_address == NULL) ||
-        (present != NULL && client_address != NULL && strcmp(present, client_address) == 0 &&
+    const char *current_address = forwarder_leader(forwarder);
+    if (forwarder->closing || (current_address == NULL && client_address == NULL) ||
+        (current_address != NULL && client_address != NULL &&
+         strcmp(current_address, client_address) == 0 &&
          strcmp(forwarder->leader->identity, identity) == 0)) {
         return;
     }
@@ -112,7 +113,7 @@ void forwarder_set_leader(struct forwarder *forwarder, const char *client_addres
         forwarder->former = forwarder->leader;
         forwarder->leader = NULL;
     }
-    former_sweep(forwarder);
+    close_idle_former_leaders(forwarder);
     if (client_address == NULL) {
         return;
     }
@@ -225,9 +226,9 @@ void forwarder_forward(struct forwarder *forwarder, struct rpc_call *call, struc
     if (rpc_call_is_retry(call)) {
         metadata[metadata_count++] = (struct rpc_metadata){RPC_PREVIOUS_ATTEMPTS, "1"};
     }
-    const char *traced = outgoing_traceparent(call, parent);
-    if (traced != NULL) {
-        metadata[metadata_count++] = (struct rpc_metadata){TRACE_PARENT, traced};
+    const char *traceparent = outgoing_traceparent(call, parent);
+    if (traceparent != NULL) {
+        metadata[metadata_count++] = (struct rpc_metadata){TRACE_PARENT, traceparent};
     }
     const char *state = outgoing_tracestate(call);
     if (state != NULL) {
@@ -257,5 +258,5 @@ void forwarder_close(struct forwarder *forwarder, void (*closed)(void *context),
         target_close(target);
     }
     forwarder->open_targets--;
-    forwarder_finish(forwarder);
+    free_if_closed(forwarder);
 }

@@ -44,16 +44,16 @@ struct walk {
     void *context;
 };
 
-static inline bool take_number(const struct walk *walk, const ProtobufCFieldDescriptor *field,
-                               uint64_t value)
+static inline bool visit_number(const struct walk *walk, const ProtobufCFieldDescriptor *field,
+                                uint64_t value)
 {
     return check_number(walk->descriptor->short_name, field, value, walk->reading->error) &&
            (walk->visit == NULL ||
             walk->visit(walk->context, walk->reading, field, value, (struct bytes){0}));
 }
 
-static bool take_bytes(const struct walk *walk, const ProtobufCFieldDescriptor *field,
-                       struct bytes part)
+static bool visit_bytes(const struct walk *walk, const ProtobufCFieldDescriptor *field,
+                        struct bytes part)
 {
     if (field->type == PROTOBUF_C_TYPE_STRING &&
         !check_text(walk->descriptor->short_name, field->name, part, walk->reading->error)) {
@@ -66,8 +66,8 @@ static bool take_bytes(const struct walk *walk, const ProtobufCFieldDescriptor *
            message_read(walk->reading, field->descriptor, part, NULL, NULL);
 }
 
-static bool take_packed(const struct walk *walk, const ProtobufCFieldDescriptor *field,
-                        struct bytes part)
+static bool visit_packed(const struct walk *walk, const ProtobufCFieldDescriptor *field,
+                         struct bytes part)
 {
     while (part.len > 0) {
         uint64_t value;
@@ -75,14 +75,14 @@ static bool take_packed(const struct walk *walk, const ProtobufCFieldDescriptor 
             return error_set(walk->reading->error, "%s.%s is truncated",
                              walk->descriptor->short_name, field->name);
         }
-        if (!take_number(walk, field, value)) {
+        if (!visit_number(walk, field, value)) {
             return false;
         }
     }
     return true;
 }
 
-static bool take_field(const struct walk *walk, const ProtobufCFieldDescriptor *field,
+static bool read_field(const struct walk *walk, const ProtobufCFieldDescriptor *field,
                        enum wire_type type, struct bytes *in)
 {
     const char *name = walk->descriptor->short_name;
@@ -98,12 +98,12 @@ static bool take_field(const struct walk *walk, const ProtobufCFieldDescriptor *
         return error_set(error, "%s.%s is truncated", name, field->name);
     }
     if (type == WIRE_VARINT) {
-        return take_number(walk, field, value);
+        return visit_number(walk, field, value);
     }
     struct bytes part = bytes_of(in->data, (size_t)value);
     in->data += part.len;
     in->len -= part.len;
-    return is_packed ? take_packed(walk, field, part) : take_bytes(walk, field, part);
+    return is_packed ? visit_packed(walk, field, part) : visit_bytes(walk, field, part);
 }
 
 /* ---- messages ---- */
@@ -113,7 +113,7 @@ bool message_read(struct message_reading *reading, const ProtobufCMessageDescrip
 {
     const struct walk walk = {reading, descriptor, visit, context};
     const char *name = descriptor->short_name;
-    size_t place = 0;
+    size_t field_hint = 0;
     if (++reading->parts > LIMIT_MESSAGE_PARTS) {
         return error_set(reading->error, "more than %d nested messages in one request",
                          LIMIT_MESSAGE_PARTS);
@@ -124,15 +124,15 @@ bool message_read(struct message_reading *reading, const ProtobufCMessageDescrip
             return error_set(reading->error, "%s: not a protobuf message", name);
         }
         const ProtobufCFieldDescriptor *field =
-            wire_field_by_id(descriptor, (uint32_t)(tag >> 3), place);
+            wire_field_by_id(descriptor, (uint32_t)(tag >> 3), field_hint);
         if (field == NULL) {
             return error_set(reading->error,
                              "%s has an unknown field, number %u: this node is older than the "
                              "client, or the message is of another type",
                              name, (unsigned)(tag >> 3));
         }
-        place = (size_t)(field - descriptor->fields);
-        if (!take_field(&walk, field, (enum wire_type)(tag & 7), &message)) {
+        field_hint = (size_t)(field - descriptor->fields);
+        if (!read_field(&walk, field, (enum wire_type)(tag & 7), &message)) {
             return false;
         }
     }

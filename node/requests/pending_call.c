@@ -28,7 +28,7 @@ static void refuse_full(struct rpc_call *call)
 }
 
 /* Fails a call whose command or read the core did not accept. */
-static void refuse_untaken(const struct requests *requests, struct rpc_call *call)
+static void refuse_unaccepted(const struct requests *requests, struct rpc_call *call)
 {
     if (core_has_usable_state(requests->core)) {
         refuse_full(call);
@@ -160,7 +160,7 @@ void pending_call_propose(struct requests *requests, struct rpc_call *call,
                      .data = admitted->encoded,
                      .command_count = admitted->command_count,
                      .line_count = admitted->line_count,
-                     .caller = admitted->turn,
+                     .caller = admitted->queue_key,
                      .is_revocation = !admitted->needs_disk_reserve},
         .requests = requests,
         .call = call,
@@ -172,14 +172,14 @@ void pending_call_propose(struct requests *requests, struct rpc_call *call,
         requests_flag_on_cancel(call, &pending->proposal.cancelled);
         return;
     }
-    refuse_untaken(requests, call);
+    refuse_unaccepted(requests, call);
     buffer_free(&pending->proposal.data);
     pending_command_free(pending);
 }
 
 /* ---- commands that wait for a new leader to catch up ---- */
 
-struct early_command {
+struct deferred_command {
     struct state_read read; /* must be first: the callbacks cast it to this struct */
     struct requests *requests;
     struct rpc_call *call;
@@ -188,56 +188,56 @@ struct early_command {
     struct buffer message;
 };
 
-static void early_command_free(struct early_command *early)
+static void deferred_command_free(struct deferred_command *deferred)
 {
-    buffer_free(&early->message);
-    free(early);
+    buffer_free(&deferred->message);
+    free(deferred);
 }
 
-static bool early_answer(struct state_read *read, struct error *error)
+static bool deferred_resume(struct state_read *read, struct error *error)
 {
-    struct early_command *early = (struct early_command *)read;
-    const struct core *core = early->requests->core;
+    struct deferred_command *deferred = (struct deferred_command *)read;
+    const struct core *core = deferred->requests->core;
     (void)error;
-    rpc_call_set_cancelled(early->call, NULL, NULL);
+    rpc_call_set_cancelled(deferred->call, NULL, NULL);
     /* Reject the command if the node lost and regained the leadership while it waited. */
     if (core_leads(core) && !core_is_caught_up_leader(core)) {
-        peers_refuse_call(early->requests->peers, early->call, "");
+        peers_refuse_call(deferred->requests->peers, deferred->call, "");
     } else {
-        early->resume(early->context, early->call, buffer_bytes(&early->message));
+        deferred->resume(deferred->context, deferred->call, buffer_bytes(&deferred->message));
     }
-    early_command_free(early);
+    deferred_command_free(deferred);
     return true;
 }
 
-static void early_failed(struct state_read *read, enum read_failure failure)
+static void deferred_failed(struct state_read *read, enum read_failure failure)
 {
-    struct early_command *early = (struct early_command *)read;
+    struct deferred_command *deferred = (struct deferred_command *)read;
     if (failure == READ_CANCELLED) {
-        fail_cancelled(early->call);
+        fail_cancelled(deferred->call);
     } else {
-        peers_refuse_call(early->requests->peers, early->call, "");
+        peers_refuse_call(deferred->requests->peers, deferred->call, "");
     }
-    early_command_free(early);
+    deferred_command_free(deferred);
 }
 
-void pending_call_wait_for_latest(struct requests *requests, struct rpc_call *call,
-                                  struct bytes message, rpc_handler resume, void *context)
+void pending_call_wait_for_catch_up(struct requests *requests, struct rpc_call *call,
+                                    struct bytes message, rpc_handler resume, void *context)
 {
-    static const struct state_read_ops ops = {.answer = early_answer, .failed = early_failed};
-    struct early_command *early = memory_zalloc(sizeof *early);
-    *early = (struct early_command){.read = {.ops = &ops, .bytes = message.len},
-                                    .requests = requests,
-                                    .call = call,
-                                    .resume = resume,
-                                    .context = context};
-    buffer_append_bytes(&early->message, message);
-    if (core_read(requests->core, &early->read)) {
-        requests_flag_on_cancel(call, &early->read.cancelled);
+    static const struct state_read_ops ops = {.answer = deferred_resume, .failed = deferred_failed};
+    struct deferred_command *deferred = memory_zalloc(sizeof *deferred);
+    *deferred = (struct deferred_command){.read = {.ops = &ops, .bytes = message.len},
+                                          .requests = requests,
+                                          .call = call,
+                                          .resume = resume,
+                                          .context = context};
+    buffer_append_bytes(&deferred->message, message);
+    if (core_read(requests->core, &deferred->read)) {
+        requests_flag_on_cancel(call, &deferred->read.cancelled);
         return;
     }
-    refuse_untaken(requests, call);
-    early_command_free(early);
+    refuse_unaccepted(requests, call);
+    deferred_command_free(deferred);
 }
 
 /* ---- reads ---- */
@@ -279,7 +279,7 @@ static bool authorize_read(struct pending_read *pending)
     return access_authorize_read(requests->access, pending->call, caller, type, request);
 }
 
-static void step_of_read(const struct pending_read *pending, const char *name)
+static void trace_read_step(const struct pending_read *pending, const char *name)
 {
     struct call_trace *trace = rpc_call_trace(pending->call);
     if (trace != NULL) {
@@ -309,7 +309,7 @@ static bool read_answer(struct state_read *read, struct error *error)
     struct pending_read *pending = (struct pending_read *)read;
     struct requests *requests = pending->requests;
     bool stale = read->consistency == READ_STALE;
-    step_of_read(pending, "read");
+    trace_read_step(pending, "read");
     uint64_t age_ms = 0;
     if (stale && !find_stale_age(requests, &age_ms)) {
         rpc_call_fail(pending->call, RPC_UNAVAILABLE,
@@ -398,8 +398,8 @@ static uint64_t index_wait_end_ms(const struct requests *requests, const struct 
     }
     uint64_t left_ms = deadline_ms > now_ms ? deadline_ms - now_ms : 0;
     /* Timeouts are checked only every CORE_UPKEEP_MS. */
-    uint64_t early_ms = left_ms / 8 + CORE_UPKEEP_MS;
-    return now_ms + (left_ms > 2 * early_ms ? left_ms - early_ms : left_ms);
+    uint64_t margin_ms = left_ms / 8 + CORE_UPKEEP_MS;
+    return now_ms + (left_ms > 2 * margin_ms ? left_ms - margin_ms : left_ms);
 }
 
 void pending_call_read(struct requests *requests, struct rpc_call *call, const struct query *query,
@@ -418,18 +418,18 @@ void pending_call_read(struct requests *requests, struct rpc_call *call, const s
         .query = query,
     };
     buffer_append_bytes(&pending->request, request);
-    step_of_read(pending, "confirm");
+    trace_read_step(pending, "confirm");
     if (core_read(requests->core, &pending->read)) {
         requests_flag_on_cancel(call, &pending->read.cancelled);
         return;
     }
-    refuse_untaken(requests, call);
+    refuse_unaccepted(requests, call);
     pending_read_free(pending);
 }
 
 /* ---- load shedding before decoding ---- */
 
-static bool refused_if(struct rpc_call *call, bool is_full)
+static bool refuse_if_full(struct rpc_call *call, bool is_full)
 {
     if (is_full) {
         refuse_full(call);
@@ -448,7 +448,7 @@ bool pending_call_refused_for_disk(struct requests *requests, struct rpc_call *c
 }
 
 bool pending_call_shed_command(struct requests *requests, struct rpc_call *call,
-                               size_t message_bytes, uint32_t turn, bool may_revoke)
+                               size_t message_bytes, uint32_t queue_key, bool may_revoke)
 {
     if (requests->core->is_fenced) {
         peers_refuse_call(requests->peers, call, "");
@@ -457,10 +457,11 @@ bool pending_call_shed_command(struct requests *requests, struct rpc_call *call,
     if (!may_revoke && pending_call_refused_for_disk(requests, call)) {
         return true;
     }
-    return refused_if(call, proposer_is_full(requests->core->proposer, turn, message_bytes));
+    return refuse_if_full(call,
+                          proposer_is_full(requests->core->proposer, queue_key, message_bytes));
 }
 
 bool pending_call_shed_read(struct requests *requests, struct rpc_call *call, size_t message_bytes)
 {
-    return refused_if(call, reads_is_full(requests->core->reads, message_bytes));
+    return refuse_if_full(call, reads_is_full(requests->core->reads, message_bytes));
 }

@@ -22,8 +22,8 @@ void pending_call_propose(struct requests *requests, struct rpc_call *call,
 /* Defers a command until a newly elected leader has applied all committed entries, and then passes
  * the command to `resume`. Until then, the leader's view of the users' permissions and of read-only
  * mode may be out of date. */
-void pending_call_wait_for_latest(struct requests *requests, struct rpc_call *call,
-                                  struct bytes message, rpc_handler resume, void *context);
+void pending_call_wait_for_catch_up(struct requests *requests, struct rpc_call *call,
+                                    struct bytes message, rpc_handler resume, void *context);
 void pending_call_read(struct requests *requests, struct rpc_call *call, const struct query *query,
                        const struct query_freshness *freshness, struct bytes request);
 /* Fails the call and returns true if free disk space is below the reserve. */
@@ -31,9 +31,9 @@ bool pending_call_refused_for_disk(struct requests *requests, struct rpc_call *c
 /* These functions shed load before a request is decoded, so that rejecting it under overload is
  * cheap. Each fails the call and returns true if the queue has no space for `message_bytes`. The
  * first is for commands, and also rejects the call if the node is fenced or low on disk space.
- * `may_revoke` skips the disk check. `turn` is the caller's fair-queuing key. */
+ * `may_revoke` skips the disk check. `queue_key` is the caller's fair-queuing key. */
 bool pending_call_shed_command(struct requests *requests, struct rpc_call *call,
-                               size_t message_bytes, uint32_t turn, bool may_revoke);
+                               size_t message_bytes, uint32_t queue_key, bool may_revoke);
 bool pending_call_shed_read(struct requests *requests, struct rpc_call *call, size_t message_bytes);
 
 #endif

@@ -467,9 +467,10 @@ bool reply_add_other_end(struct ledger *ledger, struct bytes sku, uint32_t wareh
                          Holdfast__V1__HistoryRow *row, struct error *error)
 {
     const struct ledger_position at = {row->log_index, row->sub};
-    bool came = row->op == HOLDFAST__V1__HISTORY_ROW__OP__TRANSFER_IN;
+    bool is_inbound = row->op == HOLDFAST__V1__HISTORY_ROW__OP__TRANSFER_IN;
     return !reply_lacks_other_end(row) ||
-           ledger_find_other_end(ledger, at, sku, warehouse, came, &row->other_warehouse, error);
+           ledger_find_other_end(ledger, at, sku, warehouse, is_inbound, &row->other_warehouse,
+                                 error);
 }
 
 Holdfast__V1__StockMovements *reply_sums(struct arena *arena, struct bytes sku, uint32_t warehouse,

@@ -6,8 +6,8 @@ static void add_grants(struct arena *arena, const struct user_record *user,
                        Holdfast__V1__User *message)
 {
     struct ledger_grant grants[LIMIT_GRANTS];
-    bool is_good = ledger_grants_read(&user->grants, grants);
-    assert(is_good && "the record decoder must have validated this field");
+    bool is_valid = ledger_grants_read(&user->grants, grants);
+    assert(is_valid && "the record decoder must have validated this field");
     message->n_grants = user->grants.count;
     message->grants = must_alloc(arena, message->n_grants * sizeof *message->grants);
     for (size_t i = 0; i < message->n_grants; i++) {
@@ -23,8 +23,8 @@ static void add_limits(struct arena *arena, const struct user_record *user,
                        Holdfast__V1__User *message)
 {
     struct ledger_limit limits[LIMIT_CALL_LIMITS];
-    bool is_good = ledger_limits_read(&user->limits, limits);
-    assert(is_good && "the record decoder must have validated this field");
+    bool is_valid = ledger_limits_read(&user->limits, limits);
+    assert(is_valid && "the record decoder must have validated this field");
     message->n_limits = user->limits.count;
     message->limits = must_alloc(arena, message->n_limits * sizeof *message->limits);
     for (size_t i = 0; i < message->n_limits; i++) {

@@ -35,10 +35,10 @@ static size_t begin_message(struct buffer *out, uint32_t field)
 static void put_time(struct buffer *out, uint32_t field, int64_t ms)
 {
     if (ms > 0) {
-        size_t began = begin_message(out, field);
+        size_t start_offset = begin_message(out, field);
         put_number(out, 1, (uint64_t)ms / 1000);
         put_number(out, 2, (uint64_t)ms % 1000 * 1000000);
-        wire_end_delimited(out, began);
+        wire_end_delimited(out, start_offset);
     }
 }
 
@@ -46,13 +46,13 @@ static void put_failed_lines(struct buffer *out, uint32_t field,
                              const struct ledger_failed_line *lines, uint32_t count)
 {
     for (uint32_t i = 0; i < count; i++) {
-        size_t began = begin_message(out, field);
+        size_t start_offset = begin_message(out, field);
         put_text(out, 1, lines[i].sku);
         put_number(out, 2, lines[i].warehouse);
         put_number(out, 3, (uint64_t)lines[i].requested);
         put_number(out, 4, (uint64_t)lines[i].available);
         put_number(out, 5, lines[i].reason);
-        wire_end_delimited(out, began);
+        wire_end_delimited(out, start_offset);
     }
 }
 
@@ -60,21 +60,21 @@ static void put_lines(struct buffer *out, uint32_t field, const struct ledger_li
                       uint32_t count)
 {
     for (uint32_t i = 0; i < count; i++) {
-        size_t began = begin_message(out, field);
+        size_t start_offset = begin_message(out, field);
         put_text(out, 1, lines[i].sku);
         put_number(out, 2, lines[i].warehouse);
         put_number(out, 3, (uint64_t)lines[i].quantity);
-        wire_end_delimited(out, began);
+        wire_end_delimited(out, start_offset);
     }
 }
 
 static void put_count(struct buffer *out, uint32_t field, const struct count_totals *totals)
 {
-    size_t began = begin_message(out, field);
+    size_t start_offset = begin_message(out, field);
     put_number(out, 1, totals->lines);
     put_number(out, 2, totals->counted);
     put_number(out, 3, totals->posted);
-    wire_end_delimited(out, began);
+    wire_end_delimited(out, start_offset);
 }
 
 void result_reply_pack(struct buffer *out, struct arena *arena, const struct ledger_result *result)
@@ -103,18 +103,18 @@ void result_reply_pack(struct buffer *out, struct arena *arena, const struct led
     put_number(out, 14, result->adjustment);
     put_number(out, 20, (uint64_t)result->correction);
     if (result->has_undo) {
-        size_t began = begin_message(out, 21);
+        size_t start_offset = begin_message(out, 21);
         put_number(out, 1, result->undo.restored);
         put_number(out, 2, result->undo.skipped);
         put_number(out, 3, result->undo.done);
-        wire_end_delimited(out, began);
+        wire_end_delimited(out, start_offset);
     }
 }
 
 void result_reply_pack_item(struct buffer *out, struct arena *arena,
                             const struct ledger_result *result)
 {
-    size_t began = begin_message(out, 1);
+    size_t start_offset = begin_message(out, 1);
     result_reply_pack(out, arena, result);
-    wire_end_delimited(out, began);
+    wire_end_delimited(out, start_offset);
 }

@@ -40,9 +40,9 @@ static void resume(struct disk_scan *scan, const struct scan_position *from)
 }
 
 void disk_scan_begin(struct disk_scan *scan, struct core *core, const struct scan_position *from,
-                     void (*stepped)(struct disk_scan *scan))
+                     void (*on_step)(struct disk_scan *scan))
 {
-    *scan = (struct disk_scan){.core = core, .stepped = stepped};
+    *scan = (struct disk_scan){.core = core, .on_step = on_step};
     scan_plan_make(&scan->plan, core);
     if (from != NULL && from->state_generation == scan->plan.state_generation) {
         resume(scan, from);
@@ -94,7 +94,7 @@ static void report_damage(struct disk_scan *scan)
     damage_report(scan->core, kind, DAMAGE_BY_SCAN, number, scan->path, scan->error.text);
 }
 
-static void take_result(struct disk_scan *scan)
+static void handle_result(struct disk_scan *scan)
 {
     bool is_bad = scan->result == CHECK_DAMAGED || scan->result == CHECK_FAILED;
     if (is_bad && !scan_plan_is_live(&scan->plan, scan->core, scan->index)) {
@@ -117,11 +117,11 @@ static void step_done(struct pool_work *work)
     scan->step_bytes = scan->check.read_bytes;
     scan->read_bytes += scan->step_bytes;
     if (core_is_working(core)) {
-        take_result(scan);
+        handle_result(scan);
     } else {
         scan->result = CHECK_MORE;
     }
-    scan->stepped(scan);
+    scan->on_step(scan);
     core_work_ended(core); /* may close the core */
 }
 

@@ -26,7 +26,7 @@ struct disk_scan {
     struct core *core;
     /* Called after each step, with `result`, `error` and `step_bytes` set. It may start the next
      * step, or free the scan. */
-    void (*stepped)(struct disk_scan *scan);
+    void (*on_step)(struct disk_scan *scan);
     enum check_result result;
     struct error error;
     uint64_t step_bytes;
@@ -44,7 +44,7 @@ struct disk_scan {
 /* Initializes a scan. `from` is a position at which to resume an earlier scan, or NULL to check all
  * files. */
 void disk_scan_begin(struct disk_scan *scan, struct core *core, const struct scan_position *from,
-                     void (*stepped)(struct disk_scan *scan));
+                     void (*on_step)(struct disk_scan *scan));
 /* Frees a scan, which must have no step running. A zeroed scan is allowed. */
 void disk_scan_free(struct disk_scan *scan);
 
@@ -52,7 +52,7 @@ bool disk_scan_is_finished(const struct disk_scan *scan);
 /* Returns the position at which the next step begins. The scan must not be finished. */
 struct scan_position disk_scan_position(const struct disk_scan *scan);
 /* Starts the next step of an unfinished scan. Returns false if the thread pool refuses the step, in
- * which case `stepped` is not called. */
+ * which case `on_step` is not called. */
 bool disk_scan_step(struct disk_scan *scan, struct error *error);
 
 #endif

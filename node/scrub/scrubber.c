@@ -130,12 +130,12 @@ static void end_pass(struct scrubber *scrubber)
     save(scrubber);
 }
 
-static void stepped(struct disk_scan *scan)
+static void on_step(struct disk_scan *scan)
 {
     struct scrubber *scrubber = (struct scrubber *)scan;
     scrubber->is_busy = false;
     scrubber->read_bytes += scan->step_bytes;
-    scrubber->owed_bytes = scan->step_bytes;
+    scrubber->last_step_bytes = scan->step_bytes;
     if (!core_is_working(scrubber->core)) {
         return;
     }
@@ -167,7 +167,7 @@ static void begin_pass(struct scrubber *scrubber)
 {
     struct scrub_record *record = &scrubber->record;
     disk_scan_begin(&scrubber->scan, scrubber->core, record->is_in_pass ? &record->position : NULL,
-                    stepped);
+                    on_step);
     if (!record->is_in_pass) {
         record->begun_ms = wall_ms(scrubber);
         record->is_in_pass = true;
@@ -181,7 +181,7 @@ void scrubber_upkeep(struct scrubber *scrubber, uint64_t interval_ms, uint64_t r
     uint64_t now_ms = core_now_ms(scrubber->core);
     if (interval_ms == 0 || scrubber->is_busy || !core_is_working(scrubber->core) ||
         core_is_halted(scrubber->core) ||
-        now_ms - scrubber->step_begun_ms < scrubber->owed_bytes * 1000 / rate_bytes) {
+        now_ms - scrubber->step_begun_ms < scrubber->last_step_bytes * 1000 / rate_bytes) {
         return;
     }
     if (scrubber->scan.core == NULL) {
@@ -196,6 +196,6 @@ void scrubber_upkeep(struct scrubber *scrubber, uint64_t interval_ms, uint64_t r
     }
     struct error refused; /* ignored; the next upkeep tries again */
     scrubber->step_begun_ms = now_ms;
-    scrubber->owed_bytes = 0;
+    scrubber->last_step_bytes = 0;
     scrubber->is_busy = disk_scan_step(&scrubber->scan, &refused);
 }

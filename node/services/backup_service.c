@@ -25,14 +25,14 @@
 #include "member_view.h"
 #include "requests/proto_time.h"
 
-#define NAME_TEXT_BYTES 33
+#define BACKUP_ID_TEXT_BYTES 33
 
 /* Parses a backup id. Returns zero, which matches no backup, if the text is malformed. */
 static struct hash128 parse_backup_id(const char *text)
 {
     char high[17];
     size_t len = strlen(text);
-    if (len != NAME_TEXT_BYTES - 1 || strspn(text, "0123456789abcdef") != len) {
+    if (len != BACKUP_ID_TEXT_BYTES - 1 || strspn(text, "0123456789abcdef") != len) {
         return (struct hash128){0};
     }
     snprintf(high, sizeof high, "%.16s", text);
@@ -61,7 +61,7 @@ static void reply_begun(const struct backup_call *begin)
     struct hash128 name = backups_name(backups);
     const struct backup_description *description = backups_find(backups, name);
     const struct checkpoint_list *list = &description->list;
-    char name_text[NAME_TEXT_BYTES];
+    char id_text[BACKUP_ID_TEXT_BYTES];
     char cluster_id[CLUSTER_ID_TEXT_BYTES];
     Google__Protobuf__Timestamp taken_at;
     Holdfast__V1__BackupFile *files = memory_alloc(list->count * sizeof *files);
@@ -75,9 +75,9 @@ static void reply_begun(const struct backup_call *begin)
             (ProtobufCBinaryData){identity.len, (uint8_t *)(uintptr_t)identity.data};
         pointers[i] = &files[i];
     }
-    snprintf(name_text, sizeof name_text, "%016" PRIx64 "%016" PRIx64, name.high, name.low);
+    snprintf(id_text, sizeof id_text, "%016" PRIx64 "%016" PRIx64, name.high, name.low);
     Holdfast__V1__BeginBackupResponse response = HOLDFAST__V1__BEGIN_BACKUP_RESPONSE__INIT;
-    response.backup_id = name_text;
+    response.backup_id = id_text;
     response.node_id = description->node_id;
     response.cluster_id = cluster_id_text(cluster_id, description->cluster_id);
     response.log_index = description->index;
@@ -91,7 +91,7 @@ static void reply_begun(const struct backup_call *begin)
              LOG_NUMBER("bytes", description->list.bytes));
 }
 
-static void begin_ended(struct backup_wait *wait)
+static void on_checkpoint_done(struct backup_wait *wait)
 {
     struct backup_call *begin =
         (struct backup_call *)(void *)((char *)wait - offsetof(struct backup_call, wait));
@@ -103,12 +103,12 @@ static void begin_ended(struct backup_wait *wait)
     free(begin);
 }
 
-static bool begin_answer(struct state_read *read, struct error *error)
+static bool on_read_ready(struct state_read *read, struct error *error)
 {
     struct backup_call *begin = (struct backup_call *)read;
     struct error why = {0};
     (void)error;
-    begin->wait.ended = begin_ended;
+    begin->wait.ended = on_checkpoint_done;
     if (!backups_begin(begin->service->requests->core->backups, &begin->wait, &why)) {
         refuse(begin->call, &why);
         free(begin);
@@ -129,7 +129,7 @@ static void begin_failed(struct state_read *read, enum read_failure failure)
 
 void backup_service_begin(void *context, struct rpc_call *call, struct bytes message)
 {
-    static const struct state_read_ops ops = {.answer = begin_answer, .failed = begin_failed};
+    static const struct state_read_ops ops = {.answer = on_read_ready, .failed = begin_failed};
     struct backup_service *service = context;
     if (requests_decode(service->requests, call, &holdfast__v1__begin_backup_request__descriptor,
                         message) == NULL) {
@@ -198,7 +198,7 @@ static void on_timer(uv_timer_t *timer)
     send_when_allowed(service->waiting);
 }
 
-static void part_ended(struct backup_wait *wait)
+static void on_part_read(struct backup_wait *wait)
 {
     struct backup_part *part = (struct backup_part *)wait;
     if (wait->ok && !uv_is_closing((uv_handle_t *)&part->service->timer)) {
@@ -227,7 +227,7 @@ void backup_service_read(void *context, struct rpc_call *call, struct bytes mess
         return;
     }
     struct backup_part *part = memory_zalloc(sizeof *part);
-    part->wait.ended = part_ended;
+    part->wait.ended = on_part_read;
     part->service = service;
     part->call = call;
     if (!backups_read(backups, parse_backup_id(request->backup_id), request->file, request->offset,

@@ -38,9 +38,9 @@ struct cluster_change {
     const struct peers *peers;
     struct rpc_call *call;
     enum change_state state;
-    struct replica_change asked; /* kind 0 means a leadership transfer to asked.id */
-    char *address;               /* the copy that asked.address points to */
-    uint64_t term;               /* the term in which the change or transfer began */
+    struct replica_change requested; /* kind 0 means a leadership transfer to asked.id */
+    char *address;                   /* the copy that asked.address points to */
+    uint64_t term;                   /* the term in which the change or transfer began */
     uint64_t index;
     struct buffer reply;
 };
@@ -132,17 +132,17 @@ static bool change_is_pending(const struct cluster_changes *changes, const struc
            core_applied_index(core) < changes->proposed_index;
 }
 
-static bool members_match(const struct peers *peers, const struct replica_change *asked)
+static bool members_match(const struct peers *peers, const struct replica_change *requested)
 {
     struct replica_member members[LIMIT_NODES];
     size_t count = replica_members(peers->core->replica, members, LIMIT_NODES);
     size_t i = 0;
-    while (i < count && members[i].id != asked->id) {
+    while (i < count && members[i].id != requested->id) {
         i++;
     }
-    switch (asked->kind) {
+    switch (requested->kind) {
     case REPLICA_ADD_STANDBY:
-        return i < count && strcmp(members[i].address, asked->address) == 0;
+        return i < count && strcmp(members[i].address, requested->address) == 0;
     case REPLICA_PROMOTE:
         return i < count && members[i].role == REPLICA_VOTER;
     case REPLICA_REMOVE:
@@ -154,11 +154,11 @@ static bool members_match(const struct peers *peers, const struct replica_change
 static bool is_in_effect(const struct cluster_change *change)
 {
     const struct peers *peers = change->peers;
-    if (change->asked.kind == 0) {
-        return core_leads(peers->core) && change->asked.id == peers->core->config.id;
+    if (change->requested.kind == 0) {
+        return core_leads(peers->core) && change->requested.id == peers->core->config.id;
     }
     return core_leads(peers->core) && !change_is_pending(change->changes, peers->core) &&
-           members_match(peers, &change->asked);
+           members_match(peers, &change->requested);
 }
 
 static bool on_confirmed(struct state_read *read, struct error *error)
@@ -171,7 +171,7 @@ static bool on_confirmed(struct state_read *read, struct error *error)
             "the membership or the leader changed concurrently; nothing was changed, try again");
         return true;
     }
-    if (change->asked.kind == 0) {
+    if (change->requested.kind == 0) {
         encode_leader_reply(change, true);
     } else {
         encode_members_reply(change, core_applied_index(change->peers->core), true);
@@ -270,10 +270,10 @@ static void poll_transfer(struct cluster_change *change)
                  " is still the leader: try again",
                  core->config.id);
         end_failed(change, RPC_FAILED_PRECONDITION, reason);
-    } else if (change->asked.id != 0 && core->leader_id != change->asked.id) {
+    } else if (change->requested.id != 0 && core->leader_id != change->requested.id) {
         snprintf(reason, sizeof reason,
                  "node %" PRIu64 " was elected instead of node %" PRIu64 ": retry the transfer",
-                 core->leader_id, change->asked.id);
+                 core->leader_id, change->requested.id);
         end_failed(change, RPC_FAILED_PRECONDITION, reason);
     } else {
         encode_leader_reply(change, false);
@@ -334,7 +334,8 @@ static void propose(struct cluster_change *change)
     struct error error;
     bool accepted;
     node_must("replication",
-              core_change_members(peers->core, &change->asked, &accepted, &why, &error), &error);
+              core_change_members(peers->core, &change->requested, &accepted, &why, &error),
+              &error);
     if (!accepted) {
         end_failed(change, RPC_FAILED_PRECONDITION, why.text);
         return;
@@ -346,29 +347,29 @@ static void propose(struct cluster_change *change)
     change->changes->proposed_index = change->index;
     change->changes->proposed_term = peers->core->term;
     log_info("members",
-             LOG_TEXT("change", change->asked.kind == REPLICA_ADD_STANDBY ? "add"
-                                : change->asked.kind == REPLICA_PROMOTE   ? "promote"
-                                                                          : "remove"),
-             LOG_NUMBER("peer", change->asked.id), LOG_NUMBER("index", change->index));
+             LOG_TEXT("change", change->requested.kind == REPLICA_ADD_STANDBY ? "add"
+                                : change->requested.kind == REPLICA_PROMOTE   ? "promote"
+                                                                              : "remove"),
+             LOG_NUMBER("peer", change->requested.id), LOG_NUMBER("index", change->index));
     encode_members_reply(change, change->index, false);
     wait_for_outcome(change, CHANGE_PROPOSED);
 }
 
 void cluster_change_members(struct cluster_changes *changes, struct rpc_call *call,
-                            const struct replica_change *asked)
+                            const struct replica_change *requested)
 {
     struct cluster_change *change = change_new(changes, call);
     struct error why;
-    change->asked = *asked;
-    if (asked->address != NULL) {
-        change->address = memory_strdup(asked->address);
-        change->asked.address = change->address;
+    change->requested = *requested;
+    if (requested->address != NULL) {
+        change->address = memory_strdup(requested->address);
+        change->requested.address = change->address;
     }
     if (!can_accept_change(change->peers)) {
         end_not_leading(change);
     } else if (is_in_effect(change)) {
         confirm(change);
-    } else if (!cluster_allows_change(change->peers, &change->asked, &why)) {
+    } else if (!cluster_allows_change(change->peers, &change->requested, &why)) {
         end_failed(change, RPC_FAILED_PRECONDITION, why.text);
     } else {
         propose(change);
@@ -381,7 +382,7 @@ void cluster_change_leader(struct cluster_changes *changes, struct rpc_call *cal
     struct error why;
     struct error error;
     bool accepted;
-    change->asked.id = to;
+    change->requested.id = to;
     if (!can_accept_change(change->peers)) {
         end_not_leading(change);
         return;

@@ -94,8 +94,8 @@ typedef bool (*admit_function)(struct admission *admission, enum ledger_command_
                                struct bytes message, struct admitted *admitted,
                                struct error *error);
 
-static void take_commands(struct ledger_service *service, struct rpc_call *call,
-                          struct bytes message, admit_function admit, enum pending_shape shape)
+static void handle_commands(struct ledger_service *service, struct rpc_call *call,
+                            struct bytes message, admit_function admit, enum pending_shape shape)
 {
     struct requests *requests = service->requests;
     struct access_authorization authorization = {.access = requests->access};
@@ -107,7 +107,7 @@ static void take_commands(struct ledger_service *service, struct rpc_call *call,
         return;
     }
     if (!core_is_caught_up_leader(requests->core)) {
-        pending_call_wait_for_latest(
+        pending_call_wait_for_catch_up(
             requests, call, message,
             shape == PENDING_BATCH ? ledger_service_execute : ledger_service_command, service);
         return;
@@ -115,30 +115,30 @@ static void take_commands(struct ledger_service *service, struct rpc_call *call,
     if (!access_caller(requests->access, call, &authorization.caller)) {
         return;
     }
-    uint32_t turn = call_queue_key(requests->peers, call);
+    uint32_t queue_key = call_queue_key(requests->peers, call);
     enum ledger_command_kind kind = service_method_of(service->methods, call)->command;
     bool may_revoke = shape == PENDING_BATCH || command_may_be_revocation(kind);
-    if (pending_call_shed_command(requests, call, message.len, turn, may_revoke)) {
+    if (pending_call_shed_command(requests, call, message.len, queue_key, may_revoke)) {
         return;
     }
-    struct call_batch counting = call_batch_of(service->limits, call);
-    const struct command_trace_hook following =
+    struct call_batch rate_count = call_batch_of(service->limits, call);
+    const struct command_trace_hook trace_hook =
         call_trace_command_hook(service->traces, call, shape == PENDING_SINGLE);
     const struct request_times times = core_request_times(requests->core);
-    struct admitted admitted = {
-        .resent = rpc_call_is_retry(call),
-        .turn = turn,
-        .ledger_version = requests->core->applier.facts.version,
-        .times = {times.after_ms, times.until_ms, times.replacement_ms},
-        .follower = tracer_is_on(service->traces->tracer) ? &following.follower : NULL};
+    struct admitted admitted = {.resent = rpc_call_is_retry(call),
+                                .queue_key = queue_key,
+                                .ledger_version = requests->core->applier.facts.version,
+                                .times = {times.after_ms, times.until_ms, times.replacement_ms},
+                                .hook = tracer_is_on(service->traces->tracer) ? &trace_hook.hook
+                                                                              : NULL};
     struct error error;
     struct error read_only;
     if (read_only_is_on(requests->core, &read_only)) {
         admitted.read_only = read_only.text;
     }
-    if (counting.account != NULL && shape == PENDING_BATCH) {
+    if (rate_count.account != NULL && shape == PENDING_BATCH) {
         admitted.count = call_batch_count;
-        admitted.counting = &counting;
+        admitted.rate_count = &rate_count;
     }
     if (authorization.caller != NULL) {
         admitted.actor = bytes_of_string(authorization.caller->name);
@@ -150,11 +150,11 @@ static void take_commands(struct ledger_service *service, struct rpc_call *call,
             access_audit_batch(requests->access, call);
         }
         if (!admitted.needs_disk_reserve || !pending_call_refused_for_disk(requests, call)) {
-            call_batch_take(&counting);
+            call_batch_charge(&rate_count);
             pending_call_propose(requests, call, &admitted, shape);
         }
-    } else if (counting.wait_ms > 0) {
-        rpc_call_set_retry_delay(call, counting.wait_ms);
+    } else if (rate_count.wait_ms > 0) {
+        rpc_call_set_retry_delay(call, rate_count.wait_ms);
         rpc_call_set_not_overload(call);
         rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "%s", error.text);
     } else if (authorization.status != RPC_OK) {
@@ -174,12 +174,12 @@ static bool admit_batch(struct admission *admission, enum ledger_command_kind ki
 
 void ledger_service_command(void *context, struct rpc_call *call, struct bytes message)
 {
-    take_commands(context, call, message, admission_command, PENDING_SINGLE);
+    handle_commands(context, call, message, admission_command, PENDING_SINGLE);
 }
 
 void ledger_service_execute(void *context, struct rpc_call *call, struct bytes message)
 {
-    take_commands(context, call, message, admit_batch, PENDING_BATCH);
+    handle_commands(context, call, message, admit_batch, PENDING_BATCH);
 }
 
 void ledger_service_read(void *context, struct rpc_call *call, struct bytes message)

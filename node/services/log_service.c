@@ -198,17 +198,17 @@ static void read_done(struct pool_work *work)
     core_work_ended(core);
 }
 
-static void start_reading(const struct log_read *noted)
+static void start_reading(const struct log_read *prepared)
 {
-    struct log_service *service = noted->service;
+    struct log_service *service = prepared->service;
     struct error error;
     if (service->is_reading) {
-        rpc_call_set_not_overload(noted->call);
-        rpc_call_fail(noted->call, RPC_RESOURCE_EXHAUSTED,
+        rpc_call_set_not_overload(prepared->call);
+        rpc_call_fail(prepared->call, RPC_RESOURCE_EXHAUSTED,
                       "another client is reading the log of this node; try again");
         return;
     }
-    struct log_read *read = memory_copy(noted, sizeof *noted);
+    struct log_read *read = memory_copy(prepared, sizeof *prepared);
     read->work = (struct pool_work){read_entries, read_done};
     service->is_reading = core_work_start(service->requests->core, &read->work, &error);
     if (!service->is_reading) {

@@ -19,7 +19,7 @@ static const struct embedded_file *const lists[] = {api_files, console_files};
 static const struct {
     const char *file;
     const char *path;
-} addresses[] = {
+} short_paths[] = {
     {"/api/openapi.json", "/openapi.json"},
     {"/api/page.html", "/api"},
     {"/console/index.html", "/"},
@@ -27,7 +27,7 @@ static const struct {
 };
 
 static const struct {
-    const char *ending;
+    const char *extension;
     const char *type;
 } content_types[] = {
     {".css", "text/css; charset=utf-8"},
@@ -39,9 +39,9 @@ static const struct {
 
 static const char *path_of(const char *file)
 {
-    for (size_t i = 0; i < sizeof addresses / sizeof addresses[0]; i++) {
-        if (strcmp(addresses[i].file, file) == 0) {
-            return addresses[i].path;
+    for (size_t i = 0; i < sizeof short_paths / sizeof short_paths[0]; i++) {
+        if (strcmp(short_paths[i].file, file) == 0) {
+            return short_paths[i].path;
         }
     }
     return file;
@@ -49,9 +49,10 @@ static const char *path_of(const char *file)
 
 static const char *content_type_of(const char *file)
 {
-    const char *ending = strrchr(file, '.');
-    for (size_t i = 0; ending != NULL && i < sizeof content_types / sizeof content_types[0]; i++) {
-        if (strcmp(content_types[i].ending, ending) == 0) {
+    const char *extension = strrchr(file, '.');
+    for (size_t i = 0; extension != NULL && i < sizeof content_types / sizeof content_types[0];
+         i++) {
+        if (strcmp(content_types[i].extension, extension) == 0) {
             return content_types[i].type;
         }
     }

@@ -15,7 +15,7 @@
 struct stream {
     const struct reflection *reflection;
     struct buffer answer; /* the response that is waiting for buffer space */
-    bool has_end;         /* the client has sent its last request */
+    bool is_input_closed; /* the client has sent its last request */
 };
 
 static void end_stream(struct stream *stream, struct rpc_call *call)
@@ -33,7 +33,7 @@ static void send_answer(struct stream *stream, struct rpc_call *call)
         return;
     }
     buffer_free(&stream->answer);
-    if (stream->has_end) {
+    if (stream->is_input_closed) {
         end_stream(stream, call);
     } else {
         rpc_call_want(call, 1);
@@ -64,7 +64,7 @@ static void on_request(void *context, struct rpc_call *call, struct bytes messag
 static void on_end(void *context, struct rpc_call *call)
 {
     struct stream *stream = context;
-    stream->has_end = true;
+    stream->is_input_closed = true;
     if (stream->answer.len == 0) {
         end_stream(stream, call);
     }

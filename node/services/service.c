@@ -66,16 +66,16 @@ static enum ledger_command_kind command_of(const ProtobufCMessageDescriptor *req
     return (enum ledger_command_kind)0;
 }
 
-static void describe_ledger(const ProtobufCMessageDescriptor *request, struct service_method *about,
+static void describe_ledger(const ProtobufCMessageDescriptor *request, struct service_method *info,
                             struct rpc_method *out)
 {
-    about->may_defer_authorization = true;
-    about->command = command_of(request);
-    about->query = query_of(request);
-    out->reads = about->query != NULL;
-    if (about->command != 0) {
+    info->may_defer_authorization = true;
+    info->command = command_of(request);
+    info->query = query_of(request);
+    out->reads = info->query != NULL;
+    if (info->command != 0) {
         out->handler = ledger_service_command;
-    } else if (about->query != NULL) {
+    } else if (info->query != NULL) {
         out->handler = ledger_service_read;
     } else if (request == &holdfast__v1__execute_request__descriptor) {
         out->handler = ledger_service_execute;
@@ -133,21 +133,20 @@ static void add_methods(struct service *service, const ProtobufCServiceDescripto
 {
     for (unsigned i = 0; i < descriptor->n_methods; i++) {
         const ProtobufCMethodDescriptor *method = &descriptor->methods[i];
-        struct service_method *about = &service->about[service->method_count];
-        int len =
-            snprintf(about->path, sizeof about->path, "/%s/%s", descriptor->name, method->name);
-        assert(len > 0 && (size_t)len < sizeof about->path);
+        struct service_method *info = &service->info[service->method_count];
+        int len = snprintf(info->path, sizeof info->path, "/%s/%s", descriptor->name, method->name);
+        assert(len > 0 && (size_t)len < sizeof info->path);
         struct rpc_method *out = &service->methods[service->method_count++];
         *out = (struct rpc_method){
-            .path = about->path, .input = method->input, .output = method->output};
+            .path = info->path, .input = method->input, .output = method->output};
         if (descriptor == &holdfast__v1__ledger__descriptor) {
-            describe_ledger(method->input, about, out);
+            describe_ledger(method->input, info, out);
             out->context = out->streams ? (void *)contexts->watches : contexts->ledger;
         } else {
             describe_cluster(method->name, contexts, out);
         }
         out->http_status = has_verdict(method->output) ? verdict_http_status : NULL;
-        about->need = access_need_of(about->path);
+        info->need = access_need_of(info->path);
         assert(out->handler != NULL && "a method of the .proto files has no handler");
     }
 }
@@ -157,13 +156,13 @@ static void add_methods(struct service *service, const ProtobufCServiceDescripto
 static void add_reflection(struct service *service, const char *version,
                            struct reflection *reflection)
 {
-    struct service_method *about = &service->about[service->method_count];
-    snprintf(about->path, sizeof about->path,
+    struct service_method *info = &service->info[service->method_count];
+    snprintf(info->path, sizeof info->path,
              "/grpc.reflection.%s.ServerReflection/ServerReflectionInfo", version);
-    about->need = access_need_of(about->path);
-    assert(about->need != NEED_UNSPECIFIED);
+    info->need = access_need_of(info->path);
+    assert(info->need != NEED_UNSPECIFIED);
     service->methods[service->method_count++] = (struct rpc_method){
-        .path = about->path,
+        .path = info->path,
         .handler = reflection_service_begin,
         .context = reflection,
         .input = &grpc__reflection__v1__server_reflection_request__descriptor,
@@ -181,7 +180,7 @@ struct service service_new(const struct service_contexts *contexts)
                    holdfast__v1__cluster__descriptor.n_methods + REFLECTION_METHODS;
     struct service service = {
         .methods = memory_zalloc(count * sizeof *service.methods),
-        .about = memory_zalloc(count * sizeof *service.about),
+        .info = memory_zalloc(count * sizeof *service.info),
     };
     add_methods(&service, &holdfast__v1__ledger__descriptor, contexts);
     add_methods(&service, &holdfast__v1__cluster__descriptor, contexts);
@@ -193,6 +192,6 @@ struct service service_new(const struct service_contexts *contexts)
 void service_free(struct service *service)
 {
     free(service->methods);
-    free(service->about);
+    free(service->info);
     *service = (struct service){0};
 }

@@ -28,7 +28,7 @@ struct service_method {
 struct service {
     struct rpc_method *methods;
     size_t method_count;
-    struct service_method *about; /* parallel to `methods` */
+    struct service_method *info; /* parallel to `methods` */
 };
 
 /* The handlers' contexts, which must outlive the table. */
@@ -50,7 +50,7 @@ void service_free(struct service *service);
 static inline const struct service_method *service_method_of(const struct service *service,
                                                              const struct rpc_call *call)
 {
-    return &service->about[rpc_call_method(call)];
+    return &service->info[rpc_call_method(call)];
 }
 
 /* Returns the verdict in an encoded reply, or LEDGER_VERDICT_UNSPECIFIED if the method's replies

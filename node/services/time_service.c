@@ -67,9 +67,9 @@ static bool propose(struct confirm_call *confirm, int64_t expected_ms)
         rpc_call_fail(confirm->call, RPC_FAILED_PRECONDITION, "%s", why.text);
         return false;
     }
-    bool taken = core_propose(core, &confirm->proposal);
-    assert(taken); /* pending_call_shed_command has checked every reason for a refusal */
-    (void)taken;
+    bool accepted = core_propose(core, &confirm->proposal);
+    assert(accepted); /* pending_call_shed_command has checked every reason for a refusal */
+    (void)accepted;
     return true;
 }
 

@@ -87,15 +87,15 @@ static void propose(struct requests *requests, struct rpc_call *call, unsigned v
         free(raise);
         return;
     }
-    bool taken = core_propose(requests->core, &raise->proposal);
-    assert(taken); /* this node leads, and the other reasons for a refusal were just checked */
+    bool accepted = core_propose(requests->core, &raise->proposal);
+    assert(accepted); /* this node leads, and the other reasons for a refusal were just checked */
     requests_flag_on_cancel(call, &raise->proposal.cancelled);
 }
 
 /* Returns the default target version, which is the highest that all members support. If that is
  * unknown, returns the highest that this node supports, so that the refusal lists the members that
  * are not ready. */
-static unsigned newest(const struct core *core)
+static unsigned default_target_version(const struct core *core)
 {
     unsigned known = core_version_supported_by_all(core);
     return known >= core->applier.facts.version ? known : core->config.ledger_version_known;
@@ -118,7 +118,7 @@ void upgrade_service_raise(void *context, struct rpc_call *call, struct bytes me
         forwarder_add_hint(requests->peers->forwarder, call);
         peers_refuse_call(requests->peers, call, "");
     } else {
-        version = version != 0 ? version : newest(requests->core);
+        version = version != 0 ? version : default_target_version(requests->core);
         if (core_may_raise_version(requests->core, version, &error)) {
             propose(requests, call, version);
         } else {

@@ -36,8 +36,8 @@ struct verify {
     bool is_auditing;
     bool is_scanning;
     bool is_cancelled;
-    bool was_state_damaged; /* damage was already on record when the call began */
-    struct error unchecked; /* why the scan is incomplete; empty if it is complete */
+    bool was_state_damaged;  /* damage was already on record when the call began */
+    struct error scan_error; /* why the scan is incomplete; empty if it is complete */
 
     uint64_t damage_count;
     size_t damage_text_count;
@@ -59,10 +59,10 @@ static void note_damage(struct verify *verify, const char *message)
 
 /* ---- the answer ---- */
 
-static void reply(const struct verify *verify)
+static void send_response(const struct verify *verify)
 {
-    static const struct ledger_audit unread;
-    const struct ledger_audit *result = verify->audit.ok ? &verify->audit.result : &unread;
+    static const struct ledger_audit empty_audit;
+    const struct ledger_audit *result = verify->audit.ok ? &verify->audit.result : &empty_audit;
     char stored[DIGEST_TEXT_BYTES];
     char recomputed[DIGEST_TEXT_BYTES];
     char *violations[MAX_VIOLATIONS];
@@ -103,16 +103,16 @@ static enum rpc_status status_of(enum audit_refusal why)
     return RPC_INTERNAL;
 }
 
-static void answer(const struct verify *verify)
+static void finish_call(const struct verify *verify)
 {
     const struct audit *audit = &verify->audit;
     bool has_findings =
         verify->damage_count > 0 || (audit->ok && audit->result.violation_count > 0);
-    if (has_findings || (audit->ok && verify->unchecked.text[0] == '\0')) {
-        reply(verify);
+    if (has_findings || (audit->ok && verify->scan_error.text[0] == '\0')) {
+        send_response(verify);
         return;
     }
-    const char *reason = audit->ok ? verify->unchecked.text : audit->error.text;
+    const char *reason = audit->ok ? verify->scan_error.text : audit->error.text;
     if (verify->service->requests->is_stopping) {
         rpc_call_fail(verify->call, RPC_UNAVAILABLE, "this node is stopping: %s", reason);
     } else {
@@ -129,7 +129,7 @@ static void clear_refuted_damage(const struct verify *verify)
     const struct ledger_audit *result = &verify->audit.result;
     bool is_sound = verify->audit.ok && result->violation_count == 0 &&
                     hash128_equal(result->stored_digest, result->recomputed_digest) &&
-                    verify->damage_count == 0 && verify->unchecked.text[0] == '\0';
+                    verify->damage_count == 0 && verify->scan_error.text[0] == '\0';
     if (is_sound && verify->was_state_damaged && core_is_working(core) &&
         verify->scan.plan.state_generation == core->state_generation) {
         damage_clear(core, DAMAGE_STATE);
@@ -170,7 +170,7 @@ static void end_if_done(struct verify *verify)
     }
     verify->ended_ms = core_now_ms(verify->service->requests->core);
     if (verify->call != NULL) {
-        answer(verify);
+        finish_call(verify);
         verify_service_clear(verify->service);
     }
 }
@@ -195,10 +195,10 @@ static void continue_scan(struct verify *verify)
         return;
     }
     if (verify->is_cancelled || atomic_load(&verify->service->requests->core->audits_stopped)) {
-        error_set(&verify->unchecked, "the disk scan was interrupted");
+        error_set(&verify->scan_error, "the disk scan was interrupted");
         return;
     }
-    verify->is_scanning = disk_scan_step(&verify->scan, &verify->unchecked);
+    verify->is_scanning = disk_scan_step(&verify->scan, &verify->scan_error);
 }
 
 static void scan_stepped(struct disk_scan *scan)
@@ -207,7 +207,7 @@ static void scan_stepped(struct disk_scan *scan)
     if (scan->result == CHECK_DAMAGED) {
         note_damage(verify, scan->error.text);
     } else if (scan->result == CHECK_FAILED) {
-        verify->unchecked = scan->error;
+        verify->scan_error = scan->error;
     }
     continue_scan(verify);
     end_if_done(verify);
@@ -241,7 +241,7 @@ static void resume(struct verify *verify, struct rpc_call *call)
     if (is_running(verify)) {
         rpc_call_set_cancelled(call, cancelled, verify);
     } else {
-        answer(verify);
+        finish_call(verify);
         verify_service_clear(verify->service);
     }
 }

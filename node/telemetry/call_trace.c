@@ -1,7 +1,7 @@
 /*
  * call_trace.c - collects the data of a traced call.
  *
- * For a command, call_trace_begin decides whether to trace the call, take_command records the
+ * For a command, call_trace_begin decides whether to trace the call, trace_command records the
  * command, call_trace_step records its progress, call_trace_result records its result, and
  * call_trace_end exports the spans. If LIMIT_TRACED_CALLS is reached, the call is served without a
  * trace.
@@ -64,9 +64,9 @@ void call_trace_returned(void *context, void *trace)
     log_set_trace(NULL);
 }
 
-void call_trace_answered(void *context, void *followed, const struct rpc_call_outcome *outcome)
+void call_trace_answered(void *context, void *trace_data, const struct rpc_call_outcome *outcome)
 {
-    struct call_trace *trace = followed;
+    struct call_trace *trace = trace_data;
     (void)context;
     trace->status = outcome->status;
     if (outcome->status != RPC_CANCELLED && outcome->status != RPC_DEADLINE_EXCEEDED) {
@@ -75,9 +75,9 @@ void call_trace_answered(void *context, void *followed, const struct rpc_call_ou
     }
 }
 
-void call_trace_end(void *context, void *followed)
+void call_trace_end(void *context, void *trace_data)
 {
-    struct call_trace *trace = followed;
+    struct call_trace *trace = trace_data;
     (void)context;
     call_trace_export(trace);
     for (size_t i = 0; i < trace->command_count; i++) {
@@ -175,7 +175,7 @@ static struct traced_command *add_command(struct call_trace *trace)
             memory_realloc(trace->commands, trace->command_capacity * sizeof *trace->commands);
     }
     struct traced_command *traced = &trace->commands[trace->command_count++];
-    *traced = (struct traced_command){.place = trace->seen - 1};
+    *traced = (struct traced_command){.command_index = trace->commands_seen - 1};
     return traced;
 }
 
@@ -190,23 +190,23 @@ static bool has_own_trace(const struct call_trace *trace, struct bytes parent,
             memcmp(trace->context.trace_id, caller->trace_id, TRACE_ID_BYTES) != 0);
 }
 
-static void take_command(const struct command_hook *follower, uint32_t place,
-                         struct ledger_command *command)
+static void trace_command(const struct command_hook *hook, uint32_t command_index,
+                          struct ledger_command *command)
 {
-    const struct command_trace_hook *following = (const struct command_trace_hook *)follower;
-    struct call_traces *traces = following->traces;
-    struct rpc_call *call = following->call;
+    const struct command_trace_hook *trace_hook = (const struct command_trace_hook *)hook;
+    struct call_traces *traces = trace_hook->traces;
+    struct rpc_call *call = trace_hook->call;
     struct call_trace *trace = rpc_call_trace(call);
     struct trace_context caller;
-    bool apart = has_own_trace(trace, command->trace_id, &caller);
-    if (trace == NULL && apart && (trace = new_trace(traces, call)) != NULL) {
+    bool is_separate_trace = has_own_trace(trace, command->trace_id, &caller);
+    if (trace == NULL && is_separate_trace && (trace = new_trace(traces, call)) != NULL) {
         rpc_call_set_trace(call, trace);
     }
     if (trace == NULL) {
         return;
     }
-    trace->seen = place + 1;
-    if (!apart && !trace->context.is_sampled) {
+    trace->commands_seen = command_index + 1;
+    if (!is_separate_trace && !trace->context.is_sampled) {
         return;
     }
     struct traced_command *traced = add_command(trace);
@@ -214,8 +214,10 @@ static void take_command(const struct command_hook *follower, uint32_t place,
         return;
     }
     record_command(traced, command);
-    traced->role = apart ? TRACED_CALLER : following->is_single ? TRACED_CALL : TRACED_PART;
-    const struct trace_context *parent_span = apart ? &caller : &trace->context;
+    traced->role = is_separate_trace       ? TRACED_IN_OWN_TRACE
+                   : trace_hook->is_single ? TRACED_IN_CALL_SPAN
+                                           : TRACED_IN_CHILD_SPAN;
+    const struct trace_context *parent_span = is_separate_trace ? &caller : &trace->context;
     traced->context = tracer_span(traces->tracer, parent_span);
     memcpy(traced->parent_span, parent_span->span_id, TRACE_SPAN_BYTES);
     if (command->trace_id.len == 0) {
@@ -226,13 +228,14 @@ static void take_command(const struct command_hook *follower, uint32_t place,
 struct command_trace_hook call_trace_command_hook(struct call_traces *traces, struct rpc_call *call,
                                                   bool is_single)
 {
-    return (struct command_trace_hook){{take_command}, traces, call, is_single};
+    return (struct command_trace_hook){{trace_command}, traces, call, is_single};
 }
 
 void call_trace_result(struct call_trace *trace, const struct ledger_result *result)
 {
-    uint32_t place = trace->results++;
-    if (trace->next == trace->command_count || trace->commands[trace->next].place != place) {
+    uint32_t command_index = trace->results++;
+    if (trace->next == trace->command_count ||
+        trace->commands[trace->next].command_index != command_index) {
         return;
     }
     struct traced_command *traced = &trace->commands[trace->next++];

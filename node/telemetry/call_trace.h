@@ -38,8 +38,8 @@ struct call_traces {
 /* The hooks of struct rpc_call_tracer. Only call_trace_begin uses its context. */
 struct call_trace *call_trace_begin(struct call_traces *traces, struct rpc_call *call);
 void call_trace_returned(void *context, void *trace);
-void call_trace_answered(void *context, void *followed, const struct rpc_call_outcome *outcome);
-void call_trace_end(void *context, void *followed);
+void call_trace_answered(void *context, void *trace_data, const struct rpc_call_outcome *outcome);
+void call_trace_end(void *context, void *trace_data);
 
 /* Ends the current step and begins the step `name`, which must be a string literal. Does nothing if
  * that step is already the current one. */
@@ -50,7 +50,7 @@ void call_trace_parent(const struct call_trace *trace, char out[TRACE_PARENT_BYT
 /* The hook that admission calls for each command while tracing is on. In a traced call, a command
  * without a trace_id gets the call's trace id, which the history then records. */
 struct command_trace_hook {
-    struct command_hook follower; /* must be the first member */
+    struct command_hook hook; /* must be the first member */
     struct call_traces *traces;
     struct rpc_call *call;
     bool is_single; /* the call consists of exactly one command */

@@ -18,14 +18,14 @@ struct trace_step {
 };
 
 enum traced_role {
-    TRACED_CALL,   /* the call's only command, which shares the call's span */
-    TRACED_PART,   /* part of an Execute, with a child span of the call's span */
-    TRACED_CALLER, /* has its own span and steps in the trace that its trace_id names */
+    TRACED_IN_CALL_SPAN,  /* the call's only command, which shares the call's span */
+    TRACED_IN_CHILD_SPAN, /* part of an Execute, with a child span of the call's span */
+    TRACED_IN_OWN_TRACE,  /* has its own span and steps in the trace that its trace_id names */
 };
 
 struct traced_command {
     enum traced_role role;
-    uint32_t place; /* index among the call's commands */
+    uint32_t command_index; /* index among the call's commands */
     struct trace_context context;
     uint8_t parent_span[TRACE_SPAN_BYTES];
     const char *operation; /* such as "reserve" */
@@ -55,9 +55,9 @@ struct call_trace {
     struct traced_command *commands;
     size_t command_count;
     size_t command_capacity;
-    uint32_t seen;    /* number of commands seen, whether traced or not */
-    uint32_t results; /* number of results seen */
-    size_t next;      /* index in `commands` of the first one without a result */
+    uint32_t commands_seen; /* number of commands seen, whether traced or not */
+    uint32_t results;       /* number of results seen */
+    size_t next;            /* index in `commands` of the first one without a result */
     enum rpc_status status;
 };
 

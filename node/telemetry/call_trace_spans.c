@@ -113,15 +113,16 @@ static void export_call(const struct span_batch *span_batch)
 {
     const struct call_trace *trace = span_batch->trace;
     const struct traced_command *command =
-        trace->command_count == 1 && trace->commands[0].role == TRACED_CALL ? trace->commands
-                                                                            : NULL;
+        trace->command_count == 1 && trace->commands[0].role == TRACED_IN_CALL_SPAN
+            ? trace->commands
+            : NULL;
     struct attributes attributes = {.count = 0};
     add_text(&attributes, "rpc.system", "grpc");
     add_number(&attributes, "rpc.grpc.status_code", trace->status);
     if (command != NULL) {
         add_command(&attributes, command);
-    } else if (trace->seen > 0) {
-        add_number(&attributes, "holdfast.commands", trace->seen);
+    } else if (trace->commands_seen > 0) {
+        add_number(&attributes, "holdfast.commands", trace->commands_seen);
     }
     struct trace_span span = {
         .context = trace->context,
@@ -139,7 +140,7 @@ static void export_call(const struct span_batch *span_batch)
 static void export_command(const struct span_batch *span_batch,
                            const struct traced_command *command)
 {
-    bool has_own_trace = command->role == TRACED_CALLER;
+    bool has_own_trace = command->role == TRACED_IN_OWN_TRACE;
     struct attributes attributes = {.count = 0};
     add_command(&attributes, command);
     if (!has_own_trace) {
@@ -184,7 +185,7 @@ void call_trace_export(const struct call_trace *trace)
         log_call(&span_batch);
     }
     for (size_t i = 0; i < trace->command_count; i++) {
-        if (trace->commands[i].role != TRACED_CALL) {
+        if (trace->commands[i].role != TRACED_IN_CALL_SPAN) {
             export_command(&span_batch, &trace->commands[i]);
         }
     }

@@ -101,8 +101,8 @@ static bool get_lag(const struct replica_status *status, const Holdfast__V1__Mem
     return status->state == REPLICA_LEADER;
 }
 
-static bool get_silence(const struct replica_status *status, const Holdfast__V1__Member *member,
-                        int64_t *value)
+static bool get_time_since_contact(const struct replica_status *status,
+                                   const Holdfast__V1__Member *member, int64_t *value)
 {
     *value = (int64_t)member->last_contact_ms;
     return status->state == REPLICA_LEADER && member->heard;
@@ -129,7 +129,8 @@ static void write_members(const struct metrics *metrics, const struct replica_st
          "Log entries that the member has not acknowledged. Reported by the leader.", get_lag,
          false},
         {"holdfast_member_silence_seconds",
-         "Time since the last message from the member. Reported by the leader.", get_silence, true},
+         "Time since the last message from the member. Reported by the leader.",
+         get_time_since_contact, true},
     };
     struct cluster_members members;
     cluster_members_fill(metrics->peers, &members);
@@ -310,20 +311,20 @@ static bool has_units(int op)
            !history_op_is_edit((enum history_op)op);
 }
 
-/* Writes one sample for each history kind for which `has` returns true. */
-static void write_kinds(const uint64_t counts[HISTORY_KINDS], bool (*has)(int op),
+/* Writes one sample for each history kind for which `includes` returns true. */
+static void write_kinds(const uint64_t counts[HISTORY_KINDS], bool (*includes)(int op),
                         struct metrics_text *text)
 {
     const ProtobufCEnumDescriptor *kinds = &holdfast__v1__history_row__op__descriptor;
     for (unsigned i = 0; i < kinds->n_values; i++) {
-        if (has(kinds->values[i].value)) {
+        if (includes(kinds->values[i].value)) {
             metric_label(text, "kind", kinds->values[i].name);
             metric_number(text, counts[kinds->values[i].value]);
         }
     }
 }
 
-static void write_shop(const struct metrics *metrics, struct metrics_text *text)
+static void write_stock_and_orders(const struct metrics *metrics, struct metrics_text *text)
 {
     const struct applied_tally *tally = &metrics->peers->core->applier.tally;
     const struct hot_sku *hot;
@@ -392,7 +393,7 @@ void metrics_page(struct metrics *metrics, struct buffer *out)
     write_disk(metrics, &text);
     write_state(metrics, &text);
     write_damage(metrics, &text);
-    write_shop(metrics, &text);
+    write_stock_and_orders(metrics, &text);
     stock_census_write(&metrics->census, &text);
     stock_census_refresh(&metrics->census, metrics->peers->core);
     call_times_write_metrics(metrics->call_times, verdict_name, &text);

@@ -15,10 +15,10 @@ enum { PAUSE_FACTOR = 50, MINIMUM_PAUSE_MS = 1000 };
 static bool count_levels(struct view_read *read, struct ledger *ledger)
 {
     struct stock_census *census = (struct stock_census *)read;
-    struct view_breaks pace;
-    view_breaks_begin(&pace, read);
-    census->has_counted =
-        ledger_sum_current_levels(ledger, &pace.breaks, &census->counted, &read->error);
+    struct view_breaks throttle;
+    view_breaks_begin(&throttle, read);
+    census->pending_ok =
+        ledger_sum_current_levels(ledger, &throttle.breaks, &census->pending, &read->error);
     return true;
 }
 
@@ -28,9 +28,9 @@ static void ended(struct view_read *read)
     uint64_t now_ms = core_now_ms(read->core);
     census->is_running = false;
     census->due_ms = now_ms + MINIMUM_PAUSE_MS + PAUSE_FACTOR * (now_ms - census->started_ms);
-    census->is_known = census->has_counted;
-    census->known = census->counted;
-    if (!census->has_counted && !atomic_load(&read->stop)) {
+    census->has_published = census->pending_ok;
+    census->published = census->pending;
+    if (!census->pending_ok && !atomic_load(&read->stop)) {
         log_warning("stock_census", LOG_TEXT("message", read->error.text));
     }
 }
@@ -45,25 +45,25 @@ void stock_census_refresh(struct stock_census *census, struct core *core)
     }
     census->read.run = count_levels;
     census->read.ended = ended;
-    census->has_counted = false;
+    census->pending_ok = false;
     census->started_ms = core_now_ms(core);
     census->is_running = view_read_start(&census->read, core, &busy);
 }
 
 void stock_census_write(const struct stock_census *census, struct metrics_text *text)
 {
-    const struct report_figures *known = &census->known;
+    const struct report_figures *published = &census->published;
     metric_begin(text, METRIC_GAUGE, "holdfast_stock_levels",
                  "Stock levels that are not retired, by state: in_stock, low or sold_out. Counted "
                  "in the background after an earlier scrape.");
-    if (!census->is_known) {
+    if (!census->has_published) {
         return;
     }
     metric_label(text, "state", "in_stock");
-    metric_number(text,
-                  (uint64_t)(known->stock_levels - known->low_levels - known->sold_out_levels));
+    metric_number(text, (uint64_t)(published->stock_levels - published->low_levels -
+                                   published->sold_out_levels));
     metric_label(text, "state", "low");
-    metric_number(text, (uint64_t)known->low_levels);
+    metric_number(text, (uint64_t)published->low_levels);
     metric_label(text, "state", "sold_out");
-    metric_number(text, (uint64_t)known->sold_out_levels);
+    metric_number(text, (uint64_t)published->sold_out_levels);
 }

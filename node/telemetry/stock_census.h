@@ -20,10 +20,10 @@ struct stock_census {
     bool is_running;
     uint64_t started_ms; /* this and due_ms use the monotonic clock */
     uint64_t due_ms;
-    bool has_counted; /* the pool thread owns this and `counted` while a count runs */
-    struct report_figures counted;
-    bool is_known;
-    struct report_figures known;
+    bool pending_ok; /* the pool thread owns this and `pending` while a count runs */
+    struct report_figures pending;
+    bool has_published;
+    struct report_figures published;
 };
 
 /* Starts a count if one is due. */

@@ -40,7 +40,7 @@ struct watch {
     struct ledger_position next; /* position of the next change to examine */
     /* True if the change at `next` was sent, but its SOLD_OUT or BACK_IN_STOCK event was not. */
     bool change_sent;
-    int64_t ahead_ms;          /* lead time of EXPIRING events; 0 if none are wanted */
+    int64_t expiring_lead_ms;  /* lead time of EXPIRING events; 0 if none are wanted */
     char *expiring;            /* encoded cursor after the last hold examined; "" at first */
     uint64_t holds_checked_ms; /* time of the last complete check for expiring holds */
     uint64_t sent_ms;          /* time at which the last event was sent; 0 if none was */
@@ -63,7 +63,7 @@ struct watches {
 void watches_open(struct watches *watches, struct requests *requests);
 void watches_close(struct watches *watches); /* all calls must have ended */
 /* Moves the watch from its current list, if any, to the end of `list`. */
-void watch_put(struct watch *watch, struct watch_list *list);
+void watch_move_to(struct watch *watch, struct watch_list *list);
 /* Frees a watch whose call has been answered. */
 void watch_free(struct watch *watch);
 
@@ -81,16 +81,16 @@ void watch_service_upkeep(struct watches *watches);
 
 /* ---- watch_feed.c ---- */
 
-enum watch_fed {
-    WATCH_FED_SOME, /* more remains to be examined */
-    WATCH_FED_ALL,  /* the watch has caught up */
-    WATCH_FULL,     /* the stream's buffer is full, or the client has disconnected */
-    WATCH_REFUSED,  /* the position is invalid; see the error */
-    WATCH_GONE,     /* changes after the position have been purged */
-    WATCH_FAILED,   /* the state could not be read */
+enum watch_feed_result {
+    WATCH_HAS_MORE,  /* more remains to be examined */
+    WATCH_CAUGHT_UP, /* the watch has caught up */
+    WATCH_FULL,      /* the stream's buffer is full, or the client has disconnected */
+    WATCH_REFUSED,   /* the position is invalid; see the error */
+    WATCH_PURGED,    /* changes after the position have been purged */
+    WATCH_FAILED,    /* the state could not be read */
 };
 /* Sends the watch's next events. One call does a bounded amount of work. */
-enum watch_fed watch_feed(struct watch *watch, struct error *error);
+enum watch_feed_result watch_feed(struct watch *watch, struct error *error);
 /* Returns true if the watch needs service even without new changes, either to report its position
  * or to check for expiring holds. */
 bool watch_is_due(const struct watch *watch, uint64_t now_ms);

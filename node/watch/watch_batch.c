@@ -11,7 +11,7 @@ void watch_batch_free(struct watch_batch *batch)
     buffer_free(&batch->events);
 }
 
-static size_t keep_text(struct watch_batch *batch, struct bytes text)
+static size_t store_text(struct watch_batch *batch, struct bytes text)
 {
     size_t at = batch->texts.len;
     buffer_append_bytes(&batch->texts, text);
@@ -24,14 +24,14 @@ static bool add_change(void *context, struct ledger_position at, struct bytes sk
     struct watch_batch *batch = context;
     assert(batch->count < LIMIT_CHANGES_PER_RECORD);
     batch->changes[batch->count++] = (struct watch_change){
-        .at = at, .sku_at = keep_text(batch, sku), .sku_len = sku.len, .warehouse = warehouse};
+        .at = at, .sku_at = store_text(batch, sku), .sku_len = sku.len, .warehouse = warehouse};
     return true;
 }
 
 bool watch_batch_seek(struct watch_batch *batch, struct ledger *ledger, uint64_t applied_index,
-                      struct ledger_position at, bool *is_kept, struct error *error)
+                      struct ledger_position at, bool *is_retained, struct error *error)
 {
-    *is_kept = true;
+    *is_retained = true;
     if (!ledger_position_is_before(at, batch->from) && ledger_position_is_before(at, batch->to)) {
         return true;
     }
@@ -40,8 +40,8 @@ bool watch_batch_seek(struct watch_batch *batch, struct ledger *ledger, uint64_t
     batch->count = 0;
     buffer_clear(&batch->texts);
     buffer_clear(&batch->events);
-    *is_kept = !ledger_position_is_before(at, ledger_oldest_change(ledger));
-    if (!*is_kept) {
+    *is_retained = !ledger_position_is_before(at, ledger_oldest_change(ledger));
+    if (!*is_retained) {
         return true;
     }
     if (!ledger_list_change_refs(ledger, &batch->to, add_change, batch, error)) {
@@ -54,18 +54,18 @@ bool watch_batch_seek(struct watch_batch *batch, struct ledger *ledger, uint64_t
 }
 
 bool watch_batch_load(struct watch_batch *batch, struct ledger *ledger, struct watch_change *change,
-                      struct arena *arena, bool *is_kept, struct error *error)
+                      struct arena *arena, bool *is_retained, struct error *error)
 {
     struct history_record row;
     struct bytes sku = watch_batch_text(batch, change->sku_at, change->sku_len);
-    *is_kept = true;
+    *is_retained = true;
     if (change->is_loaded) {
         return true;
     }
-    if (!ledger_get_change(ledger, change->at, sku, change->warehouse, &row, is_kept, error)) {
+    if (!ledger_get_change(ledger, change->at, sku, change->warehouse, &row, is_retained, error)) {
         return false;
     }
-    if (!*is_kept) {
+    if (!*is_retained) {
         return true;
     }
     arena_reset(arena);
@@ -73,7 +73,7 @@ bool watch_batch_load(struct watch_batch *batch, struct ledger *ledger, struct w
     Holdfast__V1__WatchEvent *crossing =
         row.crossed_zero ? reply_crossing(arena, sku, change->warehouse, &row) : NULL;
     change->op = row.op;
-    change->order_at = keep_text(batch, row.order_id);
+    change->order_at = store_text(batch, row.order_id);
     change->order_len = row.order_id.len;
     if (event->change != NULL && !reply_add_other_end(ledger, bytes_of_string(event->sku),
                                                       change->warehouse, event->change, error)) {

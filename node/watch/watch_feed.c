@@ -16,7 +16,7 @@
 #include "watch_position.h"
 
 /* Maximum number of holds that one call of watch_feed examines. */
-#define HOLDS_AT_ONCE 32
+#define MAX_HOLDS_PER_CALL 32
 
 /* Sends an encoded event with the given position. Returns false if the stream does not accept
  * it. */
@@ -64,21 +64,21 @@ static bool send_change(struct watch *watch, const struct watch_change *change)
                                   bytes_of(events + change->event_len, change->crossing_len));
 }
 
-static enum watch_fed feed_changes(struct watch *watch, struct error *error)
+static enum watch_feed_result feed_changes(struct watch *watch, struct error *error)
 {
     struct requests *requests = watch->requests;
     struct ledger *ledger = requests->core->applier.ledger;
     struct watch_batch *batch = &watch->watches->batch;
     uint64_t applied_index = core_applied_index(requests->core);
     if (watch->next.index > applied_index) {
-        return WATCH_FED_ALL;
+        return WATCH_CAUGHT_UP;
     }
-    bool is_kept;
-    if (!watch_batch_seek(batch, ledger, applied_index, watch->next, &is_kept, error)) {
+    bool is_retained;
+    if (!watch_batch_seek(batch, ledger, applied_index, watch->next, &is_retained, error)) {
         return WATCH_FAILED;
     }
-    if (!is_kept) {
-        return WATCH_GONE;
+    if (!is_retained) {
+        return WATCH_PURGED;
     }
     for (size_t i = 0; i < batch->count; i++) {
         struct watch_change *change = &batch->changes[i];
@@ -87,11 +87,11 @@ static enum watch_fed feed_changes(struct watch *watch, struct error *error)
             !watch_wants_stock(watch->request, sku, change->warehouse)) {
             continue;
         }
-        if (!watch_batch_load(batch, ledger, change, &requests->replies, &is_kept, error)) {
+        if (!watch_batch_load(batch, ledger, change, &requests->replies, &is_retained, error)) {
             return WATCH_FAILED;
         }
-        if (!is_kept) {
-            return WATCH_GONE;
+        if (!is_retained) {
+            return WATCH_PURGED;
         }
         if (!send_change(watch, change)) {
             return WATCH_FULL;
@@ -99,7 +99,7 @@ static enum watch_fed feed_changes(struct watch *watch, struct error *error)
     }
     watch->next = batch->to;
     watch->change_sent = false;
-    return watch->next.index > applied_index ? WATCH_FED_ALL : WATCH_FED_SOME;
+    return watch->next.index > applied_index ? WATCH_CAUGHT_UP : WATCH_HAS_MORE;
 }
 
 /* ---- expiring holds ---- */
@@ -135,63 +135,64 @@ static bool visit_hold(void *context, struct bytes order_id, const struct order_
         }
     }
     set_hold_cursor(watch, text);
-    return ++hold_scan->holds < HOLDS_AT_ONCE;
+    return ++hold_scan->holds < MAX_HOLDS_PER_CALL;
 }
 
-static enum watch_fed feed_holds(struct watch *watch, struct error *error)
+static enum watch_feed_result feed_holds(struct watch *watch, struct error *error)
 {
     struct requests *requests = watch->requests;
     struct hold_scan hold_scan = {.watch = watch};
-    struct buffer stopped = {0};
+    struct buffer resume_cursor = {0};
     const struct ledger_order_filter filter = {
         .state = ORDER_ACTIVE,
-        .expires_before_ms = core_ledger_time_ms(requests->core) + watch->ahead_ms,
+        .expires_before_ms = core_ledger_time_ms(requests->core) + watch->expiring_lead_ms,
     };
     arena_reset(&requests->arena);
     bool listed = ledger_list_orders(requests->core->applier.ledger, &filter,
                                      page_token_decode(&requests->arena, watch->expiring),
-                                     visit_hold, &hold_scan, &stopped, error);
-    bool is_cut = stopped.len > 0 || hold_scan.holds == HOLDS_AT_ONCE;
-    buffer_free(&stopped);
+                                     visit_hold, &hold_scan, &resume_cursor, error);
+    bool has_more = resume_cursor.len > 0 || hold_scan.holds == MAX_HOLDS_PER_CALL;
+    buffer_free(&resume_cursor);
     if (!listed) {
         return error->kind == ERROR_ARGUMENT ? WATCH_REFUSED : WATCH_FAILED;
     }
     if (hold_scan.is_full) {
         return WATCH_FULL;
     }
-    if (is_cut) {
-        return WATCH_FED_SOME;
+    if (has_more) {
+        return WATCH_HAS_MORE;
     }
     watch->holds_checked_ms = core_now_ms(requests->core);
-    return WATCH_FED_ALL;
+    return WATCH_CAUGHT_UP;
 }
 
 /* ---- position updates and scheduling ---- */
 
 static bool is_hold_check_due(const struct watch *watch, uint64_t now_ms)
 {
-    return watch->ahead_ms != 0 && now_ms >= watch->holds_checked_ms + WATCH_EXPIRY_CHECK_MS;
+    return watch->expiring_lead_ms != 0 &&
+           now_ms >= watch->holds_checked_ms + WATCH_EXPIRY_CHECK_MS;
 }
 
-static bool is_quiet(const struct watch *watch, uint64_t now_ms)
+static bool is_idle(const struct watch *watch, uint64_t now_ms)
 {
     return now_ms >= watch->sent_ms + WATCH_QUIET_MS;
 }
 
 bool watch_is_due(const struct watch *watch, uint64_t now_ms)
 {
-    return is_quiet(watch, now_ms) || is_hold_check_due(watch, now_ms);
+    return is_idle(watch, now_ms) || is_hold_check_due(watch, now_ms);
 }
 
 /* Sends an event that contains only the position. If the watch has caught up, the event also has
  * the age of the state, which tells an idle client that it has missed nothing. */
-static bool send_position(struct watch *watch, bool has_all)
+static bool send_position(struct watch *watch, bool is_caught_up)
 {
     uint64_t age_ms;
     Google__Protobuf__Duration age;
     Holdfast__V1__WatchEvent event = HOLDFAST__V1__WATCH_EVENT__INIT;
     struct buffer packed = {0};
-    if (has_all && core_state_age(watch->requests->core, &age_ms)) {
+    if (is_caught_up && core_state_age(watch->requests->core, &age_ms)) {
         event.age = proto_duration_to(&age, age_ms);
     }
     reply_pack(&packed, &event.base);
@@ -201,18 +202,19 @@ static bool send_position(struct watch *watch, bool has_all)
     return sent;
 }
 
-enum watch_fed watch_feed(struct watch *watch, struct error *error)
+enum watch_feed_result watch_feed(struct watch *watch, struct error *error)
 {
     uint64_t now_ms = core_now_ms(watch->requests->core);
-    enum watch_fed fed = feed_changes(watch, error);
-    enum watch_fed holds = WATCH_FED_ALL;
-    if ((fed == WATCH_FED_SOME || fed == WATCH_FED_ALL) && is_hold_check_due(watch, now_ms)) {
+    enum watch_feed_result result = feed_changes(watch, error);
+    enum watch_feed_result holds = WATCH_CAUGHT_UP;
+    if ((result == WATCH_HAS_MORE || result == WATCH_CAUGHT_UP) &&
+        is_hold_check_due(watch, now_ms)) {
         holds = feed_holds(watch, error);
-        fed = holds == WATCH_FED_ALL ? fed : holds;
+        result = holds == WATCH_CAUGHT_UP ? result : holds;
     }
-    if ((fed == WATCH_FED_SOME || fed == WATCH_FED_ALL) && is_quiet(watch, now_ms) &&
-        !send_position(watch, fed == WATCH_FED_ALL)) {
+    if ((result == WATCH_HAS_MORE || result == WATCH_CAUGHT_UP) && is_idle(watch, now_ms) &&
+        !send_position(watch, result == WATCH_CAUGHT_UP)) {
         return WATCH_FULL;
     }
-    return fed;
+    return result;
 }

@@ -7,7 +7,7 @@
 #include "base/limits.h"
 #include "requests/proto_time.h"
 
-static bool is_text(struct bytes bytes, const char *text)
+static bool equals_string(struct bytes bytes, const char *text)
 {
     return bytes_equal(bytes, bytes_of_string(text));
 }
@@ -36,17 +36,17 @@ static bool check_id(const char *field, const char *id, size_t min_len, struct e
                      LIMIT_ID_BYTES);
 }
 
-static bool check_ahead(const Holdfast__V1__WatchRequest *request, int64_t *ahead_ms,
-                        struct error *error)
+static bool check_expiring_ahead(const Holdfast__V1__WatchRequest *request,
+                                 int64_t *expiring_lead_ms, struct error *error)
 {
     const Google__Protobuf__Duration *ahead = request->expiring_ahead;
     const int64_t max_ms = INT64_C(86400000) * LIMIT_TTL_DAYS;
-    *ahead_ms = 0;
-    if (ahead != NULL &&
-        !proto_duration_from(ahead->seconds, ahead->nanos, "expiring_ahead", ahead_ms, error)) {
+    *expiring_lead_ms = 0;
+    if (ahead != NULL && !proto_duration_from(ahead->seconds, ahead->nanos, "expiring_ahead",
+                                              expiring_lead_ms, error)) {
         return false;
     }
-    if (ahead != NULL && (*ahead_ms < 1 || *ahead_ms > max_ms)) {
+    if (ahead != NULL && (*expiring_lead_ms < 1 || *expiring_lead_ms > max_ms)) {
         return error_set(error, "expiring_ahead must be from 1 ms to %d days", LIMIT_TTL_DAYS);
     }
     if (!wants_op(request, HOLDFAST__V1__HISTORY_ROW__OP__EXPIRING)) {
@@ -57,7 +57,7 @@ static bool check_ahead(const Holdfast__V1__WatchRequest *request, int64_t *ahea
                             "send the event");
 }
 
-bool watch_filter_check(const Holdfast__V1__WatchRequest *request, int64_t *ahead_ms,
+bool watch_filter_check(const Holdfast__V1__WatchRequest *request, int64_t *expiring_lead_ms,
                         struct error *error)
 {
     if (!check_count("skus", request->n_skus, error) ||
@@ -65,7 +65,7 @@ bool watch_filter_check(const Holdfast__V1__WatchRequest *request, int64_t *ahea
         !check_count("ops", request->n_ops, error) ||
         !check_id("sku_prefix", request->sku_prefix, 0, error) ||
         !check_id("order_id", request->order_id, 0, error) ||
-        !check_ahead(request, ahead_ms, error)) {
+        !check_expiring_ahead(request, expiring_lead_ms, error)) {
         return false;
     }
     for (size_t i = 0; i < request->n_skus; i++) {
@@ -84,7 +84,7 @@ static bool wants_sku(const Holdfast__V1__WatchRequest *request, struct bytes sk
         return true;
     }
     for (size_t i = 0; i < request->n_skus; i++) {
-        if (is_text(sku, request->skus[i])) {
+        if (equals_string(sku, request->skus[i])) {
             return true;
         }
     }
@@ -106,7 +106,7 @@ bool watch_wants_change(const Holdfast__V1__WatchRequest *request, enum history_
 {
     return wants_op(request, (Holdfast__V1__HistoryRow__Op)op) &&
            (request->order_id[0] == '\0' ||
-            (history_op_is_of_order(op) && is_text(order_id, request->order_id)));
+            (history_op_is_of_order(op) && equals_string(order_id, request->order_id)));
 }
 
 bool watch_wants_hold(const Holdfast__V1__WatchRequest *request, struct bytes order_id,
@@ -117,5 +117,5 @@ bool watch_wants_hold(const Holdfast__V1__WatchRequest *request, struct bytes or
         wanted = order_line_open(&order->lines[i]) > 0 &&
                  watch_wants_stock(request, order->lines[i].sku, order->lines[i].warehouse);
     }
-    return wanted && (request->order_id[0] == '\0' || is_text(order_id, request->order_id));
+    return wanted && (request->order_id[0] == '\0' || equals_string(order_id, request->order_id));
 }

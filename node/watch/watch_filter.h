@@ -10,9 +10,10 @@
 #include "holdfast/v1/ledger.pb-c.h"
 #include "ledger/ledger.h"
 
-/* Validates the request. Sets *ahead_ms to the lead time of EXPIRING events, or to 0 if none are
- * wanted. Returns false and sets `error` if the request must fail with INVALID_ARGUMENT. */
-bool watch_filter_check(const Holdfast__V1__WatchRequest *request, int64_t *ahead_ms,
+/* Validates the request. Sets *expiring_lead_ms to the lead time of EXPIRING events, or to 0 if
+ * none are wanted. Returns false and sets `error` if the request must fail with INVALID_ARGUMENT.
+ */
+bool watch_filter_check(const Holdfast__V1__WatchRequest *request, int64_t *expiring_lead_ms,
                         struct error *error);
 
 bool watch_wants_stock(const Holdfast__V1__WatchRequest *request, struct bytes sku,

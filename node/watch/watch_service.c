@@ -33,10 +33,10 @@ static void on_ready(void *context, struct rpc_call *call)
 {
     struct watch *watch = context;
     (void)call;
-    watch_put(watch, &watch->watches->reading);
+    watch_move_to(watch, &watch->watches->reading);
 }
 
-static void on_gone(void *context, struct rpc_call *call)
+static void on_cancelled(void *context, struct rpc_call *call)
 {
     watch_free(context);
     rpc_call_end(call);
@@ -54,7 +54,7 @@ static bool refuse_position(const struct watch *watch, const char *why)
     return false;
 }
 
-static bool refuse_gone(const struct watch *watch)
+static bool refuse_purged(const struct watch *watch)
 {
     return refuse_position(watch, ledger_has_unplaced_changes(watch->requests->core->applier.ledger)
                                       ? "The changes after this position are not available yet"
@@ -97,7 +97,7 @@ static bool refuse_other_timeline(const struct watch *watch, struct watch_positi
 }
 
 /* Sets the watch's starting position. Returns false if the call has been answered with an error. */
-static bool find_beginning(struct watch *watch, const struct ledger_position *oldest)
+static bool set_start_position(struct watch *watch, const struct ledger_position *oldest)
 {
     const Holdfast__V1__WatchRequest *request = watch->request;
     const struct core *core = watch->requests->core;
@@ -125,7 +125,7 @@ static bool find_beginning(struct watch *watch, const struct ledger_position *ol
         return refuse_position(watch, reason);
     }
     if (ledger_position_is_before(from.next, *oldest)) {
-        return refuse_gone(watch);
+        return refuse_purged(watch);
     }
     watch->next = from.next;
     watch->change_sent = from.change_sent;
@@ -135,7 +135,7 @@ static bool find_beginning(struct watch *watch, const struct ledger_position *ol
 
 /* Refuses from_oldest while older changes are still being indexed, because the client would miss
  * them. Returns true if the call was refused. */
-static bool refuse_unindexed(const struct watch *watch)
+static bool refuse_if_unindexed(const struct watch *watch)
 {
     if (!watch->request->from_oldest ||
         !ledger_has_unplaced_changes(watch->requests->core->applier.ledger)) {
@@ -148,7 +148,7 @@ static bool refuse_unindexed(const struct watch *watch)
 }
 
 /* Refuses the call and returns true if the ledger version is too low for the change feed. */
-static bool refuse_first_version(const struct requests *requests, struct rpc_call *call)
+static bool refuse_if_version_1(const struct requests *requests, struct rpc_call *call)
 {
     if (requests->core->applier.facts.version >= 2) {
         return false;
@@ -175,21 +175,21 @@ static bool is_authorized(struct requests *requests, struct rpc_call *call,
                                  &holdfast__v1__watch_request__descriptor, request);
 }
 
-static bool begin_answer(struct state_read *read, struct error *error)
+static bool on_read_ready(struct state_read *read, struct error *error)
 {
     struct watch *watch = (struct watch *)read;
     struct watches *watches = watch->watches;
     struct ledger_position oldest = ledger_oldest_change(watch->requests->core->applier.ledger);
     (void)error;
     if (!is_authorized(watch->requests, watch->call, watch->request) ||
-        refuse_first_version(watch->requests, watch->call) || refuse_unindexed(watch) ||
-        !find_beginning(watch, &oldest) || !rpc_call_stream(watch->call, on_ready, watch)) {
+        refuse_if_version_1(watch->requests, watch->call) || refuse_if_unindexed(watch) ||
+        !set_start_position(watch, &oldest) || !rpc_call_stream(watch->call, on_ready, watch)) {
         watch_free(watch);
         return true;
     }
-    rpc_call_set_cancelled(watch->call, on_gone, watch);
+    rpc_call_set_cancelled(watch->call, on_cancelled, watch);
     watches->count++;
-    watch_put(watch, &watches->reading);
+    watch_move_to(watch, &watches->reading);
     return true;
 }
 
@@ -217,7 +217,7 @@ static void begin_failed(struct state_read *read, enum read_failure failure)
 /* Decodes and validates the request. The result is allocated on the heap, because it lives as long
  * as the stream. Returns NULL if the call has been answered with an error. */
 static Holdfast__V1__WatchRequest *decode(struct requests *requests, struct rpc_call *call,
-                                          struct bytes message, int64_t *ahead_ms)
+                                          struct bytes message, int64_t *expiring_lead_ms)
 {
     const struct caller *caller;
     struct error error;
@@ -226,7 +226,7 @@ static Holdfast__V1__WatchRequest *decode(struct requests *requests, struct rpc_
         request = holdfast__v1__watch_request__unpack(NULL, message.len, message.data);
         if (request == NULL) {
             error_set(&error, "cannot decode WatchRequest");
-        } else if (!watch_filter_check(request, ahead_ms, &error)) {
+        } else if (!watch_filter_check(request, expiring_lead_ms, &error)) {
             holdfast__v1__watch_request__free_unpacked(request, NULL);
             request = NULL;
         }
@@ -240,11 +240,11 @@ static Holdfast__V1__WatchRequest *decode(struct requests *requests, struct rpc_
 
 void watch_service_begin(void *context, struct rpc_call *call, struct bytes message)
 {
-    static const struct state_read_ops ops = {.answer = begin_answer, .failed = begin_failed};
+    static const struct state_read_ops ops = {.answer = on_read_ready, .failed = begin_failed};
     struct watches *watches = context;
     struct requests *requests = watches->requests;
-    int64_t ahead_ms;
-    Holdfast__V1__WatchRequest *request = decode(requests, call, message, &ahead_ms);
+    int64_t expiring_lead_ms;
+    Holdfast__V1__WatchRequest *request = decode(requests, call, message, &expiring_lead_ms);
     if (request == NULL) {
         return;
     }
@@ -257,7 +257,7 @@ void watch_service_begin(void *context, struct rpc_call *call, struct bytes mess
         .requests = requests,
         .call = call,
         .request = request,
-        .ahead_ms = ahead_ms,
+        .expiring_lead_ms = expiring_lead_ms,
     };
     if (!requests->core->is_fenced && core_read(requests->core, &watch->read)) {
         requests_flag_on_cancel(call, &watch->read.cancelled);
@@ -273,22 +273,22 @@ static void feed(struct watch *watch)
     struct watches *watches = watch->watches;
     struct error error = {0};
     switch (watch_feed(watch, &error)) {
-    case WATCH_FED_SOME:
-        watch_put(watch, &watches->reading);
+    case WATCH_HAS_MORE:
+        watch_move_to(watch, &watches->reading);
         break;
-    case WATCH_FED_ALL:
-        watch_put(watch, &watches->waiting);
+    case WATCH_CAUGHT_UP:
+        watch_move_to(watch, &watches->waiting);
         break;
     case WATCH_FULL:
-        watch_put(watch, &watches->full);
+        watch_move_to(watch, &watches->full);
         break;
     case WATCH_REFUSED:
         rpc_call_fail(watch->call, RPC_INVALID_ARGUMENT,
                       "position: invalid value; pass it exactly as Watch returned it");
         watch_free(watch);
         break;
-    case WATCH_GONE:
-        refuse_gone(watch);
+    case WATCH_PURGED:
+        refuse_purged(watch);
         watch_free(watch);
         break;
     case WATCH_FAILED:
@@ -320,7 +320,7 @@ void watch_service_run(struct watches *watches)
     if (watches->seen_index != core_applied_index(requests->core)) {
         watches->seen_index = core_applied_index(requests->core);
         while (!TAILQ_EMPTY(&watches->waiting)) {
-            watch_put(TAILQ_FIRST(&watches->waiting), &watches->reading);
+            watch_move_to(TAILQ_FIRST(&watches->waiting), &watches->reading);
         }
     }
     uint64_t begun_ns = uv_hrtime();
@@ -389,7 +389,7 @@ void watch_service_upkeep(struct watches *watches)
     for (struct watch *watch = TAILQ_FIRST(&watches->waiting); watch != NULL; watch = next) {
         next = TAILQ_NEXT(watch, link);
         if (watch_is_due(watch, now_ms)) {
-            watch_put(watch, &watches->reading);
+            watch_move_to(watch, &watches->reading);
         }
     }
 }

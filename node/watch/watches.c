@@ -23,7 +23,7 @@ void watches_close(struct watches *watches)
     buffer_free(&watches->event);
 }
 
-void watch_put(struct watch *watch, struct watch_list *list)
+void watch_move_to(struct watch *watch, struct watch_list *list)
 {
     if (watch->list != NULL) {
         TAILQ_REMOVE(watch->list, watch, link);
@@ -38,7 +38,7 @@ void watch_free(struct watch *watch)
 {
     if (watch->list != NULL) {
         watch->watches->count--;
-        watch_put(watch, NULL);
+        watch_move_to(watch, NULL);
     }
     holdfast__v1__watch_request__free_unpacked(watch->request, NULL);
     free(watch->expiring);

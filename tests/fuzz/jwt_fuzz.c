@@ -41,7 +41,7 @@ static enum jwt_outcome read_token(const struct jwk_set *set, struct bytes token
     struct error error = {0};
     enum jwt_outcome outcome = jwt_read(set, &rules, token, NOW_S, &claims, &error);
     demand((outcome == JWT_VALID) == (error.text[0] == '\0'));
-    demand(outcome != JWT_VALID || (claims.subject[0] != '\0' && claims.end_s > NOW_S &&
+    demand(outcome != JWT_VALID || (claims.subject[0] != '\0' && claims.expires_s > NOW_S &&
                                     claims.role_count <= LIMIT_JWT_ROLES));
     return outcome;
 }

@@ -220,7 +220,7 @@ static void what_can_not_be_looked_up_waits(void **state)
     struct error error;
     const struct ledger_command release = {.kind = LEDGER_RELEASE, .order_id = MINE};
     const struct ledger_command set = {.kind = LEDGER_SET_STOCK, .sku = TEXT("A1")};
-    assert_int_equal(scope_command(of_a, NEED_SELL, NULL, &release, &error), SCOPE_UNKNOWN_YET);
+    assert_int_equal(scope_command(of_a, NEED_SELL, NULL, &release, &error), SCOPE_UNAVAILABLE);
     assert_int_equal(scope_command(of_a, NEED_STOCK, NULL, &set, &error), SCOPE_WITHIN);
 }
 

@@ -125,9 +125,9 @@ static void test_a_second_line_is_told(void **state)
     assert_int_equal(read_text(BYTES_LITERAL("data = /d\nid = 1\nID = 2\n"), &options, &error),
                      OPTIONS_RUN);
     assert_int_equal(options.id, 1);
-    assert_int_equal(options.doubts.count, 1);
+    assert_int_equal(options.warnings.count, 1);
     assert_non_null(
-        strstr(options.doubts.items[0].text, ":3: duplicate option id is ignored; using line 2"));
+        strstr(options.warnings.items[0].text, ":3: duplicate option id is ignored; using line 2"));
     options_free(&options);
 }
 

@@ -178,7 +178,7 @@ static bool doubted(const char *const *flags)
     struct node_options options;
     struct error error;
     assert_int_equal(run(&options, &error, flags), OPTIONS_RUN);
-    bool found = options.doubts.count > 0;
+    bool found = options.warnings.count > 0;
     options_free(&options);
     return found;
 }

@@ -85,7 +85,7 @@ static void each_algorithm_is_taken(void **state)
         assert_string_equal(out.claims.subject, "bob");
         assert_int_equal(out.claims.role_count, 2);
         assert_string_equal(jwt_role(&out.claims, 1), "north");
-        assert_int_equal(out.claims.end_s, 2000000100 + JWT_MARGIN_S);
+        assert_int_equal(out.claims.expires_s, 2000000100 + JWT_MARGIN_S);
     }
 }
 
