@@ -29,14 +29,14 @@
 /* How long a rejection by the cluster is cached. */
 #define REJECTED_TTL_MS 1000
 /* Timeout of an identity lookup. */
-#define IDENTIFY_MS 3000
+#define IDENTIFY_TIMEOUT_MS 3000
 /* Maximum number of identity lookups in flight. */
 #define MAX_LOOKUPS 256
 /* While the cluster is unreachable, a previously authenticated caller is still accepted, unless its
  * cache entry expired more than this long ago. */
 #define OUTAGE_GRACE_MS 300000
 /* Maximum total size of the request messages that are waiting for an identity lookup. */
-#define LIMIT_HELD_BYTES (16u << 20)
+#define MAX_WAITING_BYTES (16u << 20)
 
 struct authenticator {
     struct authenticator_config config;
@@ -44,10 +44,11 @@ struct authenticator {
     struct caller_cache caller_cache;
     size_t lookups;       /* identity lookups in flight */
     size_t waiting_bytes; /* total size of the messages that wait for a lookup */
-    uint64_t warned_ms;   /* time of the last warning by warn_of_open_cluster; 0 if none */
+    uint64_t warned_ms; /* time of the last warning by warn_cluster_access_control_off; 0 if none */
     uv_async_t wake;
     uv_mutex_t lock;
-    struct cached_caller *answered; /* completed lookups, newest first; protected by `lock` */
+    struct cached_caller
+        *completed_lookups; /* completed lookups, newest first; protected by `lock` */
     void (*closed)(void *context);
     void *closed_context;
 };
@@ -55,10 +56,10 @@ struct authenticator {
 /* ---- audit log ---- */
 
 static const char *requested_path(const struct rpc_call *call,
-                                  const struct rpc_request_target *errand)
+                                  const struct rpc_request_target *target)
 {
-    return errand->method != SIZE_MAX ? rpc_call_path(call)
-           : errand->page != NULL     ? errand->page->path
+    return target->method != SIZE_MAX ? rpc_call_path(call)
+           : target->page != NULL     ? target->page->path
                                       : "no method";
 }
 
@@ -80,7 +81,7 @@ void authenticator_audit_denial(struct authenticator *authenticator, const struc
 {
     struct cached_caller *cached_caller = rpc_call_caller(call);
     if (status == RPC_UNAUTHENTICATED) {
-        cached_caller->until_ms = 0; /* the cached identity is no longer valid */
+        cached_caller->expires_ms = 0; /* the cached identity is no longer valid */
     }
     audit_denial(authenticator, call, rpc_call_path(call), status, why);
 }
@@ -88,7 +89,7 @@ void authenticator_audit_denial(struct authenticator *authenticator, const struc
 /* ---- results of identity lookups ---- */
 
 /* Warns the operator, at most once a minute, that the cluster's nodes have access control off. */
-static void warn_of_open_cluster(struct authenticator *authenticator, uint64_t now_ms)
+static void warn_cluster_access_control_off(struct authenticator *authenticator, uint64_t now_ms)
 {
     const uint64_t minute_ms = 60000;
     if (authenticator->warned_ms == 0 || now_ms - authenticator->warned_ms >= minute_ms) {
@@ -105,7 +106,7 @@ static void store_result(struct authenticator *authenticator, struct cached_call
                          const hf_identity *identity)
 {
     uint64_t now_ms = uv_now(authenticator->config.loop);
-    bool is_known = identity->verdict == HF_OK && identity->user[0] != '\0';
+    bool is_authenticated = identity->verdict == HF_OK && identity->user[0] != '\0';
     bool is_unreachable =
         identity->verdict == HF_UNREACHABLE || identity->verdict == HF_OUTCOME_UNKNOWN;
     cached_caller->has_result = true;
@@ -113,26 +114,26 @@ static void store_result(struct authenticator *authenticator, struct cached_call
         /* Keep accepting the caller. This is safe because no command can be executed anyway, and it
          * lets Prometheus scrape the metric that reports the outage. */
         cached_caller->status = RPC_OK;
-        cached_caller->until_ms = now_ms + ACCEPTED_TTL_MS;
+        cached_caller->expires_ms = now_ms + ACCEPTED_TTL_MS;
         return;
     }
-    cached_caller->status = is_known                                  ? RPC_OK
+    cached_caller->status = is_authenticated                          ? RPC_OK
                             : identity->verdict == HF_UNAUTHENTICATED ? RPC_UNAUTHENTICATED
                             : identity->verdict == HF_DENIED          ? RPC_PERMISSION_DENIED
                             : identity->verdict == HF_OVERLOADED      ? RPC_RESOURCE_EXHAUSTED
                                                                       : RPC_UNAVAILABLE;
     error_set(&cached_caller->why, "%s", identity->message);
-    if (is_known) {
+    if (is_authenticated) {
         snprintf(cached_caller->name, sizeof cached_caller->name, "%s", identity->user);
-        cached_caller->until_ms = now_ms + ACCEPTED_TTL_MS;
+        cached_caller->expires_ms = now_ms + ACCEPTED_TTL_MS;
     } else if (identity->verdict == HF_OK) {
         error_set(&cached_caller->why,
                   "this gateway cannot authenticate callers because access control "
                   "is off on the cluster's nodes. Ask the operator to turn it on");
-        warn_of_open_cluster(authenticator, now_ms);
+        warn_cluster_access_control_off(authenticator, now_ms);
     } else if (cached_caller->status == RPC_UNAUTHENTICATED ||
                cached_caller->status == RPC_PERMISSION_DENIED) {
-        cached_caller->until_ms = now_ms + REJECTED_TTL_MS;
+        cached_caller->expires_ms = now_ms + REJECTED_TTL_MS;
     }
 }
 
@@ -147,8 +148,8 @@ static void resume_call(struct authenticator *authenticator,
         rpc_call_set_not_overload(call);
         rpc_call_fail(call, cached_caller->status, "%s", cached_caller->why.text);
     } else if (message != NULL) {
-        authenticator->config.enter(authenticator->config.context, call, cached_caller->client,
-                                    *message);
+        authenticator->config.on_authenticated(authenticator->config.context, call,
+                                               cached_caller->client, *message);
     } else {
         rpc_call_admit(call);
     }
@@ -179,8 +180,8 @@ static void on_wake(uv_async_t *wake)
 {
     struct authenticator *authenticator = wake->data;
     uv_mutex_lock(&authenticator->lock);
-    struct cached_caller *cached_caller = authenticator->answered;
-    authenticator->answered = NULL;
+    struct cached_caller *cached_caller = authenticator->completed_lookups;
+    authenticator->completed_lookups = NULL;
     uv_mutex_unlock(&authenticator->lock);
     while (cached_caller != NULL) {
         struct cached_caller *next = cached_caller->next;
@@ -199,23 +200,23 @@ static void on_identity(void *user, hf_identity *identity)
     struct authenticator *authenticator = cached_caller->authenticator;
     cached_caller->identity = identity;
     uv_mutex_lock(&authenticator->lock);
-    cached_caller->next = authenticator->answered;
-    authenticator->answered = cached_caller;
+    cached_caller->next = authenticator->completed_lookups;
+    authenticator->completed_lookups = cached_caller;
     uv_async_send(&authenticator->wake);
     uv_mutex_unlock(&authenticator->lock);
 }
 
 static void start_lookup(struct authenticator *authenticator, struct cached_caller *cached_caller)
 {
-    const hf_call_options options = {.timeout_ms = IDENTIFY_MS};
+    const hf_call_options options = {.timeout_ms = IDENTIFY_TIMEOUT_MS};
     cached_caller->authenticator = authenticator;
     authenticator->lookups++;
     int refusal = hf_submit_identify(cached_caller->client, &options, on_identity,
                                      cached_caller_retain(cached_caller));
     if (refusal != 0) {
-        const hf_identity none = {
+        const hf_identity failed_identity = {
             .verdict = (hf_verdict)refusal, .message = hf_last_error(), .user = ""};
-        store_result(authenticator, cached_caller, &none);
+        store_result(authenticator, cached_caller, &failed_identity);
         authenticator->lookups--;
         cached_caller_release(cached_caller);
     }
@@ -242,7 +243,7 @@ static bool read_token(const struct authenticator *authenticator, const char *na
     return true;
 }
 
-static bool refuse(struct rpc_denial *denial, enum rpc_status status, const char *why)
+static bool set_denial(struct rpc_denial *denial, enum rpc_status status, const char *why)
 {
     denial->status = status;
     return error_set(&denial->why, "%s", why);
@@ -251,7 +252,7 @@ static bool refuse(struct rpc_denial *denial, enum rpc_status status, const char
 static bool was_recently_accepted(const struct cached_caller *cached_caller, uint64_t now_ms)
 {
     return cached_caller != NULL && cached_caller->status == RPC_OK &&
-           cached_caller->until_ms != 0 && now_ms < cached_caller->until_ms + OUTAGE_GRACE_MS;
+           cached_caller->expires_ms != 0 && now_ms < cached_caller->expires_ms + OUTAGE_GRACE_MS;
 }
 
 /* Adds the caller to the cache and starts an identity lookup. Returns NULL and fills in `denial` if
@@ -262,13 +263,13 @@ static struct cached_caller *add_caller(struct authenticator *authenticator, str
 {
     struct buffer token = {0};
     if (credentials->kind == CREDENTIALS_MALFORMED) {
-        refuse(denial, RPC_UNAUTHENTICATED,
-               "invalid authorization header. Use `authorization: Bearer TOKEN`");
+        set_denial(denial, RPC_UNAUTHENTICATED,
+                   "invalid authorization header. Use `authorization: Bearer TOKEN`");
         return NULL;
     }
     if (authenticator->lookups >= MAX_LOOKUPS) {
-        refuse(denial, RPC_RESOURCE_EXHAUSTED,
-               "too many new callers are being authenticated. Nothing was executed; try again");
+        set_denial(denial, RPC_RESOURCE_EXHAUSTED,
+                   "too many new callers are being authenticated. Nothing was executed; try again");
         rpc_call_set_retry_delay(call, 0);
         return NULL;
     }
@@ -305,17 +306,18 @@ static struct waiting_call *suspend_call(struct cached_caller *cached_caller, st
 }
 
 bool authenticator_admit(struct authenticator *authenticator, struct rpc_call *call,
-                         const struct rpc_request_target *errand, struct rpc_denial *denial)
+                         const struct rpc_request_target *target, struct rpc_denial *denial)
 {
     struct credentials credentials;
-    if (errand->is_health) {
+    if (target->is_health) {
         return true;
     }
     call_credentials_read(call, &credentials);
     uint64_t now_ms = uv_now(authenticator->config.loop);
     struct cached_caller *cached_caller =
         caller_cache_find(&authenticator->caller_cache, &credentials);
-    if (cached_caller == NULL || (cached_caller->has_result && now_ms >= cached_caller->until_ms)) {
+    if (cached_caller == NULL ||
+        (cached_caller->has_result && now_ms >= cached_caller->expires_ms)) {
         cached_caller = add_caller(authenticator, call, &credentials,
                                    was_recently_accepted(cached_caller, now_ms), denial);
     }
@@ -323,11 +325,11 @@ bool authenticator_admit(struct authenticator *authenticator, struct rpc_call *c
         rpc_call_set_caller(call, cached_caller_retain(cached_caller));
     }
     if (cached_caller != NULL && !cached_caller->has_result) {
-        if (errand->method != SIZE_MAX && !errand->is_refused) {
+        if (target->method != SIZE_MAX && !target->is_refused) {
             rpc_call_set_fallback_denial(call, &(struct rpc_denial){.status = RPC_OK});
             return true;
         }
-        (void)suspend_call(cached_caller, call, requested_path(call, errand));
+        (void)suspend_call(cached_caller, call, requested_path(call, target));
         denial->status = RPC_OK;
         return false;
     }
@@ -338,7 +340,7 @@ bool authenticator_admit(struct authenticator *authenticator, struct rpc_call *c
         denial->status = cached_caller->status;
         denial->why = cached_caller->why;
     }
-    audit_denial(authenticator, call, requested_path(call, errand), denial->status,
+    audit_denial(authenticator, call, requested_path(call, target), denial->status,
                  denial->why.text);
     return false;
 }
@@ -349,7 +351,7 @@ void authenticator_dispatch(struct authenticator *authenticator, struct rpc_call
     struct cached_caller *cached_caller = rpc_call_caller(call);
     if (cached_caller->has_result) {
         resume_call(authenticator, cached_caller, call, rpc_call_path(call), &message);
-    } else if (message.len > LIMIT_HELD_BYTES - authenticator->waiting_bytes) {
+    } else if (message.len > MAX_WAITING_BYTES - authenticator->waiting_bytes) {
         rpc_call_fail(
             call, RPC_RESOURCE_EXHAUSTED,
             "too many requests are waiting for authentication. Nothing was executed; try again");

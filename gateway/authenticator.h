@@ -5,7 +5,8 @@
  * - authenticator_admit runs when the request headers arrive. It accepts or rejects a caller whose
  * identity is cached. For any other caller, it asks the cluster to identify the credentials.
  * - authenticator_dispatch runs when the request message arrives. It waits for the cluster's answer
- * if necessary, and then invokes the `enter` callback with a client that acts as the caller.
+ * if necessary, and then invokes the `on_authenticated` callback with a client that acts as the
+ * caller.
  *
  * This module does not check roles. The node that executes a command authorizes it with the
  * caller's credentials, and records the caller in the history. The gateway only ensures that
@@ -35,7 +36,8 @@ struct authenticator_config {
     const char *audit_log; /* path of the audit log; NULL to use the main log */
     /* Called for each authenticated call. `message` is valid only during the callback. `client`
      * acts as the caller, and is valid until the call ends. */
-    void (*enter)(void *context, struct rpc_call *call, hf_client *client, struct bytes message);
+    void (*on_authenticated)(void *context, struct rpc_call *call, hf_client *client,
+                             struct bytes message);
     void (*changed)(void *context); /* called when authenticator_is_idle may have become true */
     void *context;
 };
@@ -49,9 +51,9 @@ struct authenticator *authenticator_open(const struct authenticator_config *conf
 /* Implements rpc_server_config.admit. The server's `let_go` callback must be cached_caller_release.
  */
 bool authenticator_admit(struct authenticator *authenticator, struct rpc_call *call,
-                         const struct rpc_request_target *errand, struct rpc_denial *denial);
-/* Passes a call to the `enter` callback once its caller is authenticated, and fails the call if the
- * caller is rejected. This is the RPC handler for all methods. */
+                         const struct rpc_request_target *target, struct rpc_denial *denial);
+/* Passes a call to the `on_authenticated` callback once its caller is authenticated, and fails the
+ * call if the caller is rejected. This is the RPC handler for all methods. */
 void authenticator_dispatch(struct authenticator *authenticator, struct rpc_call *call,
                             struct bytes message);
 

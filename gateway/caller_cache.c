@@ -56,7 +56,7 @@ static struct cached_caller **slot_of(struct caller_cache *caller_cache,
                                       const struct credentials *credentials)
 {
     struct hash128 hash = hash128_of_pair(credentials->text, bytes_of_string(credentials->address));
-    return &caller_cache->known[(hash.low + credentials->kind) % CALLER_CACHE_SLOTS];
+    return &caller_cache->slots[(hash.low + credentials->kind) % CALLER_CACHE_SLOTS];
 }
 
 struct cached_caller *caller_cache_find(struct caller_cache *caller_cache,
@@ -73,33 +73,33 @@ struct cached_caller *caller_cache_add(struct caller_cache *caller_cache,
                                        const struct credentials *credentials, const char *token,
                                        hf_client *client, struct error *error)
 {
-    struct cached_caller **place = slot_of(caller_cache, credentials);
-    hf_guest guest = HF_GUEST;
-    guest.token = token;
-    guest.address = credentials->address[0] != '\0' ? credentials->address : NULL;
-    hf_client *own = hf_client_for(client, &guest);
-    if (own == NULL) {
+    struct cached_caller **slot = slot_of(caller_cache, credentials);
+    hf_guest delegation = HF_GUEST;
+    delegation.token = token;
+    delegation.address = credentials->address[0] != '\0' ? credentials->address : NULL;
+    hf_client *delegated_client = hf_client_for(client, &delegation);
+    if (delegated_client == NULL) {
         error_set(error, "%s", hf_last_error());
         return NULL;
     }
     struct cached_caller *cached_caller = memory_zalloc(sizeof *cached_caller);
     cached_caller->references = 1; /* the table's reference */
     cached_caller->kind = credentials->kind;
-    cached_caller->client = own;
+    cached_caller->client = delegated_client;
     buffer_append_bytes(&cached_caller->credentials, credentials->text);
     snprintf(cached_caller->address, sizeof cached_caller->address, "%s", credentials->address);
     if (credentials->kind == CREDENTIALS_CERTIFICATE) {
         snprintf(cached_caller->name, sizeof cached_caller->name, "%s", credentials->name);
     }
-    cached_caller_release(*place);
-    *place = cached_caller;
+    cached_caller_release(*slot);
+    *slot = cached_caller;
     return cached_caller;
 }
 
 void caller_cache_clear(struct caller_cache *caller_cache)
 {
     for (size_t i = 0; i < CALLER_CACHE_SLOTS; i++) {
-        cached_caller_release(caller_cache->known[i]);
-        caller_cache->known[i] = NULL;
+        cached_caller_release(caller_cache->slots[i]);
+        caller_cache->slots[i] = NULL;
     }
 }

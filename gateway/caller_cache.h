@@ -65,7 +65,7 @@ struct cached_caller {
     enum rpc_status status; /* RPC_OK if the caller is accepted */
     struct error why;
     char name[LIMIT_ID_BYTES + 1]; /* user or certificate name; "" if unknown */
-    uint64_t until_ms;
+    uint64_t expires_ms;
     bool was_accepted; /* the caller was recently accepted, before this lookup */
     struct waiting_call *waiting;
     /* Used by authenticator.c to pass the result of the lookup to the event-loop thread */
@@ -76,7 +76,7 @@ struct cached_caller {
 
 struct caller_cache {
     struct cached_caller
-        *known[CALLER_CACHE_SLOTS]; /* indexed by a hash of credentials and address */
+        *slots[CALLER_CACHE_SLOTS]; /* indexed by a hash of credentials and address */
 };
 
 /* Returns the entry for these credentials, even if its result has expired. Returns NULL if there is

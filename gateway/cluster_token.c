@@ -29,7 +29,7 @@ const char *token_text(struct buffer *text)
     return (const char *)trimmed.data;
 }
 
-static bool use(struct cluster_token *token, struct buffer *text, struct error *error)
+static bool apply_token(struct cluster_token *token, struct buffer *text, struct error *error)
 {
     return hf_client_set_token(token->client, token_text(text)) == HF_OK ||
            error_set(error, "%s: %s", token->file.path, hf_last_error());
@@ -40,21 +40,21 @@ bool cluster_token_open(struct cluster_token *token, hf_client *client, const ch
 {
     struct buffer text = {0};
     *token = (struct cluster_token){.file.path = path, .client = client};
-    bool good = path == NULL || (watched_file_read(&token->file, TOKEN_FILE_BYTES, &text, error) &&
-                                 use(token, &text, error));
+    bool ok = path == NULL || (watched_file_read(&token->file, TOKEN_FILE_BYTES, &text, error) &&
+                               apply_token(token, &text, error));
     buffer_free(&text);
-    return good;
+    return ok;
 }
 
 void cluster_token_refresh(struct cluster_token *token, uint64_t now_ms)
 {
     struct buffer text = {0};
     struct error why;
-    enum watched_file_status news =
+    enum watched_file_status file_status =
         watched_file_poll(&token->file, now_ms, TOKEN_FILE_BYTES, &text, &why);
-    if (news == WATCHED_FILE_CHANGED && use(token, &text, &why)) {
+    if (file_status == WATCHED_FILE_CHANGED && apply_token(token, &text, &why)) {
         log_info("token", LOG_TEXT("message", "loaded a new token"));
-    } else if (news != WATCHED_FILE_UNCHANGED) {
+    } else if (file_status != WATCHED_FILE_UNCHANGED) {
         error_wrap(&why, "cannot load the new token; keeping the previous one");
         log_warning("token", LOG_TEXT("message", why.text));
     }

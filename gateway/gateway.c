@@ -63,14 +63,15 @@ struct gateway {
     /* Shutdown */
     enum gateway_state state;
     bool server_closed;
-    int handles;
+    int pending_closes;
     void (*stopped)(void *context);
     void *context;
 };
 
 /* ---- calls ---- */
 
-static void enter(void *context, struct rpc_call *call, hf_client *client, struct bytes message)
+static void on_authenticated(void *context, struct rpc_call *call, hf_client *client,
+                             struct bytes message)
 {
     struct gateway *gateway = context;
     const struct job_method *method = &gateway->methods[rpc_call_method(call)];
@@ -83,15 +84,15 @@ static void on_call(void *context, struct rpc_call *call, struct bytes message)
     if (gateway->authenticator != NULL) {
         authenticator_dispatch(gateway->authenticator, call, message);
     } else {
-        enter(gateway, call, gateway->client, message);
+        on_authenticated(gateway, call, gateway->client, message);
     }
 }
 
-static bool admit(void *context, struct rpc_call *call, const struct rpc_request_target *errand,
+static bool admit(void *context, struct rpc_call *call, const struct rpc_request_target *target,
                   struct rpc_denial *denial)
 {
     const struct gateway *gateway = context;
-    return authenticator_admit(gateway->authenticator, call, errand, denial);
+    return authenticator_admit(gateway->authenticator, call, target, denial);
 }
 
 static void on_refused(void *context, const struct rpc_call *call, enum rpc_status status,
@@ -114,7 +115,7 @@ static void set_serving(struct gateway *gateway, bool serving)
 }
 
 /* Receives the result of a health probe. Runs on libholdfast's thread. */
-static void on_stocks(void *user, hf_stock_list *list)
+static void on_probe_result(void *user, hf_stock_list *list)
 {
     struct gateway *gateway = user;
     gateway->is_reachable = list->verdict == HF_OK;
@@ -154,7 +155,7 @@ static void on_probed(uv_async_t *probed)
 
 /* ---- periodic work ---- */
 
-static void on_probe_due(uv_timer_t *timer)
+static void on_tick(uv_timer_t *timer)
 {
     struct gateway *gateway = timer->data;
     cluster_token_refresh(&gateway->token, uv_now(gateway->loop));
@@ -168,7 +169,7 @@ static void on_probe_due(uv_timer_t *timer)
     }
     if (!gateway->is_probing) {
         gateway->is_probing =
-            hf_submit_get_stocks(gateway->client, &key, 1, &options, on_stocks, gateway) == 0;
+            hf_submit_get_stocks(gateway->client, &key, 1, &options, on_probe_result, gateway) == 0;
     }
 }
 
@@ -180,14 +181,14 @@ static void *begin_trace(void *context, struct rpc_call *call)
     return traces_begin(gateway->tracer, call);
 }
 
-static void leave_trace(void *context, void *trace)
+static void clear_log_trace(void *context, void *trace)
 {
     (void)context;
     (void)trace;
     log_set_trace(NULL);
 }
 
-static void note_answer(void *context, void *trace, const struct rpc_call_outcome *outcome)
+static void on_call_answered(void *context, void *trace, const struct rpc_call_outcome *outcome)
 {
     (void)context;
     traces_answered(trace, outcome->status);
@@ -199,8 +200,10 @@ static void end_trace(void *context, void *trace)
     traces_end(gateway->tracer, trace);
 }
 
-static const struct rpc_call_tracer call_tracer = {
-    .begin = begin_trace, .returned = leave_trace, .answered = note_answer, .end = end_trace};
+static const struct rpc_call_tracer call_tracer = {.begin = begin_trace,
+                                                   .returned = clear_log_trace,
+                                                   .answered = on_call_answered,
+                                                   .end = end_trace};
 
 /* ---- metrics ---- */
 
@@ -250,10 +253,10 @@ static void free_gateway(struct gateway *gateway)
 }
 
 /* Called once for each part that has finished closing. The last call frees the gateway. */
-static void free_when_closed(void *closing)
+static void on_part_closed(void *closing)
 {
     struct gateway *gateway = closing;
-    if (--gateway->handles == 0) {
+    if (--gateway->pending_closes == 0) {
         void (*stopped)(void *context) = gateway->stopped;
         void *context = gateway->context;
         free_gateway(gateway);
@@ -263,13 +266,13 @@ static void free_when_closed(void *closing)
 
 static void on_handle_closed(uv_handle_t *handle)
 {
-    free_when_closed(handle->data);
+    on_part_closed(handle->data);
 }
 
 static void on_jobs_closed(uv_handle_t *handle)
 {
     const struct jobs *jobs = handle->data;
-    free_when_closed(jobs->owner.context);
+    on_part_closed(jobs->owner.context);
 }
 
 static void finish_stop_if_idle(void *context)
@@ -281,18 +284,18 @@ static void finish_stop_if_idle(void *context)
         return;
     }
     gateway->state = GATEWAY_CLOSED;
-    gateway->handles = 4;
+    gateway->pending_closes = 4;
     /* Close the callers' delegated clients before their parent, gateway->client. */
     if (gateway->authenticator != NULL) {
-        gateway->handles++;
-        authenticator_close(gateway->authenticator, free_when_closed, gateway);
+        gateway->pending_closes++;
+        authenticator_close(gateway->authenticator, on_part_closed, gateway);
     }
     /* The only request that can still be in flight is a health probe. */
     hf_client_close(gateway->client);
     uv_close((uv_handle_t *)&gateway->timer, on_handle_closed);
     uv_close((uv_handle_t *)&gateway->probed, on_handle_closed);
     jobs_close(&gateway->jobs, on_jobs_closed);
-    tracer_close(gateway->tracer, free_when_closed, gateway);
+    tracer_close(gateway->tracer, on_part_closed, gateway);
 }
 
 static void on_server_closed(void *context)
@@ -323,7 +326,7 @@ static void on_drained(void *context)
     close_server(context);
 }
 
-static void on_drain_due(uv_timer_t *timer)
+static void on_drain_timeout(uv_timer_t *timer)
 {
     close_server(timer->data);
 }
@@ -341,7 +344,7 @@ void gateway_stop(struct gateway *gateway, void (*stopped)(void *context), void 
     if (gateway->queues != NULL) {
         queues_stop(gateway->queues);
     }
-    uv_timer_start(&gateway->timer, on_drain_due, GATEWAY_DRAIN_MS, 0);
+    uv_timer_start(&gateway->timer, on_drain_timeout, GATEWAY_DRAIN_MS, 0);
     rpc_server_drain(gateway->server, on_drained, gateway);
 }
 
@@ -398,7 +401,7 @@ static struct authenticator_config authenticator_config_of(struct gateway *gatew
         .client = gateway->client,
         .tokens = options->client_tokens,
         .audit_log = options->audit_log,
-        .enter = enter,
+        .on_authenticated = on_authenticated,
         .changed = finish_stop_if_idle,
         .context = gateway,
     };
@@ -409,9 +412,9 @@ bool gateway_check(const struct gateway_options *options, struct error *error)
     struct tls_context *tls = NULL;
     hf_client *client = cluster_client_open(options, error);
     hf_client_close(client);
-    bool has_tls = client != NULL && gateway_tls_open(options, &tls, error);
+    bool tls_ok = client != NULL && gateway_tls_open(options, &tls, error);
     tls_context_free(tls);
-    return has_tls && authenticator_check(options->client_tokens, options->audit_log, error) &&
+    return tls_ok && authenticator_check(options->client_tokens, options->audit_log, error) &&
            listening_check(options->address, error) &&
            (options->log_file == NULL || log_file_check(options->log_file, error));
 }
@@ -467,7 +470,7 @@ struct gateway *gateway_start(uv_loop_t *loop, const struct gateway_options *opt
     gateway->probed.data = gateway;
     int status = uv_timer_init(loop, &gateway->timer) +
                  uv_async_init(loop, &gateway->probed, on_probed) +
-                 uv_timer_start(&gateway->timer, on_probe_due, 0, GATEWAY_PROBE_MS);
+                 uv_timer_start(&gateway->timer, on_tick, 0, GATEWAY_PROBE_MS);
     assert(status == 0);
     (void)status;
     set_serving(gateway, false); /* until the first probe succeeds */

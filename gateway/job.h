@@ -71,10 +71,10 @@ const hf_call_options *job_options(struct job *job);
 
 /* Sets the command's trace id, and the request id by which the ledger recognizes a retry:
  * - If the call has an Idempotency-Key header, the request id is job_key.
- * - Otherwise, if `step` is not NULL, the request id is derived from `step`, the order id and the
- *   lines. An identical call within a day then gets the original result.
+ * - Otherwise, if `operation` is not NULL, the request id is derived from `operation`, the order id
+ * and the lines. An identical call within a day then gets the original result.
  * - Otherwise no request id is set, and a second call counts as a new request. */
-void job_set_request_id(struct job *job, hf_command *command, const char *step);
+void job_set_request_id(struct job *job, hf_command *command, const char *operation);
 
 /* Applies the call's occurred-at header, if any, to the request. job_send does this itself. Fails
  * the job and returns false if the header is invalid or does not apply to the command. */

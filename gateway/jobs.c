@@ -115,23 +115,24 @@ static struct hash128 hash_lines(const hf_command *command, struct hash128 hash)
         char numbers[64];
         int len = snprintf(numbers, sizeof numbers, "%u %lld", line->warehouse,
                            (long long)line->quantity);
-        struct hash128 of_line =
+        struct hash128 line_hash =
             hash128_of_pair(bytes_of_string(line->sku), bytes_of(numbers, (size_t)len));
-        hash = hash128_add(hash, of_line); /* independent of the order of the lines */
+        hash = hash128_add(hash, line_hash); /* independent of the order of the lines */
     }
     return hash;
 }
 
-void job_set_request_id(struct job *job, hf_command *command, const char *step)
+void job_set_request_id(struct job *job, hf_command *command, const char *operation)
 {
     const char *key = job_key(job);
     command->trace_id = job->trace_parent[0] != '\0' ? job->trace_parent : NULL;
     if (key != NULL) {
         command->request_id = key;
-    } else if (step != NULL) {
-        struct hash128 hash = hash_lines(
-            command, hash128_of_pair(bytes_of_string(step), bytes_of_string(command->order_id)));
-        command->request_id = job_text(job, "%s-%016llx%016llx", step,
+    } else if (operation != NULL) {
+        struct hash128 hash =
+            hash_lines(command, hash128_of_pair(bytes_of_string(operation),
+                                                bytes_of_string(command->order_id)));
+        command->request_id = job_text(job, "%s-%016llx%016llx", operation,
                                        (unsigned long long)hash.high, (unsigned long long)hash.low);
     } else {
         return;
@@ -247,12 +248,12 @@ static void on_results(void *user, hf_results *results)
  * says "SKU", a term that the shop's requests do not use. */
 static bool refuse_empty_sku(struct job *job, const char *sku)
 {
-    bool is_nameless = sku != NULL && *sku == '\0';
-    if (is_nameless) {
+    bool is_empty = sku != NULL && *sku == '\0';
+    if (is_empty) {
         job_fail(job, RPC_INVALID_ARGUMENT,
                  "the product id is missing. Check the name of the field in the request");
     }
-    return is_nameless;
+    return is_empty;
 }
 
 static bool refuse_empty_skus(struct job *job, const hf_command *command)
@@ -286,18 +287,18 @@ bool job_apply_occurred_at(struct job *job, hf_request *request)
 void job_send(struct job *job, const hf_request *requests, size_t count, job_answer answer)
 {
     assert(!job->method->method->is_blocking);
-    hf_request *sent = job_alloc(job, count * sizeof *sent);
+    hf_request *copies = job_alloc(job, count * sizeof *copies);
     for (size_t i = 0; i < count; i++) {
-        sent[i] = requests[i];
+        copies[i] = requests[i];
         if (job->trace_parent[0] != '\0') {
-            sent[i].command.trace_id = job->trace_parent;
+            copies[i].command.trace_id = job->trace_parent;
         }
-        if (refuse_empty_skus(job, &sent[i].command) || !job_apply_occurred_at(job, &sent[i])) {
+        if (refuse_empty_skus(job, &copies[i].command) || !job_apply_occurred_at(job, &copies[i])) {
             return;
         }
     }
     job->answer = answer;
-    int refusal = hf_submit_requests(job->client, sent, count, job_options(job), on_results, job);
+    int refusal = hf_submit_requests(job->client, copies, count, job_options(job), on_results, job);
     if (refusal != 0) {
         job_refuse(job, (hf_verdict)refusal, hf_last_error());
     }
@@ -380,10 +381,10 @@ void jobs_begin(struct jobs *jobs, struct rpc_call *call, const struct job_metho
                       method->input->name);
         return;
     }
-    const ProtobufCFieldDescriptor *cut = message_find_nul_string(method->input, message);
-    if (cut != NULL) {
+    const ProtobufCFieldDescriptor *nul_field = message_find_nul_string(method->input, message);
+    if (nul_field != NULL) {
         protobuf_c_message_free_unpacked(input, NULL);
-        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s contains a NUL character", cut->name);
+        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s contains a NUL character", nul_field->name);
         return;
     }
     struct job *job = memory_zalloc(sizeof *job);

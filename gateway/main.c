@@ -45,20 +45,20 @@ static void on_reload(void *context)
     gateway_reload(daemon->gateway, daemon->options, daemon->argc, daemon->argv);
 }
 
-static int check(struct gateway_options *options)
+static int check_config(struct gateway_options *options)
 {
     struct error error;
-    bool is_good = gateway_check(options, &error);
-    if (is_good) {
+    bool ok = gateway_check(options, &error);
+    if (ok) {
         raw_options_print(&options->raw_options);
     } else {
         log_error("start", LOG_TEXT("message", error.text));
     }
     gateway_options_free(options);
-    return is_good ? 0 : 1;
+    return ok ? 0 : 1;
 }
 
-static void warn_if_open(const struct gateway_options *options)
+static void warn_if_unprotected(const struct gateway_options *options)
 {
     const char *warning = NULL;
     if (!options->access && options->client_ca == NULL) {
@@ -86,7 +86,7 @@ static void run(struct gateway_options *options, int argc, char **argv)
     log_info("started", LOG_TEXT("address", options->address),
              LOG_NUMBER("port", gateway_port(daemon.gateway)),
              LOG_TEXT("endpoints", options->endpoints), LOG_TEXT("version", HOLDFAST_VERSION));
-    warn_if_open(options);
+    warn_if_unprotected(options);
     service_manager_notify(SERVICE_READY);
     uv_run(&loop, UV_RUN_DEFAULT);
     if (uv_loop_close(&loop) != 0) {
@@ -113,11 +113,11 @@ int main(int argc, char **argv)
         break;
     }
     log_configure(options.log_level, 0);
-    for (size_t i = 0; i < options.doubts.count; i++) {
-        log_warning("options", LOG_TEXT("message", options.doubts.items[i].text));
+    for (size_t i = 0; i < options.warnings.count; i++) {
+        log_warning("options", LOG_TEXT("message", options.warnings.items[i].text));
     }
     if (options.raw_options.only_check) {
-        return check(&options);
+        return check_config(&options);
     }
     if (!log_file_open(options.log_file, &error)) {
         log_fatal("start", error.text);

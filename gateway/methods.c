@@ -30,16 +30,16 @@ static size_t count_methods(void)
     return count;
 }
 
-struct rpc_method *methods_make(rpc_handler handler, struct job_method **about, size_t *count)
+struct rpc_method *methods_make(rpc_handler handler, struct job_method **job_methods, size_t *count)
 {
     size_t capacity = count_methods();
     struct rpc_method *methods = memory_zalloc(capacity * sizeof *methods);
-    *about = memory_zalloc(capacity * sizeof **about);
+    *job_methods = memory_zalloc(capacity * sizeof **job_methods);
     *count = 0;
     for (size_t i = 0; i < service_count; i++) {
         const ProtobufCServiceDescriptor *descriptor = services[i]->descriptor;
         for (unsigned k = 0; k < descriptor->n_methods; k++) {
-            struct job_method *method = &(*about)[*count];
+            struct job_method *method = &(*job_methods)[*count];
             method->method = method_of(services[i], descriptor->methods[k].name);
             method->input = descriptor->methods[k].input;
             int len = snprintf(method->path, sizeof method->path, "/%s/%s", descriptor->name,

@@ -5,9 +5,10 @@
 #include "jobs.h"
 
 /* Returns the table of all methods, each with `handler` as its RPC handler. Also allocates a
- * parallel array and stores it through `about`. That array holds the method paths, so it must
+ * parallel array and stores it through `job_methods`. That array holds the method paths, so it must
  * outlive the server. The caller frees both arrays. */
-struct rpc_method *methods_make(rpc_handler handler, struct job_method **about, size_t *count);
+struct rpc_method *methods_make(rpc_handler handler, struct job_method **job_methods,
+                                size_t *count);
 /* Returns the additional HTTP routes of all services. The caller frees the array. */
 struct rpc_route *methods_make_routes(size_t *count);
 

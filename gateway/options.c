@@ -184,8 +184,8 @@ static const struct option_list list = {
     .config = OPTION_CONFIG,
 };
 
-static bool take_address(struct gateway_options *options, struct raw_options *raw_options,
-                         struct error *error)
+static bool parse_address(struct gateway_options *options, struct raw_options *raw_options,
+                          struct error *error)
 {
     struct address address;
     raw_options_set_default(raw_options, OPTION_ADDRESS, DEFAULT_GATEWAY_ADDRESS, "default");
@@ -201,8 +201,8 @@ static bool take_address(struct gateway_options *options, struct raw_options *ra
 
 /* Parses an option that has two possible values, and sets *is_first if the value is `first`. Leaves
  * *is_first unchanged if the option is not set. */
-static bool take_choice(const struct raw_options *raw_options, int option, const char *first,
-                        const char *second, bool *is_first, struct error *error)
+static bool parse_choice(const struct raw_options *raw_options, int option, const char *first,
+                         const char *second, bool *is_first, struct error *error)
 {
     const char *text = raw_options->value[option];
     if (text == NULL) {
@@ -214,16 +214,17 @@ static bool take_choice(const struct raw_options *raw_options, int option, const
                      text, first, second);
 }
 
-static bool take_access(struct gateway_options *options, const struct raw_options *raw_options,
-                        struct error *error)
+static bool parse_access(struct gateway_options *options, const struct raw_options *raw_options,
+                         struct error *error)
 {
-    static const enum option_name others[] = {OPTION_CLIENT_TOKENS, OPTION_AUDIT_LOG};
-    if (!take_choice(raw_options, OPTION_ACCESS, "on", "off", &options->access, error)) {
+    static const enum option_name dependent_options[] = {OPTION_CLIENT_TOKENS, OPTION_AUDIT_LOG};
+    if (!parse_choice(raw_options, OPTION_ACCESS, "on", "off", &options->access, error)) {
         return false;
     }
-    for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
-        if (!options->access && raw_options->value[others[i]] != NULL) {
-            return error_set(error, "%s requires --access on", raw_options->where[others[i]]);
+    for (size_t i = 0; i < sizeof dependent_options / sizeof *dependent_options; i++) {
+        if (!options->access && raw_options->value[dependent_options[i]] != NULL) {
+            return error_set(error, "%s requires --access on",
+                             raw_options->where[dependent_options[i]]);
         }
     }
     options->client_tokens = raw_options_copy(raw_options, OPTION_CLIENT_TOKENS);
@@ -232,22 +233,22 @@ static bool take_access(struct gateway_options *options, const struct raw_option
            error_set(error, "%s requires --client-ca", raw_options->where[OPTION_CLIENT_TOKENS]);
 }
 
-static bool take_own_tls(struct gateway_options *options, struct raw_options *raw_options,
-                         struct error *error)
+static bool parse_server_tls(struct gateway_options *options, struct raw_options *raw_options,
+                             struct error *error)
 {
-    static const char *const steps[] = {"off", "accept", "require"};
-    raw_options_set_default(raw_options, OPTION_TLS, steps[0], "default");
-    const char *step = raw_options->value[OPTION_TLS];
-    while (options->tls <= GATEWAY_TLS_REQUIRE && strcasecmp(step, steps[options->tls]) != 0) {
+    static const char *const modes[] = {"off", "accept", "require"};
+    raw_options_set_default(raw_options, OPTION_TLS, modes[0], "default");
+    const char *mode = raw_options->value[OPTION_TLS];
+    while (options->tls <= GATEWAY_TLS_REQUIRE && strcasecmp(mode, modes[options->tls]) != 0) {
         options->tls++;
     }
     if (options->tls > GATEWAY_TLS_REQUIRE) {
         return error_set(error, "%s: invalid value '%s'. Use off, accept or require",
-                         raw_options->where[OPTION_TLS], step);
+                         raw_options->where[OPTION_TLS], mode);
     }
     options->client_ca = raw_options_copy(raw_options, OPTION_CLIENT_CA);
-    if (!take_choice(raw_options, OPTION_CLIENT_CERTS, "none", "require",
-                     &options->is_client_cert_optional, error)) {
+    if (!parse_choice(raw_options, OPTION_CLIENT_CERTS, "none", "require",
+                      &options->is_client_cert_optional, error)) {
         return false;
     }
     if (options->client_ca == NULL && raw_options->value[OPTION_CLIENT_CERTS] != NULL) {
@@ -264,11 +265,11 @@ static bool take_own_tls(struct gateway_options *options, struct raw_options *ra
            error_set(error,
                      "%s %s requires --server-cert and --server-key. Create them with: holdfast "
                      "cert gateway HOST",
-                     raw_options->where[OPTION_TLS], step);
+                     raw_options->where[OPTION_TLS], mode);
 }
 
-static bool take_tls(struct gateway_options *options, const struct raw_options *raw_options,
-                     struct error *error)
+static bool parse_cluster_credentials(struct gateway_options *options,
+                                      const struct raw_options *raw_options, struct error *error)
 {
     options->tls_ca = raw_options_copy(raw_options, OPTION_TLS_CA);
     options->tls_cert = raw_options_copy(raw_options, OPTION_TLS_CERT);
@@ -289,8 +290,8 @@ static bool check_exchange(const struct raw_options *raw_options, int option, st
                      LIMIT_ID_BYTES);
 }
 
-static bool take_format(struct queue_options *queues, struct raw_options *raw_options,
-                        struct error *error)
+static bool parse_publish_format(struct queue_options *queues, struct raw_options *raw_options,
+                                 struct error *error)
 {
     const char *format = raw_options->value[OPTION_PUBLISH_FORMAT];
     queues->cloud_events = format != NULL && strcasecmp(format, "cloudevents") == 0;
@@ -302,8 +303,8 @@ static bool take_format(struct queue_options *queues, struct raw_options *raw_op
     return true;
 }
 
-static bool take_broker_tls(struct broker_address *broker, const struct raw_options *raw_options,
-                            struct error *error)
+static bool parse_broker_tls(struct broker_address *broker, const struct raw_options *raw_options,
+                             struct error *error)
 {
     static const enum option_name files[] = {OPTION_BROKER_CA, OPTION_BROKER_CERT,
                                              OPTION_BROKER_KEY};
@@ -332,39 +333,39 @@ static bool take_broker_tls(struct broker_address *broker, const struct raw_opti
            error_set(error, "--broker-cert and --broker-key must be used together");
 }
 
-static char *own_queue(const char *exchange, const char *what)
+static char *make_queue_name(const char *exchange, const char *suffix)
 {
     struct buffer name = {0};
-    buffer_printf(&name, "%s.%s", exchange, what);
+    buffer_printf(&name, "%s.%s", exchange, suffix);
     buffer_append(&name, "", 1);
     return (char *)name.data;
 }
 
-static bool take_queues(struct queue_options *queues, struct raw_options *raw_options,
-                        struct error *error)
+static bool parse_queue_options(struct queue_options *queues, struct raw_options *raw_options,
+                                struct error *error)
 {
     const char *url = raw_options->value[OPTION_BROKER_URL];
     raw_options_set_default(raw_options, OPTION_PUBLISH_TO, DEFAULT_EXCHANGE, "default");
     queues->events_exchange = raw_options_copy(raw_options, OPTION_EVENTS_FROM);
     queues->exchange = memory_strdup(raw_options->value[OPTION_PUBLISH_TO]);
-    queues->events_queue = own_queue(queues->exchange, "events");
-    queues->dead_letter_queue = own_queue(queues->exchange, "unreadable");
-    queues->position_queue = own_queue(queues->exchange, "position");
+    queues->events_queue = make_queue_name(queues->exchange, "events");
+    queues->dead_letter_queue = make_queue_name(queues->exchange, "unreadable");
+    queues->position_queue = make_queue_name(queues->exchange, "position");
     if (url != NULL) {
         queues->broker = broker_address_parse(url, error);
         if (queues->broker == NULL) {
             return error_wrap(error, "%s", raw_options->where[OPTION_BROKER_URL]);
         }
     }
-    return take_broker_tls(queues->broker, raw_options, error) &&
+    return parse_broker_tls(queues->broker, raw_options, error) &&
            check_exchange(raw_options, OPTION_EVENTS_FROM, error) &&
            check_exchange(raw_options, OPTION_PUBLISH_TO, error) &&
-           take_format(queues, raw_options, error) &&
+           parse_publish_format(queues, raw_options, error) &&
            event_rows_read(&queues->events, raw_options->value[OPTION_EVENTS], error);
 }
 
-static bool take_all(struct gateway_options *options, struct raw_options *raw_options,
-                     struct error *error)
+static bool parse_all(struct gateway_options *options, struct raw_options *raw_options,
+                      struct error *error)
 {
     raw_options_set_default(raw_options, OPTION_ENDPOINTS, DEFAULT_CLIENT_ADDRESS, "default");
     options->endpoints =
@@ -374,11 +375,13 @@ static bool take_all(struct gateway_options *options, struct raw_options *raw_op
                              &options->log_file, error) &&
            trace_options_parse(raw_options, OPTION_TRACE_TO, OPTION_TRACE_SAMPLE,
                                &options->trace_to, &options->trace_sample, error) &&
-           take_address(options, raw_options, error) && take_own_tls(options, raw_options, error) &&
-           take_access(options, raw_options, error) && take_tls(options, raw_options, error) &&
-           take_choice(raw_options, OPTION_LEADER_HINTS, "on", "off", &options->leader_hints,
-                       error) &&
-           take_queues(&options->queues, raw_options, error);
+           parse_address(options, raw_options, error) &&
+           parse_server_tls(options, raw_options, error) &&
+           parse_access(options, raw_options, error) &&
+           parse_cluster_credentials(options, raw_options, error) &&
+           parse_choice(raw_options, OPTION_LEADER_HINTS, "on", "off", &options->leader_hints,
+                        error) &&
+           parse_queue_options(&options->queues, raw_options, error);
 }
 
 enum options_outcome gateway_options_read(struct gateway_options *options, int argc, char **argv,
@@ -387,8 +390,8 @@ enum options_outcome gateway_options_read(struct gateway_options *options, int a
     *options = (struct gateway_options){0};
     struct raw_options *raw_options = &options->raw_options;
     enum options_outcome outcome =
-        raw_options_read(raw_options, &list, &options->doubts, argc, argv, error);
-    if (outcome == OPTIONS_RUN && !take_all(options, raw_options, error)) {
+        raw_options_read(raw_options, &list, &options->warnings, argc, argv, error);
+    if (outcome == OPTIONS_RUN && !parse_all(options, raw_options, error)) {
         outcome = OPTIONS_REFUSED;
     }
     return outcome;

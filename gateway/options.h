@@ -35,7 +35,7 @@ struct gateway_options {
     char *trace_to; /* NULL if tracing is off */
     double trace_sample;
     struct queue_options queues;
-    struct option_warnings doubts;
+    struct option_warnings warnings;
     struct raw_options raw_options; /* the raw value and the source of each option */
 };
 

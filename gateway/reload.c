@@ -26,7 +26,7 @@ void gateway_reload(struct gateway *gateway, struct gateway_options *options, in
         options->log_level = fresh.log_level;
         log_configure(options->log_level, 0);
         gateway_apply_options(gateway, options);
-        reload_report(&options->raw_options, &fresh.raw_options, &fresh.doubts);
+        reload_report(&options->raw_options, &fresh.raw_options, &fresh.warnings);
     } else {
         reload_refuse(options->log_file, &error);
     }

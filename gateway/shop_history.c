@@ -7,7 +7,7 @@
 
 #include "base/limits.h"
 
-#define SUB_PER_ENTRY 100000 /* greater than the number of changes in any log entry */
+#define IDS_PER_LOG_ENTRY 100000 /* greater than the number of changes in any log entry */
 
 /* Returns false for history rows that change neither on_hand nor reserved: alerts, order
  * confirmations and changes of condition (marks). */
@@ -32,15 +32,16 @@ enum shop_change shop_change_of(const hf_history_row *row, int64_t *units)
 
 int64_t shop_change_id(const hf_history_row *row)
 {
-    return (int64_t)row->log_index * SUB_PER_ENTRY + row->sub;
+    return (int64_t)row->log_index * IDS_PER_LOG_ENTRY + row->sub;
 }
 
 static bool count_changes(struct job *job, const hf_history_filter *filter, int64_t *total)
 {
-    hf_history_filter of_all = *filter;
+    hf_history_filter sum_filter = *filter;
     hf_history_sums *sums;
-    of_all.newest_first = false;
-    hf_verdict verdict = hf_sum_history(job_client(job), &of_all, 0, NULL, job_options(job), &sums);
+    sum_filter.newest_first = false;
+    hf_verdict verdict =
+        hf_sum_history(job_client(job), &sum_filter, 0, NULL, job_options(job), &sums);
     *total = 0;
     for (size_t i = 0; verdict == HF_OK && i < sums->count; i++) {
         for (size_t k = 0; k < sums->items[i].kind_count; k++) {
@@ -55,60 +56,60 @@ static bool count_changes(struct job *job, const hf_history_filter *filter, int6
     return verdict == HF_OK;
 }
 
-/* Appends rows from `part` until the history has `wanted` rows. First skips *skip changes, and
- * decrements *skip accordingly. Returns true if any row was appended. */
-static bool take_rows(struct shop_history *history, const hf_history *part, size_t *skip,
-                      size_t wanted)
+/* Appends rows from `ledger_page` until the history has `wanted` rows. First skips *skip changes,
+ * and decrements *skip accordingly. Returns true if any row was appended. */
+static bool append_rows(struct shop_history *history, const hf_history *ledger_page, size_t *skip,
+                        size_t wanted)
 {
-    bool taken = false;
-    for (size_t i = 0; i < part->count && history->count < wanted; i++) {
-        if (!is_change(part->rows[i].op)) {
+    bool appended = false;
+    for (size_t i = 0; i < ledger_page->count && history->count < wanted; i++) {
+        if (!is_change(ledger_page->rows[i].op)) {
             continue;
         }
         if (*skip > 0) {
             (*skip)--;
             continue;
         }
-        history->messages[history->count] = hf_history_message_at(part, i);
-        history->rows[history->count++] = &part->rows[i];
-        taken = true;
+        history->messages[history->count] = hf_history_message_at(ledger_page, i);
+        history->rows[history->count++] = &ledger_page->rows[i];
+        appended = true;
     }
-    return taken;
+    return appended;
 }
 
-static bool walk(struct job *job, const hf_history_filter *filter, size_t skip, size_t wanted,
-                 struct shop_history *history)
+static bool scan_to_page(struct job *job, const hf_history_filter *filter, size_t skip,
+                         size_t wanted, struct shop_history *history)
 {
     const char *token = "";
     hf_verdict verdict = HF_OK;
     while (verdict == HF_OK && history->count < wanted && token != NULL) {
-        hf_history *part;
+        hf_history *ledger_page;
         verdict = hf_find_history(job_client(job), filter, LIMIT_PAGE_ROWS, token, job_options(job),
-                                  &part);
-        bool taken = verdict == HF_OK && take_rows(history, part, &skip, wanted);
-        const char *next = verdict == HF_OK ? part->next_page_token : "";
+                                  &ledger_page);
+        bool appended = verdict == HF_OK && append_rows(history, ledger_page, &skip, wanted);
+        const char *next = verdict == HF_OK ? ledger_page->next_page_token : "";
         token = *next != '\0' ? job_text(job, "%s", next) : NULL;
         if (verdict != HF_OK) {
-            job_refuse(job, verdict, part->message);
+            job_refuse(job, verdict, ledger_page->message);
         }
-        if (taken) {
-            history->parts[history->part_count++] = part;
+        if (appended) {
+            history->ledger_pages[history->ledger_page_count++] = ledger_page;
         } else {
-            hf_free(part);
+            hf_free(ledger_page);
         }
     }
     return verdict == HF_OK;
 }
 
-bool shop_history_read(struct job *job, const struct shop_history_query *question,
+bool shop_history_read(struct job *job, const struct shop_history_query *query,
                        struct shop_history *history)
 {
-    int64_t page = question->page > 0 ? question->page : 1;
-    int64_t size = shop_page_size(question->page_size);
+    int64_t page = query->page > 0 ? query->page : 1;
+    int64_t size = shop_page_size(query->page_size);
     hf_history_filter filter = HF_HISTORY_FILTER;
-    filter.sku = question->sku;
-    filter.since_ms = question->since_ms;
-    filter.until_ms = question->until_ms;
+    filter.sku = query->sku;
+    filter.since_ms = query->since_ms;
+    filter.until_ms = query->until_ms;
     filter.newest_first = true;
     *history = (struct shop_history){0};
     if (page * size > LIMIT_SHOP_HISTORY_ROWS) {
@@ -118,7 +119,7 @@ bool shop_history_read(struct job *job, const struct shop_history_query *questio
         return false;
     }
     if (count_changes(job, &filter, &history->total) &&
-        walk(job, &filter, (size_t)((page - 1) * size), (size_t)size, history)) {
+        scan_to_page(job, &filter, (size_t)((page - 1) * size), (size_t)size, history)) {
         return true;
     }
     shop_history_free(history);
@@ -127,8 +128,8 @@ bool shop_history_read(struct job *job, const struct shop_history_query *questio
 
 void shop_history_free(struct shop_history *history)
 {
-    for (size_t i = 0; i < history->part_count; i++) {
-        hf_free(history->parts[i]);
+    for (size_t i = 0; i < history->ledger_page_count; i++) {
+        hf_free(history->ledger_pages[i]);
     }
-    history->part_count = 0;
+    history->ledger_page_count = 0;
 }

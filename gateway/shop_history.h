@@ -21,8 +21,8 @@ struct shop_history {
     size_t count;
     const hf_history_row *rows[SHOP_PAGE_MAX_ROWS];        /* newest first */
     const hf_v1_history_row *messages[SHOP_PAGE_MAX_ROWS]; /* the same rows, with all fields */
-    hf_history *parts[SHOP_PAGE_MAX_ROWS + 1];             /* private: owns the rows */
-    size_t part_count;
+    hf_history *ledger_pages[SHOP_PAGE_MAX_ROWS + 1];      /* private: owns the rows */
+    size_t ledger_page_count;
 };
 
 /* The kinds of change that shops distinguish. shop_change_of classifies a history row and stores
@@ -34,7 +34,7 @@ int64_t shop_change_id(const hf_history_row *row);
 
 /* Reads one page of the history. For blocking handlers only. On error, fails the job and returns
  * false. */
-bool shop_history_read(struct job *job, const struct shop_history_query *question,
+bool shop_history_read(struct job *job, const struct shop_history_query *query,
                        struct shop_history *history);
 void shop_history_free(struct shop_history *history);
 

@@ -8,10 +8,10 @@
 void shop_line_reserve(struct job *job, const struct shop_line *line, int64_t ttl_ms,
                        job_answer answer)
 {
-    const hf_line one = {.sku = line->sku, .quantity = line->quantity};
+    const hf_line ledger_line = {.sku = line->sku, .quantity = line->quantity};
     hf_request request = HF_REQUEST(HF_RESERVE);
     request.command.order_id = line->order_id;
-    request.command.lines = &one;
+    request.command.lines = &ledger_line;
     request.command.line_count = 1;
     request.command.ttl_ms = ttl_ms;
     request.command.add_lines = true;
@@ -59,14 +59,14 @@ static bool is_replayed_refusal(const hf_result *result)
 static hf_verdict send_line(struct job *job, hf_request request, const struct shop_line *line,
                             int refusals, hf_result **result)
 {
-    const hf_line one = {.sku = line->sku, .quantity = line->quantity};
-    const char *step = request.command.kind == HF_DEDUCT ? "deduct" : "release";
+    const hf_line ledger_line = {.sku = line->sku, .quantity = line->quantity};
+    const char *operation = request.command.kind == HF_DEDUCT ? "deduct" : "release";
     request.command.order_id = line->order_id;
     if (line->sku[0] != '\0') {
-        request.command.lines = &one;
+        request.command.lines = &ledger_line;
         request.command.line_count = 1;
         job_set_request_id(job, &request.command,
-                           refusals == 0 ? step : job_text(job, "%s-%d", step, refusals));
+                           refusals == 0 ? operation : job_text(job, "%s-%d", operation, refusals));
     } else {
         job_set_request_id(job, &request.command, NULL);
     }
@@ -95,7 +95,7 @@ bool shop_line_close(struct job *job, hf_command_kind kind, const struct shop_li
 
 /* ---- finding the quantity ---- */
 
-static const hf_order_line *line_in(const hf_order *order, const char *sku)
+static const hf_order_line *find_line(const hf_order *order, const char *sku)
 {
     for (size_t i = 0; i < order->line_count; i++) {
         const hf_order_line *line = &order->lines[i];
@@ -108,7 +108,7 @@ static const hf_order_line *line_in(const hf_order *order, const char *sku)
 
 /* Returns true if the line was already deducted or released, so that the call is a retry. A line
  * does not count as deducted if any of its units expired, nor as released if any were sold. */
-static bool is_done(hf_command_kind kind, const hf_order_line *line)
+static bool is_already_closed(hf_command_kind kind, const hf_order_line *line)
 {
     return line->open == 0 && (kind == HF_DEDUCT ? line->deducted > 0 && line->expired == 0
                                                  : line->released > 0 && line->deducted == 0);
@@ -119,23 +119,23 @@ static bool is_done(hf_command_kind kind, const hf_order_line *line)
  * reason. */
 static int64_t quantity_to_close(hf_command_kind kind, const hf_order_line *line)
 {
-    return line->open > 0 ? line->open : is_done(kind, line) ? 0 : line->reserved;
+    return line->open > 0 ? line->open : is_already_closed(kind, line) ? 0 : line->reserved;
 }
 
 bool shop_line_find_quantity(struct job *job, hf_command_kind kind, struct shop_line *line)
 {
     hf_order *order;
     hf_verdict verdict = hf_get_order(job_client(job), line->order_id, job_options(job), &order);
-    const hf_order_line *known = verdict == HF_OK ? line_in(order, line->sku) : NULL;
+    const hf_order_line *order_line = verdict == HF_OK ? find_line(order, line->sku) : NULL;
     if (verdict != HF_OK) {
         job_refuse(job, verdict, order->message);
-    } else if (known == NULL) {
+    } else if (order_line == NULL) {
         job_fail(job, RPC_NOT_FOUND, "order %s has nothing of product %s", line->order_id,
                  line->sku);
     } else {
-        line->quantity = quantity_to_close(kind, known);
+        line->quantity = quantity_to_close(kind, order_line);
     }
-    bool is_known = known != NULL;
+    bool found = order_line != NULL;
     hf_free(order);
-    return is_known;
+    return found;
 }

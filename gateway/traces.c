@@ -20,14 +20,14 @@ struct traced_call {
 
 void *traces_begin(struct tracer *tracer, const struct rpc_call *call)
 {
-    struct traced_call found;
+    struct traced_call initial;
     const char *parent = rpc_call_metadata(call, TRACE_PARENT);
-    if (!tracer_begin(tracer, bytes_of_string(parent != NULL ? parent : ""), &found.context,
-                      found.parent_span)) {
+    if (!tracer_begin(tracer, bytes_of_string(parent != NULL ? parent : ""), &initial.context,
+                      initial.parent_span)) {
         return NULL;
     }
     struct traced_call *trace = memory_alloc(sizeof *trace);
-    *trace = found;
+    *trace = initial;
     trace->path = rpc_call_path(call);
     trace->began_ns = uv_hrtime();
     trace->status = RPC_OK;
@@ -44,14 +44,16 @@ void traces_answered(void *trace, enum rpc_status status)
 
 void traces_end(struct tracer *tracer, void *trace)
 {
-    static const uint8_t none[TRACE_SPAN_BYTES];
+    static const uint8_t no_parent[TRACE_SPAN_BYTES];
     struct traced_call *traced = trace;
     uint64_t offset_ns = trace_wall_offset_ns();
     const struct trace_attribute attributes[] = {{"rpc.system", "grpc", 0},
                                                  {"rpc.grpc.status_code", NULL, traced->status}};
     const struct trace_span span = {
         .context = traced->context,
-        .parent = memcmp(traced->parent_span, none, sizeof none) != 0 ? traced->parent_span : NULL,
+        .parent = memcmp(traced->parent_span, no_parent, sizeof no_parent) != 0
+                      ? traced->parent_span
+                      : NULL,
         .name = traced->path + 1,
         .kind = TRACE_SERVER,
         .began_ns = traced->began_ns + offset_ns,

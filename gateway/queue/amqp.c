@@ -5,7 +5,7 @@
  * time the broker has dropped a connection and redelivers its messages to another consumer, the
  * dropped connection can no longer publish anything.
  *
- * take_frame handles every incoming frame, no matter which operation is waiting. It queues
+ * handle_next_frame handles every incoming frame, no matter which operation is waiting. It queues
  * deliveries, counts publisher confirms, and treats any other unsolicited frame as a lost
  * connection.
  */
@@ -48,7 +48,7 @@ struct amqp {
      * until the broker confirms that message. */
     struct buffer unconfirmed;
     uint64_t confirmed_before; /* delivery tag of the last message before `unconfirmed` */
-    size_t open_count;
+    size_t unconfirmed_count;
 };
 
 /* ---- strings ---- */
@@ -61,9 +61,9 @@ static amqp_bytes_t text(const char *string)
 static amqp_bytes_t short_text(const char *string)
 {
     struct bytes bytes = bytes_of_string(string);
-    amqp_bytes_t cut = text(string);
-    cut.len = (size_t)bytes_shown_len(bytes, SHORT_TEXT_BYTES);
-    return cut;
+    amqp_bytes_t truncated = text(string);
+    truncated.len = (size_t)bytes_shown_len(bytes, SHORT_TEXT_BYTES);
+    return truncated;
 }
 
 static char *copy_text(amqp_bytes_t bytes)
@@ -80,19 +80,20 @@ static char *copy_text(amqp_bytes_t bytes)
 
 static void free_message(struct broker_message *message)
 {
-    struct amqp_message *whole = (struct amqp_message *)message;
+    struct amqp_message *amqp_message = (struct amqp_message *)message;
     buffer_free(&message->body);
     free(message->key);
     free(message->type);
     free(message->id);
-    free(whole->content_type);
-    empty_amqp_pool(&whole->pool);
-    free(whole);
+    free(amqp_message->content_type);
+    empty_amqp_pool(&amqp_message->pool);
+    free(amqp_message);
 }
 
 /* Reads the next frame of a message. Fails unless the frame has the given type, because no other
  * frames may be interleaved. */
-static bool take_part(struct amqp *broker, uint8_t type, amqp_frame_t *frame, struct error *error)
+static bool read_content_frame(struct amqp *broker, uint8_t type, amqp_frame_t *frame,
+                               struct error *error)
 {
     int status = amqp_simple_wait_frame(broker->connection, frame);
     if (status != AMQP_STATUS_OK) {
@@ -105,57 +106,60 @@ static bool take_part(struct amqp *broker, uint8_t type, amqp_frame_t *frame, st
                             frame->frame_type, type));
 }
 
-static void take_properties(struct amqp_message *whole, const amqp_basic_properties_t *properties)
+static void copy_properties(struct amqp_message *amqp_message,
+                            const amqp_basic_properties_t *properties)
 {
     const amqp_flags_t flags = properties->_flags;
     const amqp_bytes_t none = {0, NULL};
-    whole->message.type = copy_text((flags & AMQP_BASIC_TYPE_FLAG) != 0 ? properties->type : none);
-    whole->message.id =
+    amqp_message->message.type =
+        copy_text((flags & AMQP_BASIC_TYPE_FLAG) != 0 ? properties->type : none);
+    amqp_message->message.id =
         copy_text((flags & AMQP_BASIC_MESSAGE_ID_FLAG) != 0 ? properties->message_id : none);
-    whole->content_type =
+    amqp_message->content_type =
         copy_text((flags & AMQP_BASIC_CONTENT_TYPE_FLAG) != 0 ? properties->content_type : none);
     if ((flags & AMQP_BASIC_HEADERS_FLAG) != 0 &&
-        amqp_table_clone(&properties->headers, &whole->headers, &whole->pool) != AMQP_STATUS_OK) {
-        whole->headers.num_entries = 0;
+        amqp_table_clone(&properties->headers, &amqp_message->headers, &amqp_message->pool) !=
+            AMQP_STATUS_OK) {
+        amqp_message->headers.num_entries = 0;
     }
 }
 
 /* Reads the header and body frames that follow basic.deliver. Takes ownership of `key`. Returns
  * NULL if the connection is lost. */
-static struct broker_message *take_content(struct amqp *broker, uint64_t number, char *key,
+static struct broker_message *read_content(struct amqp *broker, uint64_t number, char *key,
                                            struct error *error)
 {
-    struct amqp_message *whole = memory_zalloc(sizeof *whole);
-    struct broker_message *message = &whole->message;
+    struct amqp_message *amqp_message = memory_zalloc(sizeof *amqp_message);
+    struct broker_message *message = &amqp_message->message;
     amqp_frame_t frame;
-    init_amqp_pool(&whole->pool, 1024);
+    init_amqp_pool(&amqp_message->pool, 1024);
     message->free = free_message;
     message->number = number;
     message->key = key;
-    bool taken = take_part(broker, AMQP_FRAME_HEADER, &frame, error);
-    uint64_t size = taken ? frame.payload.properties.body_size : 0;
-    if (taken) {
-        take_properties(whole, frame.payload.properties.decoded);
+    bool ok = read_content_frame(broker, AMQP_FRAME_HEADER, &frame, error);
+    uint64_t size = ok ? frame.payload.properties.body_size : 0;
+    if (ok) {
+        copy_properties(amqp_message, frame.payload.properties.decoded);
     }
-    while (taken && message->body.len < size) {
-        taken = take_part(broker, AMQP_FRAME_BODY, &frame, error);
-        if (taken) {
+    while (ok && message->body.len < size) {
+        ok = read_content_frame(broker, AMQP_FRAME_BODY, &frame, error);
+        if (ok) {
             buffer_append(&message->body, frame.payload.body_fragment.bytes,
                           frame.payload.body_fragment.len);
         }
     }
-    if (!taken) {
+    if (!ok) {
         free_message(message);
         return NULL;
     }
     return message;
 }
 
-static bool take_delivery(struct amqp *broker, const amqp_basic_deliver_t *delivery,
-                          struct error *error)
+static bool handle_delivery(struct amqp *broker, const amqp_basic_deliver_t *delivery,
+                            struct error *error)
 {
     struct broker_message *message =
-        take_content(broker, delivery->delivery_tag, copy_text(delivery->routing_key), error);
+        read_content(broker, delivery->delivery_tag, copy_text(delivery->routing_key), error);
     if (message == NULL) {
         return false;
     }
@@ -168,7 +172,7 @@ static bool take_delivery(struct amqp *broker, const amqp_basic_deliver_t *deliv
     return true;
 }
 
-static void take_confirmation(struct amqp *broker, const amqp_basic_ack_t *ack)
+static void handle_confirm(struct amqp *broker, const amqp_basic_ack_t *ack)
 {
     uint8_t *open = broker->unconfirmed.data;
     uint64_t end = ack->delivery_tag - broker->confirmed_before;
@@ -176,7 +180,7 @@ static void take_confirmation(struct amqp *broker, const amqp_basic_ack_t *ack)
         return;
     }
     for (uint64_t at = ack->multiple ? 0 : end - 1; at < end; at++) {
-        broker->open_count -= open[at];
+        broker->unconfirmed_count -= open[at];
         open[at] = 0;
     }
 }
@@ -190,43 +194,44 @@ static bool fail_returned(const amqp_basic_return_t *returned, struct error *err
 }
 
 /* Waits for one frame from the broker and handles it. */
-static enum broker_outcome take_frame(struct amqp *broker, int timeout_ms, struct error *error)
+static enum broker_outcome handle_next_frame(struct amqp *broker, int timeout_ms,
+                                             struct error *error)
 {
     const struct timeval wait = {timeout_ms / 1000, timeout_ms % 1000 * 1000L};
     amqp_frame_t frame;
     amqp_maybe_release_buffers(broker->connection);
     int status = amqp_simple_wait_frame_noblock(broker->connection, &frame, &wait);
     if (status == AMQP_STATUS_TIMEOUT) {
-        return BROKER_NOTHING;
+        return BROKER_TIMED_OUT;
     }
-    bool goes_on = status == AMQP_STATUS_OK || amqp_fail(error, "connection lost", status);
+    bool ok = status == AMQP_STATUS_OK || amqp_fail(error, "connection lost", status);
     const amqp_method_t *method = &frame.payload.method;
-    if (goes_on && frame.frame_type != AMQP_FRAME_METHOD) {
-        goes_on = error_set(error, "unexpected frame type %d", frame.frame_type);
-    } else if (goes_on) {
+    if (ok && frame.frame_type != AMQP_FRAME_METHOD) {
+        ok = error_set(error, "unexpected frame type %d", frame.frame_type);
+    } else if (ok) {
         switch (method->id) {
         case AMQP_BASIC_DELIVER_METHOD:
-            goes_on = take_delivery(broker, method->decoded, error);
+            ok = handle_delivery(broker, method->decoded, error);
             break;
         case AMQP_BASIC_ACK_METHOD:
-            take_confirmation(broker, method->decoded);
+            handle_confirm(broker, method->decoded);
             break;
         case AMQP_BASIC_NACK_METHOD:
-            goes_on = error_set(error, "the broker could not store a message");
+            ok = error_set(error, "the broker could not store a message");
             break;
         case AMQP_BASIC_RETURN_METHOD:
-            goes_on = fail_returned(method->decoded, error);
+            ok = fail_returned(method->decoded, error);
             break;
         case AMQP_BASIC_CANCEL_METHOD:
-            goes_on = error_set(
+            ok = error_set(
                 error,
                 "the broker cancelled the subscription because a queue was deleted or moved");
             break;
         default:
-            goes_on = amqp_fail_closed(error, "connection lost", method);
+            ok = amqp_fail_closed(error, "connection lost", method);
         }
     }
-    return goes_on ? BROKER_DONE : BROKER_LOST;
+    return ok ? BROKER_DONE : BROKER_LOST;
 }
 
 static enum broker_outcome receive(struct broker *connection, int timeout_ms,
@@ -235,7 +240,7 @@ static enum broker_outcome receive(struct broker *connection, int timeout_ms,
     struct amqp *broker = (struct amqp *)connection;
     enum broker_outcome outcome = BROKER_DONE;
     while (broker->first == NULL && outcome == BROKER_DONE) {
-        outcome = take_frame(broker, timeout_ms, error);
+        outcome = handle_next_frame(broker, timeout_ms, error);
     }
     if (broker->first != NULL) {
         *out = broker->first;
@@ -248,7 +253,7 @@ static enum broker_outcome receive(struct broker *connection, int timeout_ms,
 
 /* ---- publishing ---- */
 
-static bool publish(struct amqp *broker, const struct broker_post *post,
+static bool publish(struct amqp *broker, const struct broker_outgoing_message *post,
                     amqp_basic_properties_t *properties, struct error *error)
 {
     properties->_flags |= AMQP_BASIC_DELIVERY_MODE_FLAG;
@@ -258,11 +263,11 @@ static bool publish(struct amqp *broker, const struct broker_post *post,
     int status = amqp_basic_publish(broker->connection, CHANNEL, text(post->exchange),
                                     short_text(post->key), is_mandatory, false, properties, body);
     buffer_append(&broker->unconfirmed, "\1", 1);
-    broker->open_count++;
+    broker->unconfirmed_count++;
     return status == AMQP_STATUS_OK || amqp_fail(error, "cannot publish a message", status);
 }
 
-static bool publish_post(struct broker *connection, const struct broker_post *post,
+static bool publish_post(struct broker *connection, const struct broker_outgoing_message *post,
                          struct error *error)
 {
     struct amqp *broker = (struct amqp *)connection;
@@ -301,17 +306,17 @@ static bool dead_letter(struct broker *connection, const struct broker_message *
                         const char *queue, const char *why, struct error *error)
 {
     struct amqp *broker = (struct amqp *)connection;
-    const struct amqp_message *whole = (const struct amqp_message *)message;
-    const struct broker_post post = {
+    const struct amqp_message *amqp_message = (const struct amqp_message *)message;
+    const struct broker_outgoing_message post = {
         .exchange = "", .key = queue, .body = buffer_bytes(&message->body)};
     amqp_table_entry_t *entries =
-        memory_alloc(((size_t)whole->headers.num_entries + 2) * sizeof *entries);
+        memory_alloc(((size_t)amqp_message->headers.num_entries + 2) * sizeof *entries);
     int count = 0;
     entries[count++] = header(DEAD_LETTER_REASON, why);
     entries[count++] = header(DEAD_LETTER_KEY, message->key);
-    const int own_count = count;
-    for (int i = 0; i < whole->headers.num_entries; i++) {
-        const amqp_table_entry_t *entry = &whole->headers.entries[i];
+    const int added_count = count;
+    for (int i = 0; i < amqp_message->headers.num_entries; i++) {
+        const amqp_table_entry_t *entry = &amqp_message->headers.entries[i];
         if (!is_header(entry, DEAD_LETTER_REASON) && !is_header(entry, DEAD_LETTER_KEY)) {
             entries[count++] = *entry;
         }
@@ -320,12 +325,12 @@ static bool dead_letter(struct broker *connection, const struct broker_message *
         ._flags = AMQP_BASIC_HEADERS_FLAG | AMQP_BASIC_CONTENT_TYPE_FLAG |
                   AMQP_BASIC_MESSAGE_ID_FLAG | AMQP_BASIC_TYPE_FLAG,
         .headers = {count, entries},
-        .content_type = text(whole->content_type),
+        .content_type = text(amqp_message->content_type),
         .message_id = text(message->id),
         .type = text(message->type),
     };
     if (!fits_frame(&properties)) {
-        properties.headers.num_entries = own_count;
+        properties.headers.num_entries = added_count;
     }
     bool published = publish(broker, &post, &properties, error);
     free(entries);
@@ -336,8 +341,8 @@ static enum broker_outcome confirm(struct broker *connection, int timeout_ms, st
 {
     struct amqp *broker = (struct amqp *)connection;
     enum broker_outcome outcome = BROKER_DONE;
-    while (broker->open_count > 0 && outcome == BROKER_DONE) {
-        outcome = take_frame(broker, timeout_ms, error);
+    while (broker->unconfirmed_count > 0 && outcome == BROKER_DONE) {
+        outcome = handle_next_frame(broker, timeout_ms, error);
     }
     if (outcome == BROKER_DONE) {
         broker->confirmed_before += broker->unconfirmed.len;
@@ -378,9 +383,9 @@ static bool connect_to(struct amqp *broker, const struct broker_address *address
     }
     /* AMQP heartbeats detect a dead broker only while the gateway waits for a frame.
      * TCP_USER_TIMEOUT covers the rest of the time. */
-    const unsigned gone_ms = 2 * 1000 * BROKER_HEARTBEAT_S;
-    setsockopt(amqp_get_sockfd(broker->connection), IPPROTO_TCP, TCP_USER_TIMEOUT, &gone_ms,
-               sizeof gone_ms);
+    const unsigned dead_peer_timeout_ms = 2 * 1000 * BROKER_HEARTBEAT_S;
+    setsockopt(amqp_get_sockfd(broker->connection), IPPROTO_TCP, TCP_USER_TIMEOUT,
+               &dead_peer_timeout_ms, sizeof dead_peer_timeout_ms);
     broker->is_connected = true;
     amqp_set_rpc_timeout(broker->connection, &timeout);
     return amqp_check_reply(error, "the broker refused the login",
@@ -402,38 +407,41 @@ static bool consume(struct amqp *broker, const char *queue, struct error *error)
     return amqp_check_last(broker->connection, "queue", queue, error);
 }
 
-static bool declare_own(struct amqp *broker, const struct broker_use *use, struct error *error)
+static bool declare_gateway_resources(struct amqp *broker, const struct broker_topology *topology,
+                                      struct error *error)
 {
     amqp_connection_state_t connection = broker->connection;
     bool is_idle;
     return amqp_declare_begin(connection, error) &&
-           (use->exchange == NULL || amqp_ensure_exchange(connection, use->exchange, error)) &&
-           (use->publish_queue == NULL ||
-            amqp_ensure_queue(connection, use->publish_queue, false, &is_idle, error)) &&
-           (use->queue == NULL ||
-            amqp_ensure_queue(connection, use->queue, true, &broker->was_idle, error));
+           (topology->exchange == NULL ||
+            amqp_ensure_exchange(connection, topology->exchange, error)) &&
+           (topology->publish_queue == NULL ||
+            amqp_ensure_queue(connection, topology->publish_queue, false, &is_idle, error)) &&
+           (topology->queue == NULL ||
+            amqp_ensure_queue(connection, topology->queue, true, &broker->was_idle, error));
 }
 
-static bool begin_use(struct amqp *broker, const struct broker_use *use, struct error *error)
+static bool declare_and_consume(struct amqp *broker, const struct broker_topology *topology,
+                                struct error *error)
 {
-    bool good = declare_own(broker, use, error);
-    for (size_t i = 0; good && i < use->binding_count; i++) {
-        const struct broker_binding *binding = &use->bindings[i];
+    bool ok = declare_gateway_resources(broker, topology, error);
+    for (size_t i = 0; ok && i < topology->binding_count; i++) {
+        const struct broker_binding *binding = &topology->bindings[i];
         const char *exchange =
             binding->exchange != NULL ? binding->exchange : DEFAULT_EVENTS_EXCHANGE;
-        amqp_queue_bind(broker->connection, CHANNEL, text(use->queue), text(exchange),
+        amqp_queue_bind(broker->connection, CHANNEL, text(topology->queue), text(exchange),
                         text(binding->key), amqp_empty_table);
-        good = amqp_check_last(broker->connection, "exchange", exchange, error);
+        ok = amqp_check_last(broker->connection, "exchange", exchange, error);
     }
-    if (good && use->prefetch > 0) {
-        amqp_basic_qos(broker->connection, CHANNEL, 0, use->prefetch, false);
-        good = amqp_check_last(broker->connection, "channel", "1", error);
+    if (ok && topology->prefetch > 0) {
+        amqp_basic_qos(broker->connection, CHANNEL, 0, topology->prefetch, false);
+        ok = amqp_check_last(broker->connection, "channel", "1", error);
     }
-    good = good && (use->queue == NULL || consume(broker, use->queue, error));
-    for (size_t i = 0; good && i < use->queue_count; i++) {
-        good = consume(broker, use->queues[i], error);
+    ok = ok && (topology->queue == NULL || consume(broker, topology->queue, error));
+    for (size_t i = 0; ok && i < topology->queue_count; i++) {
+        ok = consume(broker, topology->queues[i], error);
     }
-    return good;
+    return ok;
 }
 
 static void close_amqp(struct broker *connection)
@@ -452,14 +460,14 @@ static void close_amqp(struct broker *connection)
     free(broker);
 }
 
-static struct broker *open_amqp(const struct broker_address *address, const struct broker_use *use,
-                                struct error *error)
+static struct broker *open_amqp(const struct broker_address *address,
+                                const struct broker_topology *topology, struct error *error)
 {
     struct amqp *broker = memory_zalloc(sizeof *broker);
     broker->broker.protocol = &amqp_protocol;
     broker->connection = amqp_new_connection();
     assert(broker->connection != NULL);
-    if (connect_to(broker, address, error) && begin_use(broker, use, error)) {
+    if (connect_to(broker, address, error) && declare_and_consume(broker, topology, error)) {
         return &broker->broker;
     }
     close_amqp(&broker->broker);
@@ -474,16 +482,17 @@ static bool queue_was_idle(const struct broker *connection)
 
 /* RabbitMQ keeps no record of published messages, so the marker is an exchange without bindings.
  * The exchange is named after the queue, so that the same permissions cover both. */
-static bool has_published(struct broker *connection, const struct broker_use *use, bool *found,
-                          struct error *error)
+static bool has_published(struct broker *connection, const struct broker_topology *topology,
+                          bool *found, struct error *error)
 {
-    return amqp_find_exchange(((struct amqp *)connection)->connection, use->queue, found, error);
+    return amqp_find_exchange(((struct amqp *)connection)->connection, topology->queue, found,
+                              error);
 }
 
-static bool note_published(struct broker *connection, const struct broker_use *use,
+static bool mark_published(struct broker *connection, const struct broker_topology *topology,
                            struct error *error)
 {
-    return amqp_ensure_exchange(((struct amqp *)connection)->connection, use->queue, error);
+    return amqp_ensure_exchange(((struct amqp *)connection)->connection, topology->queue, error);
 }
 
 const struct broker_protocol amqp_protocol = {
@@ -493,7 +502,7 @@ const struct broker_protocol amqp_protocol = {
     .open = open_amqp,
     .queue_was_idle = queue_was_idle,
     .has_published = has_published,
-    .note_published = note_published,
+    .mark_published = mark_published,
     .close = close_amqp,
     .receive = receive,
     .publish = publish_post,

@@ -8,7 +8,8 @@
 
 #include "amqp_library.h"
 
-static bool check(const struct amqp_connection_info *parts, int status, struct error *error)
+static bool check_parsed_url(const struct amqp_connection_info *parts, int status,
+                             struct error *error)
 {
     return (status == AMQP_STATUS_OK && *parts->host != '\0') ||
            error_set(error, "invalid URL. Use amqp://user:password@host:5672/vhost. In a user name "
@@ -20,8 +21,8 @@ bool amqp_address_parse(struct broker_address *address, const char *url, struct 
     struct amqp_connection_info parts;
     char *copy = memory_strdup(url);
     amqp_default_connection_info(&parts);
-    bool is_good = check(&parts, amqp_parse_url(copy, &parts), error);
-    if (is_good) {
+    bool ok = check_parsed_url(&parts, amqp_parse_url(copy, &parts), error);
+    if (ok) {
         struct buffer text = {0};
         address->host = memory_strdup(parts.host);
         address->port = parts.port;
@@ -34,5 +35,5 @@ bool amqp_address_parse(struct broker_address *address, const char *url, struct 
         address->text = (char *)text.data;
     }
     free(copy);
-    return is_good;
+    return ok;
 }

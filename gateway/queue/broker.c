@@ -66,10 +66,10 @@ void broker_message_free(struct broker_message *message)
     message->free(message);
 }
 
-struct broker *broker_open(const struct broker_address *address, const struct broker_use *use,
-                           struct error *error)
+struct broker *broker_open(const struct broker_address *address,
+                           const struct broker_topology *topology, struct error *error)
 {
-    return address->protocol->open(address, use, error);
+    return address->protocol->open(address, topology, error);
 }
 
 bool broker_queue_was_idle(const struct broker *broker)
@@ -82,16 +82,17 @@ bool broker_expires_deliveries(const struct broker *broker)
     return broker->protocol->expires_deliveries;
 }
 
-bool broker_has_published(struct broker *broker, const struct broker_use *use, bool *has_published,
-                          struct error *error)
+bool broker_has_published(struct broker *broker, const struct broker_topology *topology,
+                          bool *has_published, struct error *error)
 {
-    return broker->protocol->has_published(broker, use, has_published, error);
+    return broker->protocol->has_published(broker, topology, has_published, error);
 }
 
-bool broker_note_published(struct broker *broker, const struct broker_use *use, struct error *error)
+bool broker_mark_published(struct broker *broker, const struct broker_topology *topology,
+                           struct error *error)
 {
-    return broker->protocol->note_published == NULL ||
-           broker->protocol->note_published(broker, use, error);
+    return broker->protocol->mark_published == NULL ||
+           broker->protocol->mark_published(broker, topology, error);
 }
 
 void broker_close(struct broker *broker)
@@ -107,7 +108,8 @@ enum broker_outcome broker_receive(struct broker *broker, int timeout_ms,
     return broker->protocol->receive(broker, timeout_ms, out, error);
 }
 
-bool broker_publish(struct broker *broker, const struct broker_post *post, struct error *error)
+bool broker_publish(struct broker *broker, const struct broker_outgoing_message *post,
+                    struct error *error)
 {
     return broker->protocol->publish(broker, post, error);
 }

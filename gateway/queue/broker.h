@@ -55,7 +55,7 @@ struct broker_binding {
 
 /* The exchanges and queues that a connection uses. Those that belong to the gateway are created if
  * they are missing. Those that belong to the shop are never created. */
-struct broker_use {
+struct broker_topology {
     const char *exchange; /* the gateway's exchange to publish to, or NULL */
     /* The one stream of `exchange` that the connection needs (BROKER_ANSWERS or BROKER_CHANGES), or
      * NULL if it needs both. */
@@ -77,8 +77,8 @@ struct broker_use {
 
 struct broker;
 
-struct broker *broker_open(const struct broker_address *address, const struct broker_use *use,
-                           struct error *error);
+struct broker *broker_open(const struct broker_address *address,
+                           const struct broker_topology *topology, struct error *error);
 /* Returns true if the connection's `queue` was empty when the connection was opened. On
  * RabbitMQ, the queue must also have had no consumers. */
 bool broker_queue_was_idle(const struct broker *broker);
@@ -89,12 +89,12 @@ bool broker_expires_deliveries(const struct broker *broker);
 /* Sets *has_published if any gateway has published changes to this broker before. The answer comes
  * from a marker that survives even if the messages in `queue` are lost. Only for a connection that
  * publishes changes. */
-bool broker_has_published(struct broker *broker, const struct broker_use *use, bool *has_published,
-                          struct error *error);
+bool broker_has_published(struct broker *broker, const struct broker_topology *topology,
+                          bool *has_published, struct error *error);
 /* Creates the marker for broker_has_published. Does nothing on brokers where the published changes
  * themselves serve as the marker. If the user lacks permission, the error's kind is
  * ERROR_PRECONDITION and the connection remains usable. */
-bool broker_note_published(struct broker *broker, const struct broker_use *use,
+bool broker_mark_published(struct broker *broker, const struct broker_topology *topology,
                            struct error *error);
 
 /* Closes the connection. If it was still intact, earlier acknowledgements have reached the broker
@@ -113,9 +113,9 @@ struct broker_message {
 
 void broker_message_free(struct broker_message *message);
 
-enum broker_outcome { BROKER_DONE, BROKER_NOTHING, BROKER_LOST };
+enum broker_outcome { BROKER_DONE, BROKER_TIMED_OUT, BROKER_LOST };
 
-/* Receives the next message. Returns BROKER_NOTHING if none arrives within timeout_ms. */
+/* Receives the next message. Returns BROKER_TIMED_OUT if none arrives within timeout_ms. */
 enum broker_outcome broker_receive(struct broker *broker, int timeout_ms,
                                    struct broker_message **out, struct error *error);
 
@@ -123,7 +123,7 @@ enum broker_outcome broker_receive(struct broker *broker, int timeout_ms,
 #define BROKER_ANSWERS "answers"
 #define BROKER_CHANGES "changes"
 
-struct broker_post {
+struct broker_outgoing_message {
     const char *exchange; /* "" to send directly to the existing queue named by `key` */
     const char *key;      /* routing key; truncated to 255 bytes */
     const char *stream;   /* selects the topic on brokers that have no routing keys */
@@ -136,13 +136,14 @@ struct broker_post {
 
 /* Publishes a message. It is not safely stored until broker_confirm returns BROKER_DONE. The broker
  * may discard a message that matches no binding. */
-bool broker_publish(struct broker *broker, const struct broker_post *post, struct error *error);
+bool broker_publish(struct broker *broker, const struct broker_outgoing_message *post,
+                    struct error *error);
 /* Publishes a copy of a received message to an existing dead-letter queue, with `why` in a
  * header. */
 bool broker_dead_letter(struct broker *broker, const struct broker_message *message,
                         const char *queue, const char *why, struct error *error);
 /* Waits for publisher confirms. Returns BROKER_DONE once all published messages are stored. Returns
- * BROKER_NOTHING if some are still pending after timeout_ms; call it again in that case. */
+ * BROKER_TIMED_OUT if some are still pending after timeout_ms; call it again in that case. */
 enum broker_outcome broker_confirm(struct broker *broker, int timeout_ms, struct error *error);
 
 /* Acknowledges the message with this number and all earlier ones. */

@@ -11,18 +11,19 @@ struct broker_protocol {
     const char *scheme; /* URL scheme, without the "s" for TLS */
     bool expires_deliveries;
     bool (*parse)(struct broker_address *address, const char *url, struct error *error);
-    struct broker *(*open)(const struct broker_address *address, const struct broker_use *use,
-                           struct error *error);
+    struct broker *(*open)(const struct broker_address *address,
+                           const struct broker_topology *topology, struct error *error);
     bool (*queue_was_idle)(const struct broker *broker);
-    bool (*has_published)(struct broker *broker, const struct broker_use *use, bool *has_published,
-                          struct error *error);
+    bool (*has_published)(struct broker *broker, const struct broker_topology *topology,
+                          bool *has_published, struct error *error);
     /* NULL if the protocol needs no separate marker. */
-    bool (*note_published)(struct broker *broker, const struct broker_use *use,
+    bool (*mark_published)(struct broker *broker, const struct broker_topology *topology,
                            struct error *error);
     void (*close)(struct broker *broker);
     enum broker_outcome (*receive)(struct broker *broker, int timeout_ms,
                                    struct broker_message **out, struct error *error);
-    bool (*publish)(struct broker *broker, const struct broker_post *post, struct error *error);
+    bool (*publish)(struct broker *broker, const struct broker_outgoing_message *post,
+                    struct error *error);
     bool (*dead_letter)(struct broker *broker, const struct broker_message *message,
                         const char *queue, const char *why, struct error *error);
     enum broker_outcome (*confirm)(struct broker *broker, int timeout_ms, struct error *error);

@@ -8,7 +8,7 @@
 
 /* ---- parts of a URL ---- */
 
-static int digit(char character)
+static int hex_digit_value(char character)
 {
     static const char digits[] = "0123456789abcdef";
     const char *found =
@@ -20,42 +20,42 @@ char *broker_url_decode(struct bytes text)
 {
     char *decoded = memory_alloc(text.len + 1);
     size_t len = 0;
-    bool is_good = true;
-    for (size_t i = 0; i < text.len && is_good; i++) {
+    bool ok = true;
+    for (size_t i = 0; i < text.len && ok; i++) {
         char character = (char)text.data[i];
         if (character == '%') {
-            int high = i + 2 < text.len ? digit((char)text.data[i + 1]) : -1;
-            int low = high >= 0 ? digit((char)text.data[i + 2]) : -1;
-            is_good = low >= 0 && high + low > 0;
+            int high = i + 2 < text.len ? hex_digit_value((char)text.data[i + 1]) : -1;
+            int low = high >= 0 ? hex_digit_value((char)text.data[i + 2]) : -1;
+            ok = low >= 0 && high + low > 0;
             character = (char)(high * 16 + low);
             i += 2;
         }
         decoded[len++] = character;
     }
     decoded[len] = '\0';
-    if (!is_good) {
+    if (!ok) {
         free(decoded);
         return NULL;
     }
     return decoded;
 }
 
-struct bytes broker_url_split(struct bytes text, char mark, struct bytes *rest)
+struct bytes broker_url_split(struct bytes text, char separator, struct bytes *rest)
 {
-    const uint8_t *found = text.len > 0 ? memchr(text.data, mark, text.len) : NULL;
+    const uint8_t *found = text.len > 0 ? memchr(text.data, separator, text.len) : NULL;
     size_t len = found != NULL ? (size_t)(found - text.data) : text.len;
-    size_t past = found != NULL ? len + 1 : len;
-    *rest = bytes_of(text.data + past, text.len - past);
+    size_t skip_len = found != NULL ? len + 1 : len;
+    *rest = bytes_of(text.data + skip_len, text.len - skip_len);
     return bytes_of(text.data, len);
 }
 
-static bool take_hosts(struct broker_address *address, struct bytes hosts, const char *port,
-                       struct error *error)
+static bool parse_hosts(struct broker_address *address, struct bytes hosts, const char *port,
+                        struct error *error)
 {
-    struct buffer all = {0};
+    struct buffer host_list = {0};
     struct bytes rest = hosts;
-    bool is_good = hosts.len > 0;
-    while (is_good && rest.len > 0) {
+    bool ok = hosts.len > 0;
+    while (ok && rest.len > 0) {
         struct bytes host = broker_url_split(rest, ',', &rest);
         struct address parsed;
         struct buffer text = {0};
@@ -64,14 +64,14 @@ static bool take_hosts(struct broker_address *address, struct bytes hosts, const
         buffer_append_bytes(&text, host);
         buffer_printf(&text, "%s", has_port ? "" : port);
         buffer_append(&text, "", 1);
-        is_good = address_parse((const char *)text.data, ADDRESS_TO_CONNECT, &parsed, error);
-        buffer_printf(&all, "%s%s", all.len > 0 ? "," : "", (const char *)text.data);
+        ok = address_parse((const char *)text.data, ADDRESS_TO_CONNECT, &parsed, error);
+        buffer_printf(&host_list, "%s%s", host_list.len > 0 ? "," : "", (const char *)text.data);
         buffer_free(&text);
     }
-    buffer_append(&all, "", 1);
-    address->host = (char *)all.data;
+    buffer_append(&host_list, "", 1);
+    address->host = (char *)host_list.data;
     address->text = memory_strdup(address->host);
-    return is_good;
+    return ok;
 }
 
 bool broker_url_parse(struct broker_address *address, const char *url, const char *port,
@@ -79,13 +79,13 @@ bool broker_url_parse(struct broker_address *address, const char *url, const cha
 {
     struct bytes rest = bytes_of_string(strstr(url, "://") + 3);
     struct bytes settings;
-    struct bytes place = broker_url_split(broker_url_split(rest, '?', &settings), '/', &rest);
+    struct bytes authority = broker_url_split(broker_url_split(rest, '?', &settings), '/', &rest);
     /* Split at the last @. A host name cannot contain one, so an earlier @ is an unescaped part of
      * the password. */
-    const uint8_t *end = place.len > 0 ? memrchr(place.data, '@', place.len) : NULL;
-    struct bytes login = bytes_of(place.data, end != NULL ? (size_t)(end - place.data) : 0);
-    size_t past = end != NULL ? login.len + 1 : 0;
-    struct bytes hosts = bytes_of(place.data + past, place.len - past);
+    const uint8_t *end = authority.len > 0 ? memrchr(authority.data, '@', authority.len) : NULL;
+    struct bytes login = bytes_of(authority.data, end != NULL ? (size_t)(end - authority.data) : 0);
+    size_t skip_len = end != NULL ? login.len + 1 : 0;
+    struct bytes hosts = bytes_of(authority.data + skip_len, authority.len - skip_len);
     struct bytes password;
     address->user = broker_url_decode(broker_url_split(login, ':', &password));
     address->password = broker_url_decode(password);
@@ -93,12 +93,12 @@ bool broker_url_parse(struct broker_address *address, const char *url, const cha
     /* An @ among the properties suggests an unescaped ? in the password. Reject the URL here.
      * Otherwise parts of the password would be parsed as a port and as properties, and be quoted in
      * error messages. */
-    bool is_cut = address->settings != NULL && strchr(address->settings, '@') != NULL;
+    bool has_stray_at_sign = address->settings != NULL && strchr(address->settings, '@') != NULL;
     if (rest.len > 0 || address->user == NULL || address->password == NULL || hosts.len == 0 ||
-        is_cut) {
+        has_stray_at_sign) {
         return broker_url_refuse(address->protocol->scheme, port, error);
     }
-    return take_hosts(address, hosts, port, error);
+    return parse_hosts(address, hosts, port, error);
 }
 
 bool broker_url_refuse(const char *scheme, const char *port, struct error *error)

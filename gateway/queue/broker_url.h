@@ -17,10 +17,10 @@ bool broker_url_parse(struct broker_address *address, const char *url, const cha
  * escape is malformed or is %00. */
 char *broker_url_decode(struct bytes text);
 
-/* Splits `text` at the first `mark`. Returns the part before that character, and stores the part
- * after it in *rest. If the character does not occur, returns all of `text` and makes *rest
+/* Splits `text` at the first `separator`. Returns the part before that character, and stores the
+ * part after it in *rest. If the character does not occur, returns all of `text` and makes *rest
  * empty. */
-struct bytes broker_url_split(struct bytes text, char mark, struct bytes *rest);
+struct bytes broker_url_split(struct bytes text, char separator, struct bytes *rest);
 
 /* Sets an error that shows the expected URL syntax, and returns false. The error does not quote the
  * URL, which may contain a password. */

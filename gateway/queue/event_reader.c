@@ -38,7 +38,7 @@ static const char *const data_names[] = {"data", "payload"};
 
 /* ---- JSON members ---- */
 
-static json_t *member(const json_t *object, const char *const *names, size_t count)
+static json_t *find_member(const json_t *object, const char *const *names, size_t count)
 {
     const char *key;
     json_t *value;
@@ -53,11 +53,11 @@ static json_t *member(const json_t *object, const char *const *names, size_t cou
     return NULL;
 }
 
-static json_t *field(const struct event *event, const json_t *object, enum event_field which)
+static json_t *find_field(const struct event *event, const json_t *object, enum event_field which)
 {
     const char *configured = event->row->fields[which];
-    return configured != NULL ? member(object, &configured, 1)
-                              : member(object, default_names[which], MAX_NAMES);
+    return configured != NULL ? find_member(object, &configured, 1)
+                              : find_member(object, default_names[which], MAX_NAMES);
 }
 
 static const char *name_of(const struct event *event, enum event_field which)
@@ -72,7 +72,7 @@ static const char *id_text(struct event *event, const json_t *value)
 {
     if (json_is_integer(value)) {
         json_t *digits = json_sprintf("%" JSON_INTEGER_FORMAT, json_integer_value(value));
-        json_array_append_new(event->kept, digits);
+        json_array_append_new(event->owned_json, digits);
         return json_string_value(digits);
     }
     return json_is_string(value) ? json_string_value(value) : "";
@@ -82,7 +82,7 @@ static const char *id_text(struct event *event, const json_t *value)
 
 static const char *embedded_name(const json_t *root)
 {
-    const json_t *name = member(root, event_names, sizeof event_names / sizeof *event_names);
+    const json_t *name = find_member(root, event_names, sizeof event_names / sizeof *event_names);
     return json_is_string(name) ? json_string_value(name) : "";
 }
 
@@ -97,16 +97,17 @@ static const struct event_row *find_row(const struct event_rows *rows,
     return row;
 }
 
-static bool refuse_name(const struct event_source *source, const json_t *root, struct error *error)
+static bool fail_unknown_event(const struct event_source *source, const json_t *root,
+                               struct error *error)
 {
     const char *name = embedded_name(root);
     return error_set(error, "unknown event '%.100s'. Map it to an action in the --events file",
                      *name != '\0' ? name : source->key);
 }
 
-static const json_t *open_envelope(const json_t *root)
+static const json_t *unwrap_envelope(const json_t *root)
 {
-    const json_t *data = member(root, data_names, sizeof data_names / sizeof *data_names);
+    const json_t *data = find_member(root, data_names, sizeof data_names / sizeof *data_names);
     return json_is_object(data) ? data : root;
 }
 
@@ -114,7 +115,7 @@ static const json_t *open_envelope(const json_t *root)
 
 /* Reads an integer. A decimal string is accepted too, because many programs write 64-bit numbers as
  * strings. */
-static bool take_number(const json_t *value, int64_t *number)
+static bool parse_integer(const json_t *value, int64_t *number)
 {
     const char *digits = json_string_value(value);
     char *end = NULL;
@@ -128,10 +129,10 @@ static bool take_number(const json_t *value, int64_t *number)
     return end != NULL && *end == '\0';
 }
 
-static bool take_quantity(const struct event *event, const json_t *value, int64_t *quantity,
-                          struct error *error)
+static bool parse_quantity(const struct event *event, const json_t *value, int64_t *quantity,
+                           struct error *error)
 {
-    if (!take_number(value, quantity)) {
+    if (!parse_integer(value, quantity)) {
         return error_set(error, "%s of a line is missing or not an integer",
                          name_of(event, EVENT_QUANTITY));
     }
@@ -143,34 +144,34 @@ static bool take_quantity(const struct event *event, const json_t *value, int64_
 }
 
 /* Reads a warehouse number. A missing value is read as 0, which selects the default warehouse. */
-static bool take_warehouse(const struct event *event, enum event_field which, const json_t *value,
-                           uint32_t *warehouse, struct error *error)
+static bool parse_warehouse(const struct event *event, enum event_field which, const json_t *value,
+                            uint32_t *warehouse, struct error *error)
 {
     int64_t number = 0;
-    if (value != NULL && (!take_number(value, &number) || number < 0 || number > UINT32_MAX)) {
+    if (value != NULL && (!parse_integer(value, &number) || number < 0 || number > UINT32_MAX)) {
         return error_set(error, "%s is not a valid warehouse number", name_of(event, which));
     }
     *warehouse = (uint32_t)number;
     return true;
 }
 
-static bool take_one_line(struct event *event, const json_t *object, hf_line *line,
-                          struct error *error)
+static bool parse_line(struct event *event, const json_t *object, hf_line *line,
+                       struct error *error)
 {
-    line->sku = id_text(event, field(event, object, EVENT_SKU));
+    line->sku = id_text(event, find_field(event, object, EVENT_SKU));
     if (*line->sku == '\0') {
         return error_set(error, "a line has no %s", name_of(event, EVENT_SKU));
     }
-    return take_warehouse(event, EVENT_WAREHOUSE, field(event, object, EVENT_WAREHOUSE),
-                          &line->warehouse, error) &&
-           take_quantity(event, field(event, object, EVENT_QUANTITY), &line->quantity, error);
+    return parse_warehouse(event, EVENT_WAREHOUSE, find_field(event, object, EVENT_WAREHOUSE),
+                           &line->warehouse, error) &&
+           parse_quantity(event, find_field(event, object, EVENT_QUANTITY), &line->quantity, error);
 }
 
 /* Reads the event's list of lines. If there is no list, the event itself is read as a single
  * line. */
-static bool take_lines(struct event *event, const json_t *data, struct error *error)
+static bool parse_lines(struct event *event, const json_t *data, struct error *error)
 {
-    const json_t *list = field(event, data, EVENT_LINES);
+    const json_t *list = find_field(event, data, EVENT_LINES);
     size_t count = json_is_array(list) ? json_array_size(list) : 1;
     if (count == 0 || count > LIMIT_LINES) {
         error_set(error, "%s has %zu lines; it must have 1 to %d", name_of(event, EVENT_LINES),
@@ -182,7 +183,7 @@ static bool take_lines(struct event *event, const json_t *data, struct error *er
     event->request.command.line_count = count;
     for (size_t i = 0; i < count; i++) {
         const json_t *line = json_is_array(list) ? json_array_get(list, i) : data;
-        if (!take_one_line(event, line, &event->lines[i], error)) {
+        if (!parse_line(event, line, &event->lines[i], error)) {
             return false;
         }
     }
@@ -193,51 +194,51 @@ static bool take_lines(struct event *event, const json_t *data, struct error *er
 
 /* Reads the time from the event, or else from its envelope, and applies it to the request. Sets
  * *time_ms to 0 if the event has no time or its action does not use one. */
-static bool take_time(struct event *event, const json_t *root, int64_t *time_ms,
-                      struct error *error)
+static bool parse_time(struct event *event, const json_t *root, int64_t *time_ms,
+                       struct error *error)
 {
-    enum event_time use =
+    enum event_time time_rule =
         event->row->fields[EVENT_TIME] != NULL ? TIME_REQUIRED : event->row->action->time;
-    const json_t *value = field(event, open_envelope(root), EVENT_TIME);
-    value = value != NULL ? value : field(event, root, EVENT_TIME);
+    const json_t *value = find_field(event, unwrap_envelope(root), EVENT_TIME);
+    value = value != NULL ? value : find_field(event, root, EVENT_TIME);
     *time_ms = 0;
-    if (use == TIME_IF_MAPPED || value == NULL) {
-        return use != TIME_REQUIRED ||
+    if (time_rule == TIME_IF_MAPPED || value == NULL) {
+        return time_rule != TIME_REQUIRED ||
                error_set(error, "the event has no %s", name_of(event, EVENT_TIME));
     }
     return event_time_parse(name_of(event, EVENT_TIME), id_text(event, value), time_ms, error) &&
            event_time_set(&event->request, *time_ms);
 }
 
-static bool take_condition(struct event *event, const json_t *data, struct error *error)
+static bool parse_condition(struct event *event, const json_t *data, struct error *error)
 {
     hf_request *request = &event->request;
-    const json_t *value = field(event, data, EVENT_CONDITION);
+    const json_t *value = find_field(event, data, EVENT_CONDITION);
     const char *text = value != NULL ? id_text(event, value) : event->row->as;
     if (text != NULL &&
         !event_condition_read(text, &request->condition, &request->discard, error)) {
         return error_wrap(error, "%s", name_of(event, EVENT_CONDITION));
     }
     if (request->command.kind == HF_MARK_STOCK) {
-        value = field(event, data, EVENT_FROM);
+        value = find_field(event, data, EVENT_FROM);
         return value == NULL ||
                event_condition_read(id_text(event, value), &request->from_condition, NULL, error) ||
                error_wrap(error, "%s", name_of(event, EVENT_FROM));
     }
     /* A return has one condition for all of its lines. Reject a condition on an individual line
      * rather than silently ignoring it. */
-    const json_t *list = field(event, data, EVENT_LINES);
+    const json_t *list = find_field(event, data, EVENT_LINES);
     for (size_t i = 0; i < json_array_size(list); i++) {
-        if (field(event, json_array_get(list, i), EVENT_CONDITION) != NULL) {
+        if (find_field(event, json_array_get(list, i), EVENT_CONDITION) != NULL) {
             return error_set(error,
                              "a line has its own %s. Send one event for each condition, and set it "
                              "beside the lines",
                              name_of(event, EVENT_CONDITION));
         }
     }
-    value = field(event, data, EVENT_DESTINATION);
+    value = find_field(event, data, EVENT_DESTINATION);
     request->has_destination = value != NULL;
-    return take_warehouse(event, EVENT_DESTINATION, value, &request->destination, error);
+    return parse_warehouse(event, EVENT_DESTINATION, value, &request->destination, error);
 }
 
 /* ---- request ids ---- */
@@ -284,11 +285,11 @@ static void set_request_id(struct event *event, const char *event_id, int64_t ti
 /* ---- building the request ---- */
 
 /* Converts the event's only line to a command on that stock level. */
-static bool take_stock_level(struct event *event, const json_t *data, int64_t time_ms,
-                             struct error *error)
+static bool build_stock_command(struct event *event, const json_t *data, int64_t time_ms,
+                                struct error *error)
 {
     hf_request *request = &event->request;
-    const json_t *list = field(event, data, EVENT_LINES);
+    const json_t *list = find_field(event, data, EVENT_LINES);
     if (json_is_array(list)) {
         return error_set(error, "the action %s takes one stock level, without a list of lines",
                          event->row->action->name);
@@ -302,7 +303,7 @@ static bool take_stock_level(struct event *event, const json_t *data, int64_t ti
     /* Events with the same name and time form one import. */
     if (request->command.kind == HF_SET_STOCK) {
         json_t *import_id = json_sprintf("%s:%" PRId64, event->row->name, time_ms);
-        json_array_append_new(event->kept, import_id);
+        json_array_append_new(event->owned_json, import_id);
         request->import_id = json_string_value(import_id);
         request->net_of_confirmed = event->row->net_of_confirmed;
         request->net_of_unsellable = event->row->net_of_unsellable;
@@ -311,40 +312,40 @@ static bool take_stock_level(struct event *event, const json_t *data, int64_t ti
 }
 
 /* Reads the order id and its lines or, for a stock event, the stock level. */
-static bool take_subject(struct event *event, const json_t *data, struct error *error)
+static bool parse_subject(struct event *event, const json_t *data, struct error *error)
 {
     const struct event_action *action = event->row->action;
     if (action->is_on_stock) {
-        if (!take_lines(event, data, error)) {
+        if (!parse_lines(event, data, error)) {
             return false;
         }
         event->subject = event->lines->sku;
         return true;
     }
-    event->subject = id_text(event, field(event, data, EVENT_ORDER));
+    event->subject = id_text(event, find_field(event, data, EVENT_ORDER));
     event->request.command.order_id = event->subject;
     if (*event->subject == '\0') {
         return error_set(error, "the event has no %s", name_of(event, EVENT_ORDER));
     }
-    return !action->has_lines || take_lines(event, data, error);
+    return !action->has_lines || parse_lines(event, data, error);
 }
 
-static bool take_request(struct event *event, const struct event_source *source, const json_t *root,
-                         struct error *error)
+static bool build_request(struct event *event, const struct event_source *source,
+                          const json_t *root, struct error *error)
 {
     const struct event_action *action = event->row->action;
-    const json_t *data = open_envelope(root);
+    const json_t *data = unwrap_envelope(root);
     bool has_condition = action->kind == HF_RETURN_ORDER || action->kind == HF_MARK_STOCK;
     int64_t time_ms;
     event->request = (hf_request)HF_REQUEST(action->kind);
     event->request.command.add_lines = action->kind == HF_RESERVE && !action->confirms;
     event->request.confirm = action->confirms;
-    if (!take_subject(event, data, error) || !take_time(event, root, &time_ms, error) ||
-        (has_condition && !take_condition(event, data, error))) {
+    if (!parse_subject(event, data, error) || !parse_time(event, root, &time_ms, error) ||
+        (has_condition && !parse_condition(event, data, error))) {
         return false;
     }
-    const char *id = id_text(event, field(event, data, EVENT_ID));
-    id = *id == '\0' ? id_text(event, field(event, root, EVENT_ID)) : id;
+    const char *id = id_text(event, find_field(event, data, EVENT_ID));
+    id = *id == '\0' ? id_text(event, find_field(event, root, EVENT_ID)) : id;
     id = *id == '\0' && root != data ? id_text(event, json_object_get(root, "id")) : id;
     id = *id == '\0' ? source->id : id;
     if (action->is_on_stock && *id == '\0' && time_ms == 0) {
@@ -354,7 +355,7 @@ static bool take_request(struct event *event, const struct event_source *source,
             name_of(event, EVENT_ID), name_of(event, EVENT_TIME));
     }
     set_request_id(event, id, time_ms);
-    return !action->is_on_stock || take_stock_level(event, data, time_ms, error);
+    return !action->is_on_stock || build_stock_command(event, data, time_ms, error);
 }
 
 bool event_read(struct event *event, const struct event_rows *rows,
@@ -368,21 +369,21 @@ bool event_read(struct event *event, const struct event_rows *rows,
         return error_set(error, "the body is not a JSON object%s%s", root == NULL ? ": " : "",
                          root == NULL ? why.text : "");
     }
-    event->kept = json_array();
-    json_array_append_new(event->kept, root);
+    event->owned_json = json_array();
+    json_array_append_new(event->owned_json, root);
     event->row = find_row(rows, source, root);
-    bool is_read = event->row == NULL
-                       ? refuse_name(source, root, error)
-                       : event->row->action->kind == 0 || take_request(event, source, root, error);
-    if (!is_read) {
+    bool ok = event->row == NULL
+                  ? fail_unknown_event(source, root, error)
+                  : event->row->action->kind == 0 || build_request(event, source, root, error);
+    if (!ok) {
         event_free(event);
     }
-    return is_read;
+    return ok;
 }
 
 void event_free(struct event *event)
 {
-    json_decref(event->kept);
+    json_decref(event->owned_json);
     free(event->lines);
     free(event->request_id);
     *event = (struct event){0};

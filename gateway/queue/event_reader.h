@@ -23,7 +23,7 @@ struct event {
     const struct event_row *row;
     hf_request request;  /* not set if the event's action is "ignore" */
     const char *subject; /* the order id, or the SKU if the event has no order */
-    json_t *kept;        /* private: owns the strings that `request` points to */
+    json_t *owned_json;  /* private: owns the strings that `request` points to */
     hf_line *lines;
     char *request_id;
 };

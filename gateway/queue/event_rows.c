@@ -40,7 +40,7 @@ static const struct event_action actions[] = {
      .is_on_stock = true},
     {.name = "ignore"},
 };
-#define ACTIONS (sizeof actions / sizeof *actions)
+#define ACTION_COUNT (sizeof actions / sizeof *actions)
 
 static const char defaults[][2][20] = {
     {"OrderCreated", "sell"},      {"OrderCanceled", "cancel"},      {"OrderClosed", "cancel"},
@@ -152,7 +152,7 @@ static struct event_row *put_row(struct event_rows *rows, const char *name)
 
 static const struct event_action *find_action(const char *name)
 {
-    for (size_t i = 0; i < ACTIONS; i++) {
+    for (size_t i = 0; i < ACTION_COUNT; i++) {
         if (strcasecmp(actions[i].name, name) == 0) {
             return &actions[i];
         }
@@ -169,10 +169,10 @@ static void put_defaults(struct event_rows *rows)
 
 /* ---- parsing the file ---- */
 
-static bool refuse_action(const char *name, struct error *error)
+static bool fail_unknown_action(const char *name, struct error *error)
 {
     struct buffer action_list = {0};
-    for (size_t i = 0; i < ACTIONS; i++) {
+    for (size_t i = 0; i < ACTION_COUNT; i++) {
         buffer_printf(&action_list, "%s%s", i == 0 ? "" : ", ", actions[i].name);
     }
     error_set(error, "unknown action '%s'. Use one of: %.*s", name, (int)action_list.len,
@@ -181,7 +181,7 @@ static bool refuse_action(const char *name, struct error *error)
     return false;
 }
 
-static bool take_net_of(struct event_row *row, const char *value, struct error *error)
+static bool parse_net_of(struct event_row *row, const char *value, struct error *error)
 {
     bool *flag = strcmp(value, "confirmed") == 0    ? &row->net_of_confirmed
                  : strcmp(value, "unsellable") == 0 ? &row->net_of_unsellable
@@ -215,23 +215,23 @@ static bool check_options(const struct event_row *row, struct error *error)
 }
 
 /* Parses one option, such as "key=order.paid". */
-static bool take_option(struct event_row *row, char *word, struct error *error)
+static bool parse_option(struct event_row *row, char *word, struct error *error)
 {
     char *value = strchr(word, '=');
-    char **place = NULL;
+    char **option_slot = NULL;
     if (value != NULL) {
         *value++ = '\0';
-        place = strcmp(word, "key") == 0 ? &row->key : place;
+        option_slot = strcmp(word, "key") == 0 ? &row->key : option_slot;
         if (strcmp(word, "net-of") == 0) {
-            return take_net_of(row, value, error);
+            return parse_net_of(row, value, error);
         }
-        place = strcmp(word, "queue") == 0 ? &row->queue : place;
-        place = strcmp(word, "as") == 0 ? &row->as : place;
+        option_slot = strcmp(word, "queue") == 0 ? &row->queue : option_slot;
+        option_slot = strcmp(word, "as") == 0 ? &row->as : option_slot;
         for (size_t i = 0; i < EVENT_FIELDS; i++) {
-            place = strcmp(word, field_names[i]) == 0 ? &row->fields[i] : place;
+            option_slot = strcmp(word, field_names[i]) == 0 ? &row->fields[i] : option_slot;
         }
     }
-    if (place == NULL || *value == '\0' || strlen(value) > LIMIT_ID_BYTES) {
+    if (option_slot == NULL || *value == '\0' || strlen(value) > LIMIT_ID_BYTES) {
         return error_set(
             error,
             "invalid option '%s'. The action may be followed by key=, queue=, as=, net-of=, or a "
@@ -239,22 +239,22 @@ static bool take_option(struct event_row *row, char *word, struct error *error)
             "from=, destination=",
             word);
     }
-    free(*place);
-    *place = memory_strdup(value);
+    free(*option_slot);
+    *option_slot = memory_strdup(value);
     return true;
 }
 
 static bool check_name(const struct event_rows *rows, const char *name, struct error *error)
 {
-    const struct event_row *known = find_name(rows, name);
+    const struct event_row *existing = find_name(rows, name);
     if (event_names_equal(name, "")) {
         return error_set(error, "the event name is missing. Example: OrderPaid = deduct");
     }
-    return known == NULL || !known->is_configured ||
-           error_set(error, "event %s is already defined on an earlier line", known->name);
+    return existing == NULL || !existing->is_configured ||
+           error_set(error, "event %s is already defined on an earlier line", existing->name);
 }
 
-static bool take_row(struct event_rows *rows, const char *name, char *value, struct error *error)
+static bool parse_row(struct event_rows *rows, const char *name, char *value, struct error *error)
 {
     char *rest = NULL;
     const char *action = strtok_r(value, " \t", &rest);
@@ -265,10 +265,10 @@ static bool take_row(struct event_rows *rows, const char *name, char *value, str
     row->is_configured = true;
     row->action = find_action(action != NULL ? action : "");
     if (row->action == NULL) {
-        return refuse_action(action != NULL ? action : "", error);
+        return fail_unknown_action(action != NULL ? action : "", error);
     }
     for (char *word; (word = strtok_r(NULL, " \t", &rest)) != NULL;) {
-        if (!take_option(row, word, error)) {
+        if (!parse_option(row, word, error)) {
             return false;
         }
     }
@@ -280,17 +280,17 @@ static bool take_row(struct event_rows *rows, const char *name, char *value, str
                      LIMIT_EVENT_ROWS, LIMIT_ID_BYTES);
 }
 
-static bool take_line(struct event_rows *rows, const char *name, const char *text,
-                      struct error *error)
+static bool parse_line(struct event_rows *rows, const char *name, const char *text,
+                       struct error *error)
 {
     /* The names in this file end up in ledger ids and JSON strings, which must be UTF-8. */
     if (!bytes_is_utf8(bytes_of_string(name)) || !bytes_is_utf8(bytes_of_string(text))) {
         return error_set(error, "not valid UTF-8. Save the file as UTF-8");
     }
     char *value = option_value(text, OPTION_TEXT, true, error);
-    bool taken = value != NULL && take_row(rows, name, value, error);
+    bool ok = value != NULL && parse_row(rows, name, value, error);
     free(value);
-    return taken;
+    return ok;
 }
 
 static bool read_file(struct event_rows *rows, const char *path, struct error *error)
@@ -303,7 +303,7 @@ static bool read_file(struct event_rows *rows, const char *path, struct error *e
         return false;
     }
     while ((outcome = config_file_next(&file, &name, &value, error)) == CONFIG_LINE) {
-        if (!take_line(rows, name, value, error)) {
+        if (!parse_line(rows, name, value, error)) {
             error_wrap(error, "%s:%u: %s", path, file.line, name);
             outcome = CONFIG_FAILED;
             break;

@@ -37,22 +37,23 @@
 #define RENEW_DELIVERY_MS 1000
 #define RENEW_RETAINED_MS 60000
 #define PROBE_MS          5000  /* interval between probes; see wait_for_position */
-#define MARK_TIMEOUT_MS   30000 /* how long read_to_end waits for the next message */
+#define MARKER_TIMEOUT_MS 30000 /* how long read_to_end waits for the next message */
 
 struct feed {
     struct worker *worker;
-    struct broker_use use;
+    struct broker_topology topology;
     struct broker *broker;
     hf_watch *watch;
     char *position; /* the last confirmed position; "" if there is none yet */
     /* A confirmed position that the broker has not delivered back yet, or NULL. */
-    char *awaited;
-    struct buffer reached; /* position of the last change published but not yet confirmed */
-    uint64_t published;    /* number of changes published but not yet confirmed */
-    uint64_t stored_ms;    /* when a position was last confirmed */
-    bool is_after_gap;     /* `position` is unusable, so watch from the oldest change */
-    bool is_served;        /* a node answered the last read of the watch */
-    bool is_announced;     /* "publishing changes" was logged */
+    char *awaited_position;
+    struct buffer
+        pending_position; /* position of the last change published but not yet confirmed */
+    uint64_t published;   /* number of changes published but not yet confirmed */
+    uint64_t stored_ms;   /* when a position was last confirmed */
+    bool is_after_gap;    /* `position` is unusable, so watch from the oldest change */
+    bool watch_responded; /* a node answered the last read of the watch */
+    bool start_recorded;  /* "publishing changes" was logged */
     struct outgoing outgoing;
 };
 
@@ -61,12 +62,12 @@ struct feed {
 static bool publish_position(struct feed *feed, const char *position, const char *id,
                              struct error *error)
 {
-    const struct broker_post post = {.exchange = "",
-                                     .key = feed->worker->options->position_queue,
-                                     .type = POSITION_TYPE,
-                                     .id = id,
-                                     .content_type = "text/plain",
-                                     .body = bytes_of_string(position)};
+    const struct broker_outgoing_message post = {.exchange = "",
+                                                 .key = feed->worker->options->position_queue,
+                                                 .type = POSITION_TYPE,
+                                                 .id = id,
+                                                 .content_type = "text/plain",
+                                                 .body = bytes_of_string(position)};
     return broker_publish(feed->broker, &post, error);
 }
 
@@ -104,7 +105,7 @@ static bool wait_for_position(struct feed *feed, struct error *error)
     struct broker_message *message;
     enum broker_outcome outcome;
     while ((outcome = broker_receive(feed->broker, BROKER_POLL_MS, &message, error)) ==
-           BROKER_NOTHING) {
+           BROKER_TIMED_OUT) {
         if (worker_is_stopping(feed->worker)) {
             return false;
         }
@@ -130,9 +131,10 @@ static bool read_to_end(struct feed *feed, uint64_t *number, struct error *error
 {
     struct timespec now;
     clock_gettime(CLOCK_REALTIME, &now);
-    char mark[64];
-    snprintf(mark, sizeof mark, "mark-%lld.%09ld-%d", (long long)now.tv_sec, now.tv_nsec, getpid());
-    if (!publish_position(feed, feed->position, mark, error) ||
+    char marker[64];
+    snprintf(marker, sizeof marker, "mark-%lld.%09ld-%d", (long long)now.tv_sec, now.tv_nsec,
+             getpid());
+    if (!publish_position(feed, feed->position, marker, error) ||
         !worker_confirm(feed->worker, feed->broker, NULL, error)) {
         return false;
     }
@@ -148,12 +150,12 @@ static bool read_to_end(struct feed *feed, uint64_t *number, struct error *error
                 free(feed->position);
                 feed->position = text_of(message);
             }
-            *number = strcmp(message->id, mark) == 0 ? message->number : 0;
+            *number = strcmp(message->id, marker) == 0 ? message->number : 0;
             received_ms = worker_now_ms();
             broker_message_free(message);
         } else if (worker_is_stopping(feed->worker) ||
-                   worker_now_ms() - received_ms > MARK_TIMEOUT_MS) {
-            return error_set(error, "a message sent to %s was not delivered", feed->use.queue);
+                   worker_now_ms() - received_ms > MARKER_TIMEOUT_MS) {
+            return error_set(error, "a message sent to %s was not delivered", feed->topology.queue);
         }
     }
     return true;
@@ -170,7 +172,7 @@ static bool report_gap(struct feed *feed, const char *why, struct error *error)
     worker_gap(feed->worker);
     feed->is_after_gap = true;
     outgoing_from_gap(&feed->outgoing, why, options->cloud_events);
-    const struct broker_post post = outgoing_post(&feed->outgoing, options->exchange);
+    const struct broker_outgoing_message post = outgoing_post(&feed->outgoing, options->exchange);
     return broker_publish(feed->broker, &post, error) &&
            worker_confirm(feed->worker, feed->broker, NULL, error);
 }
@@ -189,7 +191,7 @@ static bool replace_missing_position(struct feed *feed, struct error *error)
                                         "resumes from the last position that this gateway saved"));
         return true;
     }
-    if (!broker_has_published(feed->broker, &feed->use, &has_published, error)) {
+    if (!broker_has_published(feed->broker, &feed->topology, &has_published, error)) {
         return false;
     }
     if (has_published) {
@@ -198,7 +200,7 @@ static bool replace_missing_position(struct feed *feed, struct error *error)
                           "earlier changes were published",
                           error);
     }
-    log_info("no stored position", LOG_TEXT("queue", feed->use.queue),
+    log_info("no stored position", LOG_TEXT("queue", feed->topology.queue),
              LOG_TEXT("message", "only changes made from now on are published"));
     return true;
 }
@@ -212,7 +214,7 @@ static bool replace_missing_position(struct feed *feed, struct error *error)
  * A fresh copy of the position then replaces everything in the queue. This resets the broker's
  * redelivery count, and removes later positions whose changes were never confirmed.
  */
-static bool take_over(struct feed *feed, struct error *error)
+static bool become_publisher(struct feed *feed, struct error *error)
 {
     uint64_t number = 0;
     if (!wait_for_position(feed, error) ||
@@ -238,25 +240,25 @@ static bool is_position(const struct broker_message *message, const char *positi
 /* Acknowledges old positions. Once a confirmed position has been delivered back, all messages
  * before it are obsolete. Comparing a delivery with the newest position alone is not enough,
  * because under steady load a newer position is always stored before the delivery arrives. So each
- * delivery is also compared with `awaited`. */
+ * delivery is also compared with `awaited_position`. */
 static bool acknowledge_old_positions(struct feed *feed, struct error *error)
 {
     struct broker_message *message;
     enum broker_outcome outcome;
     while ((outcome = broker_receive(feed->broker, 0, &message, error)) == BROKER_DONE) {
         bool is_confirmed =
-            is_position(message, feed->position) || is_position(message, feed->awaited);
+            is_position(message, feed->position) || is_position(message, feed->awaited_position);
         uint64_t before = message->number - 1;
         broker_message_free(message);
         if (is_confirmed) {
-            free(feed->awaited);
-            feed->awaited = NULL;
+            free(feed->awaited_position);
+            feed->awaited_position = NULL;
         }
         if (is_confirmed && before > 0 && !broker_acknowledge(feed->broker, before, error)) {
             return false;
         }
     }
-    return outcome == BROKER_NOTHING;
+    return outcome == BROKER_TIMED_OUT;
 }
 
 /* ---- changes ---- */
@@ -275,20 +277,21 @@ static bool open_watch(struct feed *feed, struct error *error)
            error_set(error, "cannot read the change feed: %s", hf_last_error());
 }
 
-static bool take_event(struct feed *feed, const hf_event *event, struct error *error)
+static bool handle_watch_event(struct feed *feed, const hf_event *event, struct error *error)
 {
-    bool is_first = (*feed->position == '\0' || feed->is_after_gap) && feed->reached.len == 0;
+    bool is_first =
+        (*feed->position == '\0' || feed->is_after_gap) && feed->pending_position.len == 0;
     if (!outgoing_is_change(event) && (!is_first || *event->position == '\0')) {
         return true;
     }
-    buffer_clear(&feed->reached);
-    buffer_append(&feed->reached, event->position, strlen(event->position) + 1);
+    buffer_clear(&feed->pending_position);
+    buffer_append(&feed->pending_position, event->position, strlen(event->position) + 1);
     if (!outgoing_is_change(event)) {
         return true;
     }
     const struct queue_options *options = feed->worker->options;
     outgoing_from_change(&feed->outgoing, event, options->cloud_events);
-    const struct broker_post post = outgoing_post(&feed->outgoing, options->exchange);
+    const struct broker_outgoing_message post = outgoing_post(&feed->outgoing, options->exchange);
     feed->published++;
     return broker_publish(feed->broker, &post, error);
 }
@@ -297,8 +300,8 @@ static bool take_event(struct feed *feed, const hf_event *event, struct error *e
  * reports a gap first. After any other error, pauses first. */
 static bool restart_watch(struct feed *feed, const hf_event *event, struct error *error)
 {
-    bool is_useless = event->verdict == HF_OUT_OF_RANGE || event->verdict == HF_INVALID_ARGUMENT;
-    if (is_useless) {
+    bool cannot_resume = event->verdict == HF_OUT_OF_RANGE || event->verdict == HF_INVALID_ARGUMENT;
+    if (cannot_resume) {
         return report_gap(feed, event->message, error) && open_watch(feed, error);
     }
     log_warning("changes can't be read", LOG_TEXT("message", event->message));
@@ -311,20 +314,20 @@ static bool restart_watch(struct feed *feed, const hf_event *event, struct error
 static bool publish_changes(struct feed *feed, struct error *error)
 {
     bool has_more = true;
-    bool goes_on = true;
-    for (int i = 0; i < FEED_BATCH && goes_on && has_more; i++) {
+    bool ok = true;
+    for (int i = 0; i < FEED_BATCH && ok && has_more; i++) {
         hf_event *event;
         hf_verdict verdict = hf_watch_next(feed->watch, i == 0 ? BROKER_POLL_MS : 1, &event);
-        feed->is_served = verdict == HF_OK;
+        feed->watch_responded = verdict == HF_OK;
         has_more = verdict == HF_OK && outgoing_is_change(event);
         if (verdict == HF_OK) {
-            goes_on = take_event(feed, event, error);
+            ok = handle_watch_event(feed, event, error);
         } else if (verdict != HF_UNREACHABLE) {
-            goes_on = restart_watch(feed, event, error);
+            ok = restart_watch(feed, event, error);
         }
         hf_free(event);
     }
-    return goes_on;
+    return ok;
 }
 
 static bool is_renewal_due(const struct feed *feed)
@@ -339,19 +342,21 @@ static bool is_renewal_due(const struct feed *feed)
  * waits for the broker to confirm everything. */
 static bool store_position(struct feed *feed, struct error *error)
 {
-    if (feed->reached.len == 0 && !is_renewal_due(feed)) {
+    if (feed->pending_position.len == 0 && !is_renewal_due(feed)) {
         return true;
     }
-    const char *reached = feed->reached.len > 0 ? (const char *)feed->reached.data : feed->position;
-    if (!publish_position(feed, reached, reached, error) ||
+    const char *pending_position =
+        feed->pending_position.len > 0 ? (const char *)feed->pending_position.data : feed->position;
+    if (!publish_position(feed, pending_position, pending_position, error) ||
         !worker_confirm(feed->worker, feed->broker, NULL, error)) {
         return false;
     }
     worker_count(feed->worker, feed->published, 0);
     feed->published = 0;
-    set_position(feed, reached);
-    feed->awaited = feed->awaited != NULL ? feed->awaited : memory_strdup(feed->position);
-    buffer_clear(&feed->reached);
+    set_position(feed, pending_position);
+    feed->awaited_position =
+        feed->awaited_position != NULL ? feed->awaited_position : memory_strdup(feed->position);
+    buffer_clear(&feed->pending_position);
     return true;
 }
 
@@ -360,9 +365,9 @@ static bool store_position(struct feed *feed, struct error *error)
 static bool open_broker(struct feed *feed, struct error *error)
 {
     const struct queue_options *options = feed->worker->options;
-    feed->use = (struct broker_use){
+    feed->topology = (struct broker_topology){
         .exchange = options->exchange, .stream = BROKER_CHANGES, .queue = options->position_queue};
-    feed->broker = broker_open(options->broker, &feed->use, error);
+    feed->broker = broker_open(options->broker, &feed->topology, error);
     if (feed->broker == NULL) {
         return false;
     }
@@ -376,45 +381,46 @@ static bool open_broker(struct feed *feed, struct error *error)
 
 /* Records in the broker and in the log that publishing has begun. This runs after a non-empty
  * position has been stored. From then on, an empty queue means that the position was lost. */
-static bool announce(struct feed *feed, struct error *error)
+static bool record_publishing_started(struct feed *feed, struct error *error)
 {
-    if (!broker_note_published(feed->broker, &feed->use, error)) {
+    if (!broker_mark_published(feed->broker, &feed->topology, error)) {
         if (error->kind != ERROR_PRECONDITION) {
             return false;
         }
         log_warning("a lost position cannot be detected", LOG_TEXT("message", error->text));
     }
-    log_info("publishing changes", LOG_TEXT("to", feed->use.exchange),
+    log_info("publishing changes", LOG_TEXT("to", feed->topology.exchange),
              LOG_TEXT("position", feed->position));
-    feed->is_announced = true;
+    feed->start_recorded = true;
     return true;
 }
 
-static bool work(struct feed *feed, struct error *error)
+static bool run_iteration(struct feed *feed, struct error *error)
 {
     if (!publish_changes(feed, error) || !store_position(feed, error) ||
         !acknowledge_old_positions(feed, error)) {
         return false;
     }
-    if (!feed->is_served || *feed->position == '\0' || feed->is_after_gap) {
+    if (!feed->watch_responded || *feed->position == '\0' || feed->is_after_gap) {
         return true;
     }
     worker_progress(feed->worker);
-    return feed->is_announced || announce(feed, error);
+    return feed->start_recorded || record_publishing_started(feed, error);
 }
 
 bool feed_serve(struct worker *worker, struct error *error)
 {
     struct feed feed = {.worker = worker};
-    bool goes_on = open_broker(&feed, error) && take_over(&feed, error) && open_watch(&feed, error);
-    while (goes_on && !worker_is_stopping(worker)) {
-        goes_on = work(&feed, error);
+    bool ok =
+        open_broker(&feed, error) && become_publisher(&feed, error) && open_watch(&feed, error);
+    while (ok && !worker_is_stopping(worker)) {
+        ok = run_iteration(&feed, error);
     }
     hf_watch_close(feed.watch);
     broker_close(feed.broker);
     free(feed.position);
-    free(feed.awaited);
-    buffer_free(&feed.reached);
+    free(feed.awaited_position);
+    buffer_free(&feed.pending_position);
     outgoing_free(&feed.outgoing);
-    return goes_on || worker_is_stopping(worker);
+    return ok || worker_is_stopping(worker);
 }

@@ -40,7 +40,7 @@ struct intake {
     size_t bytes;
     struct event events[EVENT_BATCH];
     hf_request requests[EVENT_BATCH];
-    const struct broker_message *sources[EVENT_BATCH]; /* the message of each event */
+    const struct broker_message *event_messages[EVENT_BATCH]; /* the message of each event */
     size_t event_count;
     size_t dead_letter_count;        /* number of dead-lettered messages in the batch */
     struct error dead_letter_reason; /* the reason for the first of them */
@@ -71,32 +71,32 @@ static bool open_source(struct intake *intake, struct error *error)
     const struct queue_options *options = intake->worker->options;
     struct broker_binding bindings[LIMIT_EVENT_ROWS];
     const char *queues[LIMIT_EVENT_ROWS];
-    struct broker_use use = {.queue = options->events_queue,
-                             .bindings = bindings,
-                             .queues = queues,
-                             .prefetch = 2 * EVENT_BATCH,
-                             .on_denied = on_denied,
-                             .context = intake->worker};
+    struct broker_topology topology = {.queue = options->events_queue,
+                                       .bindings = bindings,
+                                       .queues = queues,
+                                       .prefetch = 2 * EVENT_BATCH,
+                                       .on_denied = on_denied,
+                                       .context = intake->worker};
     for (size_t i = 0; i < options->events.count; i++) {
         const struct event_row *row = &options->events.items[i];
         if (row->queue != NULL) {
-            queues[use.queue_count++] = row->queue;
+            queues[topology.queue_count++] = row->queue;
         } else if (row->action->kind != 0) {
-            bindings[use.binding_count++] = (struct broker_binding){
+            bindings[topology.binding_count++] = (struct broker_binding){
                 options->events_exchange, row->key != NULL ? row->key : row->name};
         }
     }
-    intake->source = broker_open(options->broker, &use, error);
+    intake->source = broker_open(options->broker, &topology, error);
     return intake->source != NULL;
 }
 
 static bool open_target(struct intake *intake, struct error *error)
 {
     const struct queue_options *options = intake->worker->options;
-    const struct broker_use use = {.exchange = options->exchange,
-                                   .stream = BROKER_ANSWERS,
-                                   .publish_queue = options->dead_letter_queue};
-    intake->target = broker_open(options->broker, &use, error);
+    const struct broker_topology topology = {.exchange = options->exchange,
+                                             .stream = BROKER_ANSWERS,
+                                             .publish_queue = options->dead_letter_queue};
+    intake->target = broker_open(options->broker, &topology, error);
     return intake->target != NULL;
 }
 
@@ -128,7 +128,7 @@ static void clear_batch(struct intake *intake)
 
 /* Waits briefly for a message, then adds those that have already arrived, up to the batch
  * limits. */
-static bool take_messages(struct intake *intake, struct error *error)
+static bool receive_batch(struct intake *intake, struct error *error)
 {
     enum broker_outcome outcome = BROKER_DONE;
     while (outcome == BROKER_DONE && intake->message_count < EVENT_BATCH &&
@@ -169,7 +169,7 @@ static bool read_events(struct intake *intake, struct error *error)
         } else if (event->row->action->kind == 0) {
             event_free(event);
         } else {
-            intake->sources[intake->event_count] = message;
+            intake->event_messages[intake->event_count] = message;
             intake->requests[intake->event_count++] = event->request;
         }
     }
@@ -178,7 +178,7 @@ static bool read_events(struct intake *intake, struct error *error)
 
 /* ---- executing a batch ---- */
 
-static bool is_answered(const hf_results *results)
+static bool all_have_verdicts(const hf_results *results)
 {
     for (size_t i = 0; i < results->count; i++) {
         if (results->items[i].verdict < 0) {
@@ -195,7 +195,8 @@ static bool publish_results(struct intake *intake, size_t first, const hf_result
     for (size_t i = 0; i < results->count; i++) {
         if (outgoing_from_result(&intake->outgoing, &intake->events[first + i], &results->items[i],
                                  options->cloud_events)) {
-            const struct broker_post post = outgoing_post(&intake->outgoing, options->exchange);
+            const struct broker_outgoing_message post =
+                outgoing_post(&intake->outgoing, options->exchange);
             if (!broker_publish(intake->target, &post, error)) {
                 return false;
             }
@@ -216,7 +217,7 @@ static bool wait_for_cluster(struct intake *intake, const hf_results *results, s
     return broker_keep_alive(intake->source, error) && broker_keep_alive(intake->target, error);
 }
 
-static void end_waiting(struct intake *intake)
+static void log_cluster_recovered(struct intake *intake)
 {
     if (intake->logged_waiting) {
         log_info("the cluster takes events again", LOG_NUMBER("events", intake->event_count));
@@ -233,7 +234,7 @@ static bool execute_halves(struct intake *intake, size_t first, size_t count, co
                            struct error *error)
 {
     if (count == 1) {
-        return dead_letter(intake, intake->sources[first], why, error);
+        return dead_letter(intake, intake->event_messages[first], why, error);
     }
     size_t half = count / 2;
     return execute_range(intake, first, half, error) &&
@@ -246,25 +247,24 @@ static bool execute_range(struct intake *intake, size_t first, size_t count, str
 {
     const hf_call_options options = {.timeout_ms = EVENT_CALL_TIMEOUT_MS};
     bool is_done = count == 0;
-    bool goes_on = true;
-    while (!is_done && goes_on) {
+    bool ok = true;
+    while (!is_done && ok) {
         hf_results *results;
         hf_verdict verdict = hf_execute_requests(intake->worker->client, &intake->requests[first],
                                                  count, &options, &results);
         if (verdict == HF_INVALID_ARGUMENT) {
-            goes_on = execute_halves(intake, first, count, results->items[0].message, error);
+            ok = execute_halves(intake, first, count, results->items[0].message, error);
             is_done = true;
-        } else if (is_answered(results)) {
-            end_waiting(intake);
-            goes_on = publish_results(intake, first, results, error);
+        } else if (all_have_verdicts(results)) {
+            log_cluster_recovered(intake);
+            ok = publish_results(intake, first, results, error);
             is_done = true;
         } else {
-            goes_on =
-                wait_for_cluster(intake, results, error) && !worker_is_stopping(intake->worker);
+            ok = wait_for_cluster(intake, results, error) && !worker_is_stopping(intake->worker);
         }
         hf_free(results);
     }
-    return goes_on;
+    return ok;
 }
 
 /* ---- main loop ---- */
@@ -300,9 +300,9 @@ static bool process_batch(struct intake *intake, struct error *error)
     return true;
 }
 
-static bool work(struct intake *intake, struct error *error)
+static bool run_iteration(struct intake *intake, struct error *error)
 {
-    if (!take_messages(intake, error)) {
+    if (!receive_batch(intake, error)) {
         return false;
     }
     if (intake->message_count == 0) {
@@ -321,16 +321,16 @@ bool intake_serve(struct worker *worker, struct error *error)
 {
     struct intake *intake = memory_zalloc(sizeof *intake);
     intake->worker = worker;
-    bool goes_on = open_target(intake, error) && open_source(intake, error);
-    if (goes_on) {
+    bool ok = open_target(intake, error) && open_source(intake, error);
+    if (ok) {
         worker_connected(worker);
         log_info("ready for events", LOG_TEXT("queue", worker->options->events_queue),
                  LOG_TEXT("broker", worker->options->broker->text));
     }
-    while (goes_on && !worker_is_stopping(worker)) {
-        goes_on = work(intake, error);
+    while (ok && !worker_is_stopping(worker)) {
+        ok = run_iteration(intake, error);
         clear_batch(intake);
-        if (goes_on) {
+        if (ok) {
             worker_progress(worker);
         }
     }
@@ -338,5 +338,5 @@ bool intake_serve(struct worker *worker, struct error *error)
     broker_close(intake->target);
     outgoing_free(&intake->outgoing);
     free(intake);
-    return goes_on || worker_is_stopping(worker);
+    return ok || worker_is_stopping(worker);
 }

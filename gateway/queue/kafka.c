@@ -62,10 +62,10 @@ struct kafka {
     rd_kafka_t *consumer;                    /* NULL if the connection does not consume */
     rd_kafka_topic_partition_list_t *topics; /* the subscribed topics */
     struct buffer pending_offsets; /* array of struct pending_offset, in order of receipt */
-    uint64_t taken;
+    uint64_t received_count;
     size_t unconfirmed;
-    uint64_t waits_since_ms; /* start of the current wait for a delivery report, or 0 */
-    bool is_exclusive;       /* the queue must have only one consumer */
+    uint64_t wait_started_ms; /* start of the current wait for a delivery report, or 0 */
+    bool is_exclusive;        /* the queue must have only one consumer */
     bool was_idle;
     bool is_lost;
     bool is_login_refused;
@@ -119,12 +119,12 @@ static void on_error(rd_kafka_t *handle, int status, const char *why, void *opaq
     }
 }
 
-static void on_stored(rd_kafka_t *handle, const rd_kafka_message_t *message, void *opaque)
+static void on_delivery_report(rd_kafka_t *handle, const rd_kafka_message_t *message, void *opaque)
 {
     struct kafka *kafka = opaque;
     (void)handle;
     kafka->unconfirmed--;
-    kafka->waits_since_ms = 0;
+    kafka->wait_started_ms = 0;
     if (message->err != 0) {
         mark_lost(kafka, "Kafka could not store a message", rd_kafka_err2str(message->err));
     }
@@ -133,13 +133,13 @@ static void on_stored(rd_kafka_t *handle, const rd_kafka_message_t *message, voi
 /* Makes each newly assigned partition resume after the last message that was received but not yet
  * acknowledged. Unacknowledged messages must not be delivered twice on this connection, because
  * acknowledging the first copy would commit an offset beyond the second. */
-static void seek_past_received(const struct kafka *kafka, rd_kafka_topic_partition_list_t *given)
+static void seek_past_received(const struct kafka *kafka, rd_kafka_topic_partition_list_t *assigned)
 {
     const struct pending_offset *pending_offsets =
         (const struct pending_offset *)(const void *)kafka->pending_offsets.data;
     for (size_t i = 0; i < kafka->pending_offsets.len / sizeof *pending_offsets; i++) {
         rd_kafka_topic_partition_t *found = rd_kafka_topic_partition_list_find(
-            given, kafka->topics->elems[pending_offsets[i].topic].topic,
+            assigned, kafka->topics->elems[pending_offsets[i].topic].topic,
             pending_offsets[i].partition);
         if (found != NULL) {
             found->offset = pending_offsets[i].offset + 1;
@@ -153,15 +153,16 @@ static void on_rebalance(rd_kafka_t *consumer, rd_kafka_resp_err_t what,
                          rd_kafka_topic_partition_list_t *partitions, void *opaque)
 {
     struct kafka *kafka = opaque;
-    bool is_given = what == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS;
-    bool is_taken_over = is_given ? partitions->cnt == 0 : rd_kafka_assignment_lost(consumer) != 0;
-    if (is_given) {
+    bool is_assignment = what == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS;
+    bool is_assignment_lost =
+        is_assignment ? partitions->cnt == 0 : rd_kafka_assignment_lost(consumer) != 0;
+    if (is_assignment) {
         seek_past_received(kafka, partitions);
     }
-    rd_kafka_resp_err_t status = rd_kafka_assign(consumer, is_given ? partitions : NULL);
+    rd_kafka_resp_err_t status = rd_kafka_assign(consumer, is_assignment ? partitions : NULL);
     if (status != 0) {
         mark_lost(kafka, "cannot assign partitions", rd_kafka_err2str(status));
-    } else if (kafka->is_exclusive && kafka->taken > 0 && is_taken_over) {
+    } else if (kafka->is_exclusive && kafka->received_count > 0 && is_assignment_lost) {
         mark_lost(kafka, "partition assignment lost", "another gateway may be consuming now");
     }
 }
@@ -175,15 +176,15 @@ static bool fail_lost(const struct kafka *kafka, struct error *error)
 
 static void free_message(struct broker_message *message)
 {
-    struct kafka_message *whole = (struct kafka_message *)message;
+    struct kafka_message *kafka_message = (struct kafka_message *)message;
     buffer_free(&message->body);
     free(message->key);
     free(message->type);
     free(message->id);
-    if (whole->headers != NULL) {
-        rd_kafka_headers_destroy(whole->headers);
+    if (kafka_message->headers != NULL) {
+        rd_kafka_headers_destroy(kafka_message->headers);
     }
-    free(whole);
+    free(kafka_message);
 }
 
 /* Returns a copy of the first non-empty header among `names`, or of "" if there is none. */
@@ -204,37 +205,38 @@ static char *header_text(const rd_kafka_headers_t *headers, const char *const *n
     return text;
 }
 
-static struct broker_message *take(struct kafka *kafka, rd_kafka_message_t *message)
+static struct broker_message *wrap_message(struct kafka *kafka, rd_kafka_message_t *message)
 {
     /* The "ce_" headers come from the Kafka binding of CloudEvents. */
     static const char *const types[] = {"ce_type", "type", "event", NULL};
     static const char *const ids[] = {"ce_id", "id", "message_id", "event_id", NULL};
-    struct kafka_message *whole = memory_zalloc(sizeof *whole);
+    struct kafka_message *kafka_message = memory_zalloc(sizeof *kafka_message);
     const char *topic = rd_kafka_topic_name(message->rkt);
-    rd_kafka_message_detach_headers(message, &whole->headers);
-    whole->partition = message->partition;
-    whole->offset = message->offset;
-    whole->message.free = free_message;
-    whole->message.number = ++kafka->taken;
-    whole->message.key = memory_strdup(topic);
-    whole->message.type = header_text(whole->headers, types);
-    whole->message.id = header_text(whole->headers, ids);
-    buffer_append(&whole->message.body, message->payload, message->len);
+    rd_kafka_message_detach_headers(message, &kafka_message->headers);
+    kafka_message->partition = message->partition;
+    kafka_message->offset = message->offset;
+    kafka_message->message.free = free_message;
+    kafka_message->message.number = ++kafka->received_count;
+    kafka_message->message.key = memory_strdup(topic);
+    kafka_message->message.type = header_text(kafka_message->headers, types);
+    kafka_message->message.id = header_text(kafka_message->headers, ids);
+    buffer_append(&kafka_message->message.body, message->payload, message->len);
 
-    struct pending_offset pending_offset = {kafka->taken, message->offset, message->partition, 0};
+    struct pending_offset pending_offset = {kafka->received_count, message->offset,
+                                            message->partition, 0};
     while (strcmp(kafka->topics->elems[pending_offset.topic].topic, topic) != 0) {
         pending_offset.topic++;
         assert(pending_offset.topic < kafka->topics->cnt);
     }
     buffer_append(&kafka->pending_offsets, &pending_offset, sizeof pending_offset);
-    return &whole->message;
+    return &kafka_message->message;
 }
 
 /* Records that access to a topic was denied. With ACLs, Kafka gives the same error for a topic that
  * does not exist, and most shops have only some of the default event topics. A denial is therefore
  * usually tolerated. Returns false only if the topic is the one named after the consumer group (the
  * first in the list), or if none of the shop's topics remains readable. */
-static bool take_denial(struct kafka *kafka, const char *topic, struct error *error)
+static bool record_topic_denial(struct kafka *kafka, const char *topic, struct error *error)
 {
     int readable = 0;
     if (strcmp(kafka->topics->elems[0].topic, topic) == 0) {
@@ -242,11 +244,11 @@ static bool take_denial(struct kafka *kafka, const char *topic, struct error *er
                          topic);
     }
     for (int i = 1; i < kafka->topics->cnt; i++) {
-        rd_kafka_topic_partition_t *each = &kafka->topics->elems[i];
-        if (strcmp(each->topic, topic) == 0) {
-            each->err = RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED;
+        rd_kafka_topic_partition_t *entry = &kafka->topics->elems[i];
+        if (strcmp(entry->topic, topic) == 0) {
+            entry->err = RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED;
         }
-        readable += each->err == 0;
+        readable += entry->err == 0;
     }
     if (kafka->on_denied != NULL) {
         kafka->on_denied(kafka->context, topic);
@@ -268,24 +270,25 @@ static enum broker_outcome receive(struct broker *broker, int timeout_ms,
                                    struct broker_message **out, struct error *error)
 {
     struct kafka *kafka = (struct kafka *)broker;
-    enum broker_outcome outcome = BROKER_NOTHING;
+    enum broker_outcome outcome = BROKER_TIMED_OUT;
     rd_kafka_message_t *message = rd_kafka_consumer_poll(kafka->consumer, timeout_ms);
     if (kafka->producer != NULL) {
         rd_kafka_poll(kafka->producer, 0); /* also detect producer errors */
     }
     if (message != NULL && message->err == 0) {
-        *out = take(kafka, message);
+        *out = wrap_message(kafka, message);
         outcome = BROKER_DONE;
     } else if (message != NULL && message->rkt != NULL &&
                message->err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED) {
-        kafka->is_lost |= !take_denial(kafka, rd_kafka_topic_name(message->rkt), &kafka->why);
+        kafka->is_lost |=
+            !record_topic_denial(kafka, rd_kafka_topic_name(message->rkt), &kafka->why);
     } else if (message != NULL && !is_harmless(message->err)) {
         mark_lost(kafka, "cannot read messages", rd_kafka_message_errstr(message));
     }
     if (message != NULL) {
         rd_kafka_message_destroy(message);
     }
-    if (outcome == BROKER_NOTHING && kafka->is_lost) {
+    if (outcome == BROKER_TIMED_OUT && kafka->is_lost) {
         fail_lost(kafka, error);
         outcome = BROKER_LOST;
     }
@@ -310,19 +313,20 @@ static bool acknowledge(struct broker *broker, uint64_t number, struct error *er
         (const struct pending_offset *)(const void *)kafka->pending_offsets.data;
     const size_t count = kafka->pending_offsets.len / sizeof *pending_offsets;
     size_t done = 0;
-    rd_kafka_topic_partition_list_t *reached = rd_kafka_topic_partition_list_new(8);
+    rd_kafka_topic_partition_list_t *commit_offsets = rd_kafka_topic_partition_list_new(8);
     for (; done < count && pending_offsets[done].number <= number; done++) {
         const struct pending_offset *pending_offset = &pending_offsets[done];
         const char *topic = kafka->topics->elems[pending_offset->topic].topic;
         rd_kafka_topic_partition_t *found =
-            rd_kafka_topic_partition_list_find(reached, topic, pending_offset->partition);
+            rd_kafka_topic_partition_list_find(commit_offsets, topic, pending_offset->partition);
         if (found == NULL) {
-            found = rd_kafka_topic_partition_list_add(reached, topic, pending_offset->partition);
+            found =
+                rd_kafka_topic_partition_list_add(commit_offsets, topic, pending_offset->partition);
         }
         found->offset = pending_offset->offset + 1;
     }
-    rd_kafka_resp_err_t status = done > 0 ? kafka_commit(kafka->consumer, reached) : 0;
-    rd_kafka_topic_partition_list_destroy(reached);
+    rd_kafka_resp_err_t status = done > 0 ? kafka_commit(kafka->consumer, commit_offsets) : 0;
+    rd_kafka_topic_partition_list_destroy(commit_offsets);
     kafka->pending_offsets.len = (count - done) * sizeof *pending_offsets;
     memmove(kafka->pending_offsets.data, &pending_offsets[done], kafka->pending_offsets.len);
     return status == 0 || is_reassigned(status) ||
@@ -336,9 +340,9 @@ static enum broker_outcome confirm(struct broker *broker, int timeout_ms, struct
     struct kafka *kafka = (struct kafka *)broker;
     if (kafka->unconfirmed > 0 && !kafka->is_lost) {
         uint64_t now_ms = uv_hrtime() / 1000000;
-        kafka->waits_since_ms = kafka->waits_since_ms != 0 ? kafka->waits_since_ms : now_ms;
+        kafka->wait_started_ms = kafka->wait_started_ms != 0 ? kafka->wait_started_ms : now_ms;
         rd_kafka_flush(kafka->producer, timeout_ms);
-        if (kafka->waits_since_ms != 0 && now_ms - kafka->waits_since_ms > BROKER_TIMEOUT_MS) {
+        if (kafka->wait_started_ms != 0 && now_ms - kafka->wait_started_ms > BROKER_TIMEOUT_MS) {
             mark_lost(kafka, "timed out waiting for Kafka to acknowledge messages",
                       "check that the gateway's topics have leaders and enough in-sync replicas");
         }
@@ -347,7 +351,7 @@ static enum broker_outcome confirm(struct broker *broker, int timeout_ms, struct
         fail_lost(kafka, error);
         return BROKER_LOST;
     }
-    return kafka->unconfirmed == 0 ? BROKER_DONE : BROKER_NOTHING;
+    return kafka->unconfirmed == 0 ? BROKER_DONE : BROKER_TIMED_OUT;
 }
 
 /* Waits until all published messages are confirmed. The loop terminates, because the connection
@@ -357,7 +361,7 @@ static bool confirm_all(struct broker *broker, struct error *error)
     enum broker_outcome outcome;
     do {
         outcome = confirm(broker, BROKER_POLL_MS, error);
-    } while (outcome == BROKER_NOTHING);
+    } while (outcome == BROKER_TIMED_OUT);
     return outcome == BROKER_DONE;
 }
 
@@ -382,7 +386,8 @@ static void add_header(rd_kafka_headers_t *headers, const char *name, const char
     rd_kafka_header_add(headers, name, -1, value, -1);
 }
 
-static bool publish(struct broker *broker, const struct broker_post *post, struct error *error)
+static bool publish(struct broker *broker, const struct broker_outgoing_message *post,
+                    struct error *error)
 {
     struct kafka *kafka = (struct kafka *)broker;
     bool is_to_queue = *post->exchange == '\0';
@@ -420,15 +425,15 @@ static size_t headers_size(const rd_kafka_headers_t *headers)
 static bool dead_letter(struct broker *broker, const struct broker_message *message,
                         const char *queue, const char *why, struct error *error)
 {
-    const struct kafka_message *whole = (const struct kafka_message *)message;
-    bool has_headers =
-        whole->headers != NULL && headers_size(whole->headers) <= DEAD_LETTER_HEADER_BYTES;
+    const struct kafka_message *kafka_message = (const struct kafka_message *)message;
+    bool has_headers = kafka_message->headers != NULL &&
+                       headers_size(kafka_message->headers) <= DEAD_LETTER_HEADER_BYTES;
     rd_kafka_headers_t *headers =
-        has_headers ? rd_kafka_headers_copy(whole->headers) : rd_kafka_headers_new(3);
+        has_headers ? rd_kafka_headers_copy(kafka_message->headers) : rd_kafka_headers_new(3);
     struct bytes body = buffer_bytes(&message->body);
     struct buffer from = {0};
-    buffer_printf(&from, "%s/%d/%lld", message->key, (int)whole->partition,
-                  (long long)whole->offset);
+    buffer_printf(&from, "%s/%d/%lld", message->key, (int)kafka_message->partition,
+                  (long long)kafka_message->offset);
     buffer_append(&from, "", 1);
     rd_kafka_header_remove(headers, DEAD_LETTER_REASON);
     rd_kafka_header_remove(headers, DEAD_LETTER_KEY);
@@ -454,7 +459,7 @@ static bool keep_alive(struct broker *broker, struct error *error)
 
 /* ---- open and close ---- */
 
-static void *leave_and_free(void *context)
+static void *leave_group_and_free(void *context)
 {
     struct kafka *kafka = context;
     if (kafka->consumer != NULL) {
@@ -483,8 +488,9 @@ static void close_kafka(struct broker *broker)
         rd_kafka_purge(kafka->producer, RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
         rd_kafka_destroy(kafka->producer);
     }
-    if (kafka->consumer == NULL || pthread_create(&thread, NULL, leave_and_free, kafka) != 0) {
-        leave_and_free(kafka);
+    if (kafka->consumer == NULL ||
+        pthread_create(&thread, NULL, leave_group_and_free, kafka) != 0) {
+        leave_group_and_free(kafka);
         return;
     }
     clock_gettime(CLOCK_REALTIME, &end);
@@ -520,7 +526,7 @@ static rd_kafka_t *new_handle(struct kafka *kafka, const struct broker_address *
     rd_kafka_conf_set_log_cb(conf, NULL);
     rd_kafka_conf_set_error_cb(conf, on_error);
     if (type == RD_KAFKA_PRODUCER) {
-        rd_kafka_conf_set_dr_msg_cb(conf, on_stored);
+        rd_kafka_conf_set_dr_msg_cb(conf, on_delivery_report);
     } else {
         rd_kafka_conf_set_rebalance_cb(conf, on_rebalance);
     }
@@ -533,7 +539,7 @@ static rd_kafka_t *new_handle(struct kafka *kafka, const struct broker_address *
 }
 
 static bool open_producer(struct kafka *kafka, const struct broker_address *address,
-                          const struct broker_use *use, struct error *error)
+                          const struct broker_topology *topology, struct error *error)
 {
     /* Idempotence keeps messages in order and prevents duplicates. */
     const struct property properties[] = {{"enable.idempotence", "true"},
@@ -543,7 +549,7 @@ static bool open_producer(struct kafka *kafka, const struct broker_address *addr
                                           {"partitioner", "murmur2_random"}, /* as in Java */
                                           {NULL, NULL}};
     kafka->producer = new_handle(kafka, address, RD_KAFKA_PRODUCER, properties, error);
-    return kafka->producer != NULL && kafka_topics_create(kafka->producer, use, error);
+    return kafka->producer != NULL && kafka_topics_create(kafka->producer, topology, error);
 }
 
 /* Checks access to each topic before the group is initialized. The check guards against missing
@@ -555,7 +561,7 @@ static bool check_access(struct kafka *kafka, struct error *error)
         const char *topic = kafka->topics->elems[i].topic;
         bool is_denied = false;
         if (!kafka_topic_is_denied(kafka->consumer, topic, &is_denied, error) ||
-            (is_denied && !take_denial(kafka, topic, error))) {
+            (is_denied && !record_topic_denial(kafka, topic, error))) {
             return false;
         }
     }
@@ -563,15 +569,15 @@ static bool check_access(struct kafka *kafka, struct error *error)
 }
 
 static bool open_consumer(struct kafka *kafka, const struct broker_address *address,
-                          const struct broker_use *use, struct error *error)
+                          const struct broker_topology *topology, struct error *error)
 {
     struct timespec now;
     char name[48];
     clock_gettime(CLOCK_REALTIME, &now);
     snprintf(name, sizeof name, "holdfast-gateway-%lld%03ld", (long long)now.tv_sec,
              now.tv_nsec / 1000000);
-    kafka->is_exclusive = kafka_queue_is_topic(use);
-    const struct property properties[] = {{"group.id", use->queue},
+    kafka->is_exclusive = kafka_queue_is_topic(topology);
+    const struct property properties[] = {{"group.id", topology->queue},
                                           {"enable.auto.commit", "false"},
                                           {"auto.offset.reset", "earliest"},
                                           {"partition.assignment.strategy", "range"},
@@ -584,7 +590,7 @@ static bool open_consumer(struct kafka *kafka, const struct broker_address *addr
         return false;
     }
     rd_kafka_poll_set_consumer(kafka->consumer);
-    kafka->topics = kafka_subscribed_topics(use);
+    kafka->topics = kafka_subscribed_topics(topology);
     for (int i = 0; i < kafka->topics->cnt; i++) {
         if (*kafka->topics->elems[i].topic == '^') { /* librdkafka would treat it as a regex */
             return error_set(error,
@@ -593,8 +599,8 @@ static bool open_consumer(struct kafka *kafka, const struct broker_address *addr
                              kafka->topics->elems[i].topic);
         }
     }
-    if (!kafka_topics_create(kafka->consumer, use, error) || !check_access(kafka, error) ||
-        !kafka_group_init(kafka->consumer, use, &kafka->was_idle, error)) {
+    if (!kafka_topics_create(kafka->consumer, topology, error) || !check_access(kafka, error) ||
+        !kafka_group_init(kafka->consumer, topology, &kafka->was_idle, error)) {
         return false;
     }
     rd_kafka_resp_err_t status = rd_kafka_subscribe(kafka->consumer, kafka->topics);
@@ -623,16 +629,16 @@ static void explain_failure(struct kafka *kafka, struct error *error)
     }
 }
 
-static struct broker *open_kafka(const struct broker_address *address, const struct broker_use *use,
-                                 struct error *error)
+static struct broker *open_kafka(const struct broker_address *address,
+                                 const struct broker_topology *topology, struct error *error)
 {
     struct kafka *kafka = memory_zalloc(sizeof *kafka);
     kafka->broker.protocol = &kafka_protocol;
-    kafka->on_denied = use->on_denied;
-    kafka->context = use->context;
-    bool publishes = use->exchange != NULL || use->publish_queue != NULL;
-    if ((!publishes || open_producer(kafka, address, use, error)) &&
-        (use->queue == NULL || open_consumer(kafka, address, use, error))) {
+    kafka->on_denied = topology->on_denied;
+    kafka->context = topology->context;
+    bool publishes = topology->exchange != NULL || topology->publish_queue != NULL;
+    if ((!publishes || open_producer(kafka, address, topology, error)) &&
+        (topology->queue == NULL || open_consumer(kafka, address, topology, error))) {
         return &kafka->broker;
     }
     explain_failure(kafka, error);
@@ -645,11 +651,11 @@ static bool queue_was_idle(const struct broker *broker)
     return ((const struct kafka *)broker)->was_idle;
 }
 
-static bool has_published(struct broker *broker, const struct broker_use *use, bool *found,
-                          struct error *error)
+static bool has_published(struct broker *broker, const struct broker_topology *topology,
+                          bool *found, struct error *error)
 {
     struct kafka *kafka = (struct kafka *)broker;
-    kafka_stream_name(&kafka->name, use->exchange, BROKER_CHANGES);
+    kafka_stream_name(&kafka->name, topology->exchange, BROKER_CHANGES);
     /* Use the producer, because on the consumer's connection each request would wait behind a long
      * poll. */
     return kafka_topic_was_written(kafka->producer, (const char *)kafka->name.data, found, error);

@@ -12,12 +12,12 @@
 
 bool kafka_address_parse(struct broker_address *address, const char *url, struct error *error)
 {
-    rd_kafka_conf_t *tried =
+    rd_kafka_conf_t *trial_conf =
         broker_url_parse(address, url, PORT, error) ? kafka_conf(address, error) : NULL;
-    if (tried != NULL) {
-        rd_kafka_conf_destroy(tried);
+    if (trial_conf != NULL) {
+        rd_kafka_conf_destroy(trial_conf);
     }
-    return tried != NULL;
+    return trial_conf != NULL;
 }
 
 /* ---- librdkafka's properties ---- */
@@ -52,22 +52,22 @@ static bool set_login(rd_kafka_conf_t *conf, const struct broker_address *addres
 }
 
 /* Applies the properties from a query string, "name=value&name=value". */
-static bool set_all(rd_kafka_conf_t *conf, const char *settings, struct error *error)
+static bool set_query_properties(rd_kafka_conf_t *conf, const char *settings, struct error *error)
 {
     struct bytes rest = bytes_of_string(settings);
-    bool is_good = true;
-    while (is_good && rest.len > 0) {
+    bool ok = true;
+    while (ok && rest.len > 0) {
         struct bytes value;
         struct bytes name = broker_url_split(broker_url_split(rest, '&', &rest), '=', &value);
         char *decoded_name = broker_url_decode(name);
         char *decoded = broker_url_decode(value);
-        is_good = decoded_name != NULL && decoded != NULL
-                      ? kafka_conf_set(conf, decoded_name, decoded, error)
-                      : broker_url_refuse("kafka", PORT, error);
+        ok = decoded_name != NULL && decoded != NULL
+                 ? kafka_conf_set(conf, decoded_name, decoded, error)
+                 : broker_url_refuse("kafka", PORT, error);
         free(decoded_name);
         free(decoded);
     }
-    return is_good;
+    return ok;
 }
 
 rd_kafka_conf_t *kafka_conf(const struct broker_address *address, struct error *error)
@@ -75,7 +75,7 @@ rd_kafka_conf_t *kafka_conf(const struct broker_address *address, struct error *
     rd_kafka_conf_t *conf = rd_kafka_conf_new();
     if (kafka_conf_set(conf, "bootstrap.servers", address->host, error) &&
         kafka_conf_set(conf, "client.id", "holdfast-gateway", error) &&
-        set_login(conf, address, error) && set_all(conf, address->settings, error)) {
+        set_login(conf, address, error) && set_query_properties(conf, address->settings, error)) {
         return conf;
     }
     rd_kafka_conf_destroy(conf);

@@ -16,11 +16,11 @@
 #include "base/bytes.h"
 #include "base/limits.h"
 
-#define FIXED_LIBRDKAFKA 0x02060100
-#define SETTING_BYTES    4096
-#define REPLY_BYTES      1024
-#define MAX_ITERATIONS   100000 /* Kafka allows at most 16,384 */
-#define CONNECT_POLL_MS  20
+#define LIBRDKAFKA_SCRAM_FIX_VERSION 0x02060100
+#define SETTING_BYTES                4096
+#define REPLY_BYTES                  1024
+#define MAX_ITERATIONS               100000 /* Kafka allows at most 16,384 */
+#define CONNECT_POLL_MS              20
 
 /* Kafka's API keys, and its error code for wrong credentials. */
 enum { SASL_HANDSHAKE = 17, SASL_AUTHENTICATE = 36, AUTHENTICATION_FAILED = 58 };
@@ -223,16 +223,16 @@ static bool append_client_final(struct buffer *out, const struct settings *setti
                                 struct bytes first, const char *challenge)
 {
     const char *salt_at = strstr(challenge, ",s=");
-    const char *count_at = salt_at != NULL ? strstr(salt_at, ",i=") : NULL;
-    if (count_at == NULL) {
+    const char *iterations_at = salt_at != NULL ? strstr(salt_at, ",i=") : NULL;
+    if (iterations_at == NULL) {
         return false;
     }
     uint8_t salt[REPLY_BYTES];
-    const long iterations = strtol(count_at + 3, NULL, 10);
-    const int padding = (count_at[-1] == '=') + (count_at[-2] == '=');
-    const int salt_len =
-        EVP_DecodeBlock(salt, (const unsigned char *)salt_at + 3, (int)(count_at - salt_at - 3)) -
-        padding;
+    const long iterations = strtol(iterations_at + 3, NULL, 10);
+    const int padding = (iterations_at[-1] == '=') + (iterations_at[-2] == '=');
+    const int salt_len = EVP_DecodeBlock(salt, (const unsigned char *)salt_at + 3,
+                                         (int)(iterations_at - salt_at - 3)) -
+                         padding;
     if (salt_len <= 0 || iterations < 1 || iterations > MAX_ITERATIONS) {
         return false;
     }
@@ -241,10 +241,10 @@ static bool append_client_final(struct buffer *out, const struct settings *setti
     buffer_append(&transcript, first.data + 3, first.len - 3); /* without "n,," */
     buffer_printf(&transcript, ",%s,", challenge);
     buffer_append_bytes(&transcript, buffer_bytes(out));
-    bool is_done = append_proof(out, settings, bytes_of(salt, (size_t)salt_len), (int)iterations,
-                                buffer_bytes(&transcript));
+    bool ok = append_proof(out, settings, bytes_of(salt, (size_t)salt_len), (int)iterations,
+                           buffer_bytes(&transcript));
     buffer_free(&transcript);
-    return is_done;
+    return ok;
 }
 
 static enum login log_in(BIO *bio, const struct settings *settings)
@@ -295,7 +295,7 @@ void kafka_login_explain(const rd_kafka_conf_t *conf, const char *reason, struct
     read_setting(conf, "ssl.ca.location", settings->authorities);
     read_setting(conf, "ssl.certificate.location", settings->certificate);
     read_setting(conf, "ssl.key.location", settings->key);
-    const bool has_bug = rd_kafka_version() < FIXED_LIBRDKAFKA &&
+    const bool has_bug = rd_kafka_version() < LIBRDKAFKA_SCRAM_FIX_VERSION &&
                          strncmp(settings->mechanism, "SCRAM-", strlen("SCRAM-")) == 0;
     switch (has_bug ? try_login(settings) : LOGIN_REFUSED) {
     case LOGIN_ACCEPTED:

@@ -10,8 +10,8 @@
 
 #include "base/limits.h"
 
-#define OWN_TOPICS     4
-#define CREATE_POLL_MS 50
+#define MAX_GATEWAY_TOPICS 4
+#define CREATE_POLL_MS     50
 
 /* ---- topic names ---- */
 
@@ -22,58 +22,61 @@ void kafka_stream_name(struct buffer *name, const char *exchange, const char *st
     buffer_append(name, "", 1);
 }
 
-bool kafka_queue_is_topic(const struct broker_use *use)
+bool kafka_queue_is_topic(const struct broker_topology *topology)
 {
-    return use->queue != NULL && use->binding_count == 0 && use->queue_count == 0;
+    return topology->queue != NULL && topology->binding_count == 0 && topology->queue_count == 0;
 }
 
-static void read_topic(rd_kafka_topic_partition_list_t *topics, const char *name)
+static void add_topic_once(rd_kafka_topic_partition_list_t *topics, const char *name)
 {
     if (rd_kafka_topic_partition_list_find(topics, name, RD_KAFKA_PARTITION_UA) == NULL) {
         rd_kafka_topic_partition_list_add(topics, name, RD_KAFKA_PARTITION_UA);
     }
 }
 
-rd_kafka_topic_partition_list_t *kafka_subscribed_topics(const struct broker_use *use)
+rd_kafka_topic_partition_list_t *kafka_subscribed_topics(const struct broker_topology *topology)
 {
     rd_kafka_topic_partition_list_t *topics = rd_kafka_topic_partition_list_new(8);
-    read_topic(topics, use->queue);
-    for (size_t i = 0; i < use->binding_count; i++) {
-        const struct broker_binding *binding = &use->bindings[i];
-        read_topic(topics, binding->exchange != NULL ? binding->exchange : binding->key);
+    add_topic_once(topics, topology->queue);
+    for (size_t i = 0; i < topology->binding_count; i++) {
+        const struct broker_binding *binding = &topology->bindings[i];
+        add_topic_once(topics, binding->exchange != NULL ? binding->exchange : binding->key);
     }
-    for (size_t i = 0; i < use->queue_count; i++) {
-        read_topic(topics, use->queues[i]);
+    for (size_t i = 0; i < topology->queue_count; i++) {
+        add_topic_once(topics, topology->queues[i]);
     }
     return topics;
 }
 
 /* ---- creating the gateway's topics ---- */
 
-struct wanted {
-    struct buffer names[OWN_TOPICS];
+struct required_topics {
+    struct buffer names[MAX_GATEWAY_TOPICS];
     size_t count;
-    size_t compacted; /* index of the compacted topic; OWN_TOPICS if there is none */
+    size_t compacted; /* index of the compacted topic; MAX_GATEWAY_TOPICS if there is none */
 };
 
-static struct buffer *want(struct wanted *wanted)
+static struct buffer *append_name(struct required_topics *required_topics)
 {
-    return &wanted->names[wanted->count++];
+    return &required_topics->names[required_topics->count++];
 }
 
-static void want_all(struct wanted *wanted, const struct broker_use *use)
+static void list_required_topics(struct required_topics *required_topics,
+                                 const struct broker_topology *topology)
 {
-    wanted->compacted = OWN_TOPICS;
-    if (use->exchange != NULL) {
-        kafka_stream_name(want(wanted), use->exchange, BROKER_ANSWERS);
-        kafka_stream_name(want(wanted), use->exchange, BROKER_CHANGES);
+    required_topics->compacted = MAX_GATEWAY_TOPICS;
+    if (topology->exchange != NULL) {
+        kafka_stream_name(append_name(required_topics), topology->exchange, BROKER_ANSWERS);
+        kafka_stream_name(append_name(required_topics), topology->exchange, BROKER_CHANGES);
     }
-    if (use->publish_queue != NULL) {
-        buffer_append(want(wanted), use->publish_queue, strlen(use->publish_queue) + 1);
+    if (topology->publish_queue != NULL) {
+        buffer_append(append_name(required_topics), topology->publish_queue,
+                      strlen(topology->publish_queue) + 1);
     }
-    if (use->queue != NULL) {
-        wanted->compacted = kafka_queue_is_topic(use) ? wanted->count : OWN_TOPICS;
-        buffer_append(want(wanted), use->queue, strlen(use->queue) + 1);
+    if (topology->queue != NULL) {
+        required_topics->compacted =
+            kafka_queue_is_topic(topology) ? required_topics->count : MAX_GATEWAY_TOPICS;
+        buffer_append(append_name(required_topics), topology->queue, strlen(topology->queue) + 1);
     }
 }
 
@@ -83,29 +86,30 @@ static bool fail(struct error *error, const char *what, rd_kafka_resp_err_t stat
 }
 
 /* Sets missing[i] for each wanted topic that does not exist, and stores their number in *count. */
-static bool find_missing(rd_kafka_t *handle, const struct wanted *wanted, bool missing[OWN_TOPICS],
-                         size_t *count, struct error *error)
+static bool find_missing(rd_kafka_t *handle, const struct required_topics *required_topics,
+                         bool missing[MAX_GATEWAY_TOPICS], size_t *count, struct error *error)
 {
-    const rd_kafka_metadata_t *present;
-    rd_kafka_resp_err_t status = rd_kafka_metadata(handle, 1, NULL, &present, BROKER_TIMEOUT_MS);
+    const rd_kafka_metadata_t *cluster_metadata;
+    rd_kafka_resp_err_t status =
+        rd_kafka_metadata(handle, 1, NULL, &cluster_metadata, BROKER_TIMEOUT_MS);
     if (status != 0) {
         return fail(error, "no response from Kafka", status);
     }
     *count = 0;
-    for (size_t i = 0; i < wanted->count; i++) {
+    for (size_t i = 0; i < required_topics->count; i++) {
         missing[i] = true;
-        for (int k = 0; k < present->topic_cnt; k++) {
-            const rd_kafka_metadata_topic_t *topic = &present->topics[k];
+        for (int k = 0; k < cluster_metadata->topic_cnt; k++) {
+            const rd_kafka_metadata_topic_t *topic = &cluster_metadata->topics[k];
             missing[i] &= topic->partition_cnt == 0 ||
-                          strcmp(topic->topic, (const char *)wanted->names[i].data) != 0;
+                          strcmp(topic->topic, (const char *)required_topics->names[i].data) != 0;
         }
         *count += missing[i];
     }
-    rd_kafka_metadata_destroy(present);
+    rd_kafka_metadata_destroy(cluster_metadata);
     return true;
 }
 
-static rd_kafka_NewTopic_t *describe(const char *name, bool is_compacted)
+static rd_kafka_NewTopic_t *new_topic_spec(const char *name, bool is_compacted)
 {
     char why[256];
     rd_kafka_NewTopic_t *topic =
@@ -122,19 +126,19 @@ static bool check_created(rd_kafka_event_t *event, struct error *error)
         return error_set(error, "no response from Kafka");
     }
     size_t count = 0;
-    const rd_kafka_topic_result_t **made =
+    const rd_kafka_topic_result_t **topic_results =
         rd_kafka_event_error(event) == 0
             ? rd_kafka_CreateTopics_result_topics(rd_kafka_event_CreateTopics_result(event), &count)
             : NULL;
-    if (made == NULL) {
+    if (topic_results == NULL) {
         return error_set(error, "cannot create topics: %s", rd_kafka_event_error_string(event));
     }
     for (size_t i = 0; i < count; i++) {
-        rd_kafka_resp_err_t status = rd_kafka_topic_result_error(made[i]);
+        rd_kafka_resp_err_t status = rd_kafka_topic_result_error(topic_results[i]);
         if (status != 0 && status != RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS) {
-            const char *reason = rd_kafka_topic_result_error_string(made[i]);
+            const char *reason = rd_kafka_topic_result_error_string(topic_results[i]);
             return error_set(error, "topic %s does not exist and cannot be created: %s",
-                             rd_kafka_topic_result_name(made[i]),
+                             rd_kafka_topic_result_name(topic_results[i]),
                              reason != NULL ? reason : rd_kafka_err2str(status));
         }
     }
@@ -145,44 +149,46 @@ static bool create(rd_kafka_t *handle, rd_kafka_NewTopic_t **topics, size_t coun
                    struct error *error)
 {
     char why[256];
-    rd_kafka_queue_t *answers = rd_kafka_queue_new(handle);
+    rd_kafka_queue_t *result_queue = rd_kafka_queue_new(handle);
     rd_kafka_AdminOptions_t *options = rd_kafka_AdminOptions_new(handle, RD_KAFKA_ADMIN_OP_ANY);
     rd_kafka_AdminOptions_set_operation_timeout(options, BROKER_TIMEOUT_MS, why, sizeof why);
-    rd_kafka_CreateTopics(handle, topics, count, options, answers);
-    rd_kafka_event_t *event = rd_kafka_queue_poll(answers, 2 * BROKER_TIMEOUT_MS);
-    bool is_good = check_created(event, error);
+    rd_kafka_CreateTopics(handle, topics, count, options, result_queue);
+    rd_kafka_event_t *event = rd_kafka_queue_poll(result_queue, 2 * BROKER_TIMEOUT_MS);
+    bool ok = check_created(event, error);
     if (event != NULL) {
         rd_kafka_event_destroy(event);
     }
     rd_kafka_AdminOptions_destroy(options);
-    rd_kafka_queue_destroy(answers);
-    return is_good;
+    rd_kafka_queue_destroy(result_queue);
+    return ok;
 }
 
-static bool create_missing(rd_kafka_t *handle, const struct wanted *wanted,
-                           const bool missing[OWN_TOPICS], struct error *error)
+static bool create_missing(rd_kafka_t *handle, const struct required_topics *required_topics,
+                           const bool missing[MAX_GATEWAY_TOPICS], struct error *error)
 {
-    rd_kafka_NewTopic_t *topics[OWN_TOPICS];
+    rd_kafka_NewTopic_t *topics[MAX_GATEWAY_TOPICS];
     size_t count = 0;
-    for (size_t i = 0; i < wanted->count; i++) {
+    for (size_t i = 0; i < required_topics->count; i++) {
         if (missing[i]) {
-            topics[count] = describe((const char *)wanted->names[i].data, i == wanted->compacted);
+            topics[count] = new_topic_spec((const char *)required_topics->names[i].data,
+                                           i == required_topics->compacted);
             count += topics[count] != NULL;
         }
     }
-    bool is_good = create(handle, topics, count, error);
+    bool ok = create(handle, topics, count, error);
     rd_kafka_NewTopic_destroy_array(topics, count);
-    return is_good;
+    return ok;
 }
 
 /* Waits until the new topics appear in the metadata, which takes a moment to reach all brokers. */
-static bool wait_for_all(rd_kafka_t *handle, const struct wanted *wanted, struct error *error)
+static bool wait_for_topics(rd_kafka_t *handle, const struct required_topics *required_topics,
+                            struct error *error)
 {
     const struct timespec pause = {.tv_nsec = CREATE_POLL_MS * 1000000L};
-    bool missing[OWN_TOPICS];
+    bool missing[MAX_GATEWAY_TOPICS];
     size_t count = 1;
     for (int waited_ms = 0; count > 0; waited_ms += CREATE_POLL_MS) {
-        if (!find_missing(handle, wanted, missing, &count, error)) {
+        if (!find_missing(handle, required_topics, missing, &count, error)) {
             return false;
         }
         if (count > 0 && waited_ms >= BROKER_TIMEOUT_MS) {
@@ -196,30 +202,31 @@ static bool wait_for_all(rd_kafka_t *handle, const struct wanted *wanted, struct
     return true;
 }
 
-bool kafka_topics_create(rd_kafka_t *handle, const struct broker_use *use, struct error *error)
+bool kafka_topics_create(rd_kafka_t *handle, const struct broker_topology *topology,
+                         struct error *error)
 {
-    struct wanted wanted = {0};
-    bool missing[OWN_TOPICS];
+    struct required_topics required_topics = {0};
+    bool missing[MAX_GATEWAY_TOPICS];
     size_t count = 0;
-    want_all(&wanted, use);
-    bool is_good = find_missing(handle, &wanted, missing, &count, error) &&
-                   (count == 0 || (create_missing(handle, &wanted, missing, error) &&
-                                   wait_for_all(handle, &wanted, error)));
-    for (size_t i = 0; i < wanted.count; i++) {
-        buffer_free(&wanted.names[i]);
+    list_required_topics(&required_topics, topology);
+    bool ok = find_missing(handle, &required_topics, missing, &count, error) &&
+              (count == 0 || (create_missing(handle, &required_topics, missing, error) &&
+                              wait_for_topics(handle, &required_topics, error)));
+    for (size_t i = 0; i < required_topics.count; i++) {
+        buffer_free(&required_topics.names[i]);
     }
-    return is_good;
+    return ok;
 }
 
 /* ---- initializing a consumer group ---- */
 
 /* Returns all partitions of `topics` that exist according to the metadata. */
 static rd_kafka_topic_partition_list_t *partitions_of(const rd_kafka_topic_partition_list_t *topics,
-                                                      const rd_kafka_metadata_t *present)
+                                                      const rd_kafka_metadata_t *cluster_metadata)
 {
     rd_kafka_topic_partition_list_t *all = rd_kafka_topic_partition_list_new(16);
-    for (int i = 0; i < present->topic_cnt; i++) {
-        const rd_kafka_metadata_topic_t *topic = &present->topics[i];
+    for (int i = 0; i < cluster_metadata->topic_cnt; i++) {
+        const rd_kafka_metadata_topic_t *topic = &cluster_metadata->topics[i];
         if (rd_kafka_topic_partition_list_find((rd_kafka_topic_partition_list_t *)topics,
                                                topic->topic, RD_KAFKA_PARTITION_UA) != NULL) {
             for (int k = 0; k < topic->partition_cnt; k++) {
@@ -233,16 +240,16 @@ static rd_kafka_topic_partition_list_t *partitions_of(const rd_kafka_topic_parti
 rd_kafka_resp_err_t kafka_commit(rd_kafka_t *consumer,
                                  const rd_kafka_topic_partition_list_t *offsets)
 {
-    rd_kafka_queue_t *answers = rd_kafka_queue_new(consumer);
-    rd_kafka_resp_err_t status = rd_kafka_commit_queue(consumer, offsets, answers, NULL, NULL);
+    rd_kafka_queue_t *result_queue = rd_kafka_queue_new(consumer);
+    rd_kafka_resp_err_t status = rd_kafka_commit_queue(consumer, offsets, result_queue, NULL, NULL);
     if (status == 0) {
-        rd_kafka_event_t *event = rd_kafka_queue_poll(answers, BROKER_TIMEOUT_MS);
+        rd_kafka_event_t *event = rd_kafka_queue_poll(result_queue, BROKER_TIMEOUT_MS);
         status = event != NULL ? rd_kafka_event_error(event) : RD_KAFKA_RESP_ERR__TIMED_OUT;
         if (event != NULL) {
             rd_kafka_event_destroy(event);
         }
     }
-    rd_kafka_queue_destroy(answers);
+    rd_kafka_queue_destroy(result_queue);
     return status;
 }
 
@@ -255,18 +262,18 @@ static bool has_other_member(rd_kafka_resp_err_t status)
            status == RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS;
 }
 
-/* Sets *has_begun if the group has a committed offset for its own topic. A failed query is an error
- * and never counts as "not initialized", because initializing a group again would skip all of its
- * pending events. */
-static bool check_initialized(rd_kafka_t *consumer, const char *own, bool *has_begun,
+/* Sets *is_initialized if the group has a committed offset for its own topic. A failed query is an
+ * error and never counts as "not initialized", because initializing a group again would skip all of
+ * its pending events. */
+static bool check_initialized(rd_kafka_t *consumer, const char *group_topic, bool *is_initialized,
                               struct error *error)
 {
-    rd_kafka_topic_partition_list_t *asked = rd_kafka_topic_partition_list_new(1);
-    rd_kafka_topic_partition_list_add(asked, own, 0);
-    rd_kafka_resp_err_t status = rd_kafka_committed(consumer, asked, BROKER_TIMEOUT_MS);
-    status = status != 0 ? status : asked->elems[0].err;
-    *has_begun = asked->elems[0].offset >= 0;
-    rd_kafka_topic_partition_list_destroy(asked);
+    rd_kafka_topic_partition_list_t *query = rd_kafka_topic_partition_list_new(1);
+    rd_kafka_topic_partition_list_add(query, group_topic, 0);
+    rd_kafka_resp_err_t status = rd_kafka_committed(consumer, query, BROKER_TIMEOUT_MS);
+    status = status != 0 ? status : query->elems[0].err;
+    *is_initialized = query->elems[0].offset >= 0;
+    rd_kafka_topic_partition_list_destroy(query);
     return status == 0 || fail(error, "cannot fetch committed offsets from Kafka", status);
 }
 
@@ -287,10 +294,10 @@ static rd_kafka_resp_err_t fetch_watermarks(rd_kafka_t *consumer, const char *to
     }
 }
 
-/* Sets each partition's offset to its end. For the position topic (`is_topic`), uses the offset of
- * the last message instead, because that message must still be consumed. */
-static bool find_ends(rd_kafka_t *consumer, rd_kafka_topic_partition_list_t *all, bool is_topic,
-                      struct error *error)
+/* Sets each partition's offset to its end. For the position topic (`is_position_topic`), uses the
+ * offset of the last message instead, because that message must still be consumed. */
+static bool fetch_start_offsets(rd_kafka_t *consumer, rd_kafka_topic_partition_list_t *all,
+                                bool is_position_topic, struct error *error)
 {
     rd_kafka_resp_err_t status = 0;
     for (int i = 0; i < all->cnt && status == 0; i++) {
@@ -298,7 +305,7 @@ static bool find_ends(rd_kafka_t *consumer, rd_kafka_topic_partition_list_t *all
         int64_t end = 0;
         status =
             fetch_watermarks(consumer, all->elems[i].topic, all->elems[i].partition, &first, &end);
-        all->elems[i].offset = is_topic && end > first ? end - 1 : end;
+        all->elems[i].offset = is_position_topic && end > first ? end - 1 : end;
     }
     return status == 0 || fail(error, "cannot fetch start offsets from Kafka", status);
 }
@@ -306,25 +313,25 @@ static bool find_ends(rd_kafka_t *consumer, rd_kafka_topic_partition_list_t *all
 /* Commits the initial offsets. The group's own topic is committed last, because its offset marks
  * the group as initialized. So if the commit for the shop's topics is denied, the group stays
  * uninitialized. */
-static bool commit_start(rd_kafka_t *consumer, const rd_kafka_topic_partition_list_t *all,
-                         const char *own, struct error *error)
+static bool commit_start_offsets(rd_kafka_t *consumer, const rd_kafka_topic_partition_list_t *all,
+                                 const char *group_topic, struct error *error)
 {
     rd_kafka_resp_err_t status = 0;
-    for (int is_own = 0; is_own <= 1 && status == 0; is_own++) {
-        rd_kafka_topic_partition_list_t *part = rd_kafka_topic_partition_list_new(all->cnt);
+    for (int is_group_topic = 0; is_group_topic <= 1 && status == 0; is_group_topic++) {
+        rd_kafka_topic_partition_list_t *subset = rd_kafka_topic_partition_list_new(all->cnt);
         for (int i = 0; i < all->cnt; i++) {
-            const rd_kafka_topic_partition_t *each = &all->elems[i];
-            if ((strcmp(each->topic, own) == 0) == is_own) {
-                rd_kafka_topic_partition_list_add(part, each->topic, each->partition)->offset =
-                    each->offset;
+            const rd_kafka_topic_partition_t *entry = &all->elems[i];
+            if ((strcmp(entry->topic, group_topic) == 0) == is_group_topic) {
+                rd_kafka_topic_partition_list_add(subset, entry->topic, entry->partition)->offset =
+                    entry->offset;
             }
         }
-        status = part->cnt > 0 ? kafka_commit(consumer, part) : 0;
+        status = subset->cnt > 0 ? kafka_commit(consumer, subset) : 0;
         if (status != 0) {
-            error_set(error, "cannot commit the first offset of topic %s: %s", part->elems[0].topic,
-                      rd_kafka_err2str(status));
+            error_set(error, "cannot commit the first offset of topic %s: %s",
+                      subset->elems[0].topic, rd_kafka_err2str(status));
         }
-        rd_kafka_topic_partition_list_destroy(part);
+        rd_kafka_topic_partition_list_destroy(subset);
     }
     return status == 0 || has_other_member(status);
 }
@@ -333,26 +340,28 @@ static bool commit_start(rd_kafka_t *consumer, const rd_kafka_topic_partition_li
  * concurrently and start accepting events. Committing end offsets that were fetched after that
  * moment would skip those events. So this checks again that the group is uninitialized before it
  * commits the offsets. */
-static bool init_at_end(rd_kafka_t *consumer, const struct broker_use *use, struct error *error)
+static bool init_at_end(rd_kafka_t *consumer, const struct broker_topology *topology,
+                        struct error *error)
 {
-    const rd_kafka_metadata_t *present;
-    rd_kafka_resp_err_t status = rd_kafka_metadata(consumer, 1, NULL, &present, BROKER_TIMEOUT_MS);
+    const rd_kafka_metadata_t *cluster_metadata;
+    rd_kafka_resp_err_t status =
+        rd_kafka_metadata(consumer, 1, NULL, &cluster_metadata, BROKER_TIMEOUT_MS);
     if (status != 0) {
         return fail(error, "no response from Kafka", status);
     }
-    rd_kafka_topic_partition_list_t *topics = kafka_subscribed_topics(use);
-    rd_kafka_topic_partition_list_t *all = partitions_of(topics, present);
-    bool has_begun = false;
-    bool is_good =
-        (rd_kafka_topic_partition_list_find(all, use->queue, 0) != NULL ||
-         error_set(error, "topic %s has not propagated to all brokers yet", use->queue)) &&
-        find_ends(consumer, all, kafka_queue_is_topic(use), error) &&
-        check_initialized(consumer, use->queue, &has_begun, error);
-    is_good = is_good && (has_begun || commit_start(consumer, all, use->queue, error));
+    rd_kafka_topic_partition_list_t *topics = kafka_subscribed_topics(topology);
+    rd_kafka_topic_partition_list_t *all = partitions_of(topics, cluster_metadata);
+    bool is_initialized = false;
+    bool ok =
+        (rd_kafka_topic_partition_list_find(all, topology->queue, 0) != NULL ||
+         error_set(error, "topic %s has not propagated to all brokers yet", topology->queue)) &&
+        fetch_start_offsets(consumer, all, kafka_queue_is_topic(topology), error) &&
+        check_initialized(consumer, topology->queue, &is_initialized, error);
+    ok = ok && (is_initialized || commit_start_offsets(consumer, all, topology->queue, error));
     rd_kafka_topic_partition_list_destroy(all);
     rd_kafka_topic_partition_list_destroy(topics);
-    rd_kafka_metadata_destroy(present);
-    return is_good;
+    rd_kafka_metadata_destroy(cluster_metadata);
+    return ok;
 }
 
 static bool check_empty(rd_kafka_t *consumer, const char *topic, bool *is_empty,
@@ -365,13 +374,14 @@ static bool check_empty(rd_kafka_t *consumer, const char *topic, bool *is_empty,
     return status == 0 || fail(error, topic, status);
 }
 
-bool kafka_group_init(rd_kafka_t *consumer, const struct broker_use *use, bool *is_empty,
+bool kafka_group_init(rd_kafka_t *consumer, const struct broker_topology *topology, bool *is_empty,
                       struct error *error)
 {
-    bool has_begun = false;
-    return check_initialized(consumer, use->queue, &has_begun, error) &&
-           (has_begun || init_at_end(consumer, use, error)) &&
-           (!kafka_queue_is_topic(use) || check_empty(consumer, use->queue, is_empty, error));
+    bool is_initialized = false;
+    return check_initialized(consumer, topology->queue, &is_initialized, error) &&
+           (is_initialized || init_at_end(consumer, topology, error)) &&
+           (!kafka_queue_is_topic(topology) ||
+            check_empty(consumer, topology->queue, is_empty, error));
 }
 
 /* ---- querying a single topic ---- */

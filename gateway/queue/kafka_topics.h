@@ -12,17 +12,18 @@
 /* Writes the name of the topic for one stream of an exchange, such as "holdfast.changes". */
 void kafka_stream_name(struct buffer *name, const char *exchange, const char *stream);
 
-/* Returns true if the `queue` of `use` has no bindings and no additional queues. Such a queue is a
- * compacted topic with one partition. Any other queue is a consumer group that reads several
+/* Returns true if the `queue` of `topology` has no bindings and no additional queues. Such a queue
+ * is a compacted topic with one partition. Any other queue is a consumer group that reads several
  * topics. */
-bool kafka_queue_is_topic(const struct broker_use *use);
+bool kafka_queue_is_topic(const struct broker_topology *topology);
 
 /* Creates those of the gateway's own topics that are missing. */
-bool kafka_topics_create(rd_kafka_t *handle, const struct broker_use *use, struct error *error);
+bool kafka_topics_create(rd_kafka_t *handle, const struct broker_topology *topology,
+                         struct error *error);
 
 /* Returns the topics that the consumer group subscribes to. The first is the group's own topic,
- * which has the same name as the `queue` of `use`. */
-rd_kafka_topic_partition_list_t *kafka_subscribed_topics(const struct broker_use *use);
+ * which has the same name as the `queue` of `topology`. */
+rd_kafka_topic_partition_list_t *kafka_subscribed_topics(const struct broker_topology *topology);
 
 /* Sets *is_denied if the user may not describe the topic, whether or not the topic exists. */
 bool kafka_topic_is_denied(rd_kafka_t *consumer, const char *topic, bool *is_denied,
@@ -38,7 +39,7 @@ rd_kafka_resp_err_t kafka_commit(rd_kafka_t *consumer,
 /* Initializes the offsets of a new consumer group to the current end of each topic, so that the
  * shop's old orders are not executed again. Topics that appear later are read from their beginning.
  * If kafka_queue_is_topic is true, also sets *is_empty to whether that topic is empty. */
-bool kafka_group_init(rd_kafka_t *consumer, const struct broker_use *use, bool *is_empty,
+bool kafka_group_init(rd_kafka_t *consumer, const struct broker_topology *topology, bool *is_empty,
                       struct error *error);
 
 #endif

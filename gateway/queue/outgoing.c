@@ -57,16 +57,16 @@ static void write_body(struct outgoing *outgoing, const char *subject, int64_t t
     outgoing->content_type = cloud_events ? "application/cloudevents+json" : "application/json";
 }
 
-struct broker_post outgoing_post(const struct outgoing *outgoing, const char *exchange)
+struct broker_outgoing_message outgoing_post(const struct outgoing *outgoing, const char *exchange)
 {
-    return (struct broker_post){.exchange = exchange,
-                                .key = (const char *)outgoing->key.data,
-                                .stream = outgoing->stream,
-                                .subject = (const char *)outgoing->subject.data,
-                                .type = outgoing->type,
-                                .id = (const char *)outgoing->id.data,
-                                .content_type = outgoing->content_type,
-                                .body = buffer_bytes(&outgoing->body)};
+    return (struct broker_outgoing_message){.exchange = exchange,
+                                            .key = (const char *)outgoing->key.data,
+                                            .stream = outgoing->stream,
+                                            .subject = (const char *)outgoing->subject.data,
+                                            .type = outgoing->type,
+                                            .id = (const char *)outgoing->id.data,
+                                            .content_type = outgoing->content_type,
+                                            .body = buffer_bytes(&outgoing->body)};
 }
 
 void outgoing_free(struct outgoing *outgoing)
@@ -110,8 +110,8 @@ bool outgoing_from_result(struct outgoing *outgoing, const struct event *event,
 {
     const struct event_action *action = event->row->action;
     const hf_command *command = &event->request.command;
-    bool is_done = result->verdict == HF_OK;
-    outgoing->type = is_done ? action->done : action->failed;
+    bool succeeded = result->verdict == HF_OK;
+    outgoing->type = succeeded ? action->done : action->failed;
     if (outgoing->type == NULL) {
         return false;
     }
@@ -124,13 +124,13 @@ bool outgoing_from_result(struct outgoing *outgoing, const struct event *event,
     if (event->request.import_id != NULL) {
         json_object_set_new(data, "import_id", json_string(event->request.import_id));
     }
-    if (!is_done) {
+    if (!succeeded) {
         json_object_set_new(data, "reason", json_string(hf_verdict_name(result->verdict)));
         json_object_set_new(data, "message", json_string(result->message));
     }
-    if (command->line_count > 0 || !is_done) {
+    if (command->line_count > 0 || !succeeded) {
         json_object_set_new(data, "lines",
-                            is_done ? requested_lines(command) : failed_lines(result));
+                            succeeded ? requested_lines(command) : failed_lines(result));
     }
     outgoing->stream = BROKER_ANSWERS;
     set_text(&outgoing->key, outgoing->type);
@@ -175,7 +175,7 @@ static void put_details(json_t *data, hf_history_op op, const hf_history_details
 
 /* Adds the fields that were introduced by ledger version 4. Quantities such as damaged units are
  * included only if they are, or just were, nonzero. */
-static void put_units(json_t *data, const hf_v1_history_row *row)
+static void put_version4_fields(json_t *data, const hf_v1_history_row *row)
 {
     if (row->has_available_after) {
         put_number(data, "available_before", row->available_before);
@@ -257,8 +257,9 @@ void outgoing_from_gap(struct outgoing *outgoing, const char *reason, bool cloud
 
 bool outgoing_is_change(const hf_event *event)
 {
-    const hf_v1_watch_event *whole = hf_event_message(event);
-    return whole != NULL && (whole->change != NULL || whole->warehouse_change != NULL);
+    const hf_v1_watch_event *watch_event = hf_event_message(event);
+    return watch_event != NULL &&
+           (watch_event->change != NULL || watch_event->warehouse_change != NULL);
 }
 
 void outgoing_from_change(struct outgoing *outgoing, const hf_event *event, bool cloud_events)
@@ -278,7 +279,7 @@ void outgoing_from_change(struct outgoing *outgoing, const hf_event *event, bool
     put_number(data, "reserved_change", row->reserved_change);
     put_number(data, "reserved_after", row->reserved_after);
     put_details(data, row->op, &event->details);
-    put_units(data, hf_event_message(event)->change);
+    put_version4_fields(data, hf_event_message(event)->change);
     put_text(data, "order_id", row->order_id);
     put_text(data, "actor", row->actor);
     put_text(data, "approved_by", event->details.approved_by);

@@ -37,7 +37,7 @@ void outgoing_from_gap(struct outgoing *outgoing, const char *reason, bool cloud
 
 /* Returns the argument for broker_publish. It points into `outgoing` and `exchange`, which must
  * outlive it. */
-struct broker_post outgoing_post(const struct outgoing *outgoing, const char *exchange);
+struct broker_outgoing_message outgoing_post(const struct outgoing *outgoing, const char *exchange);
 void outgoing_free(struct outgoing *outgoing);
 
 #endif

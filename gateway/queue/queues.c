@@ -15,12 +15,12 @@
 
 #define REMINDER_MS 30000 /* interval between log messages about an ongoing failure */
 
-enum { INTAKE, FEED, WORKERS };
+enum { INTAKE, FEED, WORKER_COUNT };
 
 struct queues {
-    struct worker workers[WORKERS];
+    struct worker workers[WORKER_COUNT];
     uv_mutex_t lock;
-    uv_cond_t ended;
+    uv_cond_t stop_requested;
     bool is_stopping;
     int running;
     bool logged_outage;
@@ -34,7 +34,7 @@ struct queues {
 static bool all_are_connected(const struct queues *queues)
 {
     bool all = true;
-    for (int i = 0; i < WORKERS; i++) {
+    for (int i = 0; i < WORKER_COUNT; i++) {
         all = all && queues->workers[i].is_connected;
     }
     return all;
@@ -111,7 +111,7 @@ void worker_pause(struct worker *worker, uint64_t ms)
     uint64_t end = uv_hrtime() + ms * 1000000;
     uv_mutex_lock(&queues->lock);
     for (uint64_t now = uv_hrtime(); !queues->is_stopping && now < end; now = uv_hrtime()) {
-        uv_cond_timedwait(&queues->ended, &queues->lock, end - now);
+        uv_cond_timedwait(&queues->stop_requested, &queues->lock, end - now);
     }
     uv_mutex_unlock(&queues->lock);
 }
@@ -124,7 +124,7 @@ bool worker_confirm(struct worker *worker, struct broker *broker, struct broker 
     do {
         outcome = broker_confirm(broker, BROKER_POLL_MS, error);
         left_ms -= worker_is_stopping(worker) ? BROKER_POLL_MS : 0;
-    } while (outcome == BROKER_NOTHING && left_ms > 0 &&
+    } while (outcome == BROKER_TIMED_OUT && left_ms > 0 &&
              (other == NULL || broker_keep_alive(other, error)));
     return outcome == BROKER_DONE;
 }
@@ -184,7 +184,7 @@ static void on_closed(uv_handle_t *handle)
     struct queues *queues = handle->data;
     void (*stopped)(void *context) = queues->stopped;
     void *context = queues->context;
-    uv_cond_destroy(&queues->ended);
+    uv_cond_destroy(&queues->stop_requested);
     uv_mutex_destroy(&queues->lock);
     free(queues);
     stopped(context);
@@ -193,7 +193,7 @@ static void on_closed(uv_handle_t *handle)
 static void on_done(uv_async_t *done)
 {
     struct queues *queues = done->data;
-    for (int i = 0; i < WORKERS; i++) {
+    for (int i = 0; i < WORKER_COUNT; i++) {
         uv_thread_join(&queues->workers[i].thread);
     }
     uv_close((uv_handle_t *)done, on_closed);
@@ -202,19 +202,19 @@ static void on_done(uv_async_t *done)
 struct queues *queues_start(uv_loop_t *loop, const struct queue_options *options, hf_client *client,
                             void (*stopped)(void *context), void *context)
 {
-    static bool (*const jobs[WORKERS])(struct worker *, struct error *) = {
+    static bool (*const serve_functions[WORKER_COUNT])(struct worker *, struct error *) = {
         [INTAKE] = intake_serve, [FEED] = feed_serve};
     struct queues *queues = memory_zalloc(sizeof *queues);
     queues->stopped = stopped;
     queues->context = context;
-    queues->running = WORKERS;
+    queues->running = WORKER_COUNT;
     queues->done.data = queues;
-    int status = uv_mutex_init(&queues->lock) + uv_cond_init(&queues->ended) +
+    int status = uv_mutex_init(&queues->lock) + uv_cond_init(&queues->stop_requested) +
                  uv_async_init(loop, &queues->done, on_done);
-    for (int i = 0; i < WORKERS; i++) {
+    for (int i = 0; i < WORKER_COUNT; i++) {
         struct worker *worker = &queues->workers[i];
         *worker = (struct worker){
-            .options = options, .client = client, .queues = queues, .serve = jobs[i]};
+            .options = options, .client = client, .queues = queues, .serve = serve_functions[i]};
         status += uv_thread_create(&worker->thread, run, worker);
     }
     assert(status == 0);
@@ -257,6 +257,6 @@ void queues_stop(struct queues *queues)
 {
     uv_mutex_lock(&queues->lock);
     queues->is_stopping = true;
-    uv_cond_broadcast(&queues->ended);
+    uv_cond_broadcast(&queues->stop_requested);
     uv_mutex_unlock(&queues->lock);
 }

@@ -9,7 +9,7 @@
 
 /* ---- setting stock ---- */
 
-static void on_changed(struct job *job, const hf_results *results)
+static void on_changed_reply_stock(struct job *job, const hf_results *results)
 {
     const hf_result *result = &results->items[0];
     if (result->verdict == HF_OK) {
@@ -19,7 +19,7 @@ static void on_changed(struct job *job, const hf_results *results)
     }
 }
 
-static void on_counted(struct job *job, const hf_results *results)
+static void on_changed_reply_count(struct job *job, const hf_results *results)
 {
     const hf_result *result = &results->items[0];
     if (result->verdict == HF_OK) {
@@ -33,14 +33,14 @@ void inventory_set_inventory(struct job *job, const void *input)
 {
     const Inventory__SetInventoryRequest *in = input;
     const hf_stock_key key = {shop_sku(job, in->product_id), 0};
-    shop_set_stock(job, key, in->stock, in->operator_, on_changed);
+    shop_set_stock(job, key, in->stock, in->operator_, on_changed_reply_stock);
 }
 
 void inventory_set_inv(struct job *job, const void *input)
 {
     const Inventory__GoodsInvInfo *in = input;
     hf_stock_key key;
-    if (inventory_find_goods(job, in->goodsid, in->warehouseid, &key)) {
+    if (inventory_make_stock_key(job, in->goodsid, in->warehouseid, &key)) {
         shop_set_stock(job, key, in->num, NULL, shop_reply_done);
     }
 }
@@ -49,7 +49,7 @@ void inventory_set_stock(struct job *job, const void *input)
 {
     const Inventory__SetStockRequest *in = input;
     const hf_stock_key key = {shop_sku(job, in->product_id), 0};
-    shop_set_stock(job, key, in->count, NULL, on_counted);
+    shop_set_stock(job, key, in->count, NULL, on_changed_reply_count);
 }
 
 /* ---- adjusting stock ---- */
@@ -97,7 +97,7 @@ static void change_inventory(struct job *job, const Inventory__InventoryOperatio
             .actor = in->operator_,
             .remark = in->remark,
         };
-        send_change(job, &change, on_changed);
+        send_change(job, &change, on_changed_reply_stock);
     }
 }
 
@@ -117,7 +117,7 @@ void inventory_add_stock(struct job *job, const void *input)
     struct change change = {
         .units = in->num, .reason = "RECEIVE", .actor = in->operator_, .remark = in->remark};
     if (check_units(job, "num", in->num) &&
-        inventory_find_goods(job, in->goodsid, in->warehouseid, &change.key)) {
+        inventory_make_stock_key(job, in->goodsid, in->warehouseid, &change.key)) {
         send_change(job, &change, shop_reply_done);
     }
 }
@@ -129,7 +129,7 @@ void inventory_adjust_stock(struct job *job, const void *input)
                             .reason = *in->reason != '\0' ? in->reason : "ADJUST",
                             .actor = in->operator_,
                             .remark = in->remark};
-    if (inventory_find_goods(job, in->goodsid, in->warehouseid, &change.key)) {
+    if (inventory_make_stock_key(job, in->goodsid, in->warehouseid, &change.key)) {
         send_change(job, &change, shop_reply_done);
     }
 }
@@ -143,6 +143,6 @@ void inventory_decrement_stock(struct job *job, const void *input)
         .reason = "ADJUST",
     };
     if (check_units(job, "count", in->count)) {
-        send_change(job, &change, on_counted);
+        send_change(job, &change, on_changed_reply_count);
     }
 }

@@ -115,7 +115,7 @@ void inventory_lock(struct job *job, const void *input)
     for (size_t i = 0; i < in->n_goodsinfo; i++) {
         const Inventory__GoodsInvInfo *goods = in->goodsinfo[i];
         hf_stock_key key;
-        if (!inventory_find_goods(job, goods->goodsid, goods->warehouseid, &key)) {
+        if (!inventory_make_stock_key(job, goods->goodsid, goods->warehouseid, &key)) {
             return;
         }
         lines[i] = (hf_line){key.sku, key.warehouse, goods->num};
@@ -212,7 +212,7 @@ void inventory_reback(struct job *job, const void *input)
 
 static void reply_status(struct job *job, const hf_order *order)
 {
-    enum { LOCKED = 1, SOLD = 2, GIVEN_BACK = 3 };
+    enum { LOCKED = 1, SOLD = 2, RELEASED = 3 };
     Inventory__ReservationStatus out = INVENTORY__RESERVATION_STATUS__INIT;
     Google__Protobuf__Timestamp locked_at;
     Google__Protobuf__Timestamp sold_at;
@@ -221,7 +221,7 @@ static void reply_status(struct job *job, const hf_order *order)
     out.ordersn = job_text(job, "%s", order->order_id);
     out.status = order->state == HF_STATE_ACTIVE     ? LOCKED
                  : order->state == HF_STATE_DEDUCTED ? SOLD
-                                                     : GIVEN_BACK;
+                                                     : RELEASED;
     out.locktime = shop_time(&locked_at, order->created_at_ms);
     out.confirmtime = shop_time(&sold_at, out.status == SOLD ? order->closed_at_ms : 0);
     out.expiretime = shop_time(&expires_at, out.status == LOCKED ? order->expires_at_ms : 0);

@@ -43,6 +43,6 @@ void inventory_reply_count(struct job *job, const hf_stock *stock);
 
 /* Builds the stock key for a goods id and a warehouse id. Fails the job and returns false if the
  * warehouse id is negative. */
-bool inventory_find_goods(struct job *job, int32_t id, int32_t warehouse, hf_stock_key *key);
+bool inventory_make_stock_key(struct job *job, int32_t id, int32_t warehouse, hf_stock_key *key);
 
 #endif

@@ -97,7 +97,7 @@ void inventory_get_stock(struct job *job, const void *input)
 
 /* ---- methods that take a goods id and a warehouse id ---- */
 
-bool inventory_find_goods(struct job *job, int32_t id, int32_t warehouse, hf_stock_key *key)
+bool inventory_make_stock_key(struct job *job, int32_t id, int32_t warehouse, hf_stock_key *key)
 {
     if (warehouse < 0) {
         job_fail(job, RPC_INVALID_ARGUMENT,
@@ -131,7 +131,7 @@ void inventory_inv_detail(struct job *job, const void *input)
 {
     const Inventory__GoodsInvInfo *in = input;
     hf_stock_key key;
-    if (inventory_find_goods(job, in->goodsid, in->warehouseid, &key)) {
+    if (inventory_make_stock_key(job, in->goodsid, in->warehouseid, &key)) {
         job_read(job, &key, 1, on_detail);
     }
 }
@@ -158,7 +158,7 @@ void inventory_batch_inv_detail(struct job *job, const void *input)
     hf_stock_key *keys = job_alloc(job, in->n_goodsinfo * sizeof *keys);
     for (size_t i = 0; i < in->n_goodsinfo; i++) {
         const Inventory__GoodsInvInfo *goods = in->goodsinfo[i];
-        if (!inventory_find_goods(job, goods->goodsid, goods->warehouseid, &keys[i])) {
+        if (!inventory_make_stock_key(job, goods->goodsid, goods->warehouseid, &keys[i])) {
             return;
         }
     }

@@ -13,15 +13,15 @@
 #include "inventory_service.h"
 #include "shop_values.h"
 
-#define NUMBER_SKU "holdfast-gateway-warehouse" /* SKU of the placeholder stock level */
+#define PLACEHOLDER_SKU "holdfast-gateway-warehouse" /* SKU of the placeholder stock level */
 /* The ledger has a single contact field, so name and phone number are joined, as in "Li Ming,
  * 13800000000". */
 #define PHONE_SEPARATOR ", "
 
 /* ---- conversion and lookup ---- */
 
-static hf_request put_request(struct job *job, const Inventory__WarehouseInfo *in, uint32_t number,
-                              bool enabled)
+static hf_request make_put_request(struct job *job, const Inventory__WarehouseInfo *in,
+                                   uint32_t number, bool enabled)
 {
     bool is_contact_alone = *in->phone == '\0' && strstr(in->contact, PHONE_SEPARATOR) == NULL;
     hf_request request = HF_REQUEST(HF_PUT_WAREHOUSE);
@@ -66,8 +66,9 @@ static void fill_warehouse(struct job *job, const hf_warehouse *from, Inventory_
 
 /* Calls `visit` for every warehouse, in ascending order of number. On error, fails the job and
  * returns false. */
-static bool visit_all(struct job *job, void (*visit)(void *context, const hf_warehouse *warehouse),
-                      void *context)
+static bool visit_warehouses(struct job *job,
+                             void (*visit)(void *context, const hf_warehouse *warehouse),
+                             void *context)
 {
     const char *token = "";
     while (token != NULL) {
@@ -90,22 +91,24 @@ static bool visit_all(struct job *job, void (*visit)(void *context, const hf_war
 
 /* ---- create ---- */
 
-static void note_last(void *context, const hf_warehouse *warehouse)
+static void record_last_number(void *context, const hf_warehouse *warehouse)
 {
     *(uint32_t *)context = warehouse->warehouse;
 }
 
 /* Creates a warehouse with the given number. Returns HF_ALREADY_EXISTS if another call has just
  * taken that number. */
-static hf_verdict make(struct job *job, const Inventory__WarehouseInfo *in, uint32_t number,
-                       hf_results **results)
+static hf_verdict try_create(struct job *job, const Inventory__WarehouseInfo *in, uint32_t number,
+                             hf_results **results)
 {
-    hf_request take = HF_REQUEST(HF_SET_STOCK);
-    hf_request hide = HF_REQUEST(HF_RETIRE_SKU);
-    take.command.sku = hide.command.sku = NUMBER_SKU;
-    take.command.warehouse = hide.command.warehouse = number;
-    take.command.has_expected_version = true; /* version 0: the stock level must not exist yet */
-    const hf_request requests[] = {take, hide, put_request(job, in, number, true)};
+    hf_request create_placeholder = HF_REQUEST(HF_SET_STOCK);
+    hf_request retire_placeholder = HF_REQUEST(HF_RETIRE_SKU);
+    create_placeholder.command.sku = retire_placeholder.command.sku = PLACEHOLDER_SKU;
+    create_placeholder.command.warehouse = retire_placeholder.command.warehouse = number;
+    create_placeholder.command.has_expected_version =
+        true; /* version 0: the stock level must not exist yet */
+    const hf_request requests[] = {create_placeholder, retire_placeholder,
+                                   make_put_request(job, in, number, true)};
     return hf_execute_atomic(job_client(job), requests, 3, NULL, 0, job_options(job), results);
 }
 
@@ -115,12 +118,12 @@ void inventory_create_warehouse(struct job *job, const void *input)
     uint32_t number = 0;
     hf_results *results = NULL;
     hf_verdict verdict = HF_ALREADY_EXISTS;
-    if (!check_phone(job, &out) || !visit_all(job, note_last, &number)) {
+    if (!check_phone(job, &out) || !visit_warehouses(job, record_last_number, &number)) {
         return;
     }
     while (verdict == HF_ALREADY_EXISTS) {
         hf_free(results);
-        verdict = make(job, &out, ++number, &results);
+        verdict = try_create(job, &out, ++number, &results);
     }
     if (verdict == HF_OK) {
         out.id = shop_int32(number);
@@ -153,7 +156,7 @@ void inventory_update_warehouse(struct job *job, const void *input)
         return;
     }
     hf_free(found);
-    hf_request request = put_request(job, in, (uint32_t)in->id, in->status != 0);
+    hf_request request = make_put_request(job, in, (uint32_t)in->id, in->status != 0);
     hf_result *result;
     if (hf_call_request(job_client(job), &request, job_options(job), &result) == HF_OK) {
         job_reply_empty(job);
@@ -172,7 +175,7 @@ struct page {
     Inventory__WarehouseListResponse out;
 };
 
-static void take_row(void *context, const hf_warehouse *warehouse)
+static void add_row_if_on_page(void *context, const hf_warehouse *warehouse)
 {
     struct page *page = context;
     int64_t at = page->out.total++;
@@ -191,7 +194,7 @@ void inventory_get_warehouse_list(struct job *job, const void *input)
     struct page page = {.job = job, .first = (number - 1) * size, .end = number * size};
     inventory__warehouse_list_response__init(&page.out);
     page.out.data = job_alloc(job, (size_t)size * sizeof(Inventory__WarehouseInfo *));
-    if (visit_all(job, take_row, &page)) {
+    if (visit_warehouses(job, add_row_if_on_page, &page)) {
         job_reply(job, &page.out);
     }
 }

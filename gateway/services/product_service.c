@@ -24,7 +24,7 @@ static void get_stock(struct job *job, const char *product_id, job_stocks answer
 }
 
 /* Returns the quantity to check for. A request without a quantity checks for one unit. */
-static int32_t wanted(const struct job *job)
+static int32_t requested_quantity(const struct job *job)
 {
     const CheckInventoryRequest *in = job_input(job);
     return in->required_quantity > 0 ? in->required_quantity : 1;
@@ -32,14 +32,14 @@ static int32_t wanted(const struct job *job)
 
 static bool has_enough(const struct job *job, const hf_stock *stock)
 {
-    return stock->available >= wanted(job);
+    return stock->available >= requested_quantity(job);
 }
 
 static char *message_of(struct job *job, const hf_stock *stock)
 {
     return has_enough(job, stock) ? job_text(job, "%lld available", (long long)stock->available)
-                                  : job_text(job, "%d wanted, %lld available", wanted(job),
-                                             (long long)stock->available);
+                                  : job_text(job, "%d wanted, %lld available",
+                                             requested_quantity(job), (long long)stock->available);
 }
 
 static void on_checked(struct job *job, const hf_stock_list *stocks)
@@ -205,10 +205,10 @@ static void fill_entry(struct job *job, const hf_history_row *from, InventoryHis
 static void get_inventory_history(struct job *job, const void *input)
 {
     const GetInventoryHistoryRequest *in = input;
-    const struct shop_history_query question = {
+    const struct shop_history_query query = {
         .sku = in->product_id, .page = in->page, .page_size = in->page_size};
     struct shop_history history;
-    if (!shop_history_read(job, &question, &history)) {
+    if (!shop_history_read(job, &query, &history)) {
         return;
     }
     GetInventoryHistoryResponse out = GET_INVENTORY_HISTORY_RESPONSE__INIT;

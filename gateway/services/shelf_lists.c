@@ -48,14 +48,15 @@ struct listing {
     Shelf__ListResponse out;
 };
 
-static void take_stocks(struct job *job, const hf_stock_list *part, struct listing *listing)
+static void add_stocks_on_page(struct job *job, const hf_stock_list *ledger_page,
+                               struct listing *listing)
 {
     Shelf__ListResponse *out = &listing->out;
     int64_t begin = (listing->page.number - 1) * listing->page.size;
-    for (size_t i = 0; i < part->count; i++, out->total++) {
+    for (size_t i = 0; i < ledger_page->count; i++, out->total++) {
         if (out->total >= begin && out->total < begin + listing->page.size) {
             struct shelf_stock *stock = job_alloc(job, sizeof *stock);
-            shelf_fill_stock(job, &part->items[i].stock, stock);
+            shelf_fill_stock(job, &ledger_page->items[i].stock, stock);
             out->items[out->n_items++] = &stock->stock;
         }
     }
@@ -78,17 +79,18 @@ static void list_stocks(struct job *job, bool low_only)
     listing.out.items = job_alloc(job, (size_t)listing.page.size * sizeof(Shelf__Stock *));
     for (const char *token = "";
          verdict == HF_OK && token != NULL && listing.out.total < LIMIT_SHOP_LIST_ROWS;) {
-        hf_stock_list *part;
+        hf_stock_list *ledger_page;
         verdict = hf_find_stock(job_client(job), &filter, LIMIT_PAGE_ROWS, token, job_options(job),
-                                &part);
+                                &ledger_page);
         if (verdict == HF_OK) {
-            take_stocks(job, part, &listing);
-            token =
-                *part->next_page_token != '\0' ? job_text(job, "%s", part->next_page_token) : NULL;
+            add_stocks_on_page(job, ledger_page, &listing);
+            token = *ledger_page->next_page_token != '\0'
+                        ? job_text(job, "%s", ledger_page->next_page_token)
+                        : NULL;
         } else {
-            job_refuse(job, verdict, part->message);
+            job_refuse(job, verdict, ledger_page->message);
         }
-        hf_free(part);
+        hf_free(ledger_page);
     }
     if (verdict == HF_OK) {
         job_reply(job, &listing.out);
@@ -138,19 +140,19 @@ static Shelf__Log *make_log(struct job *job, const hf_history_row *row,
                             const hf_v1_history_row *message)
 {
     const Shelf__ListLogsRequest *in = job_input(job);
-    struct shelf_log *made = job_alloc(job, sizeof *made);
-    Shelf__Log *log = &made->log;
+    struct shelf_log *entry = job_alloc(job, sizeof *entry);
+    Shelf__Log *log = &entry->log;
     shelf__log__init(log);
     log->id = shop_change_id(row);
     log->product_id = in->product_id;
     log->operation = job_text(job, "%s", operation_of(row, &log->quantity));
     /* Rows from before ledger version 4 do not record `available`. For those, on_hand minus
      * reserved is used, which ignores any units withheld from sale. */
-    bool is_known = message->has_available_after;
+    bool has_available = message->has_available_after;
     log->available_before =
-        is_known ? message->available_before : row->on_hand_before - row->reserved_before;
+        has_available ? message->available_before : row->on_hand_before - row->reserved_before;
     log->available_after =
-        is_known ? message->available_after : row->on_hand_after - row->reserved_after;
+        has_available ? message->available_after : row->on_hand_after - row->reserved_after;
     log->reserved_before = row->reserved_before;
     log->reserved_after = row->reserved_after;
     log->order_id = job_text(job, "%s", row->order_id);
@@ -159,7 +161,7 @@ static Shelf__Log *make_log(struct job *job, const hf_history_row *row,
                            row->op == HF_OP_EXPIRE  ? "expired"
                            : row->remark[0] != '\0' ? row->remark
                                                     : row->reason);
-    log->created_at = shop_time(&made->created_at, row->time_ms);
+    log->created_at = shop_time(&entry->created_at, row->time_ms);
     return log;
 }
 
@@ -171,9 +173,9 @@ void shelf_list_logs(struct job *job, const void *input)
     if (!read_page(job, (struct page){in->page, in->page_size}, in->limit, in->offset, &page)) {
         return;
     }
-    const struct shop_history_query question = {
+    const struct shop_history_query query = {
         .sku = in->product_id, .page = (int32_t)page.number, .page_size = (int32_t)page.size};
-    if (!shop_history_read(job, &question, &history)) {
+    if (!shop_history_read(job, &query, &history)) {
         return;
     }
     Shelf__ListLogsResponse out = SHELF__LIST_LOGS_RESPONSE__INIT;

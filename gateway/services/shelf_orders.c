@@ -49,12 +49,13 @@ static void close_line(struct job *job, hf_command_kind kind)
 {
     const Shelf__CloseRequest *in = job_input(job);
     struct shop_line line = {in->order_id, in->product_id, in->quantity};
-    bool means_all = in->product_id[0] != '\0' && in->quantity == 0;
-    if (!shop_line_check(job, &line) || (means_all && !shop_line_find_quantity(job, kind, &line))) {
+    bool is_whole_line = in->product_id[0] != '\0' && in->quantity == 0;
+    if (!shop_line_check(job, &line) ||
+        (is_whole_line && !shop_line_find_quantity(job, kind, &line))) {
         return;
     }
-    bool is_done = means_all && line.quantity == 0;
-    if (is_done || shop_line_close(job, kind, &line)) {
+    bool is_already_closed = is_whole_line && line.quantity == 0;
+    if (is_already_closed || shop_line_close(job, kind, &line)) {
         reply_closed(job);
     }
 }
@@ -81,11 +82,11 @@ void shelf_mark_paid(struct job *job, const void *input)
 
 /* Adds the number of expiry rows in this page of history to *count. Sets *since_ms to the time of
  * the page's last row, which is its oldest. */
-static void count_expired(const hf_history *part, int64_t *count, int64_t *since_ms)
+static void count_expired(const hf_history *page, int64_t *count, int64_t *since_ms)
 {
-    for (size_t i = 0; i < part->count; i++) {
-        *count += part->rows[i].op == HF_OP_EXPIRE;
-        *since_ms = part->rows[i].time_ms;
+    for (size_t i = 0; i < page->count; i++) {
+        *count += page->rows[i].op == HF_OP_EXPIRE;
+        *since_ms = page->rows[i].time_ms;
     }
 }
 
@@ -103,18 +104,18 @@ void shelf_cleanup_expired(struct job *job, const void *input)
     int64_t since_ms = 0;
     filter.since_ms = (int64_t)time(NULL) * 1000 - SHOP_EXPIRED_LATELY_MS;
     filter.newest_first = true;
-    for (int parts = 0; verdict == HF_OK && token != NULL && parts < SHOP_EXPIRED_PARTS; parts++) {
-        hf_history *part;
+    for (int pages = 0; verdict == HF_OK && token != NULL && pages < SHOP_EXPIRED_PARTS; pages++) {
+        hf_history *page;
         verdict = hf_find_history(job_client(job), &filter, LIMIT_PAGE_ROWS, token,
-                                  job_options(job), &part);
+                                  job_options(job), &page);
         if (verdict == HF_OK) {
-            count_expired(part, &out.expired_count, &since_ms);
+            count_expired(page, &out.expired_count, &since_ms);
             token =
-                *part->next_page_token != '\0' ? job_text(job, "%s", part->next_page_token) : NULL;
+                *page->next_page_token != '\0' ? job_text(job, "%s", page->next_page_token) : NULL;
         } else {
-            job_refuse(job, verdict, part->message);
+            job_refuse(job, verdict, page->message);
         }
-        hf_free(part);
+        hf_free(page);
     }
     if (verdict == HF_OK) {
         out.since = shop_time(&since, token == NULL ? filter.since_ms : since_ms);

@@ -144,20 +144,20 @@ static void check_batch(struct job *job, const void *input)
 static void reply_created(struct job *job, const hf_stock *stock)
 {
     const Shelf__CreateRequest *in = job_input(job);
-    hf_stock_list *now = NULL;
+    hf_stock_list *current = NULL;
     if (stock == NULL) {
         hf_verdict verdict =
-            hf_get_stock(job_client(job), in->product_id, 0, job_options(job), &now);
+            hf_get_stock(job_client(job), in->product_id, 0, job_options(job), &current);
         if (verdict != HF_OK) {
-            job_refuse(job, verdict, now->message);
-            hf_free(now);
+            job_refuse(job, verdict, current->message);
+            hf_free(current);
             return;
         }
-        stock = &now->items[0].stock;
+        stock = &current->items[0].stock;
     }
     job_set_http_status(job, 201);
     shelf_reply_stock(job, stock);
-    hf_free(now);
+    hf_free(current);
 }
 
 /* Creates the stock level and sets its low-stock threshold in one atomic batch. */

@@ -40,7 +40,7 @@ static int compare_lines(const void *a, const void *b)
 
 /* Validates the items, and merges them into one line per SKU, sorted by SKU. On error, fails the
  * job and returns false. */
-static bool take_items(struct rollback *rollback, const Inventory__OrderStockRequest *in)
+static bool parse_items(struct rollback *rollback, const Inventory__OrderStockRequest *in)
 {
     rollback->order_id = in->order_id;
     rollback->lines = job_alloc(rollback->job, in->n_items * sizeof(hf_line));
@@ -81,8 +81,8 @@ static int compare_order_lines(const void *key, const void *element)
     return order != 0 ? order : (int)line->warehouse - (int)other->warehouse;
 }
 
-static void note_failed(struct rollback *rollback, const hf_line *line, int64_t sold,
-                        hf_verdict reason)
+static void record_failed_line(struct rollback *rollback, const hf_line *line, int64_t sold,
+                               hf_verdict reason)
 {
     rollback->failed[rollback->failed_count++] =
         (hf_failed_line){line->sku, line->warehouse, line->quantity, sold, reason};
@@ -90,7 +90,7 @@ static void note_failed(struct rollback *rollback, const hf_line *line, int64_t 
 
 /* Closes the order, so that a DeductStock still in flight is refused, and then reads the order. On
  * error, fails the job and returns NULL. */
-static hf_order *find_order(struct rollback *rollback)
+static hf_order *close_and_read_order(struct rollback *rollback)
 {
     struct job *job = rollback->job;
     hf_command release = {.kind = HF_RELEASE, .order_id = rollback->order_id};
@@ -153,12 +153,13 @@ static bool return_lines(struct rollback *rollback, const hf_line *lines, const 
     hf_verdict verdict =
         hf_execute_requests(job_client(job), requests, count, job_options(job), &results);
     for (size_t i = 0; i < results->count && verdict > 0; i++) {
-        hf_verdict of_line = results->items[i].verdict;
+        hf_verdict line_verdict = results->items[i].verdict;
         /* An idempotency mismatch means that the SKU was already returned with a different
          * quantity. */
-        if (of_line != HF_OK) {
-            note_failed(rollback, &lines[i], sold != NULL ? sold[i] : 0,
-                        of_line == HF_IDEMPOTENCY_MISMATCH ? HF_ORDER_RETURNED : of_line);
+        if (line_verdict != HF_OK) {
+            record_failed_line(rollback, &lines[i], sold != NULL ? sold[i] : 0,
+                               line_verdict == HF_IDEMPOTENCY_MISMATCH ? HF_ORDER_RETURNED
+                                                                       : line_verdict);
         }
     }
     if (verdict < 0) {
@@ -170,50 +171,52 @@ static bool return_lines(struct rollback *rollback, const hf_line *lines, const 
 
 /* Puts back in stock the lines that were not returned before, unless one of them exceeds the
  * quantity sold. If the commands cannot be executed, fails the job and returns false. */
-static bool return_what_is_due(struct rollback *rollback, const hf_order *order)
+static bool return_outstanding_lines(struct rollback *rollback, const hf_order *order)
 {
     /* With an idempotency key, a line that exceeds the quantity sold may be a retry. Only the
      * ledger can tell, so such lines are sent first. The ledger answers a retry with HF_OK and
      * refuses the others, and changes no stock in either case. */
-    hf_line *doubtful = job_alloc(rollback->job, rollback->count * sizeof *doubtful);
-    int64_t *doubtful_sold = job_alloc(rollback->job, rollback->count * sizeof *doubtful_sold);
-    size_t doubtful_count = 0;
-    size_t due = 0;
+    hf_line *possible_retries =
+        job_alloc(rollback->job, rollback->count * sizeof *possible_retries);
+    int64_t *possible_retry_sold =
+        job_alloc(rollback->job, rollback->count * sizeof *possible_retry_sold);
+    size_t possible_retry_count = 0;
+    size_t outstanding_count = 0;
     for (size_t i = 0; i < rollback->count; i++) {
         const hf_line line = rollback->lines[i];
-        const hf_order_line *known = bsearch(&line, order->lines, order->line_count,
-                                             sizeof *order->lines, compare_order_lines);
-        int64_t sold = known != NULL ? known->deducted - known->returned : 0;
-        bool may_be_retry = known != NULL && known->returned >= line.quantity;
-        if (known != NULL &&
-            (rollback->key != NULL ? known->deducted == 0 : sold == 0 || may_be_retry)) {
+        const hf_order_line *order_line = bsearch(&line, order->lines, order->line_count,
+                                                  sizeof *order->lines, compare_order_lines);
+        int64_t sold = order_line != NULL ? order_line->deducted - order_line->returned : 0;
+        bool may_be_retry = order_line != NULL && order_line->returned >= line.quantity;
+        if (order_line != NULL &&
+            (rollback->key != NULL ? order_line->deducted == 0 : sold == 0 || may_be_retry)) {
             continue; /* nothing was sold, or the line was already returned */
         }
         if (line.quantity <= sold) {
-            rollback->lines[due++] = line;
+            rollback->lines[outstanding_count++] = line;
         } else if (may_be_retry) {
-            doubtful_sold[doubtful_count] = sold;
-            doubtful[doubtful_count++] = line;
+            possible_retry_sold[possible_retry_count] = sold;
+            possible_retries[possible_retry_count++] = line;
         } else {
-            note_failed(rollback, &line, sold, HF_QUANTITY_EXCEEDS_OPEN);
+            record_failed_line(rollback, &line, sold, HF_QUANTITY_EXCEEDS_OPEN);
         }
     }
-    return return_lines(rollback, doubtful, doubtful_sold, doubtful_count) &&
-           return_lines(rollback, rollback->lines, NULL, due);
+    return return_lines(rollback, possible_retries, possible_retry_sold, possible_retry_count) &&
+           return_lines(rollback, rollback->lines, NULL, outstanding_count);
 }
 
 void stock_rollback(struct job *job, const void *input)
 {
     struct rollback rollback = {.job = job, .key = job_key(job)};
-    if (!take_items(&rollback, input)) {
+    if (!parse_items(&rollback, input)) {
         return;
     }
-    hf_order *order = find_order(&rollback);
+    hf_order *order = close_and_read_order(&rollback);
     if (order == NULL) {
         return;
     }
     /* If the order has no lines, nothing was deducted. */
-    if (order->line_count == 0 || return_what_is_due(&rollback, order)) {
+    if (order->line_count == 0 || return_outstanding_lines(&rollback, order)) {
         stock_reply(job, rollback.failed_count > 0 ? rollback.failed[0].reason : HF_OK,
                     rollback.failed, rollback.failed_count);
     }

@@ -189,7 +189,8 @@ ssize_t __wrap_read(int fd, void *data, size_t len)
 static bool work(struct broker *broker, struct error *error)
 {
     const struct broker_protocol *protocol = broker->protocol;
-    const struct broker_post post = {.exchange = "e", .stream = BROKER_CHANGES, .subject = "MUG"};
+    const struct broker_outgoing_message post = {
+        .exchange = "e", .stream = BROKER_CHANGES, .subject = "MUG"};
     enum broker_outcome outcome = BROKER_DONE;
     uint64_t last = 0;
     for (int i = 0; i < 4 && outcome == BROKER_DONE; i++) {
@@ -208,7 +209,7 @@ static bool work(struct broker *broker, struct error *error)
            protocol->keep_alive(broker, error);
 }
 
-static void try_use(const struct broker_use *use, char *user)
+static void try_use(const struct broker_topology *use, char *user)
 {
     const struct broker_address address = {
         .host = (char[]){"names:9876"}, .user = user, .password = user};
@@ -228,12 +229,13 @@ static void try_use(const struct broker_use *use, char *user)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static const struct broker_binding orders = {NULL, "orders"};
-    static const struct broker_use position = {.exchange = "e", .queue = "p", .publish_queue = "k"};
-    static const struct broker_use events = {.exchange = "e",
-                                             .queue = "q",
-                                             .publish_queue = "k",
-                                             .bindings = &orders,
-                                             .binding_count = 1};
+    static const struct broker_topology position = {
+        .exchange = "e", .queue = "p", .publish_queue = "k"};
+    static const struct broker_topology events = {.exchange = "e",
+                                                  .queue = "q",
+                                                  .publish_queue = "k",
+                                                  .bindings = &orders,
+                                                  .binding_count = 1};
     const struct bytes mark = BYTES_LITERAL(PART_MARK);
     struct bytes rest = bytes_of(data, size);
     for (int i = 0; i < PARTS; i++) {

@@ -24,10 +24,10 @@
 
 #define PING_S (BROKER_TIMEOUT_MS / 1000)
 
-static bool take_frame(struct rocketmq *mq, size_t server, const struct rocketmq_frame *frame,
-                       struct error *error)
+static bool dispatch_frame(struct rocketmq *mq, size_t server, const struct rocketmq_frame *frame,
+                           struct error *error)
 {
-    if (!frame->is_answer || frame->number == 0) {
+    if (!frame->is_response || frame->number == 0) {
         return true;
     }
     if (frame->number == mq->servers[server].ping) {
@@ -53,10 +53,10 @@ static bool ping(struct server *server, time_t now, struct error *error)
     if (server->ping != 0) {
         return error_set(error, "no response from %s", server->name);
     }
-    const struct bytes beat = BYTES_LITERAL(
+    const struct bytes heartbeat = BYTES_LITERAL(
         "{\"clientID\":\"holdfast\",\"producerDataSet\":[{\"groupName\":\"holdfast\"}]}");
-    bool is_sent = rocketmq_link_send(server->data_link, ROCKETMQ_HEARTBEAT, json_object(), beat,
-                                      &server->ping, error);
+    bool is_sent = rocketmq_link_send(server->data_link, ROCKETMQ_HEARTBEAT, json_object(),
+                                      heartbeat, &server->ping, error);
     server->pinged_at = rocketmq_now_s();
     return is_sent;
 }
@@ -70,21 +70,21 @@ bool rocketmq_poll(struct rocketmq *mq, int timeout_ms, struct error *error)
         fds[i] = (struct pollfd){rocketmq_link_fd(mq->servers[i].data_link), POLLIN, 0};
     }
     poll(fds, count, timeout_ms);
-    bool is_good = true;
-    for (size_t i = 0; i < count && is_good; i++) {
+    bool ok = true;
+    for (size_t i = 0; i < count && ok; i++) {
         enum broker_outcome outcome = BROKER_DONE;
-        while (is_good && outcome == BROKER_DONE) {
+        while (ok && outcome == BROKER_DONE) {
             struct rocketmq_frame frame;
             outcome = rocketmq_link_receive(mq->servers[i].data_link, 0, &frame, error);
-            is_good = outcome != BROKER_LOST;
+            ok = outcome != BROKER_LOST;
             if (outcome == BROKER_DONE) {
-                is_good = take_frame(mq, i, &frame, error);
+                ok = dispatch_frame(mq, i, &frame, error);
                 rocketmq_frame_free(&frame);
             }
         }
-        is_good = is_good && ping(&mq->servers[i], now, error);
+        ok = ok && ping(&mq->servers[i], now, error);
     }
-    return is_good;
+    return ok;
 }
 
 static bool keep_alive(struct broker *broker, struct error *error)
@@ -98,7 +98,7 @@ static bool keep_alive(struct broker *broker, struct error *error)
 static void close_rocketmq(struct broker *broker)
 {
     struct rocketmq *mq = (struct rocketmq *)broker;
-    rocketmq_link_close(mq->names);
+    rocketmq_link_close(mq->name_server);
     for (size_t i = 0; i < mq->server_count; i++) {
         rocketmq_link_close(mq->servers[i].control_link);
         rocketmq_link_close(mq->servers[i].data_link);
@@ -108,8 +108,8 @@ static void close_rocketmq(struct broker *broker)
         free(mq->topics[i].name);
         free(mq->topics[i].key);
     }
-    for (size_t i = 0; i < mq->outlet_count; i++) {
-        buffer_free(&mq->outlets[i].batch);
+    for (size_t i = 0; i < mq->send_queue_count; i++) {
+        buffer_free(&mq->send_queues[i].batch);
     }
     while (mq->first != NULL) {
         struct broker_message *message = mq->first;
@@ -118,10 +118,10 @@ static void close_rocketmq(struct broker *broker)
     }
     free(mq->servers);
     free(mq->topics);
-    free(mq->outlets);
+    free(mq->send_queues);
     free(mq->sources);
     free(mq->group);
-    buffer_free(&mq->places);
+    buffer_free(&mq->pending_offsets);
     free(mq);
 }
 
@@ -129,119 +129,122 @@ static bool connect_name_server(struct rocketmq *mq, struct error *error)
 {
     char *hosts = memory_strdup(mq->address->host);
     char *rest = hosts;
-    for (const char *host = strsep(&rest, ","); host != NULL && mq->names == NULL;
+    for (const char *host = strsep(&rest, ","); host != NULL && mq->name_server == NULL;
          host = strsep(&rest, ",")) {
-        mq->names = rocketmq_link_open(host, mq->address, error);
+        mq->name_server = rocketmq_link_open(host, mq->address, error);
     }
     free(hosts);
-    return mq->names != NULL;
+    return mq->name_server != NULL;
 }
 
 /* Looks up or creates a stream's topic, but only if this connection publishes to it. Other
  * connections leave the topic alone because it is created one broker at a time. A connection that
  * looked it up during creation would see only some of its queues until the next reconnect. */
-static bool open_stream(struct rocketmq *mq, const struct broker_use *use, const char *stream,
-                        struct error *error)
+static bool open_stream(struct rocketmq *mq, const struct broker_topology *topology,
+                        const char *stream, struct error *error)
 {
-    if (use->stream != NULL && strcmp(use->stream, stream) != 0) {
+    if (topology->stream != NULL && strcmp(topology->stream, stream) != 0) {
         return true;
     }
-    char *key = rocketmq_stream_key(use->exchange, stream);
+    char *key = rocketmq_stream_key(topology->exchange, stream);
     size_t topic = rocketmq_add_topic(mq, key, false);
     free(key);
     mq->topics[topic].is_changes_topic = strcmp(stream, BROKER_CHANGES) == 0;
-    return rocketmq_find_own_topic(mq, topic, error);
+    return rocketmq_ensure_topic(mq, topic, error);
 }
 
-static bool open_written(struct rocketmq *mq, const struct broker_use *use, struct error *error)
+static bool open_producer(struct rocketmq *mq, const struct broker_topology *topology,
+                          struct error *error)
 {
-    return (use->exchange == NULL || (open_stream(mq, use, BROKER_ANSWERS, error) &&
-                                      open_stream(mq, use, BROKER_CHANGES, error))) &&
-           (use->publish_queue == NULL ||
-            rocketmq_find_own_topic(mq, rocketmq_add_topic(mq, use->publish_queue, false), error));
+    return (topology->exchange == NULL || (open_stream(mq, topology, BROKER_ANSWERS, error) &&
+                                           open_stream(mq, topology, BROKER_CHANGES, error))) &&
+           (topology->publish_queue == NULL ||
+            rocketmq_ensure_topic(mq, rocketmq_add_topic(mq, topology->publish_queue, false),
+                                  error));
 }
 
 /* Publishes a message tagged ROCKETMQ_INIT_MARKER to every queue of the topic that is named after
  * the group. Every queue needs one, because any of the topic's brokers may later be the only one
  * running. */
-static bool publish_init_marker(struct rocketmq *mq, size_t own, struct error *error)
+static bool publish_init_marker(struct rocketmq *mq, size_t own_topic, struct error *error)
 {
     struct buffer properties = {0};
-    bool is_good = true;
+    bool ok = true;
     rocketmq_property_add(&properties, "TAGS", BYTES_LITERAL(ROCKETMQ_INIT_MARKER));
-    for (size_t i = 0; i < mq->outlet_count && is_good; i++) {
-        is_good =
-            mq->outlets[i].topic != own || rocketmq_add_to(mq, &mq->outlets[i], BYTES_LITERAL("{}"),
-                                                           buffer_bytes(&properties), error);
+    for (size_t i = 0; i < mq->send_queue_count && ok; i++) {
+        ok = mq->send_queues[i].topic != own_topic ||
+             rocketmq_add_to_batch(mq, &mq->send_queues[i], BYTES_LITERAL("{}"),
+                                   buffer_bytes(&properties), error);
     }
     buffer_free(&properties);
-    return is_good && rocketmq_confirm_all(&mq->broker, error);
+    return ok && rocketmq_confirm_all(&mq->broker, error);
 }
 
 /* Initializes a new consumer group at the current end of its topics, because the shop has already
  * processed the older events. Another gateway may initialize the group concurrently and start
  * accepting events. Committing end offsets that were fetched after that moment would skip those
  * events. So this checks again for the marker before it commits the offsets. */
-static bool init_group(struct rocketmq *mq, size_t own, struct error *error)
+static bool init_group(struct rocketmq *mq, size_t own_topic, struct error *error)
 {
     int64_t markers = 0;
     int64_t *ends = memory_zalloc((mq->source_count + 1) * sizeof *ends);
-    bool is_good = true;
-    for (size_t i = 0; i < mq->source_count && is_good; i++) {
+    bool ok = true;
+    for (size_t i = 0; i < mq->source_count && ok; i++) {
         const struct source *source = &mq->sources[i];
-        is_good = rocketmq_fetch_offset(mq, ROCKETMQ_GET_END, source->server, source->topic,
-                                        source->queue, &ends[i], error);
+        ok = rocketmq_fetch_offset(mq, ROCKETMQ_GET_END, source->server, source->topic,
+                                   source->queue, &ends[i], error);
     }
-    is_good = is_good && rocketmq_count_messages(mq, own, &markers, error);
-    for (size_t i = 0; i < mq->source_count && is_good && markers == 0; i++) {
-        is_good = rocketmq_set_offset(mq, &mq->sources[i], ends[i], error);
+    ok = ok && rocketmq_count_messages(mq, own_topic, &markers, error);
+    for (size_t i = 0; i < mq->source_count && ok && markers == 0; i++) {
+        ok = rocketmq_set_offset(mq, &mq->sources[i], ends[i], error);
     }
     free(ends);
-    return is_good && (markers > 0 || publish_init_marker(mq, own, error));
+    return ok && (markers > 0 || publish_init_marker(mq, own_topic, error));
 }
 
-static bool open_read(struct rocketmq *mq, const struct broker_use *use, struct error *error)
+static bool open_consumer(struct rocketmq *mq, const struct broker_topology *topology,
+                          struct error *error)
 {
     struct timespec now;
     clock_gettime(CLOCK_REALTIME, &now);
     snprintf(mq->client, sizeof mq->client, "%016llx-%08lx",
              (unsigned long long)now.tv_sec * 1000 + (unsigned long long)now.tv_nsec / 1000000,
              (unsigned long)now.tv_nsec ^ (unsigned long)(uintptr_t)mq);
-    mq->group = rocketmq_name(use->queue);
-    mq->is_exclusive = use->binding_count == 0 && use->queue_count == 0;
-    const size_t own = rocketmq_add_topic(mq, use->queue, true);
-    mq->group_topic = own;
-    mq->topics[own].is_readable = true;
-    if (!rocketmq_find_own_topic(mq, own, error)) {
+    mq->group = rocketmq_name(topology->queue);
+    mq->is_exclusive = topology->binding_count == 0 && topology->queue_count == 0;
+    const size_t own_topic = rocketmq_add_topic(mq, topology->queue, true);
+    mq->group_topic = own_topic;
+    mq->topics[own_topic].is_readable = true;
+    if (!rocketmq_ensure_topic(mq, own_topic, error)) {
         return false;
     }
-    for (size_t i = 0; i < use->binding_count; i++) {
-        const struct broker_binding *binding = &use->bindings[i];
+    for (size_t i = 0; i < topology->binding_count; i++) {
+        const struct broker_binding *binding = &topology->bindings[i];
         rocketmq_add_topic(mq, binding->exchange != NULL ? binding->exchange : binding->key, true);
     }
-    for (size_t i = 0; i < use->queue_count; i++) {
-        rocketmq_add_topic(mq, use->queues[i], true);
+    for (size_t i = 0; i < topology->queue_count; i++) {
+        rocketmq_add_topic(mq, topology->queues[i], true);
     }
     int64_t count = 0;
-    if (!rocketmq_count_messages(mq, own, &count, error)) {
+    if (!rocketmq_count_messages(mq, own_topic, &count, error)) {
         return false;
     }
     mq->was_idle = count == 0;
     mq->routes_refreshed_at = rocketmq_now_s();
     return rocketmq_refresh_routes(mq, error) && rocketmq_send_heartbeats(mq, error) &&
-           (mq->is_exclusive || count > 0 || init_group(mq, own, error));
+           (mq->is_exclusive || count > 0 || init_group(mq, own_topic, error));
 }
 
 static struct broker *open_rocketmq(const struct broker_address *address,
-                                    const struct broker_use *use, struct error *error)
+                                    const struct broker_topology *topology, struct error *error)
 {
     struct rocketmq *mq = memory_zalloc(sizeof *mq);
     mq->broker.protocol = &rocketmq_protocol;
     mq->address = address;
-    mq->on_denied = use->on_denied;
-    mq->context = use->context;
-    if (connect_name_server(mq, error) && open_written(mq, use, error) &&
-        (use->queue == NULL || open_read(mq, use, error))) {
+    mq->on_denied = topology->on_denied;
+    mq->context = topology->context;
+    if (connect_name_server(mq, error) && open_producer(mq, topology, error) &&
+        (topology->queue == NULL || open_consumer(mq, topology, error))) {
         return &mq->broker;
     }
     close_rocketmq(&mq->broker);
@@ -253,10 +256,10 @@ static bool queue_was_idle(const struct broker *broker)
     return ((const struct rocketmq *)broker)->was_idle;
 }
 
-static bool has_published(struct broker *broker, const struct broker_use *use, bool *found,
-                          struct error *error)
+static bool has_published(struct broker *broker, const struct broker_topology *topology,
+                          bool *found, struct error *error)
 {
-    (void)use;
+    (void)topology;
     return rocketmq_has_published((struct rocketmq *)broker, found, error);
 }
 

@@ -7,32 +7,32 @@
 #include "rocketmq_parts.h"
 
 /* Long-poll timeout: how long a broker holds a pull request while the queue has no new messages. */
-#define SUSPEND_MS     "10000"
-#define PULL_COUNT     "256"
-#define PULL_BYTES     (4u << 20) /* decompressed bytes per pull; any excess is pulled again */
-#define BEHIND_MS      20         /* minimum wait for a pull from a queue with a backlog */
-#define MEMBER_CHECK_S 1          /* interval between checks of the group's members */
-#define TOPICS_S       10         /* interval between checks for new topics and queues */
+#define LONG_POLL_MS    "10000"
+#define PULL_COUNT      "256"
+#define PULL_BYTES      (4u << 20) /* decompressed bytes per pull; any excess is pulled again */
+#define BACKLOG_WAIT_MS 20         /* minimum wait for a pull from a queue with a backlog */
+#define MEMBER_CHECK_S  1          /* interval between checks of the group's members */
+#define ROUTE_REFRESH_S 10         /* interval between checks for new topics and queues */
 /* Interval between group heartbeats. A broker removes a member after 120 seconds without one.
  * Heartbeats are kept rare because a broker may process one after its connection has closed, and
  * the dead member then stays in the group for those 120 seconds. */
 #define HEARTBEAT_S 40
 #define LOST        "lost" /* a deliberately invalid feed position; see begin_position_queue */
 
-static const struct bytes nothing;
+static const struct bytes empty_body;
 
 /* ---- receiving ---- */
 
 void rocketmq_free_message(struct broker_message *message)
 {
-    struct rocketmq_message *whole = (struct rocketmq_message *)message;
+    struct rocketmq_message *rocketmq_message = (struct rocketmq_message *)message;
     buffer_free(&message->body);
     free(message->key);
     free(message->type);
     free(message->id);
-    buffer_free(&whole->properties);
-    buffer_free(&whole->from);
-    free(whole);
+    buffer_free(&rocketmq_message->properties);
+    buffer_free(&rocketmq_message->from);
+    free(rocketmq_message);
 }
 
 static char *copy_text(struct bytes text)
@@ -51,23 +51,23 @@ static void enqueue_message(struct rocketmq *mq, size_t source, struct rocketmq_
     struct bytes tag = rocketmq_property(stored->properties, "TAGS");
     struct bytes id = rocketmq_property(stored->properties, "id");
     bool is_marker = bytes_equal(tag, BYTES_LITERAL(ROCKETMQ_INIT_MARKER));
-    mq->taken += !is_marker;
-    struct place place = {mq->taken, source, stored->offset + 1};
-    buffer_append(&mq->places, &place, sizeof place);
+    mq->pulled_count += !is_marker;
+    struct pending_offset pending_offset = {mq->pulled_count, source, stored->offset + 1};
+    buffer_append(&mq->pending_offsets, &pending_offset, sizeof pending_offset);
     if (is_marker) {
         buffer_free(&stored->body);
         return;
     }
-    struct rocketmq_message *whole = memory_zalloc(sizeof *whole);
-    struct broker_message *message = &whole->message;
+    struct rocketmq_message *rocketmq_message = memory_zalloc(sizeof *rocketmq_message);
+    struct broker_message *message = &rocketmq_message->message;
     message->free = rocketmq_free_message;
-    message->number = mq->taken;
+    message->number = mq->pulled_count;
     message->body = stored->body;
     message->key = memory_strdup(mq->topics[from->topic].key);
     message->type = copy_text(tag);
     message->id = copy_text(id.len > 0 ? id : rocketmq_property(stored->properties, "UNIQ_KEY"));
-    buffer_append_bytes(&whole->properties, stored->properties);
-    buffer_printf(&whole->from, "%s/%s/%d/%lld", mq->servers[from->server].name,
+    buffer_append_bytes(&rocketmq_message->properties, stored->properties);
+    buffer_printf(&rocketmq_message->from, "%s/%s/%d/%lld", mq->servers[from->server].name,
                   mq->topics[from->topic].name, from->queue, (long long)stored->offset);
     if (mq->first == NULL) {
         mq->first = message;
@@ -91,7 +91,7 @@ bool rocketmq_handle_pull_response(struct rocketmq *mq, size_t source,
     int64_t next = rocketmq_frame_number(frame, "nextBeginOffset");
     for (size_t bytes = 0; frame->code == ROCKETMQ_DONE && rest.len > 0 && bytes < PULL_BYTES;) {
         struct rocketmq_stored stored;
-        if (!rocketmq_message_take(&rest, &stored, error)) {
+        if (!rocketmq_message_decode(&rest, &stored, error)) {
             return false;
         }
         bytes += stored.body.len;
@@ -101,7 +101,7 @@ bool rocketmq_handle_pull_response(struct rocketmq *mq, size_t source,
         enqueue_message(mq, source, &stored);
     }
     from->next = next >= 0 ? next : from->next;
-    from->is_behind =
+    from->has_backlog =
         frame->code == ROCKETMQ_DONE && from->next < rocketmq_frame_number(frame, "maxOffset");
     return true;
 }
@@ -111,36 +111,36 @@ bool rocketmq_handle_pull_response(struct rocketmq *mq, size_t source,
 /* Returns the body of a heartbeat, which the caller frees. It lists only the group's own topic,
  * because with ACLs a broker rejects the whole heartbeat if one topic is denied. Every pull carries
  * its own subscription anyway. */
-static char *write_heartbeat(const struct rocketmq *mq)
+static char *build_heartbeat(const struct rocketmq *mq)
 {
     json_t *subscriptions =
         json_pack("[{s:s, s:s, s:[], s:[], s:i, s:s}]", "topic", mq->topics[mq->group_topic].name,
                   "subString", "*", "tagsSet", "codeSet", "subVersion", 1, "expressionType", "TAG");
-    json_t *beat = json_pack(
+    json_t *heartbeat = json_pack(
         "{s:s, s:[{s:s}], s:[{s:s, s:s, s:s, s:s, s:o, s:b}]}", "clientID", mq->client,
         "producerDataSet", "groupName", "holdfast", "consumerDataSet", "groupName", mq->group,
         "consumeType", "CONSUME_PASSIVELY", "messageModel", "CLUSTERING", "consumeFromWhere",
         "CONSUME_FROM_LAST_OFFSET", "subscriptionDataSet", subscriptions, "unitMode", 0);
-    char *text = json_dumps(beat, JSON_COMPACT);
-    json_decref(beat);
+    char *text = json_dumps(heartbeat, JSON_COMPACT);
+    json_decref(heartbeat);
     return text;
 }
 
 bool rocketmq_send_heartbeats(struct rocketmq *mq, struct error *error)
 {
-    char *text = write_heartbeat(mq);
-    bool is_good = true;
+    char *text = build_heartbeat(mq);
+    bool ok = true;
     mq->heartbeat_at = rocketmq_now_s();
-    for (size_t i = 0; i < mq->server_count && is_good; i++) {
-        struct rocketmq_frame answer;
-        is_good = rocketmq_link_call(mq->servers[i].control_link, ROCKETMQ_HEARTBEAT, json_object(),
-                                     bytes_of_string(text), 0, &answer, error);
-        if (is_good) {
-            rocketmq_frame_free(&answer);
+    for (size_t i = 0; i < mq->server_count && ok; i++) {
+        struct rocketmq_frame response;
+        ok = rocketmq_link_call(mq->servers[i].control_link, ROCKETMQ_HEARTBEAT, json_object(),
+                                bytes_of_string(text), 0, &response, error);
+        if (ok) {
+            rocketmq_frame_free(&response);
         }
     }
     free(text);
-    return is_good;
+    return ok;
 }
 
 /* Discards any responses to earlier heartbeats, and sends a new heartbeat without waiting. */
@@ -153,7 +153,7 @@ static bool send_heartbeat(struct rocketmq_link *control_link, const char *text,
     while ((outcome = rocketmq_link_receive(control_link, 0, &frame, error)) == BROKER_DONE) {
         rocketmq_frame_free(&frame);
     }
-    return outcome == BROKER_NOTHING &&
+    return outcome == BROKER_TIMED_OUT &&
            rocketmq_link_send(control_link, ROCKETMQ_HEARTBEAT, json_object(),
                               bytes_of_string(text), &number, error);
 }
@@ -165,19 +165,19 @@ bool rocketmq_stay_in_group(struct rocketmq *mq, struct error *error)
         return true;
     }
     mq->heartbeat_at = now;
-    char *text = write_heartbeat(mq);
-    bool is_good = true;
-    for (size_t i = 0; i < mq->server_count && is_good; i++) {
-        is_good = send_heartbeat(mq->servers[i].control_link, text, error);
+    char *text = build_heartbeat(mq);
+    bool ok = true;
+    for (size_t i = 0; i < mq->server_count && ok; i++) {
+        ok = send_heartbeat(mq->servers[i].control_link, text, error);
     }
     free(text);
-    return is_good;
+    return ok;
 }
 
 /* Sets the offset at which to resume a queue. That is the committed offset or the oldest retained
  * message, whichever is later. A queue that appeared after the group was initialized is therefore
  * read from its beginning. */
-static bool begin_source(struct rocketmq *mq, struct source *source, struct error *error)
+static bool init_source_offset(struct rocketmq *mq, struct source *source, struct error *error)
 {
     int64_t committed;
     int64_t begin;
@@ -196,15 +196,16 @@ static bool begin_source(struct rocketmq *mq, struct source *source, struct erro
  * invalid position LOST, which makes the feed report a gap. */
 static bool begin_position_queue(struct rocketmq *mq, struct error *error)
 {
-    struct source *only = &mq->sources[0];
-    const struct broker_post lost = {.exchange = "",
-                                     .key = mq->topics[only->topic].key,
-                                     .type = "position",
-                                     .id = LOST,
-                                     .body = BYTES_LITERAL(LOST)};
+    struct source *source = &mq->sources[0];
+    const struct broker_outgoing_message lost = {.exchange = "",
+                                                 .key = mq->topics[source->topic].key,
+                                                 .type = "position",
+                                                 .id = LOST,
+                                                 .body = BYTES_LITERAL(LOST)};
     int64_t end;
-    return begin_source(mq, only, error) && rocketmq_count_messages(mq, only->topic, &end, error) &&
-           (end == 0 || only->next < end ||
+    return init_source_offset(mq, source, error) &&
+           rocketmq_count_messages(mq, source->topic, &end, error) &&
+           (end == 0 || source->next < end ||
             (rocketmq_publish(&mq->broker, &lost, error) &&
              rocketmq_confirm_all(&mq->broker, error)));
 }
@@ -214,13 +215,13 @@ static bool begin_position_queue(struct rocketmq *mq, struct error *error)
  * after becoming active, because other gateways may advance them until then. */
 static bool check_active_member(struct rocketmq *mq, struct server *server, struct error *error)
 {
-    struct rocketmq_frame answer;
+    struct rocketmq_frame response;
     json_t *fields = json_pack("{s:s}", "consumerGroup", mq->group);
-    if (!rocketmq_link_call(server->control_link, ROCKETMQ_GET_MEMBERS, fields, nothing, 0, &answer,
-                            error)) {
+    if (!rocketmq_link_call(server->control_link, ROCKETMQ_GET_MEMBERS, fields, empty_body, 0,
+                            &response, error)) {
         return false;
     }
-    json_t *parsed = json_loadb((const char *)answer.body.data, answer.body.len, 0, NULL);
+    json_t *parsed = json_loadb((const char *)response.body.data, response.body.len, 0, NULL);
     bool is_first = true;
     bool is_member = false;
     size_t i;
@@ -232,29 +233,29 @@ static bool check_active_member(struct rocketmq *mq, struct server *server, stru
         is_member |= order == 0;
     }
     json_decref(parsed);
-    rocketmq_frame_free(&answer);
-    bool was_ours = server->is_active;
+    rocketmq_frame_free(&response);
+    bool was_active = server->is_active;
     server->is_active = is_first && is_member;
-    if (was_ours && !server->is_active) {
+    if (was_active && !server->is_active) {
         return error_set(error, "queue lock lost; another gateway may be consuming now");
     }
-    return was_ours || !server->is_active || !mq->is_exclusive ||
+    return was_active || !server->is_active || !mq->is_exclusive ||
            server != &mq->servers[mq->sources[0].server] || begin_position_queue(mq, error);
 }
 
 static bool pull(struct rocketmq *mq, struct source *source, struct error *error)
 {
-    if (source->next < 0 && !begin_source(mq, source, error)) {
+    if (source->next < 0 && !init_source_offset(mq, source, error)) {
         return false;
     }
-    json_t *fields = json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s}",
-                               "consumerGroup", mq->group, "topic", mq->topics[source->topic].name,
-                               "queueId", rocketmq_text_of(source->queue), "queueOffset",
-                               rocketmq_text_of(source->next), "maxMsgNums", PULL_COUNT, "sysFlag",
-                               "6", "commitOffset", "0", "suspendTimeoutMillis", SUSPEND_MS,
-                               "subscription", "*", "subVersion", "1", "expressionType", "TAG");
-    return rocketmq_link_send(mq->servers[source->server].data_link, ROCKETMQ_PULL, fields, nothing,
-                              &source->pull, error);
+    json_t *fields = json_pack(
+        "{s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s}", "consumerGroup", mq->group,
+        "topic", mq->topics[source->topic].name, "queueId", rocketmq_format_number(source->queue),
+        "queueOffset", rocketmq_format_number(source->next), "maxMsgNums", PULL_COUNT, "sysFlag",
+        "6", "commitOffset", "0", "suspendTimeoutMillis", LONG_POLL_MS, "subscription", "*",
+        "subVersion", "1", "expressionType", "TAG");
+    return rocketmq_link_send(mq->servers[source->server].data_link, ROCKETMQ_PULL, fields,
+                              empty_body, &source->pull, error);
 }
 
 /* Does the consumer's periodic work: discovers topics, sends heartbeats and checks which member is
@@ -262,37 +263,37 @@ static bool pull(struct rocketmq *mq, struct source *source, struct error *error
 static bool maintain_consumer(struct rocketmq *mq, struct error *error)
 {
     time_t now = rocketmq_now_s();
-    bool is_good = true;
+    bool ok = true;
     const size_t servers = mq->server_count;
-    if (now - mq->routes_refreshed_at >= TOPICS_S) {
+    if (now - mq->routes_refreshed_at >= ROUTE_REFRESH_S) {
         mq->routes_refreshed_at = now;
-        is_good = rocketmq_refresh_routes(mq, error);
+        ok = rocketmq_refresh_routes(mq, error);
     }
-    if (is_good && (now - mq->heartbeat_at >= HEARTBEAT_S || mq->server_count > servers)) {
-        is_good = rocketmq_send_heartbeats(mq, error);
+    if (ok && (now - mq->heartbeat_at >= HEARTBEAT_S || mq->server_count > servers)) {
+        ok = rocketmq_send_heartbeats(mq, error);
     }
-    if (is_good && now - mq->members_checked_at >= MEMBER_CHECK_S) {
+    if (ok && now - mq->members_checked_at >= MEMBER_CHECK_S) {
         mq->members_checked_at = now;
-        for (size_t i = 0; i < mq->server_count && is_good; i++) {
-            is_good = check_active_member(mq, &mq->servers[i], error);
+        for (size_t i = 0; i < mq->server_count && ok; i++) {
+            ok = check_active_member(mq, &mq->servers[i], error);
         }
     }
-    for (size_t i = 0; i < mq->source_count && is_good; i++) {
+    for (size_t i = 0; i < mq->source_count && ok; i++) {
         struct source *source = &mq->sources[i];
         if (mq->servers[source->server].is_active && source->pull == 0) {
-            is_good = pull(mq, source, error);
+            ok = pull(mq, source, error);
         }
     }
-    return is_good;
+    return ok;
 }
 
-/* Returns the receive timeout, raised to BEHIND_MS if a queue has a backlog. A broker returns only
- * 32 messages per pull, so without this wait the batches would be too small. */
+/* Returns the receive timeout, raised to BACKLOG_WAIT_MS if a queue has a backlog. A broker returns
+ * only 32 messages per pull, so without this wait the batches would be too small. */
 static int time_to_wait(const struct rocketmq *mq, int timeout_ms)
 {
-    for (size_t i = 0; i < mq->source_count && timeout_ms < BEHIND_MS; i++) {
-        if (mq->sources[i].is_behind) {
-            return BEHIND_MS;
+    for (size_t i = 0; i < mq->source_count && timeout_ms < BACKLOG_WAIT_MS; i++) {
+        if (mq->sources[i].has_backlog) {
+            return BACKLOG_WAIT_MS;
         }
     }
     return timeout_ms;
@@ -307,7 +308,7 @@ enum broker_outcome rocketmq_receive(struct broker *broker, int timeout_ms,
         return BROKER_LOST;
     }
     if (mq->first == NULL) {
-        return BROKER_NOTHING;
+        return BROKER_TIMED_OUT;
     }
     *out = mq->first;
     mq->first = mq->first->next;
@@ -318,21 +319,24 @@ enum broker_outcome rocketmq_receive(struct broker *broker, int timeout_ms,
 bool rocketmq_acknowledge(struct broker *broker, uint64_t number, struct error *error)
 {
     struct rocketmq *mq = (struct rocketmq *)broker;
-    const struct place *places = (const struct place *)(const void *)mq->places.data;
-    const size_t count = mq->places.len / sizeof *places;
+    const struct pending_offset *pending_offsets =
+        (const struct pending_offset *)(const void *)mq->pending_offsets.data;
+    const size_t count = mq->pending_offsets.len / sizeof *pending_offsets;
     size_t done = 0;
-    while (done < count && places[done].number <= number) {
+    while (done < count && pending_offsets[done].number <= number) {
         done++;
     }
-    bool is_good = true;
-    for (size_t source = 0; source < mq->source_count && is_good; source++) {
-        int64_t reached = -1;
+    bool ok = true;
+    for (size_t source = 0; source < mq->source_count && ok; source++) {
+        int64_t commit_offset = -1;
         for (size_t i = 0; i < done; i++) {
-            reached = places[i].source == source ? places[i].next : reached;
+            commit_offset =
+                pending_offsets[i].source == source ? pending_offsets[i].next : commit_offset;
         }
-        is_good = reached < 0 || rocketmq_set_offset(mq, &mq->sources[source], reached, error);
+        ok = commit_offset < 0 ||
+             rocketmq_set_offset(mq, &mq->sources[source], commit_offset, error);
     }
-    mq->places.len = (count - done) * sizeof *places;
-    memmove(mq->places.data, &places[done], mq->places.len);
-    return is_good;
+    mq->pending_offsets.len = (count - done) * sizeof *pending_offsets;
+    memmove(mq->pending_offsets.data, &pending_offsets[done], mq->pending_offsets.len);
+    return ok;
 }

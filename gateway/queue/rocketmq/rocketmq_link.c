@@ -57,19 +57,20 @@ static bool fail(const struct rocketmq_link *link, const char *what, struct erro
                      errno != 0 ? strerror(errno) : "connection closed by the server");
 }
 
-static int connect_to(const struct addrinfo *place)
+static int connect_to(const struct addrinfo *candidate)
 {
     const struct timeval timeout = {BROKER_TIMEOUT_MS / 1000, 0};
     const int on = 1;
-    int fd = socket(place->ai_family, place->ai_socktype | SOCK_CLOEXEC, place->ai_protocol);
+    int fd =
+        socket(candidate->ai_family, candidate->ai_socktype | SOCK_CLOEXEC, candidate->ai_protocol);
     if (fd >= 0) {
         /* The send timeout also applies to connect(). */
         setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
         setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-        if (connect(fd, place->ai_addr, place->ai_addrlen) != 0) {
-            int why = errno;
+        if (connect(fd, candidate->ai_addr, candidate->ai_addrlen) != 0) {
+            int saved_errno = errno;
             close(fd);
-            errno = why;
+            errno = saved_errno;
             return -1;
         }
     }
@@ -80,21 +81,21 @@ static bool open_socket(struct rocketmq_link *link, struct error *error)
 {
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
     struct address parts;
-    struct addrinfo *places;
+    struct addrinfo *candidates;
     char port[8];
     if (!address_parse(link->server, ADDRESS_TO_CONNECT, &parts, error)) {
         return false;
     }
     snprintf(port, sizeof port, "%u", parts.port);
-    int status = getaddrinfo(parts.host, port, &hints, &places);
+    int status = getaddrinfo(parts.host, port, &hints, &candidates);
     if (status != 0) {
         return error_set(error, "%s: %s", link->server, gai_strerror(status));
     }
-    for (const struct addrinfo *place = places; place != NULL && link->fd < 0;
-         place = place->ai_next) {
-        link->fd = connect_to(place);
+    for (const struct addrinfo *candidate = candidates; candidate != NULL && link->fd < 0;
+         candidate = candidate->ai_next) {
+        link->fd = connect_to(candidate);
     }
-    freeaddrinfo(places);
+    freeaddrinfo(candidates);
     return link->fd >= 0 || fail(link, "cannot connect", error);
 }
 
@@ -168,8 +169,8 @@ static bool write_all(const struct rocketmq_link *link, struct bytes bytes, stru
         if (sent < 0 && errno != EINTR) {
             return fail(link, "cannot send", error);
         }
-        size_t past = sent > 0 ? (size_t)sent : 0;
-        bytes = bytes_of(bytes.data + past, bytes.len - past);
+        size_t written = sent > 0 ? (size_t)sent : 0;
+        bytes = bytes_of(bytes.data + written, bytes.len - written);
     }
     return true;
 }
@@ -214,12 +215,12 @@ int64_t rocketmq_frame_number(const struct rocketmq_frame *frame, const char *na
     return text != NULL ? strtoll(text, NULL, 10) : -1;
 }
 
-static bool read_frame(const struct rocketmq_link *link, struct bytes whole,
-                       struct rocketmq_frame *frame, struct error *error)
+static bool parse_frame(const struct rocketmq_link *link, struct bytes encoded,
+                        struct rocketmq_frame *frame, struct error *error)
 {
-    size_t len = whole.len >= 4 ? get_u32(whole.data) & 0xffffff : 0;
-    json_t *header = whole.len >= 4 && whole.data[0] == 0 && len <= whole.len - 4
-                         ? json_loadb((const char *)whole.data + 4, len, 0, NULL)
+    size_t len = encoded.len >= 4 ? get_u32(encoded.data) & 0xffffff : 0;
+    json_t *header = encoded.len >= 4 && encoded.data[0] == 0 && len <= encoded.len - 4
+                         ? json_loadb((const char *)encoded.data + 4, len, 0, NULL)
                          : NULL;
     if (!json_is_object(header)) {
         json_decref(header);
@@ -230,16 +231,17 @@ static bool read_frame(const struct rocketmq_link *link, struct bytes whole,
     *frame = (struct rocketmq_frame){
         .code = (int)json_integer_value(json_object_get(header, "code")),
         .number = (int32_t)json_integer_value(json_object_get(header, "opaque")),
-        .is_answer = (json_integer_value(json_object_get(header, "flag")) & 1) != 0,
+        .is_response = (json_integer_value(json_object_get(header, "flag")) & 1) != 0,
         .fields = json_is_object(fields) ? json_incref(fields) : json_object()};
     snprintf(frame->remark, sizeof frame->remark, "%s", remark != NULL ? remark : "");
-    buffer_append(&frame->body, whole.data + 4 + len, whole.len - 4 - len);
+    buffer_append(&frame->body, encoded.data + 4 + len, encoded.len - 4 - len);
     json_decref(header);
     return true;
 }
 
 /* Reads from the socket until `in` holds a complete frame, and then returns BROKER_DONE. */
-static enum broker_outcome fill(struct rocketmq_link *link, int timeout_ms, struct error *error)
+static enum broker_outcome buffer_next_frame(struct rocketmq_link *link, int timeout_ms,
+                                             struct error *error)
 {
     for (;;) {
         uint32_t len = link->in.len >= 4 ? get_u32(link->in.data) : 0;
@@ -253,7 +255,7 @@ static enum broker_outcome fill(struct rocketmq_link *link, int timeout_ms, stru
         struct pollfd wait = {.fd = link->fd, .events = POLLIN};
         int ready = poll(&wait, 1, timeout_ms);
         if (ready == 0 || (ready < 0 && errno == EINTR)) {
-            return BROKER_NOTHING;
+            return BROKER_TIMED_OUT;
         }
         errno = 0;
         ssize_t got = read(link->fd, buffer_reserve(&link->in, READ_BYTES), READ_BYTES);
@@ -268,10 +270,10 @@ static enum broker_outcome fill(struct rocketmq_link *link, int timeout_ms, stru
 enum broker_outcome rocketmq_link_receive(struct rocketmq_link *link, int timeout_ms,
                                           struct rocketmq_frame *frame, struct error *error)
 {
-    enum broker_outcome outcome = fill(link, timeout_ms, error);
+    enum broker_outcome outcome = buffer_next_frame(link, timeout_ms, error);
     if (outcome == BROKER_DONE) {
         size_t len = 4 + (size_t)get_u32(link->in.data);
-        outcome = read_frame(link, bytes_of(link->in.data + 4, len - 4), frame, error)
+        outcome = parse_frame(link, bytes_of(link->in.data + 4, len - 4), frame, error)
                       ? BROKER_DONE
                       : BROKER_LOST;
         link->in.len -= len;
@@ -281,25 +283,25 @@ enum broker_outcome rocketmq_link_receive(struct rocketmq_link *link, int timeou
 }
 
 bool rocketmq_link_call(struct rocketmq_link *link, enum rocketmq_code code, json_t *fields,
-                        struct bytes body, enum rocketmq_answer expected,
-                        struct rocketmq_frame *answer, struct error *error)
+                        struct bytes body, enum rocketmq_response_code expected,
+                        struct rocketmq_frame *response, struct error *error)
 {
     int32_t number;
     if (!rocketmq_link_send(link, code, fields, body, &number, error)) {
         return false;
     }
-    enum broker_outcome outcome = rocketmq_link_receive(link, BROKER_TIMEOUT_MS, answer, error);
-    while (outcome == BROKER_DONE && (!answer->is_answer || answer->number != number)) {
-        rocketmq_frame_free(answer);
-        outcome = rocketmq_link_receive(link, BROKER_TIMEOUT_MS, answer, error);
+    enum broker_outcome outcome = rocketmq_link_receive(link, BROKER_TIMEOUT_MS, response, error);
+    while (outcome == BROKER_DONE && (!response->is_response || response->number != number)) {
+        rocketmq_frame_free(response);
+        outcome = rocketmq_link_receive(link, BROKER_TIMEOUT_MS, response, error);
     }
-    if (outcome == BROKER_NOTHING) {
+    if (outcome == BROKER_TIMED_OUT) {
         return error_set(error, "no response from %s", link->server);
     }
-    if (outcome == BROKER_DONE && expected != ROCKETMQ_ANY_ANSWER &&
-        answer->code != ROCKETMQ_DONE && answer->code != (int)expected) {
-        error_set(error, "%s: %s (code %d)", link->server, answer->remark, answer->code);
-        rocketmq_frame_free(answer);
+    if (outcome == BROKER_DONE && expected != ROCKETMQ_ANY_RESPONSE &&
+        response->code != ROCKETMQ_DONE && response->code != (int)expected) {
+        error_set(error, "%s: %s (code %d)", link->server, response->remark, response->code);
+        rocketmq_frame_free(response);
         return false;
     }
     return outcome == BROKER_DONE;

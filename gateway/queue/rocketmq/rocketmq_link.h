@@ -30,8 +30,8 @@ enum rocketmq_code {
 };
 
 /* Response codes. */
-enum rocketmq_answer {
-    ROCKETMQ_ANY_ANSWER = -1, /* not a real code; see rocketmq_link_call */
+enum rocketmq_response_code {
+    ROCKETMQ_ANY_RESPONSE = -1, /* not a real code; see rocketmq_link_call */
     ROCKETMQ_DONE = 0,
     ROCKETMQ_NO_REPLICA = 11, /* stored, but no replica is available */
     ROCKETMQ_NO_PERMISSION = 16,
@@ -45,7 +45,7 @@ enum rocketmq_answer {
 struct rocketmq_frame {
     int code;
     int32_t number;
-    bool is_answer;
+    bool is_response;
     json_t *fields; /* object with string values; never NULL */
     char remark[200];
     struct buffer body;
@@ -74,9 +74,9 @@ enum broker_outcome rocketmq_link_receive(struct rocketmq_link *link, int timeou
 
 /* Sends a request and waits for its response. Other frames are discarded, so do not use this on a
  * link where other responses are needed. A response code other than ROCKETMQ_DONE or `expected` is
- * an error. Pass 0 to accept only ROCKETMQ_DONE, or ROCKETMQ_ANY_ANSWER to accept any code. */
+ * an error. Pass 0 to accept only ROCKETMQ_DONE, or ROCKETMQ_ANY_RESPONSE to accept any code. */
 bool rocketmq_link_call(struct rocketmq_link *link, enum rocketmq_code code, json_t *fields,
-                        struct bytes body, enum rocketmq_answer expected,
-                        struct rocketmq_frame *answer, struct error *error);
+                        struct bytes body, enum rocketmq_response_code expected,
+                        struct rocketmq_frame *response, struct error *error);
 
 #endif

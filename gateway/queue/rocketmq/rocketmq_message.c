@@ -19,14 +19,14 @@
 
 struct reader {
     struct bytes rest;
-    bool is_short;
+    bool is_truncated;
 };
 
 static struct bytes take(struct reader *reader, size_t len)
 {
     static const uint8_t none[8] = {0};
     if (reader->rest.len < len) {
-        reader->is_short = true;
+        reader->is_truncated = true;
         return bytes_of(none, 0);
     }
     struct bytes taken = bytes_of(reader->rest.data, len);
@@ -46,7 +46,7 @@ static uint64_t take_number(struct reader *reader, size_t len)
 
 /* Decompresses a zlib body. Any other body is copied unchanged, so one that uses a different
  * compression is later treated as unreadable. */
-static void unpack(struct bytes packed, uint32_t flags, struct buffer *body)
+static void decompress_body(struct bytes packed, uint32_t flags, struct buffer *body)
 {
     uint32_t kind = flags & COMPRESSION_KIND;
     struct buffer scratch = {0};
@@ -60,7 +60,8 @@ static void unpack(struct bytes packed, uint32_t flags, struct buffer *body)
     buffer_free(&scratch);
 }
 
-bool rocketmq_message_take(struct bytes *rest, struct rocketmq_stored *stored, struct error *error)
+bool rocketmq_message_decode(struct bytes *rest, struct rocketmq_stored *stored,
+                             struct error *error)
 {
     struct reader outer = {.rest = *rest};
     uint64_t size = take_number(&outer, 4);
@@ -75,11 +76,11 @@ bool rocketmq_message_take(struct bytes *rest, struct rocketmq_stored *stored, s
     struct bytes body = take(&reader, take_number(&reader, 4));
     struct bytes topic = take(&reader, take_number(&reader, 1));
     struct bytes properties = take(&reader, take_number(&reader, 2));
-    if (outer.is_short || reader.is_short || offset < 0 || offset == INT64_MAX) {
+    if (outer.is_truncated || reader.is_truncated || offset < 0 || offset == INT64_MAX) {
         return error_set(error, "received a malformed message from RocketMQ");
     }
     *stored = (struct rocketmq_stored){.offset = offset, .topic = topic, .properties = properties};
-    unpack(body, flags, &stored->body);
+    decompress_body(body, flags, &stored->body);
     *rest = outer.rest;
     return true;
 }
@@ -92,13 +93,13 @@ struct bytes rocketmq_property(struct bytes properties, const char *name)
     while (properties.len > 0) {
         const uint8_t *end = memchr(properties.data, 2, properties.len);
         size_t len = end != NULL ? (size_t)(end - properties.data) : properties.len;
-        const uint8_t *mark = memchr(properties.data, 1, len);
-        size_t name_len = mark != NULL ? (size_t)(mark - properties.data) : len;
-        if (mark != NULL && bytes_equal(bytes_of(properties.data, name_len), wanted)) {
-            return bytes_of(mark + 1, len - name_len - 1);
+        const uint8_t *separator = memchr(properties.data, 1, len);
+        size_t name_len = separator != NULL ? (size_t)(separator - properties.data) : len;
+        if (separator != NULL && bytes_equal(bytes_of(properties.data, name_len), wanted)) {
+            return bytes_of(separator + 1, len - name_len - 1);
         }
-        size_t past = end != NULL ? len + 1 : len;
-        properties = bytes_of(properties.data + past, properties.len - past);
+        size_t skip_len = end != NULL ? len + 1 : len;
+        properties = bytes_of(properties.data + skip_len, properties.len - skip_len);
     }
     return (struct bytes){0};
 }

@@ -29,13 +29,13 @@ struct source {
     size_t server;
     size_t topic;
     int queue;
-    int64_t next;   /* next offset to pull; -1 until it has been fetched */
-    int32_t pull;   /* request number of the outstanding pull, or 0 */
-    bool is_behind; /* the broker had more messages than the last pull returned */
+    int64_t next;     /* next offset to pull; -1 until it has been fetched */
+    int32_t pull;     /* request number of the outstanding pull, or 0 */
+    bool has_backlog; /* the broker had more messages than the last pull returned */
 };
 
 /* A RocketMQ queue that is published to. */
-struct outlet {
+struct send_queue {
     size_t server;
     size_t topic;
     int queue;
@@ -48,7 +48,7 @@ struct outlet {
 struct topic {
     char *name;
     char *key; /* the name used in broker.h, before rocketmq_name is applied */
-    bool is_read;
+    bool is_consumed;
     bool is_readable; /* the user is known to have read access */
     /* This topic carries the ledger's changes. Any message in it shows that the feed has published
      * before. */
@@ -56,7 +56,7 @@ struct topic {
 };
 
 /* The location of a message that was received but not yet acknowledged. */
-struct place {
+struct pending_offset {
     uint64_t number;
     size_t source;
     int64_t next; /* the offset to commit when the message is acknowledged */
@@ -71,15 +71,15 @@ struct rocketmq_message {
 struct rocketmq {
     struct broker broker;
     const struct broker_address *address;
-    struct rocketmq_link *names; /* connection to a name server */
+    struct rocketmq_link *name_server; /* connection to a name server */
     struct server *servers;
     size_t server_count;
     struct topic *topics;
     size_t topic_count;
     struct source *sources;
     size_t source_count;
-    struct outlet *outlets;
-    size_t outlet_count;
+    struct send_queue *send_queues;
+    size_t send_queue_count;
     char *group;        /* consumer group; NULL if the connection does not consume */
     size_t group_topic; /* index in `topics` of the topic named after the group */
     void (*on_denied)(void *context, const char *topic);
@@ -92,8 +92,8 @@ struct rocketmq {
     time_t routes_refreshed_at;   /* time of the last route refresh */
     struct broker_message *first; /* messages pulled but not yet returned to the caller */
     struct broker_message *last;
-    uint64_t taken;       /* number of messages pulled */
-    struct buffer places; /* array of struct `place`, in order of receipt */
+    uint64_t pulled_count;         /* number of messages pulled */
+    struct buffer pending_offsets; /* array of struct `pending_offset`, in order of receipt */
 };
 
 /* ---- rocketmq_topics.c: brokers, topics and their queues ---- */
@@ -101,10 +101,10 @@ struct rocketmq {
 time_t rocketmq_now_s(void);
 /* Formats a number in one of four rotating thread-local buffers. The result stays valid during
  * the next three calls. */
-char *rocketmq_text_of(int64_t number);
+char *rocketmq_format_number(int64_t number);
 /* Adds a topic to mq->topics unless it is already there, and returns its index. `key` is the name
  * used in broker.h. */
-size_t rocketmq_add_topic(struct rocketmq *mq, const char *key, bool is_read);
+size_t rocketmq_add_topic(struct rocketmq *mq, const char *key, bool is_consumed);
 /* Fetches a queue's first, end or committed offset, depending on `code`. Sets *offset to -1 if
  * there is no such offset. */
 bool rocketmq_fetch_offset(struct rocketmq *mq, enum rocketmq_code code, size_t server,
@@ -119,7 +119,7 @@ bool rocketmq_count_messages(struct rocketmq *mq, size_t topic, int64_t *count,
 bool rocketmq_has_published(struct rocketmq *mq, bool *has_published, struct error *error);
 /* Looks up the queues of one of the gateway's own topics, and creates the topic if it is missing.
  * Call this once per topic, before publishing to it. */
-bool rocketmq_find_own_topic(struct rocketmq *mq, size_t topic, struct error *error);
+bool rocketmq_ensure_topic(struct rocketmq *mq, size_t topic, struct error *error);
 /* Refreshes the routes of all consumed topics, and adds any new queues to `sources`. */
 bool rocketmq_refresh_routes(struct rocketmq *mq, struct error *error);
 
@@ -145,10 +145,11 @@ bool rocketmq_handle_send_response(struct rocketmq *mq, size_t server,
                                    const struct rocketmq_frame *frame, struct error *error);
 enum broker_outcome rocketmq_confirm(struct broker *broker, int timeout_ms, struct error *error);
 bool rocketmq_confirm_all(struct broker *broker, struct error *error);
-bool rocketmq_add_to(struct rocketmq *mq, struct outlet *outlet, struct bytes body,
-                     struct bytes properties, struct error *error);
+bool rocketmq_add_to_batch(struct rocketmq *mq, struct send_queue *send_queue, struct bytes body,
+                           struct bytes properties, struct error *error);
 char *rocketmq_stream_key(const char *exchange, const char *stream);
-bool rocketmq_publish(struct broker *broker, const struct broker_post *post, struct error *error);
+bool rocketmq_publish(struct broker *broker, const struct broker_outgoing_message *post,
+                      struct error *error);
 bool rocketmq_dead_letter(struct broker *broker, const struct broker_message *message,
                           const char *queue, const char *why, struct error *error);
 

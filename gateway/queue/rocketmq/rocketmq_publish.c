@@ -14,33 +14,35 @@
 #define DEAD_LETTER_BYTES          900000
 #define DEAD_LETTER_PROPERTY_BYTES 28000
 
-static bool send_batch(struct rocketmq *mq, struct outlet *outlet, struct error *error)
+static bool send_batch(struct rocketmq *mq, struct send_queue *send_queue, struct error *error)
 {
     struct timespec now;
     clock_gettime(CLOCK_REALTIME, &now);
     json_t *fields = json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s}", "a",
-                               "holdfast", "b", mq->topics[outlet->topic].name, "c", "TBW102", "d",
-                               "4", "e", rocketmq_text_of(outlet->queue), "f", "0", "g",
-                               rocketmq_text_of(now.tv_sec * 1000), "h", "0", "i", "", "j", "0",
-                               "k", "false", "m", "true");
-    bool is_sent = rocketmq_link_send(mq->servers[outlet->server].data_link, ROCKETMQ_SEND_BATCH,
-                                      fields, buffer_bytes(&outlet->batch), &outlet->sent, error);
-    outlet->in_flight = outlet->waiting;
-    outlet->waiting = 0;
-    buffer_clear(&outlet->batch);
+                               "holdfast", "b", mq->topics[send_queue->topic].name, "c", "TBW102",
+                               "d", "4", "e", rocketmq_format_number(send_queue->queue), "f", "0",
+                               "g", rocketmq_format_number(now.tv_sec * 1000), "h", "0", "i", "",
+                               "j", "0", "k", "false", "m", "true");
+    bool is_sent =
+        rocketmq_link_send(mq->servers[send_queue->server].data_link, ROCKETMQ_SEND_BATCH, fields,
+                           buffer_bytes(&send_queue->batch), &send_queue->sent, error);
+    send_queue->in_flight = send_queue->waiting;
+    send_queue->waiting = 0;
+    buffer_clear(&send_queue->batch);
     return is_sent;
 }
 
 bool rocketmq_handle_send_response(struct rocketmq *mq, size_t server,
                                    const struct rocketmq_frame *frame, struct error *error)
 {
-    for (size_t i = 0; i < mq->outlet_count; i++) {
-        struct outlet *outlet = &mq->outlets[i];
-        if (outlet->server == server && outlet->in_flight > 0 && outlet->sent == frame->number) {
-            outlet->in_flight = 0;
+    for (size_t i = 0; i < mq->send_queue_count; i++) {
+        struct send_queue *send_queue = &mq->send_queues[i];
+        if (send_queue->server == server && send_queue->in_flight > 0 &&
+            send_queue->sent == frame->number) {
+            send_queue->in_flight = 0;
             return frame->code == ROCKETMQ_DONE || frame->code == ROCKETMQ_NO_REPLICA ||
                    error_set(error, "RocketMQ could not store messages in topic %s: %s",
-                             mq->topics[outlet->topic].name, frame->remark);
+                             mq->topics[send_queue->topic].name, frame->remark);
         }
     }
     return true;
@@ -49,69 +51,72 @@ bool rocketmq_handle_send_response(struct rocketmq *mq, size_t server,
 enum broker_outcome rocketmq_confirm(struct broker *broker, int timeout_ms, struct error *error)
 {
     struct rocketmq *mq = (struct rocketmq *)broker;
-    size_t open = 0;
+    size_t unconfirmed = 0;
     for (int pass = 0; pass < 2; pass++) {
-        open = 0;
-        for (size_t i = 0; i < mq->outlet_count; i++) {
-            struct outlet *outlet = &mq->outlets[i];
-            if (outlet->in_flight == 0 && outlet->waiting > 0 && !send_batch(mq, outlet, error)) {
+        unconfirmed = 0;
+        for (size_t i = 0; i < mq->send_queue_count; i++) {
+            struct send_queue *send_queue = &mq->send_queues[i];
+            if (send_queue->in_flight == 0 && send_queue->waiting > 0 &&
+                !send_batch(mq, send_queue, error)) {
                 return BROKER_LOST;
             }
-            open += outlet->in_flight;
+            unconfirmed += send_queue->in_flight;
         }
-        if (open > 0 && pass == 0 && !rocketmq_poll(mq, timeout_ms, error)) {
+        if (unconfirmed > 0 && pass == 0 && !rocketmq_poll(mq, timeout_ms, error)) {
             return BROKER_LOST;
         }
     }
-    return open == 0 ? BROKER_DONE : BROKER_NOTHING;
+    return unconfirmed == 0 ? BROKER_DONE : BROKER_TIMED_OUT;
 }
 
 bool rocketmq_confirm_all(struct broker *broker, struct error *error)
 {
-    enum broker_outcome outcome = BROKER_NOTHING;
-    for (time_t end = rocketmq_now_s() + BROKER_TIMEOUT_MS / 1000; outcome == BROKER_NOTHING;) {
+    enum broker_outcome outcome = BROKER_TIMED_OUT;
+    for (time_t end = rocketmq_now_s() + BROKER_TIMEOUT_MS / 1000; outcome == BROKER_TIMED_OUT;) {
         outcome = rocketmq_confirm(broker, BROKER_POLL_MS, error);
-        if (outcome == BROKER_NOTHING && rocketmq_now_s() > end) {
+        if (outcome == BROKER_TIMED_OUT && rocketmq_now_s() > end) {
             return error_set(error, "timed out waiting for RocketMQ to acknowledge messages");
         }
     }
     return outcome == BROKER_DONE;
 }
 
-static struct outlet *choose_outlet(const struct rocketmq *mq, const char *topic,
-                                    const char *subject)
+static struct send_queue *choose_send_queue(const struct rocketmq *mq, const char *topic,
+                                            const char *subject)
 {
     size_t first = 0;
-    while (first < mq->outlet_count &&
-           strcmp(mq->topics[mq->outlets[first].topic].key, topic) != 0) {
+    while (first < mq->send_queue_count &&
+           strcmp(mq->topics[mq->send_queues[first].topic].key, topic) != 0) {
         first++;
     }
     size_t end = first;
-    while (end < mq->outlet_count && mq->outlets[end].topic == mq->outlets[first].topic) {
+    while (end < mq->send_queue_count &&
+           mq->send_queues[end].topic == mq->send_queues[first].topic) {
         end++;
     }
     return first == end
                ? NULL
-               : &mq->outlets[first + hash128_of(bytes_of_string(subject)).low % (end - first)];
+               : &mq->send_queues[first + hash128_of(bytes_of_string(subject)).low % (end - first)];
 }
 
-bool rocketmq_add_to(struct rocketmq *mq, struct outlet *outlet, struct bytes body,
-                     struct bytes properties, struct error *error)
+bool rocketmq_add_to_batch(struct rocketmq *mq, struct send_queue *send_queue, struct bytes body,
+                           struct bytes properties, struct error *error)
 {
-    if (outlet->batch.len + body.len > BATCH_BYTES && !rocketmq_confirm_all(&mq->broker, error)) {
+    if (send_queue->batch.len + body.len > BATCH_BYTES &&
+        !rocketmq_confirm_all(&mq->broker, error)) {
         return false;
     }
-    rocketmq_message_add(&outlet->batch, body, properties);
-    outlet->waiting++;
+    rocketmq_message_add(&send_queue->batch, body, properties);
+    send_queue->waiting++;
     return true;
 }
 
-static bool add(struct rocketmq *mq, const char *topic, const char *subject, struct bytes body,
-                struct bytes properties, struct error *error)
+static bool enqueue_for_topic(struct rocketmq *mq, const char *topic, const char *subject,
+                              struct bytes body, struct bytes properties, struct error *error)
 {
-    struct outlet *outlet = choose_outlet(mq, topic, subject);
-    return outlet != NULL ? rocketmq_add_to(mq, outlet, body, properties, error)
-                          : error_set(error, "topic %s does not exist", topic);
+    struct send_queue *send_queue = choose_send_queue(mq, topic, subject);
+    return send_queue != NULL ? rocketmq_add_to_batch(mq, send_queue, body, properties, error)
+                              : error_set(error, "topic %s does not exist", topic);
 }
 
 char *rocketmq_stream_key(const char *exchange, const char *stream)
@@ -122,7 +127,8 @@ char *rocketmq_stream_key(const char *exchange, const char *stream)
     return (char *)name.data;
 }
 
-bool rocketmq_publish(struct broker *broker, const struct broker_post *post, struct error *error)
+bool rocketmq_publish(struct broker *broker, const struct broker_outgoing_message *post,
+                      struct error *error)
 {
     struct rocketmq *mq = (struct rocketmq *)broker;
     bool is_to_queue = *post->exchange == '\0';
@@ -136,10 +142,10 @@ bool rocketmq_publish(struct broker *broker, const struct broker_post *post, str
     rocketmq_property_add(&properties, "TAGS", bytes_of_string(post->type));
     rocketmq_property_add(&properties, "KEYS", bytes_of_string(subject));
     rocketmq_property_add(&properties, "id", bytes_of_string(post->id));
-    bool is_good = add(mq, topic, subject, post->body, buffer_bytes(&properties), error);
+    bool ok = enqueue_for_topic(mq, topic, subject, post->body, buffer_bytes(&properties), error);
     buffer_free(&properties);
     free(topic);
-    return is_good;
+    return ok;
 }
 
 /* Dead-letters a message, with its body truncated to DEAD_LETTER_BYTES. The gateway's properties
@@ -148,20 +154,21 @@ bool rocketmq_publish(struct broker *broker, const struct broker_post *post, str
 bool rocketmq_dead_letter(struct broker *broker, const struct broker_message *message,
                           const char *queue, const char *why, struct error *error)
 {
-    const struct rocketmq_message *whole = (const struct rocketmq_message *)message;
-    const struct bytes theirs = buffer_bytes(&whole->properties);
+    const struct rocketmq_message *rocketmq_message = (const struct rocketmq_message *)message;
+    const struct bytes original_properties = buffer_bytes(&rocketmq_message->properties);
     struct bytes body = buffer_bytes(&message->body);
     struct buffer properties = {0};
-    if (theirs.len > 0 && theirs.len <= DEAD_LETTER_PROPERTY_BYTES) {
-        buffer_append_bytes(&properties, theirs);
-        buffer_append(&properties, "\2", theirs.data[theirs.len - 1] != 2);
+    if (original_properties.len > 0 && original_properties.len <= DEAD_LETTER_PROPERTY_BYTES) {
+        buffer_append_bytes(&properties, original_properties);
+        buffer_append(&properties, "\2",
+                      original_properties.data[original_properties.len - 1] != 2);
     }
     rocketmq_property_add(&properties, DEAD_LETTER_REASON, bytes_of_string(why));
     rocketmq_property_add(&properties, DEAD_LETTER_KEY, bytes_of_string(message->key));
-    rocketmq_property_add(&properties, DEAD_LETTER_FROM, buffer_bytes(&whole->from));
+    rocketmq_property_add(&properties, DEAD_LETTER_FROM, buffer_bytes(&rocketmq_message->from));
     body.len = body.len > DEAD_LETTER_BYTES ? DEAD_LETTER_BYTES : body.len;
-    bool is_good =
-        add((struct rocketmq *)broker, queue, message->key, body, buffer_bytes(&properties), error);
+    bool ok = enqueue_for_topic((struct rocketmq *)broker, queue, message->key, body,
+                                buffer_bytes(&properties), error);
     buffer_free(&properties);
-    return is_good;
+    return ok;
 }

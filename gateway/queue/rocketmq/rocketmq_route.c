@@ -8,23 +8,23 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#define QUEUES_EACH 8
-#define MAX_QUEUES  1024 /* per topic and broker */
-#define MAY_WRITE   2    /* bits in a topic's permissions */
-#define MAY_READ    4
-#define MASTER      "0" /* the master's id among a broker's replicas */
+#define QUEUES_PER_BROKER 8
+#define MAX_QUEUES        1024 /* per topic and broker */
+#define MAY_WRITE         2    /* bits in a topic's permissions */
+#define MAY_READ          4
+#define MASTER            "0" /* the master's id among a broker's replicas */
 
-static const struct bytes nothing;
+static const struct bytes empty_body;
 
 char *rocketmq_name(const char *name)
 {
-    char *legal = memory_strdup(name);
-    for (char *at = legal; *at != '\0'; at++) {
+    char *sanitized = memory_strdup(name);
+    for (char *at = sanitized; *at != '\0'; at++) {
         if (!isalnum((unsigned char)*at) && strchr("_%|", *at) == NULL) {
             *at = '-';
         }
     }
-    return legal;
+    return sanitized;
 }
 
 void rocketmq_route_free(struct rocketmq_route *route)
@@ -55,11 +55,11 @@ static void add_route_entry(struct rocketmq_route *route, const char *broker, co
 static json_t *read_json(struct bytes text)
 {
     struct buffer json = {0};
-    bool is_in_text = false;
+    bool is_in_string = false;
     for (size_t i = 0; i < text.len; i++) {
-        uint8_t now = text.data[i];
-        uint8_t before = i > 0 ? text.data[i - 1] : 0;
-        bool is_key = !is_in_text && isdigit(now) && (before == '{' || before == ',');
+        uint8_t current = text.data[i];
+        uint8_t previous = i > 0 ? text.data[i - 1] : 0;
+        bool is_key = !is_in_string && isdigit(current) && (previous == '{' || previous == ',');
         size_t end = i;
         while (is_key && end < text.len && isdigit(text.data[end])) {
             end++;
@@ -69,12 +69,12 @@ static json_t *read_json(struct bytes text)
             i = end - 1;
             continue;
         }
-        is_in_text ^= now == '"' && before != '\\';
-        buffer_append(&json, &now, 1);
+        is_in_string ^= current == '"' && previous != '\\';
+        buffer_append(&json, &current, 1);
     }
-    json_t *read = json_loadb((const char *)json.data, json.len, 0, NULL);
+    json_t *parsed_json = json_loadb((const char *)json.data, json.len, 0, NULL);
     buffer_free(&json);
-    return read;
+    return parsed_json;
 }
 
 static const char *master_of(const json_t *broker)
@@ -108,47 +108,47 @@ static int count_queues(const json_t *queues, const char *name, int permission)
     return is_allowed ? (int)count : 0;
 }
 
-bool rocketmq_route_read(struct bytes answer, struct rocketmq_route *route)
+bool rocketmq_route_read(struct bytes response, struct rocketmq_route *route)
 {
-    json_t *parsed = read_json(answer);
+    json_t *parsed = read_json(response);
     const json_t *all = json_object_get(parsed, "queueDatas");
-    bool is_good = json_is_array(all) && json_array_size(all) <= ROCKETMQ_SERVERS;
+    bool ok = json_is_array(all) && json_array_size(all) <= ROCKETMQ_SERVERS;
     *route = (struct rocketmq_route){0};
-    for (size_t i = 0; i < json_array_size(all) && is_good; i++) {
+    for (size_t i = 0; i < json_array_size(all) && ok; i++) {
         const json_t *queues = json_array_get(all, i);
         const char *broker = json_string_value(json_object_get(queues, "brokerName"));
         const char *server = server_of(json_object_get(parsed, "brokerDatas"), broker);
         int read_queues = count_queues(queues, "readQueueNums", MAY_READ);
         int write_queues = count_queues(queues, "writeQueueNums", MAY_WRITE);
-        is_good = read_queues >= 0 && write_queues >= 0;
-        if (is_good && server != NULL) {
+        ok = read_queues >= 0 && write_queues >= 0;
+        if (ok && server != NULL) {
             add_route_entry(route, broker, server, read_queues, write_queues);
         }
     }
     json_decref(parsed);
-    if (!is_good) {
+    if (!ok) {
         rocketmq_route_free(route);
     }
-    return is_good;
+    return ok;
 }
 
-bool rocketmq_route_find(struct rocketmq_link *names, const char *topic,
+bool rocketmq_route_find(struct rocketmq_link *name_server, const char *topic,
                          struct rocketmq_route *route, struct error *error)
 {
-    struct rocketmq_frame answer;
+    struct rocketmq_frame response;
     json_t *fields = json_pack("{s:s, s:s}", "topic", topic, "acceptStandardJsonOnly", "true");
     *route = (struct rocketmq_route){0};
-    if (!rocketmq_link_call(names, ROCKETMQ_GET_ROUTE, fields, nothing, ROCKETMQ_NO_TOPIC, &answer,
-                            error)) {
+    if (!rocketmq_link_call(name_server, ROCKETMQ_GET_ROUTE, fields, empty_body, ROCKETMQ_NO_TOPIC,
+                            &response, error)) {
         return error_wrap(error, "cannot fetch the route of topic %s from the name server", topic);
     }
-    bool is_good =
-        answer.code == ROCKETMQ_NO_TOPIC || rocketmq_route_read(buffer_bytes(&answer.body), route);
-    rocketmq_frame_free(&answer);
-    return is_good || error_set(error,
-                                "%s returned a route for topic %s that is invalid or too large "
-                                "(limits: %d brokers, %d queues per broker)",
-                                rocketmq_link_server(names), topic, ROCKETMQ_SERVERS, MAX_QUEUES);
+    bool ok = response.code == ROCKETMQ_NO_TOPIC ||
+              rocketmq_route_read(buffer_bytes(&response.body), route);
+    rocketmq_frame_free(&response);
+    return ok || error_set(error,
+                           "%s returned a route for topic %s that is invalid or too large "
+                           "(limits: %d brokers, %d queues per broker)",
+                           rocketmq_link_server(name_server), topic, ROCKETMQ_SERVERS, MAX_QUEUES);
 }
 
 /* ---- creating the gateway's topics ---- */
@@ -158,47 +158,47 @@ static bool create_on_broker(const struct broker_address *address, const char *s
 {
     char queues[12];
     snprintf(queues, sizeof queues, "%d", count);
-    struct rocketmq_frame answer;
+    struct rocketmq_frame response;
     struct rocketmq_link *link = rocketmq_link_open(server, address, error);
     json_t *fields =
         json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s}", "topic", topic, "defaultTopic",
                   "TBW102", "readQueueNums", queues, "writeQueueNums", queues, "perm", "6",
                   "topicFilterType", "SINGLE_TAG", "topicSysFlag", "0", "order", "false");
-    bool is_made = false;
+    bool is_created = false;
     if (link == NULL) {
         json_decref(fields);
-    } else if (rocketmq_link_call(link, ROCKETMQ_CREATE_TOPIC, fields, nothing, 0, &answer,
+    } else if (rocketmq_link_call(link, ROCKETMQ_CREATE_TOPIC, fields, empty_body, 0, &response,
                                   error)) {
-        rocketmq_frame_free(&answer);
-        is_made = true;
+        rocketmq_frame_free(&response);
+        is_created = true;
     }
     rocketmq_link_close(link);
-    return is_made || error_wrap(error, "topic %s does not exist and cannot be created", topic);
+    return is_created || error_wrap(error, "topic %s does not exist and cannot be created", topic);
 }
 
-bool rocketmq_topic_create(struct rocketmq_link *names, const struct broker_address *address,
+bool rocketmq_topic_create(struct rocketmq_link *name_server, const struct broker_address *address,
                            const char *topic, bool has_one_queue, struct rocketmq_route *route,
                            struct error *error)
 {
-    struct rocketmq_frame answer;
-    if (!rocketmq_link_call(names, ROCKETMQ_GET_CLUSTER, json_object(), nothing, 0, &answer,
-                            error)) {
+    struct rocketmq_frame response;
+    if (!rocketmq_link_call(name_server, ROCKETMQ_GET_CLUSTER, json_object(), empty_body, 0,
+                            &response, error)) {
         return false;
     }
-    json_t *parsed = read_json(buffer_bytes(&answer.body));
+    json_t *parsed = read_json(buffer_bytes(&response.body));
     const char *name;
     json_t *broker;
-    bool is_good = true;
+    bool ok = true;
     json_object_foreach(json_object_get(parsed, "brokerAddrTable"), name, broker)
     {
         const char *server = master_of(broker);
-        if (server != NULL && is_good && (route->count == 0 || !has_one_queue)) {
-            int queues = has_one_queue ? 1 : QUEUES_EACH;
-            is_good = create_on_broker(address, server, topic, queues, error);
+        if (server != NULL && ok && (route->count == 0 || !has_one_queue)) {
+            int queues = has_one_queue ? 1 : QUEUES_PER_BROKER;
+            ok = create_on_broker(address, server, topic, queues, error);
             add_route_entry(route, name, server, queues, queues);
         }
     }
     json_decref(parsed);
-    rocketmq_frame_free(&answer);
-    return is_good && (route->count > 0 || error_set(error, "no RocketMQ broker is available"));
+    rocketmq_frame_free(&response);
+    return ok && (route->count > 0 || error_set(error, "no RocketMQ broker is available"));
 }

@@ -29,13 +29,13 @@ void rocketmq_route_free(struct rocketmq_route *route);
 char *rocketmq_name(const char *name);
 
 /* Parses a name server's response. Returns false if it is not a valid route. */
-bool rocketmq_route_read(struct bytes answer, struct rocketmq_route *route);
-bool rocketmq_route_find(struct rocketmq_link *names, const char *topic,
+bool rocketmq_route_read(struct bytes response, struct rocketmq_route *route);
+bool rocketmq_route_find(struct rocketmq_link *name_server, const char *topic,
                          struct rocketmq_route *route, struct error *error);
 
 /* Creates a topic and fills in its route. With `has_one_queue`, the topic gets a single queue on
  * one broker. Otherwise it gets several queues on every broker. */
-bool rocketmq_topic_create(struct rocketmq_link *names, const struct broker_address *address,
+bool rocketmq_topic_create(struct rocketmq_link *name_server, const struct broker_address *address,
                            const char *topic, bool has_one_queue, struct rocketmq_route *route,
                            struct error *error);
 

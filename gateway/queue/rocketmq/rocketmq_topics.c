@@ -7,7 +7,7 @@
 
 #include "rocketmq_parts.h"
 
-static const struct bytes nothing;
+static const struct bytes empty_body;
 
 time_t rocketmq_now_s(void)
 {
@@ -16,7 +16,7 @@ time_t rocketmq_now_s(void)
     return now.tv_sec;
 }
 
-char *rocketmq_text_of(int64_t number)
+char *rocketmq_format_number(int64_t number)
 {
     static _Thread_local char texts[4][24];
     static _Thread_local unsigned next_slot;
@@ -51,68 +51,70 @@ static size_t find_server(struct rocketmq *mq, const char *name, struct error *e
 
 /* ---- topics ---- */
 
-size_t rocketmq_add_topic(struct rocketmq *mq, const char *key, bool is_read)
+size_t rocketmq_add_topic(struct rocketmq *mq, const char *key, bool is_consumed)
 {
     char *name = rocketmq_name(key);
     for (size_t i = 0; i < mq->topic_count; i++) {
         if (strcmp(mq->topics[i].name, name) == 0) {
-            mq->topics[i].is_read |= is_read;
+            mq->topics[i].is_consumed |= is_consumed;
             free(name);
             return i;
         }
     }
     mq->topics = memory_realloc(mq->topics, (mq->topic_count + 1) * sizeof *mq->topics);
     mq->topics[mq->topic_count++] =
-        (struct topic){.name = name, .key = memory_strdup(key), .is_read = is_read};
+        (struct topic){.name = name, .key = memory_strdup(key), .is_consumed = is_consumed};
     return mq->topic_count - 1;
 }
 
 bool rocketmq_fetch_offset(struct rocketmq *mq, enum rocketmq_code code, size_t server,
                            size_t topic, int queue, int64_t *offset, struct error *error)
 {
-    struct rocketmq_frame answer;
+    struct rocketmq_frame response;
     json_t *fields = json_pack("{s:s, s:s}", "topic", mq->topics[topic].name, "queueId",
-                               rocketmq_text_of(queue));
+                               rocketmq_format_number(queue));
     if (mq->group != NULL) {
         json_object_set_new(fields, "consumerGroup", json_string(mq->group));
     }
-    if (!rocketmq_link_call(mq->servers[server].control_link, code, fields, nothing,
-                            ROCKETMQ_NO_OFFSET, &answer, error)) {
+    if (!rocketmq_link_call(mq->servers[server].control_link, code, fields, empty_body,
+                            ROCKETMQ_NO_OFFSET, &response, error)) {
         return false;
     }
-    *offset = answer.code == ROCKETMQ_DONE ? rocketmq_frame_number(&answer, "offset") : -1;
-    rocketmq_frame_free(&answer);
+    *offset = response.code == ROCKETMQ_DONE ? rocketmq_frame_number(&response, "offset") : -1;
+    rocketmq_frame_free(&response);
     return true;
 }
 
 bool rocketmq_set_offset(struct rocketmq *mq, const struct source *source, int64_t offset,
                          struct error *error)
 {
-    struct rocketmq_frame answer;
-    json_t *fields = json_pack(
-        "{s:s, s:s, s:s, s:s}", "consumerGroup", mq->group, "topic", mq->topics[source->topic].name,
-        "queueId", rocketmq_text_of(source->queue), "commitOffset", rocketmq_text_of(offset));
+    struct rocketmq_frame response;
+    json_t *fields =
+        json_pack("{s:s, s:s, s:s, s:s}", "consumerGroup", mq->group, "topic",
+                  mq->topics[source->topic].name, "queueId", rocketmq_format_number(source->queue),
+                  "commitOffset", rocketmq_format_number(offset));
     if (!rocketmq_link_call(mq->servers[source->server].control_link, ROCKETMQ_SET_OFFSET, fields,
-                            nothing, 0, &answer, error)) {
+                            empty_body, 0, &response, error)) {
         return false;
     }
-    rocketmq_frame_free(&answer);
+    rocketmq_frame_free(&response);
     return true;
 }
 
 bool rocketmq_count_messages(struct rocketmq *mq, size_t topic, int64_t *count, struct error *error)
 {
     *count = 0;
-    for (size_t i = 0; i < mq->outlet_count; i++) {
-        const struct outlet *outlet = &mq->outlets[i];
+    for (size_t i = 0; i < mq->send_queue_count; i++) {
+        const struct send_queue *send_queue = &mq->send_queues[i];
         int64_t end = 0;
-        if (outlet->topic == topic && !rocketmq_fetch_offset(mq, ROCKETMQ_GET_END, outlet->server,
-                                                             topic, outlet->queue, &end, error)) {
+        if (send_queue->topic == topic &&
+            !rocketmq_fetch_offset(mq, ROCKETMQ_GET_END, send_queue->server, topic,
+                                   send_queue->queue, &end, error)) {
             return false;
         }
         if (end < 0 || end > INT64_MAX - *count) {
             return error_set(error, "%s did not return the last offset of topic %s",
-                             mq->servers[outlet->server].name, mq->topics[topic].name);
+                             mq->servers[send_queue->server].name, mq->topics[topic].name);
         }
         *count += end;
     }
@@ -121,40 +123,41 @@ bool rocketmq_count_messages(struct rocketmq *mq, size_t topic, int64_t *count, 
 
 /* ---- queues ---- */
 
-static void add_outlets(struct rocketmq *mq, size_t topic, size_t server, int queues)
+static void add_send_queues(struct rocketmq *mq, size_t topic, size_t server, int queues)
 {
     for (int i = 0; i < queues; i++) {
-        mq->outlets = memory_realloc(mq->outlets, (mq->outlet_count + 1) * sizeof *mq->outlets);
-        mq->outlets[mq->outlet_count++] =
-            (struct outlet){.server = server, .topic = topic, .queue = i};
+        mq->send_queues =
+            memory_realloc(mq->send_queues, (mq->send_queue_count + 1) * sizeof *mq->send_queues);
+        mq->send_queues[mq->send_queue_count++] =
+            (struct send_queue){.server = server, .topic = topic, .queue = i};
     }
 }
 
 /* Adds a source for each of the topic's queues on this broker that does not have one yet. */
 static void add_sources(struct rocketmq *mq, size_t topic, size_t server, int queues)
 {
-    int known = 0;
+    int existing = 0;
     for (size_t i = 0; i < mq->source_count; i++) {
-        known += mq->sources[i].topic == topic && mq->sources[i].server == server;
+        existing += mq->sources[i].topic == topic && mq->sources[i].server == server;
     }
-    for (int i = known; i < queues; i++) {
+    for (int i = existing; i < queues; i++) {
         mq->sources = memory_realloc(mq->sources, (mq->source_count + 1) * sizeof *mq->sources);
         mq->sources[mq->source_count++] =
             (struct source){.server = server, .topic = topic, .queue = i, .next = -1};
     }
 }
 
-static bool take_route(struct rocketmq *mq, size_t topic, const struct rocketmq_route *route,
-                       bool is_written, struct error *error)
+static bool apply_route(struct rocketmq *mq, size_t topic, const struct rocketmq_route *route,
+                        bool is_published_to, struct error *error)
 {
     for (size_t i = 0; i < route->count; i++) {
-        const struct rocketmq_route_entry *place = &route->items[i];
-        size_t server = find_server(mq, place->server, error);
+        const struct rocketmq_route_entry *entry = &route->items[i];
+        size_t server = find_server(mq, entry->server, error);
         if (server == SIZE_MAX) {
             return false;
         }
-        add_outlets(mq, topic, server, is_written ? place->write_queues : 0);
-        add_sources(mq, topic, server, mq->topics[topic].is_read ? place->read_queues : 0);
+        add_send_queues(mq, topic, server, is_published_to ? entry->write_queues : 0);
+        add_sources(mq, topic, server, mq->topics[topic].is_consumed ? entry->read_queues : 0);
     }
     return true;
 }
@@ -189,26 +192,24 @@ static bool check_is_first_start(struct rocketmq *mq, size_t topic, struct error
                      mq->topics[topic].name);
 }
 
-bool rocketmq_find_own_topic(struct rocketmq *mq, size_t topic, struct error *error)
+bool rocketmq_ensure_topic(struct rocketmq *mq, size_t topic, struct error *error)
 {
     struct rocketmq_route route;
     const char *name = mq->topics[topic].name;
-    const bool has_one_queue = mq->is_exclusive && mq->topics[topic].is_read;
-    const size_t outlets = mq->outlet_count;
-    bool is_good =
-        rocketmq_route_find(mq->names, name, &route, error) &&
-        (route.count > 0 ||
-         ((!has_one_queue || check_is_first_start(mq, topic, error)) &&
-          rocketmq_topic_create(mq->names, mq->address, name, has_one_queue, &route, error))) &&
-        take_route(mq, topic, &route, true, error);
+    const bool has_one_queue = mq->is_exclusive && mq->topics[topic].is_consumed;
+    const size_t send_queues = mq->send_queue_count;
+    bool ok = rocketmq_route_find(mq->name_server, name, &route, error) &&
+              (route.count > 0 || ((!has_one_queue || check_is_first_start(mq, topic, error)) &&
+                                   rocketmq_topic_create(mq->name_server, mq->address, name,
+                                                         has_one_queue, &route, error))) &&
+              apply_route(mq, topic, &route, true, error);
     rocketmq_route_free(&route);
-    if (is_good && has_one_queue && (mq->outlet_count != outlets + 1 || mq->source_count != 1)) {
+    if (ok && has_one_queue && (mq->send_queue_count != send_queues + 1 || mq->source_count != 1)) {
         return error_set(error, "topic %s must have one queue on one broker, readable and writable",
                          name);
     }
-    return is_good &&
-           (mq->outlet_count > outlets ||
-            error_set(error, "topic %s has no writable queue. Check its perm setting", name));
+    return ok && (mq->send_queue_count > send_queues ||
+                  error_set(error, "topic %s has no writable queue. Check its perm setting", name));
 }
 
 /* Asks a broker whether the user may read the topic. Name servers cannot tell, because they list
@@ -217,18 +218,18 @@ bool rocketmq_find_own_topic(struct rocketmq *mq, size_t topic, struct error *er
 static bool check_access(struct rocketmq *mq, struct topic *topic, const char *server_name,
                          struct error *error)
 {
-    struct rocketmq_frame answer;
+    struct rocketmq_frame response;
     const size_t server = find_server(mq, server_name, error);
     if (server == SIZE_MAX ||
         !rocketmq_link_call(mq->servers[server].control_link, ROCKETMQ_GET_OFFSET,
                             json_pack("{s:s, s:s, s:s}", "topic", topic->name, "queueId", "0",
                                       "consumerGroup", mq->group),
-                            nothing, ROCKETMQ_ANY_ANSWER, &answer, error)) {
+                            empty_body, ROCKETMQ_ANY_RESPONSE, &response, error)) {
         return false;
     }
     topic->is_readable =
-        answer.code != ROCKETMQ_NO_PERMISSION && strstr(answer.remark, "AclException") == NULL;
-    rocketmq_frame_free(&answer);
+        response.code != ROCKETMQ_NO_PERMISSION && strstr(response.remark, "AclException") == NULL;
+    rocketmq_frame_free(&response);
     if (!topic->is_readable && mq->on_denied != NULL) {
         mq->on_denied(mq->context, topic->name);
     }
@@ -239,25 +240,27 @@ static bool check_access(struct rocketmq *mq, struct topic *topic, const char *s
  * back. */
 bool rocketmq_refresh_routes(struct rocketmq *mq, struct error *error)
 {
-    bool is_good = true;
+    bool ok = true;
     const char *denied = NULL;
-    size_t others = 0; /* number of the shop's topics that are readable or do not exist yet */
-    for (size_t i = 0; i < mq->topic_count && is_good && !mq->is_exclusive; i++) {
+    size_t usable_topics =
+        0; /* number of the shop's topics that are readable or do not exist yet */
+    for (size_t i = 0; i < mq->topic_count && ok && !mq->is_exclusive; i++) {
         struct topic *topic = &mq->topics[i];
         struct rocketmq_route route;
-        if (!topic->is_read) {
+        if (!topic->is_consumed) {
             continue;
         }
-        is_good = rocketmq_route_find(mq->names, topic->name, &route, error) &&
-                  (route.count == 0 || topic->is_readable ||
-                   check_access(mq, topic, route.items[0].server, error)) &&
-                  (!topic->is_readable || take_route(mq, i, &route, false, error));
+        ok = rocketmq_route_find(mq->name_server, topic->name, &route, error) &&
+             (route.count == 0 || topic->is_readable ||
+              check_access(mq, topic, route.items[0].server, error)) &&
+             (!topic->is_readable || apply_route(mq, i, &route, false, error));
         if (route.count > 0 && !topic->is_readable) {
             denied = topic->name;
         } else {
-            others += i != mq->group_topic;
+            usable_topics += i != mq->group_topic;
         }
         rocketmq_route_free(&route);
     }
-    return is_good && (denied == NULL || others > 0 || error_set(error, ALL_TOPICS_DENIED, denied));
+    return ok &&
+           (denied == NULL || usable_topics > 0 || error_set(error, ALL_TOPICS_DENIED, denied));
 }

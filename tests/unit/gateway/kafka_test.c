@@ -19,19 +19,19 @@ struct fixture {
     struct broker *broker;
 };
 
-static const struct broker_post change = {.exchange = "shop",
-                                          .key = "change",
-                                          .stream = BROKER_CHANGES,
-                                          .subject = "MUG",
-                                          .type = "StockChanged",
-                                          .id = "1",
-                                          .content_type = "application/json"};
+static const struct broker_outgoing_message change = {.exchange = "shop",
+                                                      .key = "change",
+                                                      .stream = BROKER_CHANGES,
+                                                      .subject = "MUG",
+                                                      .type = "StockChanged",
+                                                      .id = "1",
+                                                      .content_type = "application/json"};
 
 /* Each message leaves by itself, as those of a batch do that is too long for one request. */
 static int set_up(void **state)
 {
     struct fixture *fixture = memory_zalloc(sizeof *fixture);
-    const struct broker_use use = {.exchange = "shop"};
+    const struct broker_topology use = {.exchange = "shop"};
     struct error error;
     char text[256];
     rd_kafka_conf_t *conf = rd_kafka_conf_new();
@@ -66,7 +66,7 @@ static enum broker_outcome confirm(struct broker *broker, struct error *error)
     enum broker_outcome outcome;
     do {
         outcome = broker_confirm(broker, 200, error);
-    } while (outcome == BROKER_NOTHING);
+    } while (outcome == BROKER_TIMED_OUT);
     return outcome;
 }
 
@@ -100,7 +100,7 @@ static void a_pattern_is_no_topic(void **state)
 {
     struct fixture *fixture = *state;
     static const char *const queues[] = {"^orders.*"};
-    const struct broker_use use = {.queue = "shop.events", .queues = queues, .queue_count = 1};
+    const struct broker_topology use = {.queue = "shop.events", .queues = queues, .queue_count = 1};
     struct error error;
     assert_null(broker_open(fixture->address, &use, &error));
     assert_non_null(strstr(error.text, "^orders.* is a pattern"));
@@ -110,7 +110,7 @@ static void a_pattern_is_no_topic(void **state)
 static void a_group_is_left_before_it_has_shared_its_partitions(void **state)
 {
     struct fixture *fixture = *state;
-    const struct broker_use use = {.queue = "shop.position"};
+    const struct broker_topology use = {.queue = "shop.position"};
     struct broker_message *message;
     struct error error;
     assert_int_equal(rd_kafka_mock_topic_create(fixture->cluster, use.queue, 1, 1), 0);

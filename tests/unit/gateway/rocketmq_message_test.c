@@ -44,7 +44,7 @@ static void assert_taken(struct bytes *rest, const char *body)
 {
     struct rocketmq_stored stored;
     struct error error;
-    assert_true(rocketmq_message_take(rest, &stored, &error));
+    assert_true(rocketmq_message_decode(rest, &stored, &error));
     assert_int_equal(stored.offset, 7);
     assert_true(bytes_equal(stored.topic, BYTES_LITERAL("orders")));
     assert_true(bytes_equal(buffer_bytes(&stored.body), bytes_of_string(body)));
@@ -87,7 +87,7 @@ static void half_a_message_is_none(void **state)
             if (claims_less && len >= 4) {
                 part[3] = (uint8_t)len;
             }
-            assert_false(rocketmq_message_take(&rest, &stored, &error));
+            assert_false(rocketmq_message_decode(&rest, &stored, &error));
             free(part);
         }
     }
@@ -102,7 +102,7 @@ static void what_was_packed_otherwise_is_kept_as_it_is(void **state)
     struct error error;
     store(&sent, BYTES_LITERAL("by zstd"), 0x201, 4);
     struct bytes rest = buffer_bytes(&sent);
-    assert_true(rocketmq_message_take(&rest, &stored, &error));
+    assert_true(rocketmq_message_decode(&rest, &stored, &error));
     assert_true(bytes_equal(buffer_bytes(&stored.body), BYTES_LITERAL("by zstd")));
     buffer_free(&stored.body);
     buffer_free(&sent);
