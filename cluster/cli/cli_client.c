@@ -227,7 +227,7 @@ static bool no_node_is_reachable(const struct cli *cli, const struct endpoints *
         return true;
     }
     nodes_ask(&nodes, cli->client, endpoints, PROBE_TIMEOUT_MS);
-    bool found = nodes_authority(&nodes) != NULL;
+    bool found = nodes_most_current(&nodes) != NULL;
     if (!found) {
         const char *cause;
         int len = cli_error_cause(nodes.items[0].status->message, &cause);
@@ -344,7 +344,7 @@ static void diagnose_unreachable(struct cli *cli, const struct endpoints *endpoi
     nodes_ask(&nodes, cli->client, endpoints, PROBE_TIMEOUT_MS);
     if (nodes_leader(&nodes) != NULL) {
         cli_fail(cli, EXIT_CODE_UNREACHED, "%s; see: holdfast cluster status", message);
-    } else if (nodes_authority(&nodes) != NULL) {
+    } else if (nodes_most_current(&nodes) != NULL) {
         leadership_append(&text, &nodes);
         cli_fail(
             cli, EXIT_CODE_UNREACHED,

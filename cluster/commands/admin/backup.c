@@ -36,7 +36,7 @@
 #define RETRY_PAUSE_MS    200
 
 /* The error with which a node failed to provide a backup. */
-struct refusal {
+struct node_failure {
     const char *endpoint;
     hf_verdict verdict;
     char *message;
@@ -48,8 +48,8 @@ struct backup_run {
     char program[PATH_MAX];
     struct backup_directory directory;
     struct nodes nodes;
-    struct refusal refusals[NODES_MAX]; /* printed only if every node fails */
-    size_t refusal_count;
+    struct node_failure node_failures[NODES_MAX]; /* printed only if every node fails */
+    size_t failure_count;
     bool has_corrupt_copy;
     hf_backup *backup; /* the backup on the node that was tried last */
     uint64_t bytes;
@@ -71,11 +71,11 @@ static enum copy_result fail_locally(struct backup_run *run, const struct error 
     return COPY_FAILED;
 }
 
-static enum copy_result fail_node(struct backup_run *run, const struct node_answer *node,
-                                  hf_verdict verdict, const char *message)
+static enum copy_result record_node_failure(struct backup_run *run, const struct node_answer *node,
+                                            hf_verdict verdict, const char *message)
 {
-    run->refusals[run->refusal_count++] =
-        (struct refusal){node->endpoint, verdict, memory_strdup(message)};
+    run->node_failures[run->failure_count++] =
+        (struct node_failure){node->endpoint, verdict, memory_strdup(message)};
     return COPY_NODE_FAILED;
 }
 
@@ -85,10 +85,10 @@ static bool is_transient(hf_verdict verdict)
     return verdict == HF_UNREACHABLE || verdict == HF_OVERLOADED || verdict == HF_OUTCOME_UNKNOWN;
 }
 
-/* A download request. It asks for part of `file`, starting at `offset`. If `is_last` is set, it
- * instead finishes the backup and asks for the description file. */
+/* A download request. It asks for part of `file`, starting at `offset`. If `finishes_backup` is
+ * set, it instead finishes the backup and asks for the description file. */
 struct part_request {
-    bool is_last;
+    bool finishes_backup;
     uint32_t file;
     uint64_t offset;
 };
@@ -105,7 +105,7 @@ static hf_verdict fetch_part(struct backup_run *run, const char *endpoint,
     while (true) {
         hf_client *client = run->cli->client;
         const char *id = run->backup->backup_id;
-        hf_verdict verdict = part_request->is_last
+        hf_verdict verdict = part_request->finishes_backup
                                  ? hf_finish_backup(client, endpoint, id, &options, part)
                                  : hf_read_backup(client, endpoint, id, part_request->file,
                                                   part_request->offset, &options, part);
@@ -128,29 +128,29 @@ static void show_progress(const struct backup_run *run)
 static enum copy_result copy_file(struct backup_run *run, const struct node_answer *node,
                                   uint32_t file)
 {
-    const hf_backup_file *about = &run->backup->files[file];
+    const hf_backup_file *file_info = &run->backup->files[file];
     struct error error;
-    if (!backup_directory_begin(&run->directory, about->name, &error)) {
+    if (!backup_directory_begin(&run->directory, file_info->name, &error)) {
         return fail_locally(run, &error);
     }
-    for (uint64_t offset = 0; offset < about->size;) {
+    for (uint64_t offset = 0; offset < file_info->size;) {
         const struct part_request part_request = {.file = file, .offset = offset};
         hf_backup_part *part;
         hf_verdict verdict = fetch_part(run, node->endpoint, &part_request, &part);
-        enum copy_result end = COPY_DONE;
+        enum copy_result outcome = COPY_DONE;
         if (verdict != HF_OK) {
-            end = fail_node(run, node, verdict, part->message);
+            outcome = record_node_failure(run, node, verdict, part->message);
         } else if (!backup_directory_write(&run->directory, bytes_of(part->data, part->size),
                                            &error)) {
-            end = fail_locally(run, &error);
+            outcome = fail_locally(run, &error);
         } else {
             offset += part->size;
             run->copied += part->size;
             show_progress(run);
         }
         hf_free(part);
-        if (end != COPY_DONE) {
-            return end;
+        if (outcome != COPY_DONE) {
+            return outcome;
         }
     }
     return backup_directory_end(&run->directory, &error) ? COPY_DONE : fail_locally(run, &error);
@@ -158,19 +158,19 @@ static enum copy_result copy_file(struct backup_run *run, const struct node_answ
 
 static enum copy_result copy_description(struct backup_run *run, const struct node_answer *node)
 {
-    const struct part_request part_request = {.is_last = true};
+    const struct part_request part_request = {.finishes_backup = true};
     struct error error;
     hf_backup_part *part;
-    enum copy_result end = COPY_DONE;
+    enum copy_result outcome = COPY_DONE;
     hf_verdict verdict = fetch_part(run, node->endpoint, &part_request, &part);
     if (verdict != HF_OK) {
-        end = fail_node(run, node, verdict, part->message);
+        outcome = record_node_failure(run, node, verdict, part->message);
     } else if (!backup_directory_describe(&run->directory, bytes_of(part->data, part->size),
                                           &error)) {
-        end = fail_locally(run, &error);
+        outcome = fail_locally(run, &error);
     }
     hf_free(part);
-    return end;
+    return outcome;
 }
 
 static enum copy_result copy_from(struct backup_run *run, const struct node_answer *node)
@@ -184,7 +184,7 @@ static enum copy_result copy_from(struct backup_run *run, const struct node_answ
         return COPY_FAILED;
     }
     if (verdict != HF_OK) {
-        return fail_node(run, node, verdict, run->backup->message);
+        return record_node_failure(run, node, verdict, run->backup->message);
     }
     if (!backup_directory_clear(&run->directory, &error)) {
         return fail_locally(run, &error);
@@ -194,18 +194,18 @@ static enum copy_result copy_from(struct backup_run *run, const struct node_answ
     for (size_t i = 0; i < run->backup->file_count; i++) {
         run->bytes += run->backup->files[i].size;
     }
-    enum copy_result end = COPY_DONE;
-    for (uint32_t i = 0; end == COPY_DONE && i < run->backup->file_count; i++) {
-        end = copy_file(run, node, i);
+    enum copy_result outcome = COPY_DONE;
+    for (uint32_t i = 0; outcome == COPY_DONE && i < run->backup->file_count; i++) {
+        outcome = copy_file(run, node, i);
     }
-    end = end == COPY_DONE ? copy_description(run, node) : end;
-    if (end != COPY_DONE) {
+    outcome = outcome == COPY_DONE ? copy_description(run, node) : outcome;
+    if (outcome != COPY_DONE) {
         const hf_call_options options = {.timeout_ms = STATUS_TIMEOUT_MS};
         /* Best effort: the node also drops an unused backup by itself. */
         (void)hf_abandon_backup(run->cli->client, node->endpoint, run->backup->backup_id, &options);
     }
     progress_clear();
-    return end;
+    return outcome;
 }
 
 static enum copy_result check_copy(struct backup_run *run)
@@ -239,7 +239,7 @@ static enum copy_result check_copy(struct backup_run *run)
  * chosen. */
 static int cost_of(const struct backup_run *run, const hf_status *status)
 {
-    const hf_status *authority = nodes_authority(&run->nodes);
+    const hf_status *authority = nodes_most_current(&run->nodes);
     const hf_member *member = member_of(authority, status->node_id);
     if (member == NULL || (status->remote && run->node_id == 0)) {
         /* A remote standby is tried only if --node selects it, so that it can explain its
@@ -257,13 +257,13 @@ static int cost_of(const struct backup_run *run, const hf_status *status)
 
 /* Returns the untried node with the lowest cost, and marks it as tried. On a tie, the node that is
  * listed first wins. Returns NULL if no node is left. */
-static const struct node_answer *choose(struct backup_run *run, bool *was_asked)
+static const struct node_answer *choose_node(struct backup_run *run, bool *was_tried)
 {
     size_t best = NODES_MAX;
     int best_cost = 4;
     for (size_t i = 0; i < run->nodes.count; i++) {
         const struct node_answer *node = &run->nodes.items[i];
-        if (was_asked[i] || !node_answered(node) ||
+        if (was_tried[i] || !node_answered(node) ||
             (run->node_id != 0 && node->status->node_id != (uint64_t)run->node_id)) {
             continue;
         }
@@ -276,20 +276,21 @@ static const struct node_answer *choose(struct backup_run *run, bool *was_asked)
     if (best == NODES_MAX) {
         return NULL;
     }
-    was_asked[best] = true;
+    was_tried[best] = true;
     return &run->nodes.items[best];
 }
 
-static void report_refusals(struct backup_run *run)
+static void report_node_failures(struct backup_run *run)
 {
-    for (size_t i = 0; i < run->refusal_count; i++) {
-        const struct refusal *refusal = &run->refusals[i];
-        cli_fail_node(run->cli, refusal->endpoint, refusal->verdict, refusal->message, "");
+    for (size_t i = 0; i < run->failure_count; i++) {
+        const struct node_failure *node_failure = &run->node_failures[i];
+        cli_fail_node(run->cli, node_failure->endpoint, node_failure->verdict,
+                      node_failure->message, "");
     }
     if (run->has_corrupt_copy) {
         cli_fail(run->cli, EXIT_CODE_REFUSED, "no node provided a valid backup");
         run->cli->exit_code = EXIT_CODE_REFUSED; /* takes precedence over unreachable nodes */
-    } else if (run->refusal_count == 0) {
+    } else if (run->failure_count == 0) {
         cli_fail(run->cli, EXIT_CODE_UNREACHED,
                  run->node_id != 0 ? "node %" PRId64 " is unreachable or is not a member"
                                    : "cannot reach any node; see: holdfast cluster status",
@@ -299,20 +300,20 @@ static void report_refusals(struct backup_run *run)
 
 static bool copy_from_any(struct backup_run *run)
 {
-    bool was_asked[NODES_MAX] = {false};
-    enum copy_result end = COPY_NODE_FAILED;
+    bool was_tried[NODES_MAX] = {false};
+    enum copy_result outcome = COPY_NODE_FAILED;
     const struct node_answer *node;
-    while (end == COPY_NODE_FAILED && (node = choose(run, was_asked)) != NULL) {
-        end = copy_from(run, node);
-        end = end == COPY_DONE ? check_copy(run) : end;
+    while (outcome == COPY_NODE_FAILED && (node = choose_node(run, was_tried)) != NULL) {
+        outcome = copy_from(run, node);
+        outcome = outcome == COPY_DONE ? check_copy(run) : outcome;
     }
-    if (end == COPY_NODE_FAILED) {
-        report_refusals(run);
+    if (outcome == COPY_NODE_FAILED) {
+        report_node_failures(run);
     }
-    while (run->refusal_count > 0) {
-        free(run->refusals[--run->refusal_count].message);
+    while (run->failure_count > 0) {
+        free(run->node_failures[--run->failure_count].message);
     }
-    return end == COPY_DONE;
+    return outcome == COPY_DONE;
 }
 
 /* ---- the finished backup ---- */
@@ -344,7 +345,7 @@ static void print_json(const struct backup_run *run)
     buffer_free(&line);
 }
 
-static void print(const struct backup_run *run)
+static void print_summary(const struct backup_run *run)
 {
     static const char *const headings[] = {">NODE",   ">INDEX",   ">SIZE",   ">STOCKS",
                                            ">ORDERS", ">HISTORY", "+DIGEST", NULL};
@@ -376,7 +377,7 @@ static void run_backup(struct backup_run *run)
     if (cli_connect(run->cli) && cli_split_endpoints(run->cli, &endpoints)) {
         nodes_ask(&run->nodes, run->cli->client, &endpoints, STATUS_TIMEOUT_MS);
         if (copy_from_any(run) && commit_backup(run)) {
-            print(run);
+            print_summary(run);
         }
         hf_free(run->backup);
         nodes_free(&run->nodes);

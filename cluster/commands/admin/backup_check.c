@@ -38,7 +38,7 @@ static char **environment_without_options(void)
     return kept;
 }
 
-static bool start(char *const *argv, int output, pid_t *pid, struct error *error)
+static bool spawn_child(char *const *argv, int output, pid_t *pid, struct error *error)
 {
     const char *program = argv[0];
     char **environment = environment_without_options();
@@ -75,7 +75,7 @@ static bool wait_for_output(FILE *output, const atomic_bool *cancelled)
 }
 
 static void read_summary(FILE *output, const atomic_bool *cancelled, struct backup_summary *summary,
-                         struct error *finding)
+                         struct error *corruption)
 {
     char line[1024];
     setvbuf(output, NULL, _IONBF, 0); /* poll cannot see data in a stdio buffer */
@@ -92,7 +92,7 @@ static void read_summary(FILE *output, const atomic_bool *cancelled, struct back
         } else if (*(value = value_of(line, "digest")) != '\0') {
             snprintf(summary->digest, sizeof summary->digest, "%.32s", value);
         } else if (strncmp(value = value_of(line, "sound"), "no: ", 4) == 0) {
-            error_set(finding, "%s", value + 4);
+            error_set(corruption, "%s", value + 4);
         }
     }
 }
@@ -101,22 +101,22 @@ bool backup_run_holdfastd(char *const *argv, const atomic_bool *cancelled,
                           struct backup_summary *summary, struct error *error)
 {
     const char *program = argv[0];
-    struct error finding = {0};
-    int ends[2];
+    struct error corruption = {0};
+    int pipe_fds[2];
     pid_t pid;
     int status = 0;
     *summary = (struct backup_summary){0};
-    if (pipe2(ends, O_CLOEXEC) != 0) {
+    if (pipe2(pipe_fds, O_CLOEXEC) != 0) {
         return error_set(error, "cannot create a pipe: %s", strerror(errno));
     }
-    bool started = start(argv, ends[1], &pid, error);
-    close(ends[1]);
-    FILE *output = started ? fdopen(ends[0], "r") : NULL;
+    bool started = spawn_child(argv, pipe_fds[1], &pid, error);
+    close(pipe_fds[1]);
+    FILE *output = started ? fdopen(pipe_fds[0], "r") : NULL;
     if (output == NULL) {
-        close(ends[0]);
+        close(pipe_fds[0]);
         return started ? error_set(error, "cannot open a pipe: out of memory") : false;
     }
-    read_summary(output, cancelled, summary, &finding);
+    read_summary(output, cancelled, summary, &corruption);
     if (cancelled != NULL && atomic_load(cancelled)) {
         kill(pid, SIGKILL);
     }
@@ -126,8 +126,8 @@ bool backup_run_holdfastd(char *const *argv, const atomic_bool *cancelled,
     if (status == 0 && summary->digest[0] != '\0') {
         return true;
     }
-    return finding.text[0] != '\0'
-               ? error_refuse(error, ERROR_DAMAGED, "%s", finding.text)
+    return corruption.text[0] != '\0'
+               ? error_refuse(error, ERROR_DAMAGED, "%s", corruption.text)
                : error_set(error, "%s ended without a result (%s %d)", program,
                            WIFSIGNALED(status) ? "signal" : "exit status",
                            WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));

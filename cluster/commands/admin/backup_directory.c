@@ -150,7 +150,7 @@ void backup_directory_close(struct backup_directory *directory)
 
 /* ---- files ---- */
 
-static bool is_plain(const char *name)
+static bool is_safe_file_name(const char *name)
 {
     static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_";
     size_t len = strlen(name);
@@ -158,8 +158,8 @@ static bool is_plain(const char *name)
            strspn(name, plain) == len;
 }
 
-static bool create(struct backup_directory *directory, int directory_fd, const char *name,
-                   struct error *error)
+static bool create_file(struct backup_directory *directory, int directory_fd, const char *name,
+                        struct error *error)
 {
     close_file(directory);
     directory->file = join(directory->part, "/", name);
@@ -170,8 +170,8 @@ static bool create(struct backup_directory *directory, int directory_fd, const c
 bool backup_directory_begin(struct backup_directory *directory, const char *name,
                             struct error *error)
 {
-    return (is_plain(name) || error_set(error, "the node sent an invalid file name")) &&
-           create(directory, directory->state_fd, name, error);
+    return (is_safe_file_name(name) || error_set(error, "the node sent an invalid file name")) &&
+           create_file(directory, directory->state_fd, name, error);
 }
 
 bool backup_directory_write(struct backup_directory *directory, struct bytes data,
@@ -191,15 +191,15 @@ bool backup_directory_write(struct backup_directory *directory, struct bytes dat
 
 bool backup_directory_end(struct backup_directory *directory, struct error *error)
 {
-    bool ended = fsync(directory->file_fd) == 0 || fail(error, directory->file, "write");
+    bool synced_file = fsync(directory->file_fd) == 0 || fail(error, directory->file, "write");
     close_file(directory);
-    return ended;
+    return synced_file;
 }
 
 bool backup_directory_describe(struct backup_directory *directory, struct bytes description,
                                struct error *error)
 {
-    return create(directory, directory->fd, BACKUP_DESCRIPTION, error) &&
+    return create_file(directory, directory->fd, BACKUP_DESCRIPTION, error) &&
            backup_directory_write(directory, description, error) &&
            backup_directory_end(directory, error);
 }

@@ -165,15 +165,15 @@ static bool write_environment(const struct bootstrap_files *bootstrap_files, str
 static bool write_all(const struct bootstrap_files *bootstrap_files, struct error *error)
 {
     char token[TOKEN_TEXT_BYTES];
-    struct cert_paths made;
+    struct cert_paths ca_paths;
     struct tls_pair authority = {0};
     token_make(token);
     token[TOKEN_TEXT_BYTES - 1] = '\n'; /* replace the NUL, to make a line of text */
     struct bytes line = bytes_of(token, sizeof token);
-    bool done =
-        cert_files_make_authority(bootstrap_files->directory, CERT_AUTHORITY_DAYS, &made, error) &&
-        cert_files_read_authority(bootstrap_files->directory, &authority, error) &&
-        write_in(bootstrap_files->directory, "admin.token", line, UMASK_OWNER, error);
+    bool done = cert_files_make_authority(bootstrap_files->directory, CERT_AUTHORITY_DAYS,
+                                          &ca_paths, error) &&
+                cert_files_read_authority(bootstrap_files->directory, &authority, error) &&
+                write_in(bootstrap_files->directory, "admin.token", line, UMASK_OWNER, error);
     for (size_t i = 0; done && i < bootstrap_files->count; i++) {
         done = write_node(bootstrap_files, i, &authority, line, error);
     }

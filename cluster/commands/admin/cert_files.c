@@ -48,7 +48,7 @@ static bool read_file(const char *path, struct buffer *out, struct error *error)
     return is_read || error_set(error, "cannot read %s", path);
 }
 
-bool cert_files_make_authority(const char *directory, int days, struct cert_paths *made,
+bool cert_files_make_authority(const char *directory, int days, struct cert_paths *created,
                                struct error *error)
 {
     const struct tls_certificate_spec spec = {
@@ -57,16 +57,16 @@ bool cert_files_make_authority(const char *directory, int days, struct cert_path
     if (mkdir(directory, 0755) != 0 && errno != EEXIST) {
         return error_set(error, "cannot create %s: %s", directory, strerror(errno));
     }
-    if (!cert_files_paths(directory, CERT_AUTHORITY, made, error)) {
+    if (!cert_files_paths(directory, CERT_AUTHORITY, created, error)) {
         return false;
     }
-    if (file_exists(made->certificate) || file_exists(made->key)) {
+    if (file_exists(created->certificate) || file_exists(created->key)) {
         return error_set(error,
                          "%s already contains a CA, which existing certificates depend on; use "
                          "another directory for a new CA",
                          directory);
     }
-    bool done = tls_issue(&spec, NULL, &pair, error) && write_pair(made, &pair, error);
+    bool done = tls_issue(&spec, NULL, &pair, error) && write_pair(created, &pair, error);
     tls_pair_free(&pair);
     return done;
 }
@@ -89,21 +89,21 @@ bool cert_files_read_authority(const char *directory, struct tls_pair *authority
 }
 
 bool cert_files_make(const char *directory, const char *name,
-                     const struct tls_certificate_spec *spec, bool replaces,
-                     struct cert_paths *made, struct error *error)
+                     const struct tls_certificate_spec *spec, bool overwrite,
+                     struct cert_paths *created, struct error *error)
 {
     struct tls_pair authority = {0};
     struct tls_pair pair = {0};
-    if (!cert_files_paths(directory, name, made, error)) {
+    if (!cert_files_paths(directory, name, created, error)) {
         return false;
     }
-    if (strcmp(name, CERT_AUTHORITY) == 0 || (!replaces && file_exists(made->certificate))) {
-        return error_set(error, "%s already exists%s", made->certificate,
+    if (strcmp(name, CERT_AUTHORITY) == 0 || (!overwrite && file_exists(created->certificate))) {
+        return error_set(error, "%s already exists%s", created->certificate,
                          strcmp(name, CERT_AUTHORITY) == 0 ? " and belongs to the CA"
                                                            : "; to replace it, use --overwrite");
     }
     bool done = cert_files_read_authority(directory, &authority, error) &&
-                tls_issue(spec, &authority, &pair, error) && write_pair(made, &pair, error);
+                tls_issue(spec, &authority, &pair, error) && write_pair(created, &pair, error);
     tls_pair_free(&authority);
     tls_pair_free(&pair);
     return done;

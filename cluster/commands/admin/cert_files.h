@@ -26,16 +26,16 @@ bool cert_files_paths(const char *directory, const char *name, struct cert_paths
 
 /* Creates a CA, and the directory if necessary. Fails if the directory already has a CA, because
  * replacing it would invalidate every certificate that it has signed. */
-bool cert_files_make_authority(const char *directory, int days, struct cert_paths *made,
+bool cert_files_make_authority(const char *directory, int days, struct cert_paths *created,
                                struct error *error);
 /* Reads the CA's certificate and key. The caller must call tls_pair_free on `authority`, even after
  * a failure. */
 bool cert_files_read_authority(const char *directory, struct tls_pair *authority,
                                struct error *error);
 /* Creates NAME.crt and NAME.key, signed by the directory's CA. Fails if NAME.crt exists, unless
- * `replaces` is set. Each file is replaced atomically, the key first. */
+ * `overwrite` is set. Each file is replaced atomically, the key first. */
 bool cert_files_make(const char *directory, const char *name,
-                     const struct tls_certificate_spec *spec, bool replaces,
-                     struct cert_paths *made, struct error *error);
+                     const struct tls_certificate_spec *spec, bool overwrite,
+                     struct cert_paths *created, struct error *error);
 
 #endif

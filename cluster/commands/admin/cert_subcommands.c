@@ -18,7 +18,7 @@
 struct cert_options {
     const char *directory;
     int64_t days;
-    bool replaces;
+    bool overwrite;
 };
 
 #define CERT_OPTIONS(given)                                                                        \
@@ -26,38 +26,39 @@ struct cert_options {
                 "Directory for the CA and certificates"),                                          \
         NUMBER_OPTION("days", &(given).days, "N", 1, MAX_DAYS, "Validity period in days")
 #define CERT_OVERWRITE(given)                                                                      \
-    FLAG_OPTION("overwrite", &(given).replaces,                                                    \
+    FLAG_OPTION("overwrite", &(given).overwrite,                                                   \
                 "Replace existing files; running programs reload them automatically")
 
-static void show(struct cli *cli, const struct cert_paths *made, const struct cert_options *given)
+static void print_created(struct cli *cli, const struct cert_paths *created,
+                          const struct cert_options *given)
 {
     struct buffer line = {0};
     int64_t end_ms = clock_wall_ms() + given->days * DAY_MS;
     if (cli->output == OUTPUT_JSON) {
         struct json json = json_into(&line);
         json_object_begin(&json);
-        json_field_text(&json, "certificate", made->certificate);
-        json_field_text(&json, "key", made->key);
+        json_field_text(&json, "certificate", created->certificate);
+        json_field_text(&json, "key", created->key);
         json_field_time(&json, "ends_at", end_ms);
         json_object_end(&json);
     } else {
         char end[TIME_TEXT_BYTES];
-        buffer_printf(&line, "%s and %s, valid until %.10s", made->certificate, made->key,
+        buffer_printf(&line, "%s and %s, valid until %.10s", created->certificate, created->key,
                       time_text(end_ms, end));
     }
     cli_print_line(&line);
     buffer_free(&line);
 }
 
-static struct cert_options authority = {.directory = DEFAULT_DIRECTORY,
-                                        .days = CERT_AUTHORITY_DAYS};
+static struct cert_options ca_options = {.directory = DEFAULT_DIRECTORY,
+                                         .days = CERT_AUTHORITY_DAYS};
 
 static void make_authority(struct cli *cli)
 {
-    struct cert_paths made;
+    struct cert_paths created;
     struct error error;
-    if (cert_files_make_authority(authority.directory, (int)authority.days, &made, &error)) {
-        show(cli, &made, &authority);
+    if (cert_files_make_authority(ca_options.directory, (int)ca_options.days, &created, &error)) {
+        print_created(cli, &created, &ca_options);
     } else {
         cli_fail(cli, EXIT_CODE_USAGE, "%s", error.text);
     }
@@ -71,7 +72,7 @@ const struct subcommand cert_ca_subcommand = {
     .details = "Every node and client needs ca.crt. Anyone with ca.key can issue trusted "
                "certificates, so do not store it on the nodes.",
     .examples = "holdfast cert ca --dir certs\n",
-    .options = OPTIONS(CERT_OPTIONS(authority)),
+    .options = OPTIONS(CERT_OPTIONS(ca_options)),
     .run = make_authority,
 };
 
@@ -79,7 +80,7 @@ static struct cert_options given = {.directory = DEFAULT_DIRECTORY, .days = CERT
 
 static void make_for_hosts(struct cli *cli, enum tls_holder holder, const char *name)
 {
-    struct cert_paths made;
+    struct cert_paths created;
     struct error error;
     char **hosts = cli->arguments.operands;
     const struct tls_certificate_spec host = {
@@ -94,8 +95,9 @@ static void make_for_hosts(struct cli *cli, enum tls_holder holder, const char *
         struct address address;
         good = parse_host(hosts[i], 1, &address, &error);
     }
-    if (good && cert_files_make(given.directory, hosts[0], &host, given.replaces, &made, &error)) {
-        show(cli, &made, &given);
+    if (good &&
+        cert_files_make(given.directory, hosts[0], &host, given.overwrite, &created, &error)) {
+        print_created(cli, &created, &given);
     } else {
         cli_fail(cli, EXIT_CODE_USAGE, "%s", error.text);
     }
@@ -144,7 +146,7 @@ const struct subcommand cert_gateway_subcommand = {
 
 static void make_client(struct cli *cli)
 {
-    struct cert_paths made;
+    struct cert_paths created;
     struct error error;
     const char *name = cli->arguments.operands[0];
     const struct tls_certificate_spec client = {
@@ -155,8 +157,8 @@ static void make_client(struct cli *cli)
                  "invalid client name '%.100s': use 1 to %d bytes of UTF-8, without '/' or a "
                  "leading dot",
                  name, LIMIT_COMMON_NAME);
-    } else if (cert_files_make(given.directory, name, &client, given.replaces, &made, &error)) {
-        show(cli, &made, &given);
+    } else if (cert_files_make(given.directory, name, &client, given.overwrite, &created, &error)) {
+        print_created(cli, &created, &given);
     } else {
         cli_fail(cli, EXIT_CODE_USAGE, "%s", error.text);
     }

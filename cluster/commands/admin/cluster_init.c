@@ -32,7 +32,7 @@ static bool has_join_list(const hf_enrollment *answer, const struct survey *foun
     return same;
 }
 
-static bool refuse_member(struct cli *cli, const struct surveyed *node)
+static bool fail_already_initialized(struct cli *cli, const struct surveyed *node)
 {
     return cli_fail(cli, EXIT_CODE_REFUSED,
                     "the cluster is already initialized: %s is node %" PRIu64 " of cluster %s. To "
@@ -42,20 +42,20 @@ static bool refuse_member(struct cli *cli, const struct surveyed *node)
 
 /* Fills `founders` from the join list of the first endpoint that answered. Returns false after
  * reporting an error. */
-static bool take_join_list(struct cli *cli, const struct survey *asked, struct survey *founders)
+static bool take_join_list(struct cli *cli, const struct survey *seeds, struct survey *founders)
 {
-    for (size_t i = 0; i < asked->count; i++) {
-        const hf_enrollment *answer = asked->nodes[i].answer;
+    for (size_t i = 0; i < seeds->count; i++) {
+        const hf_enrollment *answer = seeds->nodes[i].answer;
         if (answer->verdict == HF_OK) {
             for (size_t k = 0; k < answer->join_count; k++) {
                 survey_add(founders, answer->join[k]);
             }
             /* An empty node always has a join list, so a node without one is already a member. */
-            return founders->count > 0 || refuse_member(cli, &asked->nodes[i]);
+            return founders->count > 0 || fail_already_initialized(cli, &seeds->nodes[i]);
         }
     }
-    for (size_t i = 0; i < asked->count; i++) {
-        enroll_fail(cli, asked->nodes[i].endpoint, asked->nodes[i].answer);
+    for (size_t i = 0; i < seeds->count; i++) {
+        enroll_fail(cli, seeds->nodes[i].endpoint, seeds->nodes[i].answer);
     }
     return false;
 }
@@ -63,17 +63,17 @@ static bool take_join_list(struct cli *cli, const struct survey *asked, struct s
 static bool find_founders(struct cli *cli, struct survey *founders)
 {
     struct endpoints endpoints;
-    struct survey asked = {0};
+    struct survey seeds = {0};
     if (!cli_split_endpoints(cli, &endpoints)) {
         return false;
     }
     for (size_t i = 0; i < endpoints.count; i++) {
-        survey_add(&asked, endpoints.each[i]);
+        survey_add(&seeds, endpoints.each[i]);
     }
     endpoints_free(&endpoints);
-    survey_ask(&asked, cli);
-    bool found = take_join_list(cli, &asked, founders);
-    survey_free(&asked);
+    survey_ask(&seeds, cli);
+    bool found = take_join_list(cli, &seeds, founders);
+    survey_free(&seeds);
     if (found) {
         survey_ask(founders, cli);
     }
@@ -174,7 +174,7 @@ static const char *create_cluster(struct cli *cli, struct survey *founders)
         is_unfinished |= awaits_commit(founders->nodes[i].answer, cluster_id);
     }
     if (member != NULL && !is_unfinished) {
-        refuse_member(cli, member);
+        fail_already_initialized(cli, member);
         return NULL;
     }
     return commit_all(cli, founders, cluster_id) ? cluster_id : NULL;
@@ -206,7 +206,7 @@ static bool wait_until_ready(struct cli *cli, const struct survey *founders, con
     do {
         struct nodes nodes;
         members_pause();
-        nodes_ask(&nodes, cli->client, &endpoints, ENROLL_ASK_MS);
+        nodes_ask(&nodes, cli->client, &endpoints, ENROLL_QUERY_TIMEOUT_MS);
         bool ready = is_ready(&nodes, founders->count);
         nodes_free(&nodes);
         if (ready) {

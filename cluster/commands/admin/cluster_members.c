@@ -27,7 +27,7 @@
 /* The interval between status polls while a standby catches up. */
 #define POLL_INTERVAL_MS 200
 /* After this many polls, the command prints what it is waiting for. */
-#define QUIET_POLLS 10
+#define POLLS_BEFORE_NOTICE 10
 /* The timeout of a status request. It is short so that a hung node does not delay the poll. */
 #define POLL_TIMEOUT_MS 1000
 /* Only the standby itself can report that it is remote or is still applying entries. Its client
@@ -42,7 +42,7 @@
 /* The maximum number of retries of a refused promotion. The leader may briefly refuse a standby
  * that looks ready, because the standby's data directory is not registered yet or another
  * membership change is in progress. */
-#define PROMOTION_REFUSALS 25
+#define PROMOTION_RETRIES 25
 /* A removal is retried because the node may become the leader between the poll and the request. */
 #define REMOVAL_ATTEMPTS 3
 
@@ -86,7 +86,7 @@ static bool poll_nodes(struct cli *cli, struct nodes *nodes)
     return true;
 }
 
-static size_t voters_of(const hf_membership *membership)
+static size_t count_voters(const hf_membership *membership)
 {
     size_t voters = 0;
     for (size_t i = 0; i < membership->member_count; i++) {
@@ -163,24 +163,30 @@ const struct subcommand cluster_add_subcommand = {
 
 /* ---- promote ---- */
 
-enum standby { STANDBY_READY, STANDBY_BEHIND, STANDBY_SILENT, STANDBY_UNKNOWN, STANDBY_NONE };
+enum standby {
+    STANDBY_READY,
+    STANDBY_BEHIND,
+    STANDBY_NO_CONTACT,
+    STANDBY_NO_LEADER,
+    NOT_A_STANDBY
+};
 
 /* Classifies the standby from the leader's status, and stores its lag in `*lag`. Returns
- * STANDBY_UNKNOWN if no leader answered. Returns STANDBY_NONE if the node is already a voter or is
- * not a member; the leader's reply to the promotion distinguishes these two cases. */
+ * STANDBY_NO_LEADER if no leader answered. Returns NOT_A_STANDBY if the node is already a voter or
+ * is not a member; the leader's reply to the promotion distinguishes these two cases. */
 static enum standby classify_standby(const struct nodes *nodes, uint64_t id, uint64_t *lag)
 {
     const hf_status *leader = nodes_leader(nodes);
     if (leader == NULL) {
-        return STANDBY_UNKNOWN;
+        return STANDBY_NO_LEADER;
     }
     const hf_member *member = member_of(leader, id);
     if (member == NULL || member->role == HF_ROLE_VOTER) {
-        return STANDBY_NONE;
+        return NOT_A_STANDBY;
     }
     *lag = leader->last_index > member->match_index ? leader->last_index - member->match_index : 0;
     if (!member->heard || !member->connected) {
-        return STANDBY_SILENT;
+        return STANDBY_NO_CONTACT;
     }
     /* If the leader's log no longer has the missing entries, the standby needs a whole snapshot,
      * however small its lag is. */
@@ -189,7 +195,7 @@ static enum standby classify_standby(const struct nodes *nodes, uint64_t id, uin
     return is_close ? STANDBY_READY : STANDBY_BEHIND;
 }
 
-struct applying {
+struct apply_progress {
     uint64_t goal; /* the commit index at the previous poll; 0 before the first poll */
     /* The entries up to `goal` that the standby had not applied when it last answered. */
     uint64_t unapplied;
@@ -199,23 +205,25 @@ struct applying {
  * than it applies them. A node that became the leader with such a backlog could not answer requests
  * until the backlog was applied. Only the standby itself reports its applied index, so the result
  * is false if the standby has never answered. */
-static bool is_still_applying(struct applying *applying, const struct nodes *nodes, uint64_t id)
+static bool is_still_applying(struct apply_progress *apply_progress, const struct nodes *nodes,
+                              uint64_t id)
 {
-    const hf_status *own = nodes_status_of(nodes, id);
+    const hf_status *standby_status = nodes_status_of(nodes, id);
     uint64_t committed = nodes_leader(nodes)->commit_index;
-    uint64_t goal = applying->goal != 0 ? applying->goal : committed;
-    if (own != NULL) {
-        applying->unapplied = goal > own->applied_index ? goal - own->applied_index : 0;
+    uint64_t goal = apply_progress->goal != 0 ? apply_progress->goal : committed;
+    if (standby_status != NULL) {
+        apply_progress->unapplied =
+            goal > standby_status->applied_index ? goal - standby_status->applied_index : 0;
     }
-    applying->goal = committed;
-    return applying->unapplied > MAX_UNAPPLIED_ENTRIES;
+    apply_progress->goal = committed;
+    return apply_progress->unapplied > MAX_UNAPPLIED_ENTRIES;
 }
 
 static void report_not_ready(struct cli *cli, uint64_t id, enum standby standby, uint64_t lag)
 {
     char entries[READABLE_BYTES];
     switch (standby) {
-    case STANDBY_SILENT:
+    case STANDBY_NO_CONTACT:
         cli_fail(cli, EXIT_CODE_REFUSED,
                  "node %" PRIu64 " has not contacted the leader; check that it is running at the "
                  "peer address it was added with",
@@ -227,9 +235,9 @@ static void report_not_ready(struct cli *cli, uint64_t id, enum standby standby,
             "node %" PRIu64 " is still %s %s behind; try again later, or use a longer --timeout",
             id, readable_number((int64_t)lag, entries), readable_plural(lag, "entry", "entries"));
         break;
-    case STANDBY_UNKNOWN:
+    case STANDBY_NO_LEADER:
     case STANDBY_READY:
-    case STANDBY_NONE:
+    case NOT_A_STANDBY:
         cli_fail(cli, EXIT_CODE_UNREACHED, "cannot reach a leader; see: holdfast cluster status");
         break;
     }
@@ -238,13 +246,13 @@ static void report_not_ready(struct cli *cli, uint64_t id, enum standby standby,
 /* Prints what the command is waiting for, because the wait can last for the whole --timeout. */
 static void report_waiting(uint64_t id, enum standby standby)
 {
-    if (standby == STANDBY_SILENT) {
+    if (standby == STANDBY_NO_CONTACT) {
         fprintf(stderr,
                 "holdfast cluster promote: waiting for node %" PRIu64
                 " to contact the leader; check that it is running at the peer address it was added "
                 "with\n",
                 id);
-    } else if (standby == STANDBY_UNKNOWN) {
+    } else if (standby == STANDBY_NO_LEADER) {
         fputs("holdfast cluster promote: waiting for a leader; see: holdfast cluster status\n",
               stderr);
     }
@@ -262,7 +270,7 @@ void members_pause(void)
 static bool wait_until_caught_up(struct cli *cli, uint64_t id, uint64_t end_ms, bool *is_standby)
 {
     uint64_t lag = 0;
-    struct applying applying = {0};
+    struct apply_progress apply_progress = {0};
     unsigned unanswered = 0;
     for (unsigned polls = 1;; polls++) {
         struct nodes nodes;
@@ -271,11 +279,11 @@ static bool wait_until_caught_up(struct cli *cli, uint64_t id, uint64_t end_ms, 
         }
         enum standby standby = classify_standby(&nodes, id, &lag);
         bool has_answered = nodes_status_of(&nodes, id) != NULL;
-        bool is_remote = standby != STANDBY_NONE && nodes_is_remote(&nodes, id);
+        bool is_remote = standby != NOT_A_STANDBY && nodes_is_remote(&nodes, id);
         if ((standby == STANDBY_READY || standby == STANDBY_BEHIND) &&
-            is_still_applying(&applying, &nodes, id)) {
+            is_still_applying(&apply_progress, &nodes, id)) {
             standby = STANDBY_BEHIND;
-            lag = applying.unapplied > lag ? applying.unapplied : lag;
+            lag = apply_progress.unapplied > lag ? apply_progress.unapplied : lag;
         }
         nodes_free(&nodes);
         if (is_remote) {
@@ -291,7 +299,7 @@ static bool wait_until_caught_up(struct cli *cli, uint64_t id, uint64_t end_ms, 
             members_pause();
             continue;
         }
-        if (standby == STANDBY_READY || standby == STANDBY_NONE) {
+        if (standby == STANDBY_READY || standby == NOT_A_STANDBY) {
             progress_clear();
             *is_standby = standby == STANDBY_READY;
             return true;
@@ -306,7 +314,7 @@ static bool wait_until_caught_up(struct cli *cli, uint64_t id, uint64_t end_ms, 
             progress_line("node %" PRIu64 " is %s %s behind", id,
                           readable_number((int64_t)lag, entries),
                           readable_plural(lag, "entry", "entries"));
-        } else if (polls == QUIET_POLLS) {
+        } else if (polls == POLLS_BEFORE_NOTICE) {
             report_waiting(id, standby);
         }
         members_pause();
@@ -329,7 +337,7 @@ static bool promote(struct cli *cli, uint64_t id, bool may_retry)
         members_print_json(membership);
     } else {
         printf("node %" PRIu64 " is%s a voter (voters: %zu)\n", id,
-               membership->unchanged ? " already" : "", voters_of(membership));
+               membership->unchanged ? " already" : "", count_voters(membership));
     }
     hf_free(membership);
     return true;
@@ -341,7 +349,7 @@ void members_promote(struct cli *cli, uint64_t id)
     bool is_standby;
     for (unsigned refusals = 0; wait_until_caught_up(cli, id, end_ms, &is_standby); refusals++) {
         bool may_retry =
-            is_standby && refusals < PROMOTION_REFUSALS && now_ms() + POLL_INTERVAL_MS <= end_ms;
+            is_standby && refusals < PROMOTION_RETRIES && now_ms() + POLL_INTERVAL_MS <= end_ms;
         if (promote(cli, id, may_retry)) {
             return;
         }
@@ -445,10 +453,10 @@ static bool transfer_leadership_from(struct cli *cli, uint64_t id)
         return false;
     }
     const hf_status *leader = nodes_leader(&nodes);
-    bool leads = leader != NULL && leader->node_id == id;
-    uint64_t to = leads ? nodes_best_voter(&nodes, leader) : 0;
+    bool is_leader = leader != NULL && leader->node_id == id;
+    uint64_t to = is_leader ? nodes_best_voter(&nodes, leader) : 0;
     nodes_free(&nodes);
-    if (!leads) {
+    if (!is_leader) {
         return true;
     }
     hf_leadership *leadership;
@@ -470,7 +478,7 @@ static void print_removed(struct cli *cli, const hf_membership *membership, uint
     } else if (membership->unchanged) {
         printf("node %" PRIu64 " is not a member\n", id);
     } else {
-        size_t voters = voters_of(membership);
+        size_t voters = count_voters(membership);
         printf("node %" PRIu64 " was removed; %zu %s left. Stop it if it is still running. A "
                "replacement node needs a new id.\n",
                id, voters, readable_plural(voters, "voter is", "voters are"));
@@ -485,17 +493,17 @@ static void remove_node(struct cli *cli, uint64_t id)
         hf_membership *membership;
         hf_verdict verdict = CLI_CALL(cli, hf_remove_server(cli->client, id, NULL, &membership));
         struct nodes nodes = {0};
-        bool leads = verdict == HF_REFUSED && attempt < REMOVAL_ATTEMPTS &&
-                     poll_nodes(cli, &nodes) && nodes_leader(&nodes) != NULL &&
-                     nodes_leader(&nodes)->node_id == id;
+        bool is_leader = verdict == HF_REFUSED && attempt < REMOVAL_ATTEMPTS &&
+                         poll_nodes(cli, &nodes) && nodes_leader(&nodes) != NULL &&
+                         nodes_leader(&nodes)->node_id == id;
         nodes_free(&nodes);
         if (verdict == HF_OK) {
             print_removed(cli, membership, id);
-        } else if (!leads) {
+        } else if (!is_leader) {
             members_fail(cli, verdict, membership->message);
         }
         hf_free(membership);
-        if (!leads) {
+        if (!is_leader) {
             return;
         }
     }

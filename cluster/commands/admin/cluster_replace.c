@@ -19,7 +19,7 @@
 /* Long enough for an election, if the lost node was the leader. */
 #define LEADER_WAIT_MS 15000
 /* A member counts as running if it has contacted the leader within this time. */
-#define RUNNING_MS 5000
+#define RECENT_CONTACT_MS 5000
 
 /* ---- the cluster ---- */
 
@@ -30,11 +30,11 @@ static const hf_status *find_leader(struct cli *cli, const struct endpoints *end
 {
     int64_t wait_ms = cli->timeout_ms < LEADER_WAIT_MS ? cli->timeout_ms : LEADER_WAIT_MS;
     uint64_t end_ns = clock_now_ns() + (uint64_t)wait_ms * 1000000;
-    nodes_ask(nodes, cli->client, endpoints, ENROLL_ASK_MS);
+    nodes_ask(nodes, cli->client, endpoints, ENROLL_QUERY_TIMEOUT_MS);
     while (nodes_leader(nodes) == NULL && clock_now_ns() < end_ns) {
         members_pause();
         nodes_free(nodes);
-        nodes_ask(nodes, cli->client, endpoints, ENROLL_ASK_MS);
+        nodes_ask(nodes, cli->client, endpoints, ENROLL_QUERY_TIMEOUT_MS);
     }
     if (nodes_leader(nodes) != NULL) {
         return nodes_leader(nodes);
@@ -105,7 +105,7 @@ static bool is_added(const hf_enrollment *answer, const hf_status *leader)
     return member != NULL && strcmp(member->peer_address, answer->peer_address) == 0;
 }
 
-static bool check_waiting(struct cli *cli, const struct surveyed *node)
+static bool check_node_is_empty(struct cli *cli, const struct surveyed *node)
 {
     const hf_enrollment *answer = node->answer;
     if (answer->verdict != HF_OK) {
@@ -143,7 +143,7 @@ static void add_empty(struct cli *cli, const hf_status *leader, struct surveyed 
     hf_enrollment_plan plan = HF_ENROLLMENT_PLAN;
     plan.cluster_id = leader->cluster_id;
     plan.node_id = id;
-    if (!check_waiting(cli, node) || !check_address_free(cli, node, leader, 0)) {
+    if (!check_node_is_empty(cli, node) || !check_address_free(cli, node, leader, 0)) {
         return;
     }
     if (strcmp(node->answer->peer_address, peer_address) != 0) {
@@ -191,7 +191,8 @@ struct replacement {
     const hf_member *old;
 };
 
-static bool resumes(const struct replacement *replacement, const hf_enrollment *answer)
+static bool is_interrupted_replacement(const struct replacement *replacement,
+                                       const hf_enrollment *answer)
 {
     return is_prepared_for(answer, replacement->leader) &&
            answer->replaces_node_id == replacement->id;
@@ -204,7 +205,7 @@ static bool is_replacement(const struct replacement *replacement, const struct s
     if (answer->verdict != HF_OK || answer->state == HF_ENROLLMENT_MEMBER) {
         return false;
     }
-    return resumes(replacement, answer) ||
+    return is_interrupted_replacement(replacement, answer) ||
            (old != NULL && (replacement->endpoint != NULL ||
                             strcmp(answer->peer_address, old->peer_address) == 0 ||
                             strcmp(node->endpoint, old->client_address) == 0));
@@ -254,7 +255,7 @@ static struct surveyed *find_empty(struct cli *cli, const struct replacement *re
             return &survey->nodes[i];
         }
     }
-    if (replacement->endpoint == NULL || check_waiting(cli, &survey->nodes[0])) {
+    if (replacement->endpoint == NULL || check_node_is_empty(cli, &survey->nodes[0])) {
         fail_not_found(cli, replacement, survey);
     }
     return NULL;
@@ -263,7 +264,8 @@ static struct surveyed *find_empty(struct cli *cli, const struct replacement *re
 static bool check_old_is_down(struct cli *cli, const struct replacement *replacement)
 {
     const hf_member *old = replacement->old;
-    return old == NULL || !old->connected || !old->heard || old->last_contact_ms >= RUNNING_MS ||
+    return old == NULL || !old->connected || !old->heard ||
+           old->last_contact_ms >= RECENT_CONTACT_MS ||
            cli_fail(cli, EXIT_CODE_REFUSED,
                     "node %" PRIu64 " is running with its data; stop it before you replace it",
                     replacement->id);

@@ -26,7 +26,7 @@ static void print_snapshot(const struct cli *cli, const char *endpoint, const hf
     }
 }
 
-static void take_all(struct cli *cli, const struct endpoints *endpoints)
+static void snapshot_all(struct cli *cli, const struct endpoints *endpoints)
 {
     struct table table;
     size_t taken = 0;
@@ -56,7 +56,7 @@ static void run_snapshot(struct cli *cli)
         return;
     }
     if (cli_open(cli)) {
-        take_all(cli, &endpoints);
+        snapshot_all(cli, &endpoints);
     }
     endpoints_free(&endpoints);
 }

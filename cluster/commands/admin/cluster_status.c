@@ -80,20 +80,22 @@ static void report_unreachable(struct cli *cli, const struct nodes *nodes,
     const hf_status *leader = nodes_leader(nodes);
     const hf_member *member =
         leader != NULL && answer->node_id != 0 ? member_of(leader, answer->node_id) : NULL;
-    char who[LIMIT_ADDRESS_BYTES + 32];
-    char seen[64] = "";
+    char node_name[LIMIT_ADDRESS_BYTES + 32];
+    char last_contact[64] = "";
     if (answer->node_id != 0) {
-        snprintf(who, sizeof who, "node %" PRIu64 " (%s)", answer->node_id, answer->endpoint);
+        snprintf(node_name, sizeof node_name, "node %" PRIu64 " (%s)", answer->node_id,
+                 answer->endpoint);
     } else {
-        snprintf(who, sizeof who, "%s", answer->endpoint);
+        snprintf(node_name, sizeof node_name, "%s", answer->endpoint);
     }
     if (member != NULL && member->heard) {
-        snprintf(seen, sizeof seen, "; last contact with the leader %" PRIu64 ".%" PRIu64 " s ago",
+        snprintf(last_contact, sizeof last_contact,
+                 "; last contact with the leader %" PRIu64 ".%" PRIu64 " s ago",
                  member->last_contact_ms / 1000, member->last_contact_ms / 100 % 10);
     } else if (member != NULL) {
-        snprintf(seen, sizeof seen, "; it has not contacted the leader");
+        snprintf(last_contact, sizeof last_contact, "; it has not contacted the leader");
     }
-    cli_fail_node(cli, who, answer->status->verdict, answer->status->message, seen);
+    cli_fail_node(cli, node_name, answer->status->verdict, answer->status->message, last_contact);
 }
 
 /* Reports a member that could not be queried because its client address is unknown. */
@@ -101,19 +103,19 @@ static void report_unknown_address(struct cli *cli, const struct nodes *nodes, u
 {
     const hf_status *leader = nodes_leader(nodes);
     const hf_member *member = leader != NULL ? member_of(leader, node_id) : NULL;
-    bool is_unheard = member != NULL && !member->heard;
+    bool has_no_contact = member != NULL && !member->heard;
     cli_fail(cli, EXIT_CODE_UNREACHED, "cannot query node %" PRIu64 ": %s", node_id,
-             is_unheard ? "it has not contacted the cluster yet; check that it is running"
-                        : "its client address is unknown");
+             has_no_contact ? "it has not contacted the cluster yet; check that it is running"
+                            : "its client address is unknown");
 }
 
 /* Prints "<before>node <id><after>: <text>" to standard error, unless `text` is empty. */
-static void warn(const struct node_answer *answer, const char *before, const char *behind,
+static void warn(const struct node_answer *answer, const char *before, const char *after,
                  const char *text)
 {
     struct buffer line = {0};
     if (text[0] != '\0') {
-        buffer_printf(&line, "%snode %" PRIu64 "%s: ", before, answer->node_id, behind);
+        buffer_printf(&line, "%snode %" PRIu64 "%s: ", before, answer->node_id, after);
         append_printable(&line, bytes_of_string(text));
         fprintf(stderr, "%.*s\n", (int)line.len, (const char *)line.data);
     }
@@ -124,7 +126,7 @@ static void warn(const struct node_answer *answer, const char *before, const cha
  * once. */
 static void report_read_only(const struct nodes *nodes)
 {
-    const hf_status *authority = nodes_authority(nodes);
+    const hf_status *authority = nodes_most_current(nodes);
     struct buffer line = {0};
     if (authority->read_only[0] != '\0') {
         append_printable(&line, bytes_of_string(authority->read_only));
@@ -170,7 +172,7 @@ static void report_node_problems(struct cli *cli, const struct nodes *nodes)
  * promoted. */
 static void warn_of_even_voters(const struct nodes *nodes)
 {
-    const hf_status *authority = nodes_authority(nodes);
+    const hf_status *authority = nodes_most_current(nodes);
     size_t voters = 0;
     uint64_t standby = 0;
     for (size_t i = 0; i < authority->member_count; i++) {
@@ -211,27 +213,27 @@ static void suggest_upgrade(const struct nodes *nodes)
 
 static void print_status(struct cli *cli, const struct endpoints *endpoints, struct nodes *nodes)
 {
-    nodes_find_waiting(nodes, cli->client, (uint32_t)cli->timeout_ms);
-    bool any = nodes_authority(nodes) != NULL;
-    bool any_waits = false;
+    nodes_mark_waiting_to_join(nodes, cli->client, (uint32_t)cli->timeout_ms);
+    bool any_answered = nodes_most_current(nodes) != NULL;
+    bool any_waiting_to_join = false;
     for (size_t i = 0; i < nodes->count; i++) {
-        any_waits |= nodes->items[i].is_waiting;
+        any_waiting_to_join |= nodes->items[i].is_waiting;
     }
     if (cli->output == OUTPUT_JSON) {
         print_json(nodes);
-    } else if (any) {
+    } else if (any_answered) {
         print_headline(nodes);
         status_table_print(nodes);
     }
     stdout_flush();
     report_node_problems(cli, nodes);
-    if (any) {
+    if (any_answered) {
         report_read_only(nodes);
         (void)split_brain_print(nodes, "warning: ");
         warn_of_even_voters(nodes);
         suggest_upgrade(nodes);
         cli->exit_code = cli->exit_code == EXIT_CODE_UNREACHED ? EXIT_CODE_DONE : cli->exit_code;
-    } else if (cli->exit_code == EXIT_CODE_UNREACHED && !any_waits) {
+    } else if (cli->exit_code == EXIT_CODE_UNREACHED && !any_waiting_to_join) {
         cli_fail_all_nodes(cli, endpoints);
     }
 }

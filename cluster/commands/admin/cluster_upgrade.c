@@ -27,14 +27,14 @@ static void print_upgrade(const struct cli *cli, const hf_upgrade *upgrade)
     table_end(&table);
 }
 
-static int64_t to;
+static int64_t target_version;
 
 static void run_upgrade(struct cli *cli)
 {
     if (cli_connect(cli)) {
         hf_upgrade *upgrade;
-        hf_verdict verdict =
-            CLI_CALL(cli, hf_raise_ledger_version(cli->client, (uint32_t)to, NULL, &upgrade));
+        hf_verdict verdict = CLI_CALL(
+            cli, hf_raise_ledger_version(cli->client, (uint32_t)target_version, NULL, &upgrade));
         if (verdict == HF_OK) {
             print_upgrade(cli, upgrade);
         } else if (verdict == HF_OUTCOME_UNKNOWN) {
@@ -58,7 +58,7 @@ const struct subcommand cluster_upgrade_subcommand = {
         "those members are listed. A new cluster starts at the newest version automatically.",
     .examples = "holdfast cluster upgrade\n",
     .options =
-        OPTIONS(NUMBER_OPTION("to", &to, "N", 1, UINT16_MAX,
+        OPTIONS(NUMBER_OPTION("to", &target_version, "N", 1, UINT16_MAX,
                               "Upgrade to this version instead of the newest supported one")),
     .run = run_upgrade,
 };

@@ -49,7 +49,7 @@
 /* A node may notice that a call has timed out this much earlier or later than the client does. */
 #define DEADLINE_SLACK_MS 2000
 
-struct asked_node {
+struct verified_node {
     struct verify_run *run;
     uint64_t id;
     const char *endpoint; /* "" if unknown */
@@ -63,7 +63,7 @@ struct asked_node {
 struct verify_run {
     struct cli *cli;
     struct nodes known; /* the status of every node that was discovered */
-    struct asked_node nodes[LIMIT_NODES];
+    struct verified_node nodes[LIMIT_NODES];
     size_t count;
     const char *leader; /* the leader's endpoint; "" if there is no known leader */
     uint64_t at_index;  /* the target index; 0 to verify each node at its current index */
@@ -102,7 +102,7 @@ static bool find_members(struct verify_run *run, const struct endpoints *endpoin
     if (!report_unreachable_endpoints(run)) {
         return run->cli->exit_code != EXIT_CODE_USAGE && cli_fail_all_nodes(run->cli, endpoints);
     }
-    const hf_status *authority = nodes_authority(&run->known);
+    const hf_status *authority = nodes_most_current(&run->known);
     const hf_status *leader = nodes_leader(&run->known);
     if (is_non_member(authority)) {
         struct buffer line = {0};
@@ -115,7 +115,7 @@ static bool find_members(struct verify_run *run, const struct endpoints *endpoin
     run->leader = leader != NULL ? nodes_endpoint_of(&run->known, leader->node_id) : "";
     for (size_t i = 0; i < authority->member_count && i < LIMIT_NODES; i++) {
         uint64_t id = authority->members[i].node_id;
-        run->nodes[run->count++] = (struct asked_node){
+        run->nodes[run->count++] = (struct verified_node){
             .run = run, .id = id, .endpoint = nodes_endpoint_of(&run->known, id)};
     }
     return true;
@@ -157,7 +157,7 @@ static void choose_index(struct verify_run *run, unsigned attempt)
 
 /* Makes one verification call and stores the reply in `node`. Returns true if the call reached its
  * deadline without a result. */
-static bool call_times_out(struct asked_node *node)
+static bool verify_until_deadline(struct verified_node *node)
 {
     const struct cli *cli = node->run->cli;
     uint64_t begun_ns = clock_now_ns();
@@ -170,7 +170,7 @@ static bool call_times_out(struct asked_node *node)
 }
 
 /* Waits until the node has dropped the previous call, and checks that it still responds. */
-static bool can_ask_again(const struct asked_node *node)
+static bool can_ask_again(const struct verified_node *node)
 {
     const struct cli *cli = node->run->cli;
     const struct timespec slack = {.tv_sec = DEADLINE_SLACK_MS / 1000};
@@ -182,15 +182,15 @@ static bool can_ask_again(const struct asked_node *node)
     return responds;
 }
 
-static void ask(void *item)
+static void verify_node(void *item)
 {
-    struct asked_node *node = item;
+    struct verified_node *node = item;
     unsigned calls_left = node->run->cli->timeout_given ? 1 : MAX_CALLS;
-    bool asks = node->endpoint[0] != '\0';
+    bool should_call = node->endpoint[0] != '\0';
     node->was_resumed = false;
-    while (asks) {
-        asks = call_times_out(node) && --calls_left > 0 && can_ask_again(node);
-        node->was_resumed = node->was_resumed || asks;
+    while (should_call) {
+        should_call = verify_until_deadline(node) && --calls_left > 0 && can_ask_again(node);
+        node->was_resumed = node->was_resumed || should_call;
     }
     node->run->ticker.done++;
 }
@@ -199,7 +199,7 @@ static void ask(void *item)
  * INVALID_ARGUMENT, which has no other cause because the index is the only argument. That reply is
  * ignored for a resumed call. Older releases cannot resume a verification and always reply
  * INVALID_ARGUMENT, so a retry at a later index would not help. */
-static bool some_have_passed(const struct verify_run *run)
+static bool any_is_past_target(const struct verify_run *run)
 {
     for (size_t i = 0; i < run->count; i++) {
         if (run->nodes[i].answer != NULL && run->nodes[i].verdict == HF_INVALID_ARGUMENT &&
@@ -212,20 +212,20 @@ static bool some_have_passed(const struct verify_run *run)
 
 /* ---- evaluating the results ---- */
 
-static bool has_answered(const struct asked_node *node)
+static bool has_answered(const struct verified_node *node)
 {
     return node->answer != NULL && node->verdict == HF_OK;
 }
 
 /* Returns true if the node's answer includes a digest and record counts. A node that is too damaged
  * to read its records answers only with violations. */
-static bool has_read_records(const struct asked_node *node)
+static bool has_read_records(const struct verified_node *node)
 {
     return has_answered(node) &&
            (node->answer->applied_index != 0 || node->answer->violation_count == 0);
 }
 
-static bool fail_node(struct asked_node *node, const char *what, const char *detail)
+static bool fail_node(struct verified_node *node, const char *what, const char *detail)
 {
     node->is_wrong = true;
     return cli_fail(node->run->cli, EXIT_CODE_REFUSED, "node %" PRIu64 " (%s): %s%s", node->id,
@@ -234,7 +234,7 @@ static bool fail_node(struct asked_node *node, const char *what, const char *det
 
 /* Reports the problems of a single node: its violations, and a stored digest that does not match
  * its records. */
-static void check_node(struct asked_node *node)
+static void report_node_findings(struct verified_node *node)
 {
     const hf_verification *found = node->answer;
     char detail[200];
@@ -255,13 +255,13 @@ static void check_node(struct asked_node *node)
     }
 }
 
-static bool are_comparable(const struct asked_node *a, const struct asked_node *b)
+static bool are_comparable(const struct verified_node *a, const struct verified_node *b)
 {
     return has_read_records(a) && has_read_records(b) &&
            a->answer->applied_index == b->answer->applied_index;
 }
 
-static bool are_equal(const struct asked_node *a, const struct asked_node *b)
+static bool are_equal(const struct verified_node *a, const struct verified_node *b)
 {
     return strcmp(a->answer->recomputed_digest, b->answer->recomputed_digest) == 0;
 }
@@ -269,10 +269,10 @@ static bool are_equal(const struct asked_node *a, const struct asked_node *b)
 /* Returns true if any node failed verification or differs from another. The command must not retry
  * in that case: a new attempt would overwrite these answers, and the node may have repaired itself
  * by then. */
-static bool has_findings(const struct verify_run *run)
+static bool has_failures(const struct verify_run *run)
 {
     for (size_t i = 0; i < run->count; i++) {
-        const struct asked_node *node = &run->nodes[i];
+        const struct verified_node *node = &run->nodes[i];
         if (has_answered(node) && !node->answer->sound) {
             return true;
         }
@@ -287,8 +287,8 @@ static bool has_findings(const struct verify_run *run)
 
 /* Counts the nodes that were verified at the same index as `node`, and how many of those have the
  * same digest. Both counts include `node`. */
-static void count_alike(const struct verify_run *run, const struct asked_node *node,
-                        size_t *comparable, size_t *equal)
+static void count_matching_digests(const struct verify_run *run, const struct verified_node *node,
+                                   size_t *comparable, size_t *equal)
 {
     *comparable = 0;
     *equal = 0;
@@ -300,7 +300,7 @@ static void count_alike(const struct verify_run *run, const struct asked_node *n
     }
 }
 
-static void report_difference(struct asked_node *node, const struct asked_node *other,
+static void report_difference(struct verified_node *node, const struct verified_node *other,
                               bool is_majority)
 {
     const hf_verification *a = node->answer;
@@ -320,10 +320,11 @@ static void report_difference(struct asked_node *node, const struct asked_node *
 
 /* Among the nodes with the same index as `node` but a different digest, returns one that has the
  * most common digest. Stores the number of nodes with that digest in `*group_size`. */
-static const struct asked_node *find_other(const struct verify_run *run,
-                                           const struct asked_node *node, size_t *group_size)
+static const struct verified_node *find_largest_other_group(const struct verify_run *run,
+                                                            const struct verified_node *node,
+                                                            size_t *group_size)
 {
-    const struct asked_node *other = NULL;
+    const struct verified_node *other = NULL;
     *group_size = 0;
     for (size_t i = 0; i < run->count; i++) {
         size_t comparable;
@@ -331,7 +332,7 @@ static const struct asked_node *find_other(const struct verify_run *run,
         if (!are_comparable(node, &run->nodes[i]) || are_equal(node, &run->nodes[i])) {
             continue;
         }
-        count_alike(run, &run->nodes[i], &comparable, &equal);
+        count_matching_digests(run, &run->nodes[i], &comparable, &equal);
         if (equal > *group_size) {
             *group_size = equal;
             other = &run->nodes[i];
@@ -342,20 +343,20 @@ static const struct asked_node *find_other(const struct verify_run *run,
 
 /* Checks that nodes at the same index have the same digest. Reports each node that differs from the
  * majority. If no digest has a majority, reports all of these nodes. */
-static void compare(struct verify_run *run)
+static void compare_digests(struct verify_run *run)
 {
     for (size_t i = 0; i < run->count; i++) {
-        struct asked_node *node = &run->nodes[i];
+        struct verified_node *node = &run->nodes[i];
         size_t comparable;
         size_t equal;
         size_t group_size;
         if (!has_read_records(node)) {
             continue;
         }
-        count_alike(run, node, &comparable, &equal);
+        count_matching_digests(run, node, &comparable, &equal);
         node->is_checked = comparable > 1 || run->count == 1;
         if (equal * 2 <= comparable) {
-            const struct asked_node *other = find_other(run, node, &group_size);
+            const struct verified_node *other = find_largest_other_group(run, node, &group_size);
             assert(other != NULL); /* because equal < comparable */
             report_difference(node, other, group_size * 2 > comparable);
         }
@@ -364,7 +365,7 @@ static void compare(struct verify_run *run)
 
 /* ---- output ---- */
 
-static const char *reason_of(const struct asked_node *node)
+static const char *reason_of(const struct verified_node *node)
 {
     if (node->endpoint[0] == '\0') {
         return "it has not contacted the cluster yet, so its client address is unknown; check that "
@@ -373,7 +374,7 @@ static const char *reason_of(const struct asked_node *node)
     return node->answer->message;
 }
 
-static void report_no_answer(struct asked_node *node)
+static void report_no_answer(struct verified_node *node)
 {
     const char *reason = reason_of(node);
     const char *cause = reason;
@@ -389,7 +390,7 @@ static void print_rows(struct verify_run *run)
     struct table table;
     table_begin(&table, stdout, headings);
     for (size_t i = 0; i < run->count; i++) {
-        const struct asked_node *node = &run->nodes[i];
+        const struct verified_node *node = &run->nodes[i];
         if (run->cli->output == OUTPUT_JSON) {
             PRINT_JSON(render_verification, node->id, node->endpoint, node->answer,
                        has_answered(node) ? NULL : reason_of(node));
@@ -411,33 +412,34 @@ static void print_rows(struct verify_run *run)
 }
 
 static void list_ids(struct json *json, const char *key, const struct verify_run *run,
-                     bool (*belongs)(const struct asked_node *node))
+                     bool (*matches)(const struct verified_node *node))
 {
     json_key(json, key);
     json_array_begin(json);
     for (size_t i = 0; i < run->count; i++) {
-        if (belongs(&run->nodes[i])) {
+        if (matches(&run->nodes[i])) {
             json_put_uint(json, run->nodes[i].id);
         }
     }
     json_array_end(json);
 }
 
-static bool is_wrong(const struct asked_node *node)
+static bool is_wrong(const struct verified_node *node)
 {
     return node->is_wrong;
 }
 
-static bool is_unchecked(const struct asked_node *node)
+static bool is_unchecked(const struct verified_node *node)
 {
     return !node->is_checked && !node->is_wrong;
 }
 
-static size_t count_of(const struct verify_run *run, bool (*belongs)(const struct asked_node *node))
+static size_t count_of(const struct verify_run *run,
+                       bool (*matches)(const struct verified_node *node))
 {
     size_t count = 0;
     for (size_t i = 0; i < run->count; i++) {
-        count += belongs(&run->nodes[i]);
+        count += matches(&run->nodes[i]);
     }
     return count;
 }
@@ -491,12 +493,12 @@ static void report_results(struct verify_run *run)
     stdout_flush();
     for (size_t i = 0; i < run->count; i++) {
         if (has_answered(&run->nodes[i])) {
-            check_node(&run->nodes[i]);
+            report_node_findings(&run->nodes[i]);
         } else {
             report_no_answer(&run->nodes[i]);
         }
     }
-    compare(run);
+    compare_digests(run);
     if (run->at_index == 0) {
         fprintf(stderr, "holdfast cluster verify: no leader is known, so each node was checked at "
                         "its current log index; only nodes at the same index were compared\n");
@@ -516,8 +518,8 @@ static void verify_all(struct cli *cli, const struct endpoints *endpoints)
         do {
             run->ticker.done = 0;
             choose_index(run, attempt++);
-            nodes_ask_each(ask, run->nodes, run->count, sizeof run->nodes[0]);
-        } while (attempt < ATTEMPTS && some_have_passed(run) && !has_findings(run));
+            run_in_parallel(verify_node, run->nodes, run->count, sizeof run->nodes[0]);
+        } while (attempt < ATTEMPTS && any_is_past_target(run) && !has_failures(run));
         ticker_end(&run->ticker);
         report_results(run);
     }

@@ -8,7 +8,7 @@
 
 /* The timeout of a prepare or commit call. Both sync files, and a commit also creates a
  * database. */
-#define CHANGE_MS 60000
+#define CHANGE_TIMEOUT_MS 60000
 
 void survey_add(struct survey *survey, const char *endpoint)
 {
@@ -25,7 +25,7 @@ void survey_add(struct survey *survey, const char *endpoint)
 static void ask(void *item)
 {
     struct surveyed *node = item;
-    const hf_call_options options = {.timeout_ms = ENROLL_ASK_MS};
+    const hf_call_options options = {.timeout_ms = ENROLL_QUERY_TIMEOUT_MS};
     hf_verdict verdict = hf_get_enrollment(node->client, node->endpoint, &options, &node->answer);
     (void)verdict; /* the verdict is also stored in node->answer */
 }
@@ -35,7 +35,7 @@ void survey_ask(struct survey *survey, const struct cli *cli)
     for (size_t i = 0; i < survey->count; i++) {
         survey->nodes[i].client = cli->client;
     }
-    nodes_ask_each(ask, survey->nodes, survey->count, sizeof survey->nodes[0]);
+    run_in_parallel(ask, survey->nodes, survey->count, sizeof survey->nodes[0]);
 }
 
 void survey_free(struct survey *survey)
@@ -62,7 +62,7 @@ static bool fail_change(struct cli *cli, const char *endpoint, const hf_enrollme
 
 bool enroll_prepare(struct cli *cli, struct surveyed *node, const hf_enrollment_plan *plan)
 {
-    const hf_call_options options = {.timeout_ms = CHANGE_MS};
+    const hf_call_options options = {.timeout_ms = CHANGE_TIMEOUT_MS};
     hf_enrollment *answer;
     hf_verdict verdict =
         hf_prepare_enrollment(cli->client, node->endpoint, plan, &options, &answer);
@@ -73,7 +73,7 @@ bool enroll_prepare(struct cli *cli, struct surveyed *node, const hf_enrollment_
 
 bool enroll_commit(struct cli *cli, const struct surveyed *node)
 {
-    const hf_call_options options = {.timeout_ms = CHANGE_MS};
+    const hf_call_options options = {.timeout_ms = CHANGE_TIMEOUT_MS};
     hf_enrollment *answer;
     bool committed = hf_commit_enrollment(cli->client, node->endpoint, node->answer->cluster_id,
                                           node->answer->node_id, &options, &answer) == HF_OK ||

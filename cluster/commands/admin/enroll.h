@@ -11,7 +11,7 @@
 #include "every_node.h"
 
 /* The timeout of a request for a node's status or enrollment state. */
-#define ENROLL_ASK_MS 5000
+#define ENROLL_QUERY_TIMEOUT_MS 5000
 
 struct surveyed {
     hf_client *client;

@@ -19,14 +19,14 @@ struct parallel_call {
     bool has_thread;
 };
 
-static void *run(void *argument)
+static void *run_call(void *argument)
 {
     struct parallel_call *parallel_call = argument;
     parallel_call->ask(parallel_call->item);
     return NULL;
 }
 
-void nodes_ask_each(void (*ask)(void *item), void *items, size_t count, size_t item_bytes)
+void run_in_parallel(void (*ask)(void *item), void *items, size_t count, size_t item_bytes)
 {
     struct parallel_call calls[NODES_MAX];
     assert(count <= NODES_MAX);
@@ -34,14 +34,14 @@ void nodes_ask_each(void (*ask)(void *item), void *items, size_t count, size_t i
         struct parallel_call *parallel_call = &calls[i];
         *parallel_call = (struct parallel_call){.ask = ask, .item = (char *)items + i * item_bytes};
         parallel_call->has_thread =
-            pthread_create(&parallel_call->thread, NULL, run, parallel_call) == 0;
+            pthread_create(&parallel_call->thread, NULL, run_call, parallel_call) == 0;
     }
     for (size_t i = 0; i < count; i++) {
         if (calls[i].has_thread) {
             int rc = pthread_join(calls[i].thread, NULL);
             assert(rc == 0); /* the thread is joinable, and is joined only once */
         } else {
-            run(&calls[i]);
+            run_call(&calls[i]);
         }
     }
 }
@@ -76,7 +76,7 @@ static void ask_from(struct nodes *nodes, size_t first, hf_client *client, uint3
             queries[count++] = (struct node_query){client, &nodes->items[i], timeout_ms};
         }
     }
-    nodes_ask_each(ask_status, queries, count, sizeof queries[0]);
+    run_in_parallel(ask_status, queries, count, sizeof queries[0]);
 }
 
 static void ask_enrollment(void *item)
@@ -90,7 +90,7 @@ static void ask_enrollment(void *item)
     hf_free(enrollment);
 }
 
-void nodes_find_waiting(struct nodes *nodes, hf_client *client, uint32_t timeout_ms)
+void nodes_mark_waiting_to_join(struct nodes *nodes, hf_client *client, uint32_t timeout_ms)
 {
     struct node_query queries[NODES_MAX];
     size_t count = 0;
@@ -101,10 +101,10 @@ void nodes_find_waiting(struct nodes *nodes, hf_client *client, uint32_t timeout
             queries[count++] = (struct node_query){client, answer, timeout_ms};
         }
     }
-    nodes_ask_each(ask_enrollment, queries, count, sizeof queries[0]);
+    run_in_parallel(ask_enrollment, queries, count, sizeof queries[0]);
 }
 
-static void add(struct nodes *nodes, const char *endpoint, uint64_t node_id)
+static void add_node(struct nodes *nodes, const char *endpoint, uint64_t node_id)
 {
     assert(nodes->count < NODES_MAX);
     nodes->items[nodes->count++] =
@@ -149,7 +149,7 @@ static void add_members(struct nodes *nodes, const hf_status *authority)
         if (answer != NULL) {
             answer->node_id = member->node_id;
         } else {
-            add(nodes, client_address_of(nodes, member), member->node_id);
+            add_node(nodes, client_address_of(nodes, member), member->node_id);
         }
     }
 }
@@ -158,7 +158,7 @@ static void add_members(struct nodes *nodes, const hf_status *authority)
  * Such an entry can come from the outdated member list of a removed node. */
 static void drop_former_members(struct nodes *nodes, size_t first)
 {
-    const hf_status *authority = nodes_authority(nodes);
+    const hf_status *authority = nodes_most_current(nodes);
     size_t kept = first;
     for (size_t i = first; i < nodes->count; i++) {
         struct node_answer *answer = &nodes->items[i];
@@ -201,18 +201,18 @@ void nodes_ask(struct nodes *nodes, hf_client *client, const struct endpoints *e
     enum { ROUNDS = 3 };
     *nodes = (struct nodes){0};
     for (size_t i = 0; i < endpoints->count; i++) {
-        add(nodes, endpoints->each[i], 0);
+        add_node(nodes, endpoints->each[i], 0);
     }
     ask_from(nodes, 0, client, timeout_ms);
-    for (int round = 1; round <= ROUNDS && nodes_authority(nodes) != NULL; round++) {
-        const hf_status *authority = nodes_authority(nodes);
+    for (int round = 1; round <= ROUNDS && nodes_most_current(nodes) != NULL; round++) {
+        const hf_status *authority = nodes_most_current(nodes);
         size_t asked = nodes->count;
         add_members(nodes, authority);
         if (round < ROUNDS) {
             ask_members(nodes, asked, authority->cluster_id, client, timeout_ms);
         }
     }
-    if (nodes_authority(nodes) != NULL) {
+    if (nodes_most_current(nodes) != NULL) {
         drop_former_members(nodes, endpoints->count);
     }
 }
@@ -299,7 +299,7 @@ static bool is_more_current(const hf_status *a, const hf_status *b)
                                                 : is_non_member(b);
 }
 
-const hf_status *nodes_authority(const struct nodes *nodes)
+const hf_status *nodes_most_current(const struct nodes *nodes)
 {
     const hf_status *authority = nodes_leader(nodes);
     for (size_t i = 0; i < nodes->count && nodes_leader(nodes) == NULL; i++) {

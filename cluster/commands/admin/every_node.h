@@ -1,6 +1,6 @@
 /*
  * every_node.h - queries the status of every node of a cluster in parallel. The given endpoints are
- * queried first, and their answers reveal the other members. nodes_ask_each runs any other kind of
+ * queried first, and their answers reveal the other members. run_in_parallel runs any other kind of
  * request in parallel.
  *
  * There are usually two rounds of requests, each limited by the timeout. A third round is needed if
@@ -21,7 +21,7 @@ struct node_answer {
     hf_status *status; /* NULL if the node was not queried */
     /* The request took at least 90% of the timeout, so the node gets no further requests. */
     bool timed_out;
-    /* The node is empty and is waiting to join a cluster. Set by nodes_find_waiting. */
+    /* The node is empty and is waiting to join a cluster. Set by nodes_mark_waiting_to_join. */
     bool is_waiting;
 };
 
@@ -39,12 +39,12 @@ void nodes_ask(struct nodes *nodes, hf_client *client, const struct endpoints *e
 void nodes_run(struct cli *cli, void (*use)(struct cli *cli, const struct endpoints *endpoints,
                                             struct nodes *nodes));
 /* Sets `is_waiting` on the nodes that returned no status because they are empty. */
-void nodes_find_waiting(struct nodes *nodes, hf_client *client, uint32_t timeout_ms);
+void nodes_mark_waiting_to_join(struct nodes *nodes, hf_client *client, uint32_t timeout_ms);
 void nodes_free(struct nodes *nodes);
 
 /* Calls `ask` on each of the `count` items in parallel, and returns when all calls have finished.
  * `count` must not exceed NODES_MAX. Each call may modify only its own item. */
-void nodes_ask_each(void (*ask)(void *item), void *items, size_t count, size_t item_bytes);
+void run_in_parallel(void (*ask)(void *item), void *items, size_t count, size_t item_bytes);
 
 bool node_answered(const struct node_answer *answer);
 /* Returns the status that the node reported, or NULL if it did not answer. */
@@ -60,7 +60,7 @@ bool is_non_member(const hf_status *status);
 /* Returns the status with the most reliable member list, or NULL if no node answered. The first
  * choice is the leader, and the second is the member with the highest commit index. A non-member is
  * chosen only if no member answered. */
-const hf_status *nodes_authority(const struct nodes *nodes);
+const hf_status *nodes_most_current(const struct nodes *nodes);
 
 /* Returns the node's client address, or "" if it is unknown. Prefers an address at which the node
  * answered. */

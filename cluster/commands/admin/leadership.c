@@ -11,7 +11,7 @@
 
 static size_t count_voters(const struct nodes *nodes, bool only_answered)
 {
-    const hf_status *authority = nodes_authority(nodes);
+    const hf_status *authority = nodes_most_current(nodes);
     size_t count = 0;
     for (size_t i = 0; i < authority->member_count; i++) {
         const hf_member *member = &authority->members[i];
@@ -24,7 +24,7 @@ static size_t count_voters(const struct nodes *nodes, bool only_answered)
 void leadership_append(struct buffer *line, const struct nodes *nodes)
 {
     const hf_status *leader = nodes_leader(nodes);
-    const hf_status *authority = nodes_authority(nodes);
+    const hf_status *authority = nodes_most_current(nodes);
     size_t voters = count_voters(nodes, false);
     size_t answered = count_voters(nodes, true);
     if (authority->fenced) {

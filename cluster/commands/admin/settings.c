@@ -83,7 +83,7 @@ static const hf_setting *find_setting(const hf_settings *settings, const char *n
     return NULL;
 }
 
-static bool refuse_name(const hf_settings *settings, const char *name, struct error *error)
+static bool fail_unknown_setting(const hf_settings *settings, const char *name, struct error *error)
 {
     struct spelling spelling = spelling_of(name);
     const char *nearest = NULL;
@@ -121,8 +121,8 @@ static bool parse_duration_setting(const hf_setting *setting, const char *text, 
 static bool parse_value(const hf_setting *setting, const char *text, int64_t *value,
                         struct error *error)
 {
-    bool has_word = setting->zero[0] != '\0';
-    if (has_word && (strcmp(text, setting->zero) == 0 || strcmp(text, "0") == 0)) {
+    bool has_zero_keyword = setting->zero[0] != '\0';
+    if (has_zero_keyword && (strcmp(text, setting->zero) == 0 || strcmp(text, "0") == 0)) {
         *value = 0;
         return true;
     }
@@ -134,7 +134,7 @@ static bool parse_value(const hf_setting *setting, const char *text, int64_t *va
             : parse_number(setting->name, text, setting->least, setting->most, value, error)) {
         return true;
     }
-    if (has_word && isalpha((unsigned char)*text)) {
+    if (has_zero_keyword && isalpha((unsigned char)*text)) {
         size_t len = strlen(error->text);
         snprintf(error->text + len, sizeof error->text - len, "; it also accepts %s",
                  setting->zero);
@@ -159,7 +159,7 @@ static bool parse_change(const hf_settings *settings, char *word, hf_setting_val
     }
     const hf_setting *setting = find_setting(settings, word);
     if (setting == NULL) {
-        return refuse_name(settings, word, error);
+        return fail_unknown_setting(settings, word, error);
     }
     change->name = setting->name;
     return parse_value(setting, equals + 1, &change->value, error);
@@ -168,8 +168,8 @@ static bool parse_change(const hf_settings *settings, char *word, hf_setting_val
 /* Returns true unless the change shortens history_retention. Otherwise reports that
  * --remove-history is required, because older history would be deleted immediately and
  * permanently. */
-static bool keeps_history(struct cli *cli, const hf_settings *settings,
-                          const hf_setting_value *change)
+static bool check_history_kept(struct cli *cli, const hf_settings *settings,
+                               const hf_setting_value *change)
 {
     for (size_t i = 0; i < settings->count; i++) {
         const hf_setting *setting = &settings->items[i];
@@ -196,8 +196,8 @@ static void print_changes(struct cli *cli, const hf_settings *before,
     struct buffer line = {0};
     hf_verdict verdict = CLI_CALL(cli, hf_get_settings(cli->client, NULL, &after));
     for (size_t i = 0; verdict == HF_OK && i < count; i++) {
-        char was[READABLE_BYTES];
-        char is[READABLE_BYTES];
+        char old_text[READABLE_BYTES];
+        char new_text[READABLE_BYTES];
         const hf_setting *old = find_setting(before, changes[i].name);
         const hf_setting *new = find_setting(after, changes[i].name);
         if (old == NULL || new == NULL) {
@@ -205,9 +205,9 @@ static void print_changes(struct cli *cli, const hf_settings *before,
         }
         buffer_printf(&line, "%s: ", new->name);
         if (old->value != new->value) {
-            buffer_printf(&line, "%s -> ", value_text(old, old->value, was));
+            buffer_printf(&line, "%s -> ", value_text(old, old->value, old_text));
         }
-        buffer_printf(&line, "%s%s", value_text(new, new->value, is),
+        buffer_printf(&line, "%s%s", value_text(new, new->value, new_text),
                       old->value == new->value ? " (unchanged)" : "");
         cli_print_line(&line);
     }
@@ -215,7 +215,7 @@ static void print_changes(struct cli *cli, const hf_settings *before,
     hf_free(after);
 }
 
-static void change_settings(struct cli *cli, const hf_settings *settings, bool may_remove)
+static void change_settings(struct cli *cli, const hf_settings *settings, bool may_remove_history)
 {
     size_t count = (size_t)cli->arguments.operand_count;
     hf_setting_value *changes = memory_zalloc(count * sizeof *changes);
@@ -225,9 +225,9 @@ static void change_settings(struct cli *cli, const hf_settings *settings, bool m
         good = parse_change(settings, cli->arguments.operands[i], &changes[i], &error);
     }
     bool is_confirmed = true;
-    for (size_t i = 0; good && is_confirmed && i < count && !may_remove && cli_is_interactive(cli);
-         i++) {
-        is_confirmed = keeps_history(cli, settings, &changes[i]);
+    for (size_t i = 0;
+         good && is_confirmed && i < count && !may_remove_history && cli_is_interactive(cli); i++) {
+        is_confirmed = check_history_kept(cli, settings, &changes[i]);
     }
     if (good && is_confirmed) {
         request.settings = changes;
@@ -244,7 +244,7 @@ static void change_settings(struct cli *cli, const hf_settings *settings, bool m
 
 /* ---- the subcommand ---- */
 
-static bool may_remove;
+static bool may_remove_history;
 
 static void run_settings(struct cli *cli)
 {
@@ -255,7 +255,7 @@ static void run_settings(struct cli *cli)
         cli_fail_call(cli, verdict, settings->message, NULL);
     } else if (cli->arguments.operand_count > 0) {
         request.command.kind = HF_CHANGE_SETTINGS;
-        change_settings(cli, settings, may_remove);
+        change_settings(cli, settings, may_remove_history);
     } else {
         (cli->output == OUTPUT_JSON ? print_json : print_table)(settings);
         cli_record_reply(cli, settings->log_index, settings->age_ms);
@@ -278,7 +278,7 @@ const struct subcommand settings_subcommand = {
                 "holdfast settings default_ttl=15m\n",
     .options = OPTIONS(
         FLAG_OPTION(
-            "remove-history", &may_remove,
+            "remove-history", &may_remove_history,
             "Confirm that a shorter history_retention deletes older history (scripts do not "
             "need this option)"),
         TEXT_OPTION("actor", &request.command.actor, "NAME", LIMIT_TEXT_BYTES,

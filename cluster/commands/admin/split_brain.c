@@ -9,7 +9,7 @@
 
 bool split_brain_print_other_clusters(const struct nodes *nodes, const char *prefix)
 {
-    const hf_status *authority = nodes_authority(nodes);
+    const hf_status *authority = nodes_most_current(nodes);
     bool found = false;
     for (size_t i = 0; i < nodes->count; i++) {
         const struct node_answer *node = &nodes->items[i];

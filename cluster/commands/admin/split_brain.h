@@ -9,7 +9,7 @@
 
 #include "every_node.h"
 
-/* Reports each node whose cluster id differs from the one in nodes_authority. */
+/* Reports each node whose cluster id differs from the one in nodes_most_current. */
 bool split_brain_print_other_clusters(const struct nodes *nodes, const char *prefix);
 /* Reports the same nodes as split_brain_print_other_clusters. A recovery replaces one cluster with
  * another, so this function also reports each node that is in contact with a running predecessor or

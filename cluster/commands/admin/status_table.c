@@ -196,9 +196,9 @@ void status_table_print(const struct nodes *nodes)
         const struct row row = {
             .answer = sorted[i],
             .status = node_answered(sorted[i]) ? sorted[i]->status : NULL,
-            .authority = nodes_authority(nodes),
+            .authority = nodes_most_current(nodes),
             .member = sorted[i]->node_id != 0
-                          ? member_of(nodes_authority(nodes), sorted[i]->node_id)
+                          ? member_of(nodes_most_current(nodes), sorted[i]->node_id)
                           : NULL,
         };
         tabulate_row(&table, &row);

@@ -21,8 +21,8 @@ static void append_tokens(struct buffer *out, const hf_v1_user *user)
         const hf_v1_user_token *token = user->tokens[i];
         buffer_printf(out, "%s%s", i > 0 ? ", " : "", token->id);
         if (token->expires_at_ms != 0) {
-            bool is_over = token->expires_at_ms <= clock_wall_ms();
-            buffer_printf(out, is_over ? " expired %s" : " until %s",
+            bool is_expired = token->expires_at_ms <= clock_wall_ms();
+            buffer_printf(out, is_expired ? " expired %s" : " until %s",
                           readable_local_time(token->expires_at_ms, time));
         }
     }

@@ -72,7 +72,7 @@ void append_grants(struct buffer *out, const hf_grant *grants, size_t count)
 
 /* ---- limits ---- */
 
-static bool parse_calls(const char *name, const char *word, uint32_t *to, struct error *error)
+static bool parse_call_count(const char *name, const char *word, uint32_t *to, struct error *error)
 {
     int64_t number;
     if (!parse_number(name, word, 1, LIMIT_CALL_RATE, &number, error)) {
@@ -88,13 +88,13 @@ static bool parse_limit_word(char *word, hf_call_limit *limit, struct error *err
     size_t len = strlen(word);
     if (len > 2 && strcmp(word + len - 2, "/s") == 0) {
         word[len - 2] = '\0';
-        return parse_calls("calls per second", word, &limit->per_second, error);
+        return parse_call_count("calls per second", word, &limit->per_second, error);
     }
     if (strncmp(word, "burst=", 6) == 0) {
-        return parse_calls("burst", word + 6, &limit->burst, error);
+        return parse_call_count("burst", word + 6, &limit->burst, error);
     }
     if (strncmp(word, "at-once=", 8) == 0) {
-        return parse_calls("at-once", word + 8, &limit->at_once, error);
+        return parse_call_count("at-once", word + 8, &limit->at_once, error);
     }
     if (limit->method != NULL || strspn(word, "0123456789=") > 0) {
         return error_set(error,
@@ -137,21 +137,21 @@ void append_limits(struct buffer *out, const hf_call_limit *limits, size_t count
 {
     for (size_t i = 0; i < count; i++) {
         const hf_call_limit *limit = &limits[i];
-        const char *gap = "";
+        const char *separator = "";
         buffer_printf(out, "%s", i > 0 ? ", " : "");
         if (limit->method != NULL && limit->method[0] != '\0') {
             append_printable(out, bytes_of_string(limit->method));
-            gap = " ";
+            separator = " ";
         }
         if (limit->per_second != 0) {
-            buffer_printf(out, "%s%" PRIu32 "/s", gap, limit->per_second);
-            gap = " ";
+            buffer_printf(out, "%s%" PRIu32 "/s", separator, limit->per_second);
+            separator = " ";
         }
         if (limit->burst != 0) {
             buffer_printf(out, " burst=%" PRIu32, limit->burst);
         }
         if (limit->at_once != 0) {
-            buffer_printf(out, "%sat-once=%" PRIu32, gap, limit->at_once);
+            buffer_printf(out, "%sat-once=%" PRIu32, separator, limit->at_once);
         }
     }
 }

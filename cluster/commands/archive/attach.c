@@ -204,7 +204,7 @@ bool attach(struct archiver *archiver, struct attachment *attachment, struct err
     for (size_t i = 0; i < count; i++) {
         queries[i] = (struct log_query){archiver->cli->client, archiver->endpoints.each[i], NULL};
     }
-    nodes_ask_each(query_node, queries, count, sizeof *queries);
+    run_in_parallel(query_node, queries, count, sizeof *queries);
     const hf_log *log = choose_node(archiver, &catalog, queries, error);
     bool attached = log != NULL && attach_to(archiver, &catalog, log, attachment, error);
     for (size_t i = 0; i < count; i++) {

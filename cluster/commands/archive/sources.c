@@ -129,7 +129,7 @@ static void probe_all(struct archiver *archiver, struct probe *probes)
             .source = before.sources.items[i],
             .hold = {archiver_reader_id(archiver, &before.identity), before.run_last_index}};
     }
-    nodes_ask_each(probe_node, probes, count, sizeof *probes);
+    run_in_parallel(probe_node, probes, count, sizeof *probes);
     update_sources(archiver_lock(archiver), probes, count);
     archiver_unlock(archiver);
     bool is_denied = false;

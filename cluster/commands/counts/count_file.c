@@ -208,7 +208,7 @@ static int compare_by_time(const void *left, const void *right)
 }
 
 /* Returns true if the row has the same time as the last part, and that part is not full. */
-static bool joins_last(const struct run *run, size_t row)
+static bool fits_last_part(const struct run *run, size_t row)
 {
     const struct part *last = &run->parts[run->part_count - 1];
     return last->count < LIMIT_LINES &&
@@ -225,7 +225,7 @@ static void make_parts(struct run *run)
     for (size_t i = 0; i < run->row_count; i++) {
         run->lines[i] =
             (hf_line){id_table_text(&run->skus, run->rows[i].sku), 0, run->rows[i].counted};
-        if (run->part_count > 0 && joins_last(run, i)) {
+        if (run->part_count > 0 && fits_last_part(run, i)) {
             run->parts[run->part_count - 1].count++;
         } else {
             run->parts[run->part_count++] = (struct part){.first = i, .count = 1};
@@ -245,9 +245,9 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
     request->count_id = file->count_id;
     request->counted_at_ms = run->rows[part->first].counted_at_ms;
     request->add = file->add;
-    const int64_t how[] = {request->counted_at_ms, file->add, (int64_t)part->count};
+    const int64_t parameters[] = {request->counted_at_ms, file->add, (int64_t)part->count};
     struct hash128 content_hash =
-        hash128_of_pair(bytes_of_string(file->count_id), bytes_of(how, sizeof how));
+        hash128_of_pair(bytes_of_string(file->count_id), bytes_of(parameters, sizeof parameters));
     for (size_t i = part->first; i < part->first + part->count; i++) {
         const hf_line *line = &run->lines[i];
         content_hash = hash128_add(
@@ -293,7 +293,7 @@ static void drop_failed(struct run *run, struct part *part, const hf_result *res
 
 /* Drops the lines whose expected quantity is ambiguous, because their stock changed around the time
  * of counting (counted_time.h). Returns false after reporting a failed call. */
-static bool drop_moved(struct run *run)
+static bool drop_ambiguous_lines(struct run *run)
 {
     size_t kept = 0;
     bool *moved = memory_alloc(LIMIT_LINES * sizeof *moved);
@@ -391,7 +391,7 @@ void count_file_submit(const struct counted_file *file)
                    .name = strcmp(file->path, "-") == 0 ? "standard input" : file->path}};
     if (read_file(&run) && cli_connect(file->cli) && check_count(&run)) {
         make_parts(&run);
-        if (drop_moved(&run) && send_parts(&run)) {
+        if (drop_ambiguous_lines(&run) && send_parts(&run)) {
             print_summary(&run);
         }
     }

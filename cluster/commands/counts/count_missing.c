@@ -8,20 +8,21 @@
 /* The page limit, which usually keeps the scan under a second. */
 #define PAGES_MAX 100
 
-hf_verdict count_missing(struct cli *cli, const char *count_id, bool must_know,
+hf_verdict count_missing(struct cli *cli, const char *count_id, bool scan_until_found,
                          struct missing_skus *missing, struct error *message)
 {
     struct pages pages = pages_of(NULL, NULL);
     hf_verdict verdict = HF_OK;
     *missing = (struct missing_skus){0};
-    for (int asked = 1; pages_next(&pages); asked++) {
+    for (int page_number = 1; pages_next(&pages); page_number++) {
         hf_counted_list *page;
         verdict = CLI_CALL(cli, hf_list_count_lines(cli->client, count_id, HF_LINES_TO_COUNT,
                                                     LIMIT_PAGE_ROWS, pages.token, NULL, &page));
         pages_take(&pages, verdict, page);
         missing->count += (int64_t)page->count;
         missing->more = pages.more;
-        pages.more = pages.more && (asked < PAGES_MAX || (must_know && missing->count == 0));
+        pages.more =
+            pages.more && (page_number < PAGES_MAX || (scan_until_found && missing->count == 0));
         error_set(message, "%s", page->message);
     }
     return verdict;

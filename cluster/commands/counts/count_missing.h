@@ -15,9 +15,9 @@ struct missing_skus {
 };
 
 /* Stores the number of uncounted SKUs in `missing`, reading a limited number of pages. If
- * `must_know` is true, continues past that limit until it finds at least one SKU, or reaches the
- * end. If a call fails, returns its verdict and sets `message`. */
-hf_verdict count_missing(struct cli *cli, const char *count_id, bool must_know,
+ * `scan_until_found` is true, continues past that limit until it finds at least one SKU, or reaches
+ * the end. If a call fails, returns its verdict and sets `message`. */
+hf_verdict count_missing(struct cli *cli, const char *count_id, bool scan_until_found,
                          struct missing_skus *missing, struct error *message);
 /* Formats the result into `out`, such as "1,234" or "100,000 or more", and returns `out`. */
 const char *count_missing_text(const struct missing_skus *missing, char out[READABLE_BYTES]);

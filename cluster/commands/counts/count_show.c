@@ -54,13 +54,14 @@ static void print_count(struct table *table, const void *page, size_t at)
                   : PRINT_JSON(render_count_with_totals, &list->items[at]);
 }
 
-static void refuse_count(struct cli *cli, hf_verdict verdict)
+static void report_count_not_found(struct cli *cli, hf_verdict verdict)
 {
     cli_fail(cli, EXIT_CODE_REFUSED, "%s: the count does not exist or was purged",
              hf_verdict_name(verdict));
 }
 
-static const struct listing counts = {fetch_counts, count_headings, print_count, refuse_count};
+static const struct listing counts = {fetch_counts, count_headings, print_count,
+                                      report_count_not_found};
 
 const struct subcommand count_list_subcommand = {
     .name = "count list",
@@ -106,7 +107,7 @@ static struct {
     int64_t shortage;
 } sums;
 
-static void add_up(int64_t *sum, int64_t units)
+static void add_saturating(int64_t *sum, int64_t units)
 {
     *sum = units > INT64_MAX - *sum ? INT64_MAX : *sum + units;
 }
@@ -131,8 +132,8 @@ static void print_line(struct table *table, const void *page, size_t at)
 {
     const hf_v1_counted_line *line = ((const hf_v1_list_count_lines_response *)page)->items[at];
     sums.different += line->difference != 0;
-    add_up(line->difference > 0 ? &sums.surplus : &sums.shortage,
-           line->difference > 0 ? line->difference : -line->difference);
+    add_saturating(line->difference > 0 ? &sums.surplus : &sums.shortage,
+                   line->difference > 0 ? line->difference : -line->difference);
     table != NULL ? tabulate_counted(table, line) : PRINT_JSON(render_counted_line, line);
 }
 

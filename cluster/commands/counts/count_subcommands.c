@@ -83,7 +83,7 @@ const struct subcommand count_cancel_subcommand = {
 
 /* ---- submit ---- */
 
-static bool refuse_moved(struct cli *cli, const hf_line *lines, size_t count, const bool *moved)
+static bool check_none_moved(struct cli *cli, const hf_line *lines, size_t count, const bool *moved)
 {
     struct buffer names = {0};
     for (size_t i = 0; i < count; i++) {
@@ -122,19 +122,19 @@ static bool check_counted_time(struct cli *cli)
         return false;
     }
     hf_verdict verdict = CLI_CALL(cli, hf_get_count(cli->client, request.count_id, NULL, &list));
-    bool known = verdict > 0;
+    bool is_valid = verdict > 0;
     if (verdict < 0) {
         cli_fail_call(cli, verdict, list->message, NULL);
     } else if (verdict == HF_OK && list->items[0].state == HF_COUNT_OPEN) {
         const hf_line *lines = request.command.lines;
         bool *moved = memory_zalloc(line_count * sizeof *moved);
-        known = counted_time_find_moved(cli, request.counted_at_ms, list->items[0].opened_at_ms,
-                                        list->items[0].warehouse, lines, line_count, moved) &&
-                refuse_moved(cli, lines, line_count, moved);
+        is_valid = counted_time_find_moved(cli, request.counted_at_ms, list->items[0].opened_at_ms,
+                                           list->items[0].warehouse, lines, line_count, moved) &&
+                   check_none_moved(cli, lines, line_count, moved);
         free(moved);
     }
     hf_free(list);
-    return known;
+    return is_valid;
 }
 
 static void submit_operands(struct cli *cli)
@@ -153,20 +153,20 @@ static void submit_operands(struct cli *cli)
 }
 
 static const char *path;
-static const char *moment;
+static const char *counted_at_text;
 static struct table_form form = {.guarded_ids = true};
 
 static void run_submit(struct cli *cli)
 {
     bool has_lines = cli->arguments.operand_count > 1;
-    if (!take_counted_time(cli, moment, &request.counted_at_ms)) {
+    if (!take_counted_time(cli, counted_at_text, &request.counted_at_ms)) {
         return;
     }
     if (has_lines == (path != NULL)) {
         cli_usage_error(cli, has_lines ? "SKU=N and --file cannot be used together"
                                        : "missing quantities: specify SKU=N or --file FILE");
     } else if (has_lines) {
-        bool is_now = moment == NULL || strcmp(moment, "now") == 0;
+        bool is_now = counted_at_text == NULL || strcmp(counted_at_text, "now") == 0;
         request.counted_at_ms = is_now ? 0 : request.counted_at_ms; /* 0 means ledger time */
         submit_operands(cli);
     } else {
@@ -201,7 +201,7 @@ const struct subcommand count_submit_subcommand = {
         TEXT_OPTION("file", &path, "FILE", 4096,
                     "Read the quantities from a CSV or JSON lines file; - means standard input"),
         TEXT_OPTION(
-            "counted-at", &moment, "TIME", 64,
+            "counted-at", &counted_at_text, "TIME", 64,
             "Time of counting, such as 14:05, 14:05:30 or \"2026-11-20 14:05\" (default: now)"),
         FLAG_OPTION("add", &request.add,
                     "Add to the quantities already submitted, such as for another shelf"),

@@ -103,11 +103,11 @@ static bool write_stocks(struct export *export, const hf_stock_list *page)
         sheet_int(sheet, details->safety_stock);
         sheet_int(sheet, details->backorder_limit);
         sheet_int(sheet, details->backordered);
-        const hf_v1_stock *whole = hf_stock_message_at(page, i);
-        sheet_int(sheet, whole->confirmed);
-        sheet_int(sheet, whole->damaged);
-        sheet_int(sheet, whole->inspection);
-        sheet_uint(sheet, whole->retired);
+        const hf_v1_stock *stock_message = hf_stock_message_at(page, i);
+        sheet_int(sheet, stock_message->confirmed);
+        sheet_int(sheet, stock_message->damaged);
+        sheet_int(sheet, stock_message->inspection);
+        sheet_uint(sheet, stock_message->retired);
     }
     export->rows += (int64_t)page->count;
     return export_can_write(export);

@@ -84,16 +84,16 @@ static void read_history(struct export *export, struct history_page *history, ui
      * page of stock levels reflects. */
     const hf_call_options options = {.consistency = HF_STALE,
                                      .min_log_index = export->cli->reading.options.min_log_index};
-    const struct history_export *wanted = export->user;
+    const struct history_export *state = export->user;
     hf_history_filter filter = HF_HISTORY_FILTER;
-    hf_history *before = history->page;
+    hf_history *previous_page = history->page;
     filter.sku = history->stock->sku;
     filter.warehouse = history->stock->warehouse;
-    filter.since_ms = wanted->position.time_ms;
-    history->verdict =
-        hf_find_history(export->cli->client, &filter, rows,
-                        before != NULL ? before->next_page_token : "", &options, &history->page);
-    hf_free(before);
+    filter.since_ms = state->position.time_ms;
+    history->verdict = hf_find_history(export->cli->client, &filter, rows,
+                                       previous_page != NULL ? previous_page->next_page_token : "",
+                                       &options, &history->page);
+    hf_free(previous_page);
 }
 
 /* One thread's share of a page of stock levels. */
@@ -118,8 +118,8 @@ static void fetch_first_pages(void *item)
  * started. Later changes belong to the next export. */
 static bool is_wanted(const struct export *export, const hf_history_row *row)
 {
-    const struct history_export *wanted = export->user;
-    return row->log_index > wanted->position.log_index && row->log_index <= export->first_index;
+    const struct history_export *state = export->user;
+    return row->log_index > state->position.log_index && row->log_index <= export->first_index;
 }
 
 /* Writes the availability, condition and policy columns. available_before and available_after are
@@ -146,9 +146,9 @@ static void write_availability(struct sheet *sheet, const hf_v1_history_row *row
 static void write_history_page(struct export *export, const struct history_page *history)
 {
     struct sheet *sheet = &export->sheet;
-    struct history_export *wanted = export->user;
-    if (history->page->incomplete_until_ms > wanted->position.time_ms) {
-        wanted->purged_until_ms = history->page->incomplete_until_ms;
+    struct history_export *state = export->user;
+    if (history->page->incomplete_until_ms > state->position.time_ms) {
+        state->purged_until_ms = history->page->incomplete_until_ms;
     }
     for (size_t i = 0; i < history->page->count; i++) {
         const hf_history_row *row = &history->page->rows[i];
@@ -184,10 +184,10 @@ static void write_history_page(struct export *export, const struct history_page 
         sheet_uint(sheet, details->other_warehouse);
         sheet_text(sheet, details->approved_by);
         sheet_text(sheet, details->asked_by);
-        const hf_v1_history_row *whole = hf_history_message_at(history->page, i);
-        write_availability(sheet, whole);
-        sheet_time(sheet, whole->occurred_at_ms);
-        sheet_text(sheet, whole->import_id);
+        const hf_v1_history_row *row_message = hf_history_message_at(history->page, i);
+        write_availability(sheet, row_message);
+        sheet_time(sheet, row_message->occurred_at_ms);
+        sheet_text(sheet, row_message->import_id);
         export->rows++;
     }
 }
@@ -212,13 +212,13 @@ static bool write_history(struct export *export, struct history_page *history)
 
 static bool write_histories(struct export *export, const hf_stock_list *page)
 {
-    const struct history_export *wanted = export->user;
+    const struct history_export *state = export->user;
     struct history_page *histories = memory_zalloc((page->count + 1) * sizeof *histories);
     struct fetcher fetchers[FETCH_THREADS];
     size_t count = 0;
     bool good = true;
     for (size_t i = 0; i < page->count; i++) {
-        if (page->items[i].stock.last_index > wanted->position.log_index) {
+        if (page->items[i].stock.last_index > state->position.log_index) {
             histories[count++].stock = &page->items[i].stock;
         }
     }
@@ -228,7 +228,7 @@ static bool write_histories(struct export *export, const hf_stock_list *page)
                                        .histories = histories + first,
                                        .count = count * (i + 1) / FETCH_THREADS - first};
     }
-    nodes_ask_each(fetch_first_pages, fetchers, FETCH_THREADS, sizeof fetchers[0]);
+    run_in_parallel(fetch_first_pages, fetchers, FETCH_THREADS, sizeof fetchers[0]);
     for (size_t i = 0; i < count; i++) {
         good = good && write_history(export, &histories[i]);
         hf_free(histories[i].page);
@@ -272,24 +272,24 @@ static bool is_same_file(const struct export *export, const char *path)
 
 static bool read_position(struct export *export)
 {
-    struct history_export *wanted = export->user;
+    struct history_export *state = export->user;
     struct error error;
-    if (wanted->after == NULL) {
+    if (state->after == NULL) {
         return true;
     }
-    if (is_same_file(export, wanted->after)) {
+    if (is_same_file(export, state->after)) {
         return cli_fail(export->cli, EXIT_CODE_USAGE,
                         "the output would overwrite the --after file %s; choose another FILE",
-                        wanted->after);
+                        state->after);
     }
-    return history_position_read(wanted->after, &wanted->position, &error) ||
+    return history_position_read(state->after, &state->position, &error) ||
            cli_fail(export->cli, EXIT_CODE_USAGE, "%s", error.text);
 }
 
 /* A spreadsheet may have dropped the seconds from the file's times. */
 #define TIME_TOLERANCE_MS 60000
 
-enum position_search { POSITION_FURTHER, POSITION_FOUND, POSITION_PURGED, POSITION_MISSING };
+enum position_search { POSITION_KEEP_SEARCHING, POSITION_FOUND, POSITION_PURGED, POSITION_MISSING };
 
 static enum position_search search_page(const struct history_position *position,
                                         const hf_history *page)
@@ -306,7 +306,7 @@ static enum position_search search_page(const struct history_position *position,
                                                                   : POSITION_MISSING;
         }
     }
-    return *page->next_page_token != '\0' ? POSITION_FURTHER : POSITION_MISSING;
+    return *page->next_page_token != '\0' ? POSITION_KEEP_SEARCHING : POSITION_MISSING;
 }
 
 /* Checks that the ledger has the last change of the --after file, which a restore may have lost.
@@ -314,12 +314,13 @@ static enum position_search search_page(const struct history_position *position,
  * Returns false after reporting a failure. */
 static bool check_position(struct export *export)
 {
-    const struct history_export *wanted = export->user;
-    const struct history_position *position = &wanted->position;
+    const struct history_export *state = export->user;
+    const struct history_position *position = &state->position;
     hf_call_options options = export->cli->reading.options;
     hf_history_filter filter = HF_HISTORY_FILTER;
     hf_history *page = NULL;
-    enum position_search search = position->log_index != 0 ? POSITION_FURTHER : POSITION_FOUND;
+    enum position_search search =
+        position->log_index != 0 ? POSITION_KEEP_SEARCHING : POSITION_FOUND;
     if (options.consistency == HF_STALE && options.min_log_index < position->log_index) {
         options.min_log_index = position->log_index;
     }
@@ -327,13 +328,14 @@ static bool check_position(struct export *export)
     filter.warehouse = position->warehouse;
     filter.since_ms = position->time_ms;
     filter.until_ms = position->time_ms + TIME_TOLERANCE_MS;
-    while (search == POSITION_FURTHER) {
-        hf_history *before = page;
+    while (search == POSITION_KEEP_SEARCHING) {
+        hf_history *previous_page = page;
         hf_verdict verdict =
-            CLI_CALL(export->cli, hf_find_history(export->cli->client, &filter, FIRST_PAGE_ROWS,
-                                                  before != NULL ? before->next_page_token : "",
-                                                  &options, &page));
-        hf_free(before);
+            CLI_CALL(export->cli,
+                     hf_find_history(export->cli->client, &filter, FIRST_PAGE_ROWS,
+                                     previous_page != NULL ? previous_page->next_page_token : "",
+                                     &options, &page));
+        hf_free(previous_page);
         if (verdict < 0) {
             cli_fail_call(export->cli, verdict, page->message, NULL);
             hf_free(page);
@@ -347,55 +349,55 @@ static bool check_position(struct export *export)
                     "the last change in %s (log index %" PRIu64 ") is not in this ledger: it was "
                     "lost in a restore, or the file is from another cluster. Use an earlier "
                     "export with --after, or export without --after",
-                    wanted->after, position->log_index);
+                    state->after, position->log_index);
 }
 
 static void write_all(struct export *export)
 {
-    const struct history_export *wanted = export->user;
+    const struct history_export *state = export->user;
     export->with_retired = true;
-    export->finished = wanted->done ? record_export : NULL;
+    export->finished = state->done ? record_export : NULL;
     if (!read_position(export) || !check_position(export)) {
         return;
     }
     export_read_stocks(export, write_histories);
     progress_clear();
-    if (wanted->after != NULL && wanted->purged_until_ms != 0) {
+    if (state->after != NULL && state->purged_until_ms != 0) {
         char time[READABLE_BYTES];
         cli_note(export->cli, "changes after %s and up to %s may be missing: they were purged",
-                 wanted->after, readable_time(wanted->purged_until_ms, time));
+                 state->after, readable_time(state->purged_until_ms, time));
     }
-    if (wanted->position.log_index != 0 &&
-        export->first_index >= wanted->position.log_index + RESTORED_LOG_GAP) {
+    if (state->position.log_index != 0 &&
+        export->first_index >= state->position.log_index + RESTORED_LOG_GAP) {
         cli_note(export->cli,
                  "the ledger was restored after the last change in %s; discard any later exports "
                  "from before the restore",
-                 wanted->after);
+                 state->after);
     }
     /* An empty file is not written, because the next export could not continue from it. */
-    export->is_unneeded = wanted->after != NULL && export->rows == 0;
+    export->is_unneeded = state->after != NULL && export->rows == 0;
     if (export->is_unneeded && export->file.file != NULL &&
         export->cli->exit_code == EXIT_CODE_DONE) {
-        cli_note(export->cli, "no changes since %s; no file was written", wanted->after);
+        cli_note(export->cli, "no changes since %s; no file was written", state->after);
     }
 }
 
-static struct history_export wanted;
+static struct history_export state;
 
-static bool check_done(struct cli *cli)
+static bool check_done_option(struct cli *cli)
 {
-    if (wanted.done && (export_filter.sku_prefix != NULL || export_filter.warehouse != 0)) {
+    if (state.done && (export_filter.sku_prefix != NULL || export_filter.warehouse != 0)) {
         return cli_usage_error(cli, "--done lets all history be purged, so it requires a complete "
                                     "export; remove --sku-prefix and --warehouse");
     }
-    return !wanted.done || export_names_file(cli) ||
+    return !state.done || export_names_file(cli) ||
            cli_usage_error(cli,
                            "--done requires a FILE, so that the export is known to be on disk");
 }
 
 static void run_export(struct cli *cli)
 {
-    export_run(cli, &wanted, history_columns, write_all);
+    export_run(cli, &state, history_columns, write_all);
 }
 
 const struct subcommand export_history_subcommand = {
@@ -415,13 +417,13 @@ const struct subcommand export_history_subcommand = {
     .options = OPTIONS(
         EXPORT_JSON_OPTION, EXPORT_FILTER_OPTIONS,
         FLAG_OPTION(
-            "done", &wanted.done,
+            "done", &state.done,
             "Record the export in the ledger once FILE is on disk, so that history awaiting "
             "export can be purged"),
         TEXT_OPTION(
-            "after", &wanted.after, "LAST", 4096,
+            "after", &state.after, "LAST", 4096,
             "Continue from this earlier export file (default: export all retained history)")),
-    .check = check_done,
+    .check = check_done_option,
     .reads = true,
     .run = run_export,
 };

@@ -21,14 +21,14 @@ static const char *const columns[] = {
 
 /* The overcommitted stock levels, and the units that each is short of. An import may overcommit a
  * level by the same amount. */
-static struct id_table short_levels;
-static struct buffer short_units; /* an int64_t for each key in short_levels */
+static struct id_table overcommitted_levels;
+static struct buffer overcommitted_units; /* an int64_t for each key in overcommitted_levels */
 
 static int64_t overcommitted(const hf_v1_order_line *line)
 {
     uint32_t number;
-    return stock_keys_find(&short_levels, line->sku, line->warehouse, &number)
-               ? ((const int64_t *)(const void *)short_units.data)[number]
+    return stock_keys_find(&overcommitted_levels, line->sku, line->warehouse, &number)
+               ? ((const int64_t *)(const void *)overcommitted_units.data)[number]
                : 0;
 }
 
@@ -48,8 +48,8 @@ static void read_overcommitted(struct cli *cli)
         bool is_read = pages_take(&pages, verdict, page);
         for (size_t i = 0; is_read && i < page->count; i++) {
             const hf_v1_stock *stock = hf_stock_message_at(page, i);
-            stock_keys_add(&short_levels, bytes_of_string(stock->sku), stock->warehouse);
-            buffer_append(&short_units, &stock->overcommitted, sizeof stock->overcommitted);
+            stock_keys_add(&overcommitted_levels, bytes_of_string(stock->sku), stock->warehouse);
+            buffer_append(&overcommitted_units, &stock->overcommitted, sizeof stock->overcommitted);
         }
     }
 }

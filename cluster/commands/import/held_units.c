@@ -10,15 +10,15 @@
 #include "output/table.h"
 
 /* Returns the entry for a stock level. Adds one with 0 units if the level is new. */
-static struct held_stock *find(struct held_units *held, struct bytes sku, uint32_t warehouse)
+static struct held_stock *find_or_add(struct held_units *held, struct bytes sku, uint32_t warehouse)
 {
-    uint32_t known = held->keys.count;
+    uint32_t previous_count = held->keys.count;
     uint32_t number = stock_keys_add(&held->keys, sku, warehouse);
     if (number == held->capacity) {
         held->capacity = held->capacity == 0 ? 1024 : held->capacity * 2;
         held->stocks = memory_realloc(held->stocks, held->capacity * sizeof *held->stocks);
     }
-    if (number == known) {
+    if (number == previous_count) {
         held->stocks[number] = (struct held_stock){.units = 0};
     }
     return &held->stocks[number];
@@ -30,7 +30,8 @@ static void add_orders(struct held_units *held, const struct hold_list *list)
         const struct held_order *order = &list->orders[i];
         for (size_t k = 0; k < order->line_count; k++) {
             const hf_line *line = &list->lines[order->first_line + k];
-            struct held_stock *stock = find(held, bytes_of_string(line->sku), line->warehouse);
+            struct held_stock *stock =
+                find_or_add(held, bytes_of_string(line->sku), line->warehouse);
             stock->line = stock->units == 0 ? order->line : stock->line;
             /* Stop adding above the limit to avoid overflow. The stock list refuses such a sum. */
             stock->units += stock->units <= LIMIT_QUANTITY ? line->quantity : 0;
@@ -64,9 +65,9 @@ bool held_units_read(struct held_units *held, const struct import *import, const
     return line_errors->count == 0;
 }
 
-int64_t held_units_of(struct held_units *held, struct bytes sku, uint32_t warehouse)
+int64_t held_units_mark_listed(struct held_units *held, struct bytes sku, uint32_t warehouse)
 {
-    struct held_stock *stock = find(held, sku, warehouse);
+    struct held_stock *stock = find_or_add(held, sku, warehouse);
     stock->is_listed = true;
     return stock->units;
 }

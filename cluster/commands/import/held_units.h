@@ -29,8 +29,9 @@ struct held_units {
 bool held_units_read(struct held_units *held, const struct import *import, const char *path,
                      struct line_errors *line_errors);
 /* Returns the held units of a stock level, or 0 if it has none, and marks the level as listed. */
-int64_t held_units_of(struct held_units *held, struct bytes sku, uint32_t warehouse);
-/* Adds an error for each stock level that has held units but was never passed to held_units_of. */
+int64_t held_units_mark_listed(struct held_units *held, struct bytes sku, uint32_t warehouse);
+/* Adds an error for each stock level that has held units but was never passed to
+ * held_units_mark_listed. */
 void held_units_check(const struct held_units *held, struct line_errors *line_errors);
 void held_units_free(struct held_units *held);
 

@@ -20,7 +20,7 @@
 #include "output/readable.h"
 
 /* The tolerated clock skew between this machine and the one that wrote the file. */
-#define AHEAD_MS 300000
+#define MAX_CLOCK_SKEW_MS 300000
 /* The maximum number of rows of one order, before rows for the same stock level are summed. */
 #define ORDER_ROWS_MAX (10 * LIMIT_LINES)
 
@@ -44,7 +44,7 @@ struct reader {
 
 /* ---- times ---- */
 
-struct span {
+struct hold_expiry {
     int64_t end_ms; /* the expiry time; 0 if the row has only a duration */
     int64_t ttl_ms; /* if end_ms is 0, the duration counted from the import */
     bool is_assumed;
@@ -60,14 +60,15 @@ static bool take_time(const struct table_file *file, enum hold_column column, in
            table_file_refuse(file, column, error, "%s", why.text);
 }
 
-static bool check_span(const struct reader *reader, const struct table_file *file, int64_t since_ms,
-                       int64_t until_ms, struct span span, struct error *error)
+static bool check_expiry(const struct reader *reader, const struct table_file *file,
+                         int64_t since_ms, int64_t until_ms, struct hold_expiry hold_expiry,
+                         struct error *error)
 {
     int64_t now_ms = reader->import->now_ms;
-    int64_t left_ms = span.end_ms != 0 ? span.end_ms - now_ms : span.ttl_ms;
+    int64_t left_ms = hold_expiry.end_ms != 0 ? hold_expiry.end_ms - now_ms : hold_expiry.ttl_ms;
     enum hold_column end = until_ms != 0 ? HOLD_UNTIL : HOLD_TTL;
     char now[READABLE_BYTES];
-    if (since_ms > now_ms + AHEAD_MS) {
+    if (since_ms > now_ms + MAX_CLOCK_SKEW_MS) {
         return table_file_refuse(file, HOLD_SINCE, error,
                                  "is in the future (it is now %s); check the time zone",
                                  readable_time(now_ms, now));
@@ -87,8 +88,8 @@ static bool is_confirmed(const struct table_file *file)
     return hold_table_is_export(file) && table_file_text(file, EXPORT_CONFIRMED).len > 0;
 }
 
-static bool take_span(const struct reader *reader, const struct table_file *file, struct span *span,
-                      struct error *error)
+static bool parse_expiry(const struct reader *reader, const struct table_file *file,
+                         struct hold_expiry *hold_expiry, struct error *error)
 {
     struct error why;
     int64_t since_ms = 0;
@@ -96,8 +97,8 @@ static bool take_span(const struct reader *reader, const struct table_file *file
     int64_t ttl_ms = reader->import->ttl_ms;
     struct bytes ttl = table_file_text(file, HOLD_TTL);
     if (is_confirmed(file)) {
-        *span =
-            (struct span){.ttl_ms = 1}; /* a placeholder, so that it is not skipped as expired */
+        *hold_expiry = (struct hold_expiry){
+            .ttl_ms = 1}; /* a placeholder, so that it is not skipped as expired */
         return true;
     }
     if (!take_time(file, HOLD_SINCE, &since_ms, error) ||
@@ -108,14 +109,14 @@ static bool take_span(const struct reader *reader, const struct table_file *file
         return table_file_refuse(file, HOLD_TTL, error, "%s", why.text);
     }
     if (until_ms != 0) {
-        *span = (struct span){.end_ms = until_ms};
+        *hold_expiry = (struct hold_expiry){.end_ms = until_ms};
     } else if (since_ms != 0) {
-        *span = (struct span){.end_ms = since_ms + ttl_ms};
+        *hold_expiry = (struct hold_expiry){.end_ms = since_ms + ttl_ms};
     } else {
-        *span = (struct span){.ttl_ms = ttl_ms};
+        *hold_expiry = (struct hold_expiry){.ttl_ms = ttl_ms};
     }
-    span->is_assumed = until_ms == 0 && ttl.len == 0;
-    return check_span(reader, file, since_ms, until_ms, *span, error);
+    hold_expiry->is_assumed = until_ms == 0 && ttl.len == 0;
+    return check_expiry(reader, file, since_ms, until_ms, *hold_expiry, error);
 }
 
 int64_t held_order_end_ms(const struct held_order *order, int64_t now_ms)
@@ -127,22 +128,22 @@ int64_t held_order_end_ms(const struct held_order *order, int64_t now_ms)
 /* ---- rows ---- */
 
 static struct held_order *add_row(struct reader *reader, struct bytes order, uint64_t line,
-                                  struct span span, struct row row)
+                                  struct hold_expiry hold_expiry, struct row row)
 {
     struct hold_list *list = reader->list;
-    uint32_t known = list->ids.count;
+    uint32_t previous_count = list->ids.count;
     row.order = id_table_add(&list->ids, order);
     if (row.order == reader->order_capacity) {
         reader->order_capacity = reader->order_capacity == 0 ? 1024 : reader->order_capacity * 2;
         list->orders = memory_realloc(list->orders, reader->order_capacity * sizeof *list->orders);
     }
     struct held_order *held = &list->orders[row.order];
-    if (row.order == known) {
+    if (row.order == previous_count) {
         *held = (struct held_order){.line = line};
     }
-    held->end_ms = span.end_ms > held->end_ms ? span.end_ms : held->end_ms;
-    held->ttl_ms = span.ttl_ms > held->ttl_ms ? span.ttl_ms : held->ttl_ms;
-    held->is_assumed = held->is_assumed || span.is_assumed;
+    held->end_ms = hold_expiry.end_ms > held->end_ms ? hold_expiry.end_ms : held->end_ms;
+    held->ttl_ms = hold_expiry.ttl_ms > held->ttl_ms ? hold_expiry.ttl_ms : held->ttl_ms;
+    held->is_assumed = held->is_assumed || hold_expiry.is_assumed;
     if (list->row_count == reader->row_capacity) {
         reader->row_capacity = reader->row_capacity == 0 ? 4096 : reader->row_capacity * 2;
         reader->rows = memory_realloc(reader->rows, reader->row_capacity * sizeof *reader->rows);
@@ -152,10 +153,10 @@ static struct held_order *add_row(struct reader *reader, struct bytes order, uin
 }
 
 /* The order-level values of a row, which apply to all order lines in that row. */
-struct head {
+struct order_fields {
     struct bytes order;
     uint64_t line; /* the line in the file */
-    struct span span;
+    struct hold_expiry hold_expiry;
 };
 
 static bool take_optional(const struct table_file *file, size_t column, int64_t max,
@@ -186,8 +187,8 @@ static bool take_exported(struct reader *reader, const struct table_file *file, 
 }
 
 /* Reads one order line, whose columns start at index `first`. */
-static bool take_line(struct reader *reader, const struct head *head, const struct table_file *file,
-                      size_t first, struct error *error)
+static bool take_line(struct reader *reader, const struct order_fields *order_fields,
+                      const struct table_file *file, size_t first, struct error *error)
 {
     struct row row = {0};
     struct bytes sku;
@@ -207,14 +208,15 @@ static bool take_line(struct reader *reader, const struct head *head, const stru
     }
     row.warehouse = row.warehouse == 0 ? 1 : row.warehouse;
     row.sku = id_table_add(&reader->list->skus, sku);
-    struct held_order *of = add_row(reader, head->order, head->line, head->span, row);
-    of->allows_backorder |= backordered > 0;
-    of->is_confirmed |= is_confirmed(file);
-    of->may_have_backordered |= table_file_text(file, first + LINE_BACKORDERED).len > 0;
-    if (++of->row_count > ORDER_ROWS_MAX) {
+    struct held_order *parent_order =
+        add_row(reader, order_fields->order, order_fields->line, order_fields->hold_expiry, row);
+    parent_order->allows_backorder |= backordered > 0;
+    parent_order->is_confirmed |= is_confirmed(file);
+    parent_order->may_have_backordered |= table_file_text(file, first + LINE_BACKORDERED).len > 0;
+    if (++parent_order->row_count > ORDER_ROWS_MAX) {
         error_refuse(error, ERROR_BROKEN, "order %.*s exceeds the limit of %d rows; split it",
-                     bytes_shown_len(head->order, 100), (const char *)head->order.data,
-                     ORDER_ROWS_MAX);
+                     bytes_shown_len(order_fields->order, 100),
+                     (const char *)order_fields->order.data, ORDER_ROWS_MAX);
         return table_file_add_location(file, error);
     }
     return true;
@@ -222,7 +224,7 @@ static bool take_line(struct reader *reader, const struct head *head, const stru
 
 /* Reads the order lines from a cell such as [{"goods_id": 7, "num": 2}]. The array is converted to
  * JSON Lines, so that the table reader can parse it. */
-static bool take_lines(struct reader *reader, const struct head *head,
+static bool take_lines(struct reader *reader, const struct order_fields *order_fields,
                        const struct table_file *file, struct error *error)
 {
     const struct table_form form = {.exact_ids = reader->import->form->exact_ids};
@@ -243,7 +245,7 @@ static bool take_lines(struct reader *reader, const struct head *head,
         if (outcome == TABLE_FILE_END) {
             break;
         }
-        good = outcome == TABLE_FILE_ROW && take_line(reader, head, list, 0, error);
+        good = outcome == TABLE_FILE_ROW && take_line(reader, order_fields, list, 0, error);
     }
     reader->list->left_out += lines.len == 0;
     table_file_close(list);
@@ -254,7 +256,7 @@ static bool take_lines(struct reader *reader, const struct head *head,
 static bool take_row(void *user, const struct table_file *file, struct error *error)
 {
     struct reader *reader = user;
-    struct head head = {.line = table_file_line(file)};
+    struct order_fields order_fields = {.line = table_file_line(file)};
     bool is_open = false;
     if (!hold_table_is_open(file, &is_open, error)) {
         return false;
@@ -263,10 +265,10 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
         reader->list->left_out++;
         return true;
     }
-    return table_file_id(file, HOLD_ORDER, &head.order, error) &&
-           take_span(reader, file, &head.span, error) &&
-           (hold_table_has_lists(file) ? take_lines(reader, &head, file, error)
-                                       : take_line(reader, &head, file, HOLD_LINE, error));
+    return table_file_id(file, HOLD_ORDER, &order_fields.order, error) &&
+           parse_expiry(reader, file, &order_fields.hold_expiry, error) &&
+           (hold_table_has_lists(file) ? take_lines(reader, &order_fields, file, error)
+                                       : take_line(reader, &order_fields, file, HOLD_LINE, error));
 }
 
 /* ---- orders ---- */
@@ -289,7 +291,7 @@ static int compare_rows(const void *a, const void *b, void *user)
                : (left->warehouse > right->warehouse) - (left->warehouse < right->warehouse);
 }
 
-static void join_row(struct hold_list *list, const struct row *row, const struct row *before)
+static void merge_row(struct hold_list *list, const struct row *row, const struct row *before)
 {
     struct held_order *order = &list->orders[row->order];
     if (before != NULL && compare_rows(row, before, list) == 0) {
@@ -306,7 +308,7 @@ static void join_row(struct hold_list *list, const struct row *row, const struct
 
 /* Merges a row's export-only columns into its order line. An edited export may have several rows
  * for one line. */
-static void join_exported(struct exported_line *line, const struct exported_line *row)
+static void merge_exported(struct exported_line *line, const struct exported_line *row)
 {
     int64_t earlier = line->backordered;
     *line = row->backordered > 0 || earlier == 0 ? *row : *line;
@@ -358,11 +360,11 @@ bool hold_list_read(struct hold_list *list, const struct import *import, struct 
                              ? memory_zalloc(list->row_count * sizeof *list->exported)
                              : NULL;
         for (size_t i = 0; i < list->row_count; i++) {
-            join_row(list, &reader.rows[i], i > 0 ? &reader.rows[i - 1] : NULL);
+            merge_row(list, &reader.rows[i], i > 0 ? &reader.rows[i - 1] : NULL);
             if (list->exported != NULL) {
-                join_exported(&list->exported[list->line_count - 1],
-                              (const struct exported_line *)(const void *)reader.exported.data +
-                                  reader.rows[i].exported);
+                merge_exported(&list->exported[list->line_count - 1],
+                               (const struct exported_line *)(const void *)reader.exported.data +
+                                   reader.rows[i].exported);
             }
         }
         check_orders(list, import, line_errors);

@@ -19,7 +19,7 @@
 #include "stock_list.h"
 
 enum outcome {
-    OUTCOME_OPEN,
+    OUTCOME_PENDING,
     OUTCOME_CREATED,
     OUTCOME_CHANGED,
     OUTCOME_ZEROED,
@@ -34,7 +34,7 @@ struct feed {
     const struct import *import;
     struct stock_list *list;
     char id[IMPORT_ID_BYTES];
-    enum outcome *outcomes; /* one for each row; OUTCOME_OPEN until its SetStock has a result */
+    enum outcome *outcomes; /* one for each row; OUTCOME_PENDING until its SetStock has a result */
     struct line_errors refused;
     struct line_errors notes;
 };
@@ -75,7 +75,7 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
     const struct feed *feed = user;
     const struct stock_row *row = &feed->list->rows[attempt.item];
     hf_stock_key key = stock_list_key(feed->list, attempt.item);
-    bool is_policy = feed->outcomes[attempt.item] != OUTCOME_OPEN;
+    bool is_policy = feed->outcomes[attempt.item] != OUTCOME_PENDING;
     request->command = (hf_command){.kind = is_policy ? HF_SET_POLICY : HF_SET_STOCK,
                                     .sku = key.sku,
                                     .warehouse = key.warehouse,
@@ -133,7 +133,7 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
 {
     struct feed *feed = user;
     enum outcome *outcome = &feed->outcomes[attempt.item];
-    if (result->verdict == HF_OK && *outcome == OUTCOME_OPEN) {
+    if (result->verdict == HF_OK && *outcome == OUTCOME_PENDING) {
         return handle_level_result(feed, attempt, result);
     }
     if (result->verdict == HF_OK) {
@@ -293,10 +293,10 @@ void import_feed(const struct import *import, struct stock_list *list)
     struct cli *cli = import->cli;
     uint64_t start_ns = clock_now_ns();
     size_t lines = stock_list_count(list);
-    bool zeroes = import->zero_missing && list->unidentified_line == 0;
+    bool zeroes_missing = import->zero_missing && list->unidentified_line == 0;
     import_id_make(import, list->content, feed.id);
     if (!cli_connect(cli) || !check_version(import) ||
-        (zeroes && !missing_levels_add(import, list))) {
+        (zeroes_missing && !missing_levels_add(import, list))) {
         return;
     }
     feed.outcomes = memory_zalloc((stock_list_count(list) + 1) * sizeof *feed.outcomes);
@@ -308,7 +308,7 @@ void import_feed(const struct import *import, struct stock_list *list)
         warn_if_unapplied(&feed, lines);
     }
     import_report_refused(import, &feed.refused);
-    if (is_done && import->zero_missing && !zeroes) {
+    if (is_done && import->zero_missing && !zeroes_missing) {
         cli_fail(cli, EXIT_CODE_REFUSED,
                  "--zero-missing was not applied, because line %" PRIu64
                  " has no readable SKU; correct or remove that row",

@@ -109,7 +109,7 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
     return order_hash(&run->list, order, request->command.order_id);
 }
 
-static void refuse(struct holds_import *run, size_t item, const hf_result *result)
+static void record_refusal(struct holds_import *run, size_t item, const hf_result *result)
 {
     switch (result->verdict) {
     case HF_SKU_NOT_FOUND:
@@ -144,13 +144,13 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
     if (is_replayed_refusal(attempt, result)) {
         return false;
     }
-    bool is_obstructed = result->verdict == HF_INSUFFICIENT_STOCK ||
-                         result->verdict == HF_SKU_NOT_FOUND ||
-                         result->verdict == HF_WAREHOUSE_DISABLED;
-    if (is_obstructed && run->list.exported != NULL) {
+    bool is_blocked = result->verdict == HF_INSUFFICIENT_STOCK ||
+                      result->verdict == HF_SKU_NOT_FOUND ||
+                      result->verdict == HF_WAREHOUSE_DISABLED;
+    if (is_blocked && run->list.exported != NULL) {
         run->list.orders[run->live[attempt.item]].needs_restoring = true;
     } else if (result->verdict != HF_OK) {
-        refuse(run, attempt.item, result);
+        record_refusal(run, attempt.item, result);
     } else if (result->replayed && result->attempts == 1) {
         run->unchanged++;
     } else {
@@ -179,12 +179,12 @@ static bool read_limits(struct holds_import *run, uint64_t *log_index)
         }
     }
     *log_index = settings->log_index;
-    bool known = verdict >= 0 || verdict == HF_UNSUPPORTED;
-    if (!known) {
+    bool is_answered = verdict >= 0 || verdict == HF_UNSUPPORTED;
+    if (!is_answered) {
         cli_fail_call(cli, verdict, settings->message, NULL);
     }
     hf_free(settings);
-    return known;
+    return is_answered;
 }
 
 /* Checks that no hold exceeds the maximum duration, before anything is changed. Returns false after
@@ -219,7 +219,7 @@ static bool check_expiry_times(struct holds_import *run, uint64_t *log_index)
 
 /* Moves the orders that restore_holds.c will send to the end of `live`. Returns the number of other
  * orders. */
-static size_t set_aside(struct holds_import *run)
+static size_t partition_for_restore(struct holds_import *run)
 {
     size_t plain = 0;
     for (size_t i = 0; i < run->live_count; i++) {
@@ -232,11 +232,11 @@ static size_t set_aside(struct holds_import *run)
     return plain;
 }
 
-static bool send(struct holds_import *run)
+static bool send_orders(struct holds_import *run)
 {
     const struct sending sending = {
         .cli = run->import->cli,
-        .count = set_aside(run),
+        .count = partition_for_restore(run),
         .what = readable_plural(run->live_count, "order", "orders"),
         .user = run,
         .make = make,
@@ -251,7 +251,7 @@ static bool send(struct holds_import *run)
 static void skip_expired(struct holds_import *run)
 {
     const struct import *import = run->import;
-    struct line_errors ended = {0};
+    struct line_errors expired_orders = {0};
     run->live = memory_alloc((run->list.ids.count + 1) * sizeof *run->live);
     for (uint32_t i = 0; i < run->list.ids.count; i++) {
         const struct held_order *order = &run->list.orders[i];
@@ -262,16 +262,16 @@ static void skip_expired(struct holds_import *run)
         }
         char time[READABLE_BYTES];
         struct buffer id = {0};
-        run->ended++;
+        run->expired_orders++;
         append_name(&id, bytes_of_string(id_table_text(&run->list.ids, i)));
-        import_add_error(import, &ended, order->line,
+        import_add_error(import, &expired_orders, order->line,
                          "order %.*s skipped: its hold expired at %s%s", (int)id.len,
                          (const char *)id.data, readable_time(end_ms, time),
                          order->is_assumed ? "; for longer holds, use --ttl" : "");
         buffer_free(&id);
     }
-    line_errors_print(import->cli, &ended);
-    line_errors_free(&ended);
+    line_errors_print(import->cli, &expired_orders);
+    line_errors_free(&expired_orders);
 }
 
 static void print_summary(const struct holds_import *run, double seconds)
@@ -281,7 +281,7 @@ static void print_summary(const struct holds_import *run, double seconds)
         {"orders", (double)run->list.ids.count, 0},
         {"held", (double)run->held, 0},
         {"unchanged", (double)run->unchanged, 0},
-        {"ended", (double)run->ended, 0},
+        {"ended", (double)run->expired_orders, 0},
         {"refused", (double)run->refused.count, 0},
         {"left_out", (double)run->list.left_out, 0},
         {"seconds", seconds, 3},
@@ -305,7 +305,7 @@ void import_holds(const struct import *import, struct table_file *file)
     skip_expired(&run);
     if (cli_connect(import->cli) && check_expiry_times(&run, &log_index) &&
         handle_existing_holds(&run, log_index) &&
-        (import->dry_run ? predict_holds(&run) : send(&run))) {
+        (import->dry_run ? predict_holds(&run) : send_orders(&run))) {
         print_summary(&run, (double)(clock_now_ns() - start_ns) / 1e9);
     }
     import_report_refused(import, &run.refused);

@@ -16,7 +16,7 @@ struct holds_import {
      * those that need no command. An `item` parameter is an index into this array. */
     uint32_t *live;
     size_t live_count;
-    uint64_t ended;
+    uint64_t expired_orders;
     int64_t longest_ttl_ms;  /* the setting longest_ttl, for orders without backorders */
     int64_t longest_hold_ms; /* the setting longest_hold, for orders with backorders */
     uint64_t held;

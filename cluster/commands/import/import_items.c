@@ -29,7 +29,7 @@ struct item_row {
     uint64_t line;
     char *name;
     char *barcode;
-    enum { ITEM_NEW, ITEM_SAME, ITEM_OTHER } found;
+    enum { ITEM_NEW, ITEM_SAME, ITEM_DIFFERENT } found;
 };
 
 struct items_import {
@@ -49,12 +49,12 @@ static struct item_row *row_at(const struct items_import *run, uint32_t number)
 static bool take_text(const struct table_file *file, size_t column, char **text,
                       struct error *error)
 {
-    struct bytes words = table_file_free_text(file, column);
-    *text = memory_zalloc(words.len + 1);
-    if (words.len > 0) {
-        memcpy(*text, words.data, words.len);
+    struct bytes cell = table_file_free_text(file, column);
+    *text = memory_zalloc(cell.len + 1);
+    if (cell.len > 0) {
+        memcpy(*text, cell.data, cell.len);
     }
-    return words.len <= LIMIT_TEXT_BYTES ||
+    return cell.len <= LIMIT_TEXT_BYTES ||
            table_file_refuse(file, column, error, "is longer than %d bytes", LIMIT_TEXT_BYTES);
 }
 
@@ -62,12 +62,12 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
 {
     struct items_import *run = user;
     struct bytes sku;
-    uint32_t known = run->skus.count;
+    uint32_t previous_count = run->skus.count;
     if (!table_file_id(file, COLUMN_SKU, &sku, error)) {
         return false;
     }
     uint32_t number = id_table_add(&run->skus, sku);
-    if (number < known) {
+    if (number < previous_count) {
         return table_file_refuse(file, COLUMN_SKU, error, "is a duplicate of line %" PRIu64,
                                  row_at(run, number)->line);
     }
@@ -96,7 +96,7 @@ static bool find_existing(struct items_import *run)
                 row->found =
                     strcmp(row->name, item->name) == 0 && strcmp(row->barcode, item->barcode) == 0
                         ? ITEM_SAME
-                        : ITEM_OTHER;
+                        : ITEM_DIFFERENT;
             }
         }
     }
@@ -140,7 +140,7 @@ static void run_import(struct items_import *run)
     const struct import *import = run->import;
     for (uint32_t i = 0; i < run->skus.count; i++) {
         const struct item_row *row = row_at(run, i);
-        if (row->found == ITEM_OTHER && !import->overwrite) {
+        if (row->found == ITEM_DIFFERENT && !import->overwrite) {
             import_add_error(import, &run->refused, row->line,
                              "the item already exists with another name or barcode; to change it, "
                              "use --overwrite");
@@ -160,7 +160,7 @@ static void run_import(struct items_import *run)
         const struct statistic statistics[] = {
             {"lines", (double)run->skus.count, 0},
             {"created", (double)run->counts[ITEM_NEW], 0},
-            {"changed", (double)run->counts[ITEM_OTHER], 0},
+            {"changed", (double)run->counts[ITEM_DIFFERENT], 0},
             {"unchanged", (double)run->counts[ITEM_SAME], 0},
             {"refused", (double)run->refused.count, 0},
         };

@@ -46,11 +46,11 @@ void import_policy_append(struct buffer *out, struct import_policy wanted,
         {"safety_stock", wanted.safety_stock, policy.safety_stock},
         {"backorder_limit", wanted.backorder_limit, policy.backorder_limit},
     };
-    const char *between = "";
+    const char *separator = "";
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
         if (parts[i].wanted >= 0) {
-            buffer_printf(out, "%s%s %" PRId64, between, parts[i].name, parts[i].value);
-            between = " and ";
+            buffer_printf(out, "%s%s %" PRId64, separator, parts[i].name, parts[i].value);
+            separator = " and ";
         }
     }
 }

@@ -18,7 +18,7 @@
 #include "output/readable.h"
 
 /* The number of calls in flight. While one is applied, the next ones are being replicated. */
-#define CALLS 4
+#define SLOT_COUNT 4
 /* The update interval of the progress line. */
 #define PROGRESS_MS 200
 
@@ -33,7 +33,7 @@ struct run {
     size_t next; /* the first item that no slot has taken */
     struct buffer
         requeued; /* a stack of struct attempt: items to retry, or that did not fit in a call */
-    size_t settled;
+    size_t finished_items;
     bool failed;
     hf_verdict failure_verdict;
     enum exit_code failure_code;
@@ -43,7 +43,7 @@ struct run {
 struct slot {
     struct run *run;
     size_t count;
-    struct attempt turns[SENDING_CALL_COMMANDS];
+    struct attempt item_attempts[SENDING_CALL_COMMANDS];
     hf_request requests[SENDING_CALL_COMMANDS];
     char ids[SENDING_CALL_COMMANDS][ID_BYTES];
 };
@@ -87,10 +87,10 @@ static struct hash128 mix_in_request_id(const struct sending *sending, struct ha
                                  bytes_of(&content_hash, sizeof content_hash));
 }
 
-static bool fill(struct slot *slot)
+static bool fill_call(struct slot *slot)
 {
     const struct sending *sending = slot->run->sending;
-    struct batch_size room = {0};
+    struct batch_size call_size = {0};
     struct attempt attempt;
     slot->count = 0;
     while (slot->count < SENDING_CALL_COMMANDS && next_attempt(slot->run, &attempt)) {
@@ -104,14 +104,14 @@ static bool fill(struct slot *slot)
         if (sending->is_probe) {
             request->command.requested_at_ms = PROBE_TIME_MS;
         }
-        if (!batch_size_add(&room, &request->command, SENDING_CALL_COMMANDS)) {
+        if (!batch_size_add(&call_size, &request->command, SENDING_CALL_COMMANDS)) {
             requeue(slot->run, attempt);
             break;
         }
         format_request_id(slot->ids[slot->count], mix_in_request_id(sending, content_hash),
                           attempt.try);
         request->command.request_id = slot->ids[slot->count];
-        slot->turns[slot->count++] = attempt;
+        slot->item_attempts[slot->count++] = attempt;
     }
     return slot->count > 0;
 }
@@ -131,11 +131,11 @@ static void record_failure(struct run *run, hf_verdict verdict, const char *text
 static void on_answer(void *user, hf_results *results);
 
 /* Sends the slot's next call, or marks the slot as finished. The caller must not hold the lock. */
-static void advance(struct slot *slot)
+static void send_next_call(struct slot *slot)
 {
     struct run *run = slot->run;
     pthread_mutex_lock(&run->completion.lock);
-    bool more = !run->failed && fill(slot);
+    bool more = !run->failed && fill_call(slot);
     if (!more) {
         completion_leave(&run->completion);
     }
@@ -165,7 +165,7 @@ static void dispatch_result(struct run *run, struct attempt attempt, const hf_re
         attempt.lacks_import_id = true;
         requeue(run, attempt);
     } else if (sending->handle_result(sending->user, attempt, result)) {
-        run->settled++;
+        run->finished_items++;
     } else {
         requeue(run, (struct attempt){.item = attempt.item, .try = attempt.try + 1});
     }
@@ -178,36 +178,36 @@ static void on_answer(void *user, hf_results *results)
     struct run *run = slot->run;
     pthread_mutex_lock(&run->completion.lock);
     for (size_t i = 0; i < results->count; i++) {
-        slot->turns[i].reply =
+        slot->item_attempts[i].reply =
             run->sending->needs_replies ? hf_result_message_at(results, i) : NULL;
-        dispatch_result(run, slot->turns[i], &results->items[i]);
+        dispatch_result(run, slot->item_attempts[i], &results->items[i]);
     }
     pthread_mutex_unlock(&run->completion.lock);
     hf_free(results);
-    advance(slot);
+    send_next_call(slot);
 }
 
 static void wait_for_calls(struct run *run)
 {
-    bool over;
+    bool is_finished;
     do {
         pthread_mutex_lock(&run->completion.lock);
-        over = completion_wait_ms(&run->completion, PROGRESS_MS);
-        size_t settled = run->settled;
+        is_finished = completion_wait_ms(&run->completion, PROGRESS_MS);
+        size_t finished_items = run->finished_items;
         pthread_mutex_unlock(&run->completion.lock);
-        progress_show(settled, run->sending->count, run->sending->what);
-    } while (!over);
+        progress_show(finished_items, run->sending->count, run->sending->what);
+    } while (!is_finished);
     progress_clear();
 }
 
 bool sending_run(const struct sending *sending)
 {
     struct run run = {.sending = sending};
-    struct slot *slots = memory_zalloc(CALLS * sizeof *slots);
-    completion_init(&run.completion, CALLS);
-    for (size_t i = 0; i < CALLS; i++) {
+    struct slot *slots = memory_zalloc(SLOT_COUNT * sizeof *slots);
+    completion_init(&run.completion, SLOT_COUNT);
+    for (size_t i = 0; i < SLOT_COUNT; i++) {
         slots[i].run = &run;
-        advance(&slots[i]);
+        send_next_call(&slots[i]);
     }
     wait_for_calls(&run);
     completion_destroy(&run.completion);
@@ -222,14 +222,14 @@ bool sending_run(const struct sending *sending)
                         "give it a new --request-id to apply it anyway",
                         sending->import_id);
     }
-    char settled[READABLE_BYTES];
+    char finished_items[READABLE_BYTES];
     char count[READABLE_BYTES];
     if (sending->import_id != NULL && !sending->is_probe) {
         cli_note(sending->cli, "the import id is %s", sending->import_id);
     }
     return cli_fail(sending->cli, run.failure_code,
                     "stopped after %s of %s %s: %s; run the same command again to resume",
-                    readable_number((int64_t)run.settled, settled),
+                    readable_number((int64_t)run.finished_items, finished_items),
                     readable_number((int64_t)sending->count, count), sending->what,
                     run.failure.text);
 }

@@ -20,8 +20,8 @@
 #include "output/readable.h"
 #include "stock_list.h"
 
-/* The result of a row's SetStock. OUTCOME_OPEN means that none has been recorded. */
-enum outcome { OUTCOME_OPEN, OUTCOME_CREATED, OUTCOME_CHANGED, OUTCOME_UNCHANGED };
+/* The result of a row's SetStock. OUTCOME_PENDING means that none has been recorded. */
+enum outcome { OUTCOME_PENDING, OUTCOME_CREATED, OUTCOME_CHANGED, OUTCOME_UNCHANGED };
 
 struct stocks_import {
     const struct import *import;
@@ -52,7 +52,7 @@ static void refuse_existing(struct stocks_import *run, size_t row, const hf_stoc
          stock->on_hand, run->list.rows[row].on_hand);
 }
 
-static void refuse_held(struct stocks_import *run, size_t row, const hf_stock *stock)
+static void refuse_below_reserved(struct stocks_import *run, size_t row, const hf_stock *stock)
 {
     NOTE(run, &run->refused, row,
          "has %" PRId64 " %s reserved, more than %" PRId64
@@ -61,7 +61,7 @@ static void refuse_held(struct stocks_import *run, size_t row, const hf_stock *s
          run->list.rows[row].on_hand);
 }
 
-static void refuse_newer(struct stocks_import *run, size_t row, const hf_stock *stock)
+static void refuse_version_mismatch(struct stocks_import *run, size_t row, const hf_stock *stock)
 {
     if (stock == NULL) {
         NOTE(run, &run->refused, row,
@@ -80,16 +80,17 @@ static void note_policy(struct stocks_import *run, struct line_errors *notes, si
                         struct import_policy present, bool refuses)
 {
     struct import_policy wanted = run->list.rows[row].policy;
-    struct buffer is = {0};
-    struct buffer to_be = {0};
-    import_policy_append(&is, wanted, present);
-    import_policy_append(&to_be, wanted, wanted);
+    struct buffer current_text = {0};
+    struct buffer wanted_text = {0};
+    import_policy_append(&current_text, wanted, present);
+    import_policy_append(&wanted_text, wanted, wanted);
     NOTE(run, notes, row,
          refuses ? "already has %.*s; to set %.*s, use --overwrite"
                  : "has %.*s, and would have %.*s",
-         (int)is.len, (const char *)is.data, (int)to_be.len, (const char *)to_be.data);
-    buffer_free(&is);
-    buffer_free(&to_be);
+         (int)current_text.len, (const char *)current_text.data, (int)wanted_text.len,
+         (const char *)wanted_text.data);
+    buffer_free(&current_text);
+    buffer_free(&wanted_text);
 }
 
 static void refuse_retired(struct stocks_import *run, size_t row)
@@ -139,20 +140,20 @@ static struct hash128 make_policy(const struct stocks_import *run, struct attemp
 static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
 {
     struct stocks_import *run = user;
-    if (run->outcomes[attempt.item] != OUTCOME_OPEN) {
+    if (run->outcomes[attempt.item] != OUTCOME_PENDING) {
         return make_policy(run, attempt, request);
     }
     const struct stock_row *row = &run->list.rows[attempt.item];
     hf_stock_key key = stock_list_key(&run->list, attempt.item);
     bool create_only = is_create_only(run, attempt);
-    bool names_version = !create_only && row->version >= 0;
+    bool checks_version = !create_only && row->version >= 0;
     request->command = (hf_command){
         .kind = HF_SET_STOCK,
         .sku = key.sku,
         .warehouse = key.warehouse,
         .quantity = row->on_hand,
-        .has_expected_version = create_only || names_version,
-        .expected_version = names_version ? (uint64_t)row->version : 0,
+        .has_expected_version = create_only || checks_version,
+        .expected_version = checks_version ? (uint64_t)row->version : 0,
         .reason = IMPORT_REASON,
     };
     const uint64_t list[] = {run->list.content.low, run->list.content.high, create_only};
@@ -163,15 +164,16 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
 static enum outcome outcome_of(const hf_result *result)
 {
     const hf_stock *stock = result->stock;
-    bool done_before = result->replayed && result->attempts == 1;
-    bool as_it_was = !result->replayed && stock != NULL && stock->last_index != result->log_index;
-    if (done_before || as_it_was) {
+    bool applied_earlier = result->replayed && result->attempts == 1;
+    bool is_unmodified =
+        !result->replayed && stock != NULL && stock->last_index != result->log_index;
+    if (applied_earlier || is_unmodified) {
         return OUTCOME_UNCHANGED;
     }
     /* A reactivated stock level keeps its version, so the timestamps are compared too. */
-    bool was_there =
+    bool existed_before =
         stock != NULL && (stock->version > 1 || stock->created_at_ms != stock->updated_at_ms);
-    return was_there ? OUTCOME_CHANGED : OUTCOME_CREATED;
+    return existed_before ? OUTCOME_CHANGED : OUTCOME_CREATED;
 }
 
 static void count(struct stocks_import *run, enum outcome outcome)
@@ -181,7 +183,7 @@ static void count(struct stocks_import *run, enum outcome outcome)
     run->unchanged += outcome == OUTCOME_UNCHANGED;
 }
 
-static void refuse_for(struct stocks_import *run, size_t item, const hf_result *result)
+static void refuse_with_verdict(struct stocks_import *run, size_t item, const hf_result *result)
 {
     NOTE(run, &run->refused, item, "was refused: %s: %s", hf_verdict_name(result->verdict),
          result->message);
@@ -195,7 +197,7 @@ static bool handle_policy_result(struct stocks_import *run, struct attempt attem
         return false;
     }
     if (result->verdict != HF_OK) {
-        refuse_for(run, attempt.item, result);
+        refuse_with_verdict(run, attempt.item, result);
     } else if (outcome == OUTCOME_UNCHANGED && outcome_of(result) != OUTCOME_UNCHANGED) {
         count(run, OUTCOME_CHANGED);
     } else {
@@ -210,15 +212,15 @@ static bool handle_policy_result(struct stocks_import *run, struct attempt attem
 static bool finish_stock(struct stocks_import *run, struct attempt attempt, enum outcome outcome)
 {
     struct import_policy policy = run->list.rows[attempt.item].policy;
-    bool is_next = run->supports_policies &&
-                   (is_create_only(run, attempt) ? import_policy_is_nonzero(policy)
-                                                 : import_policy_is_specified(policy));
-    if (is_next) {
+    bool sends_policy = run->supports_policies &&
+                        (is_create_only(run, attempt) ? import_policy_is_nonzero(policy)
+                                                      : import_policy_is_specified(policy));
+    if (sends_policy) {
         run->outcomes[attempt.item] = outcome;
     } else {
         count(run, outcome);
     }
-    return !is_next;
+    return !sends_policy;
 }
 
 /* Handles a stock level that existed before the import and has the file's quantity. Refuses the row
@@ -241,7 +243,7 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
     struct stocks_import *run = user;
     const hf_stock *stock = result->stock;
     bool equal = stock != NULL && stock->on_hand == run->list.rows[attempt.item].on_hand;
-    if (run->outcomes[attempt.item] != OUTCOME_OPEN) {
+    if (run->outcomes[attempt.item] != OUTCOME_PENDING) {
         return handle_policy_result(run, attempt, result);
     }
     if (result->verdict == HF_OK) {
@@ -269,12 +271,12 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
                stock != NULL) {
         refuse_existing(run, attempt.item, stock);
     } else if (result->verdict == HF_BELOW_RESERVED && stock != NULL) {
-        refuse_held(run, attempt.item, stock);
+        refuse_below_reserved(run, attempt.item, stock);
     } else if (result->verdict == HF_VERSION_MISMATCH || result->verdict == HF_ALREADY_EXISTS ||
                (result->verdict == HF_SKU_NOT_FOUND && must_exist(run, attempt.item))) {
-        refuse_newer(run, attempt.item, stock);
+        refuse_version_mismatch(run, attempt.item, stock);
     } else {
-        refuse_for(run, attempt.item, result);
+        refuse_with_verdict(run, attempt.item, result);
     }
     return true;
 }
@@ -304,9 +306,9 @@ static void predict_row(struct stocks_import *run, size_t item, const hf_stock_i
 {
     const struct stock_row *row = &run->list.rows[item];
     const hf_stock *stock = &found->stock;
-    bool names_version = overwrites(run, item) && row->version >= 0;
+    bool checks_version = overwrites(run, item) && row->version >= 0;
     if (found->verdict != HF_OK && must_exist(run, item)) {
-        refuse_newer(run, item, NULL);
+        refuse_version_mismatch(run, item, NULL);
         return;
     }
     if (found->verdict != HF_OK) {
@@ -321,11 +323,11 @@ static void predict_row(struct stocks_import *run, size_t item, const hf_stock_i
         run->unchanged++;
     } else if (!overwrites(run, item)) {
         refuse_existing(run, item, stock);
-    } else if ((!equal || details->retired) && names_version &&
+    } else if ((!equal || details->retired) && checks_version &&
                stock->version != (uint64_t)row->version) {
-        refuse_newer(run, item, stock);
+        refuse_version_mismatch(run, item, stock);
     } else if (!equal && stock->reserved > row->on_hand) {
-        refuse_held(run, item, stock);
+        refuse_below_reserved(run, item, stock);
     } else {
         predict_change(run, item, stock, details);
     }
@@ -421,31 +423,31 @@ static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
  * has nothing to clear. */
 static bool check_version(struct stocks_import *run)
 {
-    const struct stock_row *first_set = NULL;
+    const struct stock_row *first_with_policy = NULL;
     for (size_t i = 0; i < stock_list_count(&run->list); i++) {
         const struct stock_row *row = &run->list.rows[i];
         if (import_policy_is_nonzero(row->policy) &&
-            (first_set == NULL || row->line < first_set->line)) {
-            first_set = row;
+            (first_with_policy == NULL || row->line < first_with_policy->line)) {
+            first_with_policy = row;
         }
     }
     unsigned version = import_ledger_version(run->import->cli, IMPORT_ID_VERSION);
     import_id_make(run->import, run->list.content, run->id_text);
     run->id = version == 0 || version >= IMPORT_ID_VERSION ? run->id_text : NULL;
     run->supports_policies = version == 0 || version >= IMPORT_POLICY_VERSION;
-    return run->supports_policies || first_set == NULL ||
+    return run->supports_policies || first_with_policy == NULL ||
            cli_fail(run->import->cli, EXIT_CODE_REFUSED,
                     "%s: line %" PRIu64
                     ": low_stock_threshold, safety_stock and backorder_limit require ledger "
                     "version %d, but the cluster is at version %u; run holdfast cluster upgrade "
                     "or remove these columns; nothing was changed",
-                    run->import->name, first_set->line, IMPORT_POLICY_VERSION, version);
+                    run->import->name, first_with_policy->line, IMPORT_POLICY_VERSION, version);
 }
 
 /* Sets `was_empty`, which stays false if the user may not list all stock levels. Returns false
  * after reporting a failed call. This is the import's first call, so an unreachable cluster is
  * detected here. */
-static bool check_empty(struct stocks_import *run)
+static bool detect_empty_ledger(struct stocks_import *run)
 {
     struct cli *cli = run->import->cli;
     hf_stock_list *page;
@@ -460,12 +462,12 @@ static bool check_empty(struct stocks_import *run)
     return is_answered;
 }
 
-static bool begin(struct stocks_import *run)
+static bool inspect_ledger(struct stocks_import *run)
 {
-    return stock_list_count(&run->list) == 0 || (check_empty(run) && check_version(run));
+    return stock_list_count(&run->list) == 0 || (detect_empty_ledger(run) && check_version(run));
 }
 
-static bool send(struct stocks_import *run)
+static bool send_rows(struct stocks_import *run)
 {
     size_t count = stock_list_count(&run->list);
     const struct sending sending = {
@@ -515,9 +517,9 @@ void import_stocks(const struct import *import, struct table_file *file)
     run.was_applied = memory_zalloc((stock_list_count(&run.list) + 1) * sizeof *run.was_applied);
     uint64_t start_ns = clock_now_ns();
     run.outcomes = memory_zalloc((stock_list_count(&run.list) + 1) * sizeof *run.outcomes);
-    if (cli_connect(import->cli) && begin(&run) &&
+    if (cli_connect(import->cli) && inspect_ledger(&run) &&
         (import->dry_run ? stock_list_look_up(&run.list, import->cli, NULL, predict_batch, &run)
-                         : send(&run))) {
+                         : send_rows(&run))) {
         print_summary(&run, (double)(clock_now_ns() - start_ns) / 1e9);
     }
     line_errors_print(import->cli, &run.changes);

@@ -103,9 +103,9 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
     }
     row.to_warehouse = (uint32_t)to;
     row.from_outside = from == 0;
-    uint32_t known = run->ids.count;
+    uint32_t previous_count = run->ids.count;
     uint32_t number = id_table_add(&run->ids, id);
-    if (number == known) {
+    if (number == previous_count) {
         buffer_append(&run->transfers, &row, sizeof row);
     }
     struct transfer *transfer = transfer_at(run, number);

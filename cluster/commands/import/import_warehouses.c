@@ -27,7 +27,7 @@ enum column {
     COLUMN_KIND,
     COLUMN_SKU
 };
-enum { TEXTS = COLUMN_SKU - COLUMN_NAME };
+enum { TEXT_COLUMNS = COLUMN_SKU - COLUMN_NAME };
 
 static const struct table_column warehouse_list_columns[] = {
     [COLUMN_WAREHOUSE] = {.name = "warehouse"},
@@ -50,7 +50,7 @@ struct warehouse_row {
     uint64_t line;
     uint32_t warehouse;
     bool enabled;
-    char *texts[TEXTS]; /* NULL if the cell is empty or missing */
+    char *texts[TEXT_COLUMNS]; /* NULL if the cell is empty or missing */
 };
 
 struct warehouses_import {
@@ -109,33 +109,33 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
         return false;
     }
     snprintf(name, sizeof name, "%" PRId64, number);
-    uint32_t known = run->numbers.count;
+    uint32_t previous_count = run->numbers.count;
     uint32_t at = id_table_add(&run->numbers, bytes_of_string(name));
-    if (at != known) {
+    if (at != previous_count) {
         return table_file_refuse(file, COLUMN_WAREHOUSE, error, "is a duplicate of line %" PRIu64,
                                  run->rows[at].line);
     }
     row.warehouse = (uint32_t)number;
-    run->rows = memory_realloc(run->rows, (known + 1) * sizeof *run->rows);
-    run->rows[known] = row;
+    run->rows = memory_realloc(run->rows, (previous_count + 1) * sizeof *run->rows);
+    run->rows[previous_count] = row;
     bool good = true;
-    for (size_t i = 0; good && i < TEXTS; i++) {
-        good = take_text(file, COLUMN_NAME + i, &run->rows[known].texts[i], error);
+    for (size_t i = 0; good && i < TEXT_COLUMNS; i++) {
+        good = take_text(file, COLUMN_NAME + i, &run->rows[previous_count].texts[i], error);
     }
     return good;
 }
 
 /* ---- the ledger ---- */
 
-static bool is_met(const struct warehouse_row *row, const hf_warehouse *existing)
+static bool matches_existing(const struct warehouse_row *row, const hf_warehouse *existing)
 {
-    const char *const texts[TEXTS] = {existing->name, existing->address, existing->contact,
-                                      existing->kind};
-    bool met = row->enabled == existing->enabled;
-    for (size_t i = 0; i < TEXTS; i++) {
-        met = met && (row->texts[i] == NULL || strcmp(row->texts[i], texts[i]) == 0);
+    const char *const texts[TEXT_COLUMNS] = {existing->name, existing->address, existing->contact,
+                                             existing->kind};
+    bool matches = row->enabled == existing->enabled;
+    for (size_t i = 0; i < TEXT_COLUMNS; i++) {
+        matches = matches && (row->texts[i] == NULL || strcmp(row->texts[i], texts[i]) == 0);
     }
-    return met;
+    return matches;
 }
 
 /* Sends a PutWarehouse, and increments *count if it succeeds. Returns false after reporting a
@@ -172,7 +172,7 @@ static bool apply_row(struct warehouses_import *run, const struct warehouse_row 
 {
     const struct import *import = run->import;
     uint64_t *count = existing == NULL ? &run->created : &run->changed;
-    if (existing != NULL && is_met(row, existing)) {
+    if (existing != NULL && matches_existing(row, existing)) {
         run->unchanged++;
         return true;
     }
@@ -246,7 +246,7 @@ void import_warehouses(const struct import *import, struct table_file *file)
         import_refuse_file(import, &bad);
     }
     for (uint32_t i = 0; i < run.numbers.count; i++) {
-        for (size_t k = 0; k < TEXTS; k++) {
+        for (size_t k = 0; k < TEXT_COLUMNS; k++) {
             free(run.rows[i].texts[k]);
         }
     }

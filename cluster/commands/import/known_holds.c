@@ -14,23 +14,23 @@
 
 /* Expiry times that differ by at most this much count as equal, to allow for clock skew and the
  * latency of the command. */
-#define SAME_END_MS INT64_C(60000)
+#define EXPIRY_TOLERANCE_MS INT64_C(60000)
 
-struct known {
+struct existing {
     enum {
-        KNOWN_ABSENT,
-        KNOWN_SAME,
-        KNOWN_LONGER,
-        KNOWN_PARTIAL,
-        KNOWN_DIFFERENT,
-        KNOWN_CLOSED
+        EXISTING_NONE,
+        EXISTING_SAME,
+        EXISTING_NEEDS_EXTENSION,
+        EXISTING_PARTIAL,
+        EXISTING_DIFFERENT,
+        EXISTING_CLOSED
     } what;
     hf_order_state state;
 };
 
 struct search {
     const struct holds_import *run;
-    struct known *known; /* one for each item */
+    struct existing *existing; /* one for each item */
 };
 
 /* Returns true if the order originally reserved the file's lines. Later deductions and releases are
@@ -51,15 +51,15 @@ static bool has_same_lines(const struct holds_import *run, size_t item, const hf
 /* Returns true if the file would extend the order's hold, by confirming the order or with a later
  * expiry time that the ledger allows. A duration that is counted from the import never extends
  * it. */
-static bool ends_later(const struct holds_import *run, const struct held_order *held,
-                       const hf_order *order)
+static bool would_extend_hold(const struct holds_import *run, const struct held_order *held,
+                              const hf_order *order)
 {
     int64_t now_ms = run->import->now_ms;
     if (held->is_confirmed) {
         return hf_order_message(order)->confirmed_at_ms == 0;
     }
     bool is_allowed = held->allows_backorder || held->end_ms - now_ms <= run->longest_ttl_ms;
-    return is_allowed && held->end_ms > order->expires_at_ms + SAME_END_MS;
+    return is_allowed && held->end_ms > order->expires_at_ms + EXPIRY_TOLERANCE_MS;
 }
 
 /* Returns true if an interrupted import created the order without some of its backordered units.
@@ -75,11 +75,11 @@ static bool is_partly_imported(const struct holds_import *run, size_t item, cons
         const hf_line *wanted = &run->list.lines[at];
         const hf_order_line *line = found < order->line_count ? &order->lines[found] : NULL;
         struct exported_line *exported = &run->list.exported[at];
-        bool is_there = line != NULL && line->warehouse == wanted->warehouse &&
-                        strcmp(line->sku, wanted->sku) == 0;
-        found += is_there;
-        exported->restored = exported->planned = is_there ? line->open : 0;
-        if ((is_there && line->open != line->reserved) ||
+        bool line_exists = line != NULL && line->warehouse == wanted->warehouse &&
+                           strcmp(line->sku, wanted->sku) == 0;
+        found += line_exists;
+        exported->restored = exported->planned = line_exists ? line->open : 0;
+        if ((line_exists && line->open != line->reserved) ||
             (exported->restored != wanted->quantity &&
              exported->restored != wanted->quantity - exported->backordered)) {
             return false;
@@ -88,20 +88,21 @@ static bool is_partly_imported(const struct holds_import *run, size_t item, cons
     return found == order->line_count;
 }
 
-static void note_order(void *user, size_t item, const hf_order *order)
+static void classify_order(void *user, size_t item, const hf_order *order)
 {
     struct search *search = user;
     const struct holds_import *run = search->run;
-    struct known *known = &search->known[item];
-    bool is_later = ends_later(run, live_order(run, item), order);
+    struct existing *existing = &search->existing[item];
+    bool is_later = would_extend_hold(run, live_order(run, item), order);
     bool is_imported = strcmp(order->reason, IMPORT_REASON) == 0;
-    known->state = order->state;
-    known->what = order->state != HF_STATE_ACTIVE && (is_later || !is_imported) ? KNOWN_CLOSED
-                  : !has_same_lines(run, item, order)                           ? KNOWN_DIFFERENT
-                  : is_later                                                    ? KNOWN_LONGER
-                                                                                : KNOWN_SAME;
-    if (known->what == KNOWN_DIFFERENT && is_imported && is_partly_imported(run, item, order)) {
-        known->what = KNOWN_PARTIAL;
+    existing->state = order->state;
+    existing->what = order->state != HF_STATE_ACTIVE && (is_later || !is_imported) ? EXISTING_CLOSED
+                     : !has_same_lines(run, item, order) ? EXISTING_DIFFERENT
+                     : is_later                          ? EXISTING_NEEDS_EXTENSION
+                                                         : EXISTING_SAME;
+    if (existing->what == EXISTING_DIFFERENT && is_imported &&
+        is_partly_imported(run, item, order)) {
+        existing->what = EXISTING_PARTIAL;
     }
 }
 
@@ -113,27 +114,27 @@ static const char *id_of(const void *user, size_t item)
 
 /* Returns true if the order still has to be sent. Otherwise records the order's outcome (unchanged,
  * held or refused) and returns false. */
-static bool must_send(struct holds_import *run, size_t item, const struct known *known)
+static bool triage_order(struct holds_import *run, size_t item, const struct existing *existing)
 {
-    switch (known->what) {
-    case KNOWN_ABSENT:
-    case KNOWN_PARTIAL:
+    switch (existing->what) {
+    case EXISTING_NONE:
+    case EXISTING_PARTIAL:
         run->list.orders[run->live[item]].needs_restoring =
             run->list.exported != NULL && live_order(run, item)->allows_backorder;
         return true;
-    case KNOWN_SAME:
+    case EXISTING_SAME:
         run->unchanged++;
         return false;
-    case KNOWN_LONGER:
+    case EXISTING_NEEDS_EXTENSION:
         if (run->import->dry_run) {
             run->held++; /* extending a hold needs no stock */
         }
         return !run->import->dry_run;
-    case KNOWN_DIFFERENT:
+    case EXISTING_DIFFERENT:
         refuse_hold(run, item, "already exists with different lines and was not changed");
         return false;
-    case KNOWN_CLOSED:
-        refuse_hold(run, item, "already exists and is %s", hf_order_state_name(known->state));
+    case EXISTING_CLOSED:
+        refuse_hold(run, item, "already exists and is %s", hf_order_state_name(existing->state));
         return false;
     }
     return true;
@@ -141,21 +142,21 @@ static bool must_send(struct holds_import *run, size_t item, const struct known 
 
 bool handle_existing_holds(struct holds_import *run, uint64_t log_index)
 {
-    struct search found = {run, memory_zalloc((run->live_count + 1) * sizeof *found.known)};
+    struct search found = {run, memory_zalloc((run->live_count + 1) * sizeof *found.existing)};
     const struct order_search search = {.cli = run->import->cli,
                                         .count = run->live_count,
                                         .log_index = log_index,
                                         .user = &found,
                                         .id = id_of,
-                                        .on_found = note_order};
+                                        .on_found = classify_order};
     bool answered = run->live_count == 0 || order_search_run(&search);
     size_t kept = 0;
     for (size_t i = 0; answered && i < run->live_count; i++) {
-        if (must_send(run, i, &found.known[i])) {
+        if (triage_order(run, i, &found.existing[i])) {
             run->live[kept++] = run->live[i];
         }
     }
     run->live_count = answered ? kept : run->live_count;
-    free(found.known);
+    free(found.existing);
     return answered;
 }

@@ -16,15 +16,15 @@
 
 /* Parses the next "NAME=N" in the list and advances *list. A name may contain commas. Returns false
  * at the end of the list, or if the entry is invalid. */
-static bool next_given(const char **list, struct bytes *name, uint32_t *warehouse)
+static bool next_mapping(const char **list, struct bytes *name, uint32_t *warehouse)
 {
-    const char *sign = strchr(*list, '=');
-    if (sign == NULL || !isdigit((unsigned char)sign[1])) {
+    const char *equals = strchr(*list, '=');
+    if (equals == NULL || !isdigit((unsigned char)equals[1])) {
         return false;
     }
     char *end;
-    unsigned long long number = strtoull(sign + 1, &end, 10);
-    *name = bytes_trim(bytes_of(*list, (size_t)(sign - *list)));
+    unsigned long long number = strtoull(equals + 1, &end, 10);
+    *name = bytes_trim(bytes_of(*list, (size_t)(equals - *list)));
     *warehouse = (uint32_t)number;
     *list = end + (*end == ',');
     return name->len > 0 && number >= 1 && number <= UINT32_MAX && (*end == ',' || *end == '\0');
@@ -35,7 +35,7 @@ bool locations_check_given(const char *given, struct error *error)
     struct bytes name;
     uint32_t warehouse;
     while (given != NULL && *given != '\0') {
-        if (!next_given(&given, &name, &warehouse)) {
+        if (!next_mapping(&given, &name, &warehouse)) {
             return error_set(error, "--location: expected names and warehouse numbers, such as "
                                     "North=1,South=2");
         }
@@ -45,12 +45,12 @@ bool locations_check_given(const char *given, struct error *error)
 
 enum match { MATCH_NONE, MATCH_EXACT, MATCH_OTHER_CASE, MATCH_AMBIGUOUS };
 
-static enum match find_given(const char *given, struct bytes wanted, uint32_t *warehouse)
+static enum match find_mapping(const char *given, struct bytes wanted, uint32_t *warehouse)
 {
     enum match match = MATCH_NONE;
     struct bytes name;
     uint32_t number;
-    while (given != NULL && next_given(&given, &name, &number)) {
+    while (given != NULL && next_mapping(&given, &name, &number)) {
         if (bytes_equal(name, wanted)) {
             *warehouse = number;
             return MATCH_EXACT;
@@ -80,17 +80,17 @@ static bool refuse(const struct table_file *file, const char *name, const char *
 
 /* Parses a location name as a warehouse number. In a shop platform's export, even numeric locations
  * are first looked up as names. */
-static bool is_number(const char *name, uint32_t *warehouse)
+static bool parse_warehouse_number(const char *name, uint32_t *warehouse)
 {
     struct error ignored;
     int64_t number = 0;
-    bool is = cell_number(bytes_of_string(name), 0, UINT32_MAX, &number, &ignored);
+    bool parsed = cell_number(bytes_of_string(name), 0, UINT32_MAX, &number, &ignored);
     *warehouse = number == 0 ? 1 : (uint32_t)number;
-    return is;
+    return parsed;
 }
 
-static bool refuse_second(const struct table_file *file, const char *first, const char *second,
-                          struct error *error)
+static bool refuse_second_location(const struct table_file *file, const char *first,
+                                   const char *second, struct error *error)
 {
     int first_len = bytes_shown_len(bytes_of_string(first), SHOWN_NAME_BYTES);
     int second_len = bytes_shown_len(bytes_of_string(second), SHOWN_NAME_BYTES);
@@ -108,9 +108,9 @@ static bool resolve(struct locations *locations, const struct table_file *file, 
     struct error why;
     uint32_t registered = 0;
     if (locations->assumed_first) {
-        return refuse_second(file, id_table_text(&locations->seen, 0), name, error);
+        return refuse_second_location(file, id_table_text(&locations->seen, 0), name, error);
     }
-    enum match match = find_given(locations->given, bytes_of_string(name), warehouse);
+    enum match match = find_mapping(locations->given, bytes_of_string(name), warehouse);
     if (match == MATCH_EXACT) {
         return true;
     }
@@ -124,7 +124,7 @@ static bool resolve(struct locations *locations, const struct table_file *file, 
                       error);
     }
     *warehouse = registered;
-    if (is_registered || is_number(name, warehouse)) {
+    if (is_registered || parse_warehouse_number(name, warehouse)) {
         return true;
     }
     *warehouse = 1;
@@ -138,9 +138,9 @@ static bool resolve(struct locations *locations, const struct table_file *file, 
 bool locations_find(struct locations *locations, const struct table_file *file, struct bytes name,
                     uint32_t *warehouse, struct error *error)
 {
-    uint32_t known = locations->seen.count;
+    uint32_t previous_count = locations->seen.count;
     uint32_t number = id_table_add(&locations->seen, name);
-    if (number < known) {
+    if (number < previous_count) {
         memcpy(warehouse, locations->warehouses.data + number * sizeof *warehouse,
                sizeof *warehouse);
         return true;
@@ -159,7 +159,7 @@ bool locations_read(struct locations *locations, const struct table_file *file, 
     struct error ignored;
     int64_t number = 0;
     bool is_name = cell.len > 0 && (layout_is_platform(table_file_layout(file)) ||
-                                    find_given(locations->given, cell, warehouse) != MATCH_NONE ||
+                                    find_mapping(locations->given, cell, warehouse) != MATCH_NONE ||
                                     !cell_number(cell, INT64_MIN, INT64_MAX, &number, &ignored));
     if (is_name) {
         return locations_find(locations, file, cell, warehouse, error);

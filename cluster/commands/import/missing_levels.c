@@ -75,7 +75,7 @@ static bool visit_all(struct search *search)
     return is_complete;
 }
 
-static bool check_share(const struct search *search)
+static bool check_missing_share(const struct search *search)
 {
     char missing[READABLE_BYTES];
     char stocked[READABLE_BYTES];
@@ -97,7 +97,7 @@ bool missing_levels_add(const struct import *import, struct stock_list *list)
     for (size_t row = 0; row < stock_list_count(list); row++) {
         stock_keys_add(&search.warehouses, BYTES_LITERAL(""), stock_list_key(list, row).warehouse);
     }
-    bool good = visit_all(&search) && check_share(&search);
+    bool good = visit_all(&search) && check_missing_share(&search);
     if (good && search.kept > 0) {
         cli_note(import->cli,
                  "--zero-missing keeps %s %s, such as %s: the SKU is in the file, but has no "

@@ -39,10 +39,10 @@ static bool read_stock_levels(struct holds_import *run, struct stocks *stocks)
         for (uint32_t i = 0; verdict == HF_OK && i < count; i++) {
             const hf_stock_item *item = &list->items[i];
             const hf_stock_details *details = hf_stock_list_details(list, i);
-            bool is_sold = item->verdict == HF_OK && !details->retired;
+            bool is_for_sale = item->verdict == HF_OK && !details->retired;
             int64_t backorderable = details->backorder_limit - details->backordered;
-            stocks->available[first + i] = is_sold ? item->stock.available : -1;
-            stocks->backorderable[first + i] = is_sold && backorderable > 0 ? backorderable : 0;
+            stocks->available[first + i] = is_for_sale ? item->stock.available : -1;
+            stocks->backorderable[first + i] = is_for_sale && backorderable > 0 ? backorderable : 0;
             if (item->verdict == HF_OK && run->list.exported != NULL) {
                 const hf_v1_stock *stock = hf_stock_message_at(list, i);
                 stocks->unheld[first + i] = STOCK_SELLABLE(stock) - stock->reserved;
@@ -58,7 +58,7 @@ static bool read_stock_levels(struct holds_import *run, struct stocks *stocks)
     return verdict == HF_OK;
 }
 
-static uint32_t stock_of(struct stocks *stocks, const hf_line *line)
+static uint32_t stock_index_of(struct stocks *stocks, const hf_line *line)
 {
     return stock_keys_add(&stocks->keys, bytes_of_string(line->sku), line->warehouse);
 }
@@ -69,7 +69,7 @@ static void predict_order(struct holds_import *run, size_t item, struct stocks *
     const struct held_order *order = live_order(run, item);
     const hf_line *lines = run->list.lines + order->first_line;
     for (size_t i = 0; i < order->line_count; i++) {
-        uint32_t stock = stock_of(stocks, &lines[i]);
+        uint32_t stock = stock_index_of(stocks, &lines[i]);
         int64_t available = stocks->available[stock];
         int64_t backorderable = order->allows_backorder ? stocks->backorderable[stock] : 0;
         if (available < lines[i].quantity - backorderable) {
@@ -78,7 +78,7 @@ static void predict_order(struct holds_import *run, size_t item, struct stocks *
         }
     }
     for (size_t i = 0; i < order->line_count; i++) {
-        uint32_t stock = stock_of(stocks, &lines[i]);
+        uint32_t stock = stock_index_of(stocks, &lines[i]);
         int64_t available = stocks->available[stock] - lines[i].quantity;
         stocks->available[stock] = available > 0 ? available : 0;
         stocks->backorderable[stock] += available < 0 ? available : 0;
@@ -92,18 +92,18 @@ static void predict_order(struct holds_import *run, size_t item, struct stocks *
 static void predict_exported_order(struct holds_import *run, size_t item, struct stocks *stocks)
 {
     const struct held_order *order = live_order(run, item);
-    for (int takes = 0; takes <= 1; takes++) {
+    for (int is_second_pass = 0; is_second_pass <= 1; is_second_pass++) {
         for (size_t at = order->first_line; at < order->first_line + order->line_count; at++) {
             const struct exported_line *exported = &run->list.exported[at];
             const hf_line *line = &run->list.lines[at];
-            uint32_t stock = stock_of(stocks, line);
+            uint32_t stock = stock_index_of(stocks, line);
             int64_t held = line->quantity - exported->backordered - exported->restored;
-            int64_t room = stocks->unheld[stock] + exported->overcommitted;
-            if (takes) {
+            int64_t reservable = stocks->unheld[stock] + exported->overcommitted;
+            if (is_second_pass) {
                 stocks->unheld[stock] -= held > 0 ? held : 0;
-            } else if (stocks->available[stock] < 0 || (held > 0 && held > room)) {
+            } else if (stocks->available[stock] < 0 || (held > 0 && held > reservable)) {
                 refuse_hold_line(run, item, line, stocks->available[stock] >= 0,
-                                 room > 0 ? room : 0);
+                                 reservable > 0 ? reservable : 0);
                 return;
             }
         }
@@ -111,11 +111,11 @@ static void predict_exported_order(struct holds_import *run, size_t item, struct
     run->held++;
 }
 
-static void note_stocks(const struct holds_import *run, size_t item, struct stocks *stocks)
+static void collect_stock_keys(const struct holds_import *run, size_t item, struct stocks *stocks)
 {
     const struct held_order *order = live_order(run, item);
     for (size_t i = 0; i < order->line_count; i++) {
-        stock_of(stocks, &run->list.lines[order->first_line + i]);
+        stock_index_of(stocks, &run->list.lines[order->first_line + i]);
     }
 }
 
@@ -123,7 +123,7 @@ bool predict_holds(struct holds_import *run)
 {
     struct stocks stocks = {.available = NULL};
     for (size_t i = 0; i < run->live_count; i++) {
-        note_stocks(run, i, &stocks);
+        collect_stock_keys(run, i, &stocks);
     }
     bool answered = read_stock_levels(run, &stocks);
     for (size_t i = 0; answered && i < run->live_count; i++) {

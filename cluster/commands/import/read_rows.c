@@ -50,7 +50,7 @@ void import_report_columns(const struct import *import, const struct table_file 
                            const char *more)
 {
     const struct table_layout *layout = table_file_layout(file);
-    const char *between = ", with ";
+    const char *separator = ", with ";
     struct buffer text = {0};
     buffer_printf(&text, "%s", import->name);
     if (table_file_sheet(file) != NULL) {
@@ -63,10 +63,10 @@ void import_report_columns(const struct import *import, const struct table_file 
         }
         struct bytes heading = table_file_names(file).each[table_file_position(file, i)];
         if (!column_is_named(heading, layout->columns[i].name)) {
-            buffer_printf(&text, "%s", between);
+            buffer_printf(&text, "%s", separator);
             append_heading(&text, heading);
             buffer_printf(&text, " as %s", layout->columns[i].name);
-            between = ", ";
+            separator = ", ";
         }
     }
     cli_note(import->cli, "%.*s%s%s", (int)text.len, (const char *)text.data,

@@ -12,10 +12,10 @@
 #include "files/stock_keys.h"
 #include "import.h"
 
-/* The commands that run before (`lift`) and after (`put_back`) the caller's commands. */
+/* The commands that run before (`setup`) and after (`cleanup`) the caller's commands. */
 struct wrapping {
-    struct buffer lift;
-    struct buffer put_back;
+    struct buffer setup;
+    struct buffer cleanup;
 };
 
 static struct restore_need *needs_of(const struct restoration *restoration)
@@ -26,9 +26,9 @@ static struct restore_need *needs_of(const struct restoration *restoration)
 void restoration_need(struct restoration *restoration, const char *sku, uint32_t warehouse,
                       struct restore_need need)
 {
-    uint32_t known = restoration->keys.count;
+    uint32_t previous_count = restoration->keys.count;
     uint32_t number = stock_keys_add(&restoration->keys, bytes_of_string(sku), warehouse);
-    if (number == known) {
+    if (number == previous_count) {
         buffer_append(&restoration->needs, &need, sizeof need);
         return;
     }
@@ -44,8 +44,8 @@ void restoration_add(struct restoration *restoration, const hf_request *command)
 }
 
 /* Appends a command and returns it. The pointer is valid until the next command is added. */
-static hf_request *add(struct buffer *commands, hf_command_kind kind, const char *sku,
-                       uint32_t warehouse)
+static hf_request *append_command(struct buffer *commands, hf_command_kind kind, const char *sku,
+                                  uint32_t warehouse)
 {
     const hf_request command = {
         .size = sizeof command,
@@ -57,47 +57,50 @@ static hf_request *add(struct buffer *commands, hf_command_kind kind, const char
 /* Returns how many units to add to on_hand temporarily, so that the ledger accepts the holds.
  * Returns 0 if the holds would overcommit the level more than the export allows, so that the ledger
  * refuses them. */
-static int64_t units_to_lend(const hf_v1_stock *stock, struct restore_need need)
+static int64_t temporary_units(const hf_v1_stock *stock, struct restore_need need)
 {
     int64_t missing = stock->reserved + need.held - STOCK_SELLABLE(stock);
-    int64_t lent = missing + stock->safety_stock + stock->backordered;
-    return need.held > 0 && missing <= need.overcommitted && lent > 0 &&
-                   lent <= LIMIT_QUANTITY - stock->on_hand
-               ? lent
+    int64_t extra_units = missing + stock->safety_stock + stock->backordered;
+    return need.held > 0 && missing <= need.overcommitted && extra_units > 0 &&
+                   extra_units <= LIMIT_QUANTITY - stock->on_hand
+               ? extra_units
                : 0;
 }
 
 static void wrap_level(struct wrapping *wrapping, const hf_v1_stock *stock,
                        struct restore_need need)
 {
-    int64_t lent = units_to_lend(stock, need);
+    int64_t extra_units = temporary_units(stock, need);
     int64_t limit = stock->backordered + need.backordered;
-    if (lent > 0 || stock->retired) {
-        hf_request *set = add(&wrapping->lift, HF_SET_STOCK, stock->sku, stock->warehouse);
-        set->command.quantity = stock->on_hand + lent;
+    if (extra_units > 0 || stock->retired) {
+        hf_request *set =
+            append_command(&wrapping->setup, HF_SET_STOCK, stock->sku, stock->warehouse);
+        set->command.quantity = stock->on_hand + extra_units;
         set->command.has_expected_version = true;
         set->command.expected_version = stock->version;
         set->force = true;
     }
-    if (lent > 0) {
-        hf_request *set = add(&wrapping->put_back, HF_SET_STOCK, stock->sku, stock->warehouse);
+    if (extra_units > 0) {
+        hf_request *set =
+            append_command(&wrapping->cleanup, HF_SET_STOCK, stock->sku, stock->warehouse);
         set->command.quantity = stock->on_hand;
         set->force = true;
     }
     if (need.backordered > 0 && limit > stock->backorder_limit && limit <= LIMIT_QUANTITY) {
-        hf_request *policy = add(&wrapping->lift, HF_SET_POLICY, stock->sku, stock->warehouse);
+        hf_request *policy =
+            append_command(&wrapping->setup, HF_SET_POLICY, stock->sku, stock->warehouse);
         policy->has_backorder_limit = true;
         policy->backorder_limit = limit;
-        policy = add(&wrapping->put_back, HF_SET_POLICY, stock->sku, stock->warehouse);
+        policy = append_command(&wrapping->cleanup, HF_SET_POLICY, stock->sku, stock->warehouse);
         policy->has_backorder_limit = true;
         policy->backorder_limit = stock->backorder_limit;
     }
     if (stock->retired) {
-        add(&wrapping->put_back, HF_RETIRE_SKU, stock->sku, stock->warehouse);
+        append_command(&wrapping->cleanup, HF_RETIRE_SKU, stock->sku, stock->warehouse);
     }
 }
 
-static bool takes_units_in(const struct restoration *restoration, uint32_t warehouse)
+static bool needs_units_in(const struct restoration *restoration, uint32_t warehouse)
 {
     for (uint32_t i = 0; i < restoration->keys.count; i++) {
         struct restore_need need = needs_of(restoration)[i];
@@ -121,10 +124,12 @@ static hf_verdict wrap_warehouses(struct wrapping *wrapping, const struct restor
         bool is_read = pages_take(&pages, verdict, page);
         for (size_t i = 0; is_read && i < page->count; i++) {
             uint32_t warehouse = page->items[i].warehouse;
-            if (!page->items[i].enabled && takes_units_in(restoration, warehouse)) {
-                hf_request *enable = add(&wrapping->lift, HF_PUT_WAREHOUSE, NULL, warehouse);
+            if (!page->items[i].enabled && needs_units_in(restoration, warehouse)) {
+                hf_request *enable =
+                    append_command(&wrapping->setup, HF_PUT_WAREHOUSE, NULL, warehouse);
                 enable->has_enabled = enable->enabled = true;
-                add(&wrapping->put_back, HF_PUT_WAREHOUSE, NULL, warehouse)->has_enabled = true;
+                append_command(&wrapping->cleanup, HF_PUT_WAREHOUSE, NULL, warehouse)->has_enabled =
+                    true;
             }
         }
     }
@@ -183,11 +188,11 @@ static hf_verdict wrap_and_execute(const struct restoration *restoration, struct
             wrap_level(&wrapping, hf_stock_message_at(levels, i), needs_of(restoration)[i]);
         }
     }
-    buffer_append_bytes(&wrapping.lift, buffer_bytes(&restoration->requests));
-    buffer_append_bytes(&wrapping.lift, buffer_bytes(&wrapping.put_back));
-    verdict = verdict == HF_OK ? execute(cli, &wrapping.lift, why) : verdict;
-    buffer_free(&wrapping.lift);
-    buffer_free(&wrapping.put_back);
+    buffer_append_bytes(&wrapping.setup, buffer_bytes(&restoration->requests));
+    buffer_append_bytes(&wrapping.setup, buffer_bytes(&wrapping.cleanup));
+    verdict = verdict == HF_OK ? execute(cli, &wrapping.setup, why) : verdict;
+    buffer_free(&wrapping.setup);
+    buffer_free(&wrapping.cleanup);
     return verdict;
 }
 

@@ -71,7 +71,7 @@ bool restore_conditions(const struct import *import, const struct stock_list *li
 {
     struct pass pass = {.import = import, .list = list, .refused = refused};
     bool good = true;
-    bool has_unused = false;
+    bool has_unapplied = false;
     for (pass.step = STEP_DAMAGED; good && pass.step <= STEP_RETIRE; pass.step++) {
         buffer_clear(&pass.rows);
         for (size_t row = 0; row < stock_list_count(list); row++) {
@@ -79,7 +79,7 @@ bool restore_conditions(const struct import *import, const struct stock_list *li
             if (has_amount && list->rows[row].is_created) {
                 buffer_append(&pass.rows, &row, sizeof row);
             } else if (has_amount && pass.step != STEP_RETIRE) {
-                has_unused = true;
+                has_unapplied = true;
             }
         }
         const struct sending sending = {.cli = import->cli,
@@ -90,7 +90,7 @@ bool restore_conditions(const struct import *import, const struct stock_list *li
                                         .handle_result = handle_result};
         good = sending.count == 0 || sending_run(&sending);
     }
-    if (has_unused) {
+    if (has_unapplied) {
         cli_note(import->cli,
                  "%s: damaged and inspection were not applied to stock levels that already "
                  "existed; to change them, use holdfast stock mark",

@@ -16,11 +16,11 @@
 #define BATCH_STEPS 100
 #define BATCH_LINES 1000
 
-#define HELD_UNITS SIZE_MAX
+#define HELD_UNITS_STEP SIZE_MAX
 
 struct step {
     size_t item;
-    size_t line; /* the index of the line whose backordered units are added, or HELD_UNITS */
+    size_t line; /* the index of the line whose backordered units are added, or HELD_UNITS_STEP */
 };
 
 static int compare_numbers(uint64_t a, uint64_t b)
@@ -33,8 +33,8 @@ static int compare_steps(const void *a, const void *b, void *user)
     const struct holds_import *run = user;
     const struct step *left = a;
     const struct step *right = b;
-    if (left->line == HELD_UNITS || right->line == HELD_UNITS) {
-        return left->line != right->line ? (left->line == HELD_UNITS ? -1 : 1)
+    if (left->line == HELD_UNITS_STEP || right->line == HELD_UNITS_STEP) {
+        return left->line != right->line ? (left->line == HELD_UNITS_STEP ? -1 : 1)
                                          : compare_numbers(left->item, right->item);
     }
     const struct exported_line *one = &run->list.exported[left->line];
@@ -50,18 +50,18 @@ static struct step *list_steps(struct holds_import *run, size_t *count)
     struct buffer steps = {0};
     for (size_t item = 0; item < run->live_count; item++) {
         const struct held_order *order = live_order(run, item);
-        bool holds = false;
+        bool needs_held_units = false;
         for (size_t at = order->first_line;
              order->needs_restoring && at < order->first_line + order->line_count; at++) {
             const struct exported_line *line = &run->list.exported[at];
             int64_t quantity = run->list.lines[at].quantity;
-            holds = holds || line->restored < quantity - line->backordered;
+            needs_held_units = needs_held_units || line->restored < quantity - line->backordered;
             if (line->backordered > 0 && line->restored < quantity) {
                 buffer_append(&steps, &(struct step){item, at}, sizeof(struct step));
             }
         }
-        if (holds) {
-            buffer_append(&steps, &(struct step){item, HELD_UNITS}, sizeof(struct step));
+        if (needs_held_units) {
+            buffer_append(&steps, &(struct step){item, HELD_UNITS_STEP}, sizeof(struct step));
         }
     }
     *count = steps.len / sizeof(struct step);
@@ -77,7 +77,7 @@ static hf_line *add_step(struct holds_import *run, struct restoration *restorati
 {
     const struct held_order *order = live_order(run, step.item);
     hf_line *lines = memory_alloc(order->line_count * sizeof *lines);
-    hf_request reserve = hold_request(run, step.item, step.line != HELD_UNITS);
+    hf_request reserve = hold_request(run, step.item, step.line != HELD_UNITS_STEP);
     reserve.set_lines = true;
     reserve.command.lines = lines;
     reserve.command.line_count = 0;
@@ -86,7 +86,7 @@ static hf_line *add_step(struct holds_import *run, struct restoration *restorati
         hf_line wanted = run->list.lines[at];
         int64_t held = wanted.quantity - line->backordered;
         struct restore_need need = {.overcommitted = line->overcommitted};
-        need.held = step.line == HELD_UNITS && line->planned < held ? held - line->planned : 0;
+        need.held = step.line == HELD_UNITS_STEP && line->planned < held ? held - line->planned : 0;
         need.backordered = at == step.line ? line->backordered : 0;
         if (need.held + need.backordered > 0) {
             restoration_need(restoration, wanted.sku, wanted.warehouse, need);

@@ -50,7 +50,7 @@ static bool has_units(const struct table_file *file, enum stock_column column)
 
 /* ---- Holdfast and shop databases ---- */
 
-static const struct stock_layout ours = {
+static const struct stock_layout our_stock_list = {
     .table = {.name = "a stock list",
               .columns = COLUMNS(OUR_SKU,
                                  {.name = "on_hand",
@@ -165,7 +165,7 @@ static const struct stock_layout shopify_older_products = SHOPIFY_PRODUCTS("vari
 
 /* ---- Magento ---- */
 
-static bool is_switched_off(const struct table_file *file)
+static bool has_out_of_stock_units(const struct table_file *file)
 {
     return bytes_equal(table_file_text(file, STOCK_EXTRA), BYTES_LITERAL("0")) &&
            has_units(file, STOCK_QUANTITY);
@@ -177,7 +177,7 @@ static const struct stock_layout magento_sources = {
               .columns = COLUMNS(SKU, REQUIRED("on_hand", "quantity"),
                                  OPTIONAL("warehouse", "warehouse_id", "source_code"), NONE, NONE,
                                  NONE, PLAIN("status"), NONE)},
-    .warnings = {{is_switched_off, "units with status 0 (out of stock) will be for sale"}}};
+    .warnings = {{has_out_of_stock_units, "units with status 0 (out of stock) will be for sale"}}};
 
 /* Returns true for a parent product, or for a store view's row, which repeats its product. */
 static bool is_view_or_parent(const struct table_file *file)
@@ -210,7 +210,7 @@ static const struct stock_layout woocommerce = {
 
 /* ---- Square ---- */
 
-static bool take_prefix(struct bytes *name, const char *prefix)
+static bool strip_prefix(struct bytes *name, const char *prefix)
 {
     size_t len = strlen(prefix);
     if (name->len <= len || strncasecmp((const char *)name->data, prefix, len) != 0) {
@@ -223,12 +223,12 @@ static bool take_prefix(struct bytes *name, const char *prefix)
 static bool is_square_location(struct column_names names, struct location_column *column)
 {
     column->name = names.each[column->position];
-    if (!take_prefix(&column->name, "Current Quantity ")) {
+    if (!strip_prefix(&column->name, "Current Quantity ")) {
         return false;
     }
     for (size_t i = 0; i < names.count; i++) {
         struct bytes name = names.each[i];
-        if (take_prefix(&name, "New Quantity ") && bytes_equal(name, column->name)) {
+        if (strip_prefix(&name, "New Quantity ") && bytes_equal(name, column->name)) {
             column->new_position = i;
         }
     }
@@ -290,7 +290,7 @@ static const struct stock_layout amazon_fba = {
 /* ---- all layouts ---- */
 
 const struct table_layout *const stock_layouts[] = {
-    &ours.table,
+    &our_stock_list.table,
     &our_history.table,
     &shop_total.table,
     &shop_available.table,

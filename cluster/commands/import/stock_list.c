@@ -38,7 +38,7 @@ struct reader {
     const struct import *import;
     struct table_file *file;
     const struct stock_layout *layout;
-    bool is_export;          /* true for a shop platform's export, which is read leniently */
+    bool is_platform_export; /* true for a shop platform's export, which is read leniently */
     bool adds_held;          /* true if the file has a column of held units to add */
     struct held_units *held; /* the units to add from the --held file, or NULL */
     struct location_column *locations;
@@ -99,10 +99,10 @@ static struct hash128 hash_of_row(const struct stock_row *row, struct bytes key)
     struct hash128 hash = hash128_of_pair(key, bytes_of(numbers, count * sizeof *numbers));
     /* A feed row also hashes its time and all policy values, because clearing a policy differs from
      * omitting it. */
-    const uint64_t dated[] = {hash.low, hash.high, (uint64_t)row->as_of_ms};
-    return row->as_of_ms == 0
-               ? hash
-               : hash128_of_pair(bytes_of(dated, sizeof dated), bytes_of(numbers, sizeof numbers));
+    const uint64_t hash_and_time[] = {hash.low, hash.high, (uint64_t)row->as_of_ms};
+    return row->as_of_ms == 0 ? hash
+                              : hash128_of_pair(bytes_of(hash_and_time, sizeof hash_and_time),
+                                                bytes_of(numbers, sizeof numbers));
 }
 
 static bool is_blank(struct bytes quantity)
@@ -127,9 +127,9 @@ static bool take_on_hand(struct reader *reader, struct bytes sku, uint32_t wareh
         (reader->adds_held && !take_optional(file, STOCK_HELD, LIMIT_QUANTITY, &held, error))) {
         return false;
     }
-    held += reader->held != NULL ? held_units_of(reader->held, sku, warehouse) : 0;
+    held += reader->held != NULL ? held_units_mark_listed(reader->held, sku, warehouse) : 0;
     *on_hand += held;
-    if (*on_hand < 0 && (reader->is_export || reader->import->negative_as_zero)) {
+    if (*on_hand < 0 && (reader->is_platform_export || reader->import->negative_as_zero)) {
         note_row(&reader->negative, file);
         *on_hand = 0;
     }
@@ -201,9 +201,9 @@ static bool add_level(struct reader *reader, struct bytes sku, uint32_t warehous
                       const struct stock_row *row, struct error *error)
 {
     struct stock_list *list = reader->list;
-    uint32_t known = list->keys.count;
+    uint32_t previous_count = list->keys.count;
     uint32_t number = stock_keys_add(&list->keys, sku, warehouse);
-    if (number < known) {
+    if (number < previous_count) {
         return table_file_refuse(
             reader->file, STOCK_SKU, error,
             "is a duplicate of line %" PRIu64
@@ -324,7 +324,7 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
         return skip_row(reader, &reader->deleted);
     }
     if (!has_any_quantity(reader)) {
-        if (reader->is_export || reader->import->skip_empty) {
+        if (reader->is_platform_export || reader->import->skip_empty) {
             return skip_row(reader, &reader->without_quantity);
         }
         if (has_sku) {
@@ -333,7 +333,7 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
                 "has no quantity; fill it in, or use --skip-empty to leave out such rows");
         }
     }
-    if (!has_sku && reader->is_export) {
+    if (!has_sku && reader->is_platform_export) {
         return skip_row(reader, &reader->without_sku);
     }
     for (size_t i = 0; i < sizeof reader->warned / sizeof *reader->warned; i++) {
@@ -411,11 +411,11 @@ static void choose_columns(struct reader *reader)
 
 static bool includes_held(const char *name)
 {
-    const char *const *whole = on_hand_names;
-    while (*whole != NULL && strcmp(*whole, name) != 0) {
-        whole++;
+    const char *const *candidate = on_hand_names;
+    while (*candidate != NULL && strcmp(*candidate, name) != 0) {
+        candidate++;
     }
-    return *whole != NULL;
+    return *candidate != NULL;
 }
 
 static const char *quantity_name(const struct reader *reader)
@@ -503,7 +503,7 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
         .import = import,
         .file = file,
         .layout = stock_layout_of(file),
-        .is_export = table_file_layout(file)->marks != NULL,
+        .is_platform_export = table_file_layout(file)->marks != NULL,
         .adds_held = table_file_column_name(file, STOCK_HELD) != NULL,
     };
     *list = (struct stock_list){.rows = NULL};

@@ -20,10 +20,10 @@ enum {
 /* The condition under which a non-empty value stops the import. */
 enum trigger {
     IF_PRESENT,
-    IF_SET,       /* cell_is_set is true for the value */
-    IF_ENDED,     /* the value is a word such as "cancelled" */
-    IF_VARYING,   /* the value differs from an earlier row's, and the file has no `column` */
-    IF_DIFFERENT, /* the value differs from `column`, which was matched by an ambiguous name */
+    IF_SET,           /* cell_is_set is true for the value */
+    IF_CLOSED_STATUS, /* the value is a word such as "cancelled" */
+    IF_VARYING,       /* the value differs from an earlier row's, and the file has no `column` */
+    IF_DIFFERENT,     /* the value differs from `column`, which was matched by an ambiguous name */
 };
 
 static const struct rule {
@@ -52,9 +52,9 @@ static const struct rule {
                   "isarchived", "archivedat", "cancel*ed", "iscancel*ed", "cancel*edat", "void",
                   "voided"),
      IN_ALL, IF_SET, "marks the row as deleted or cancelled", "deleted_at", false},
-    {COLUMN_NAMES("*status", "state", "orderstate"), IN_HOLDS, IF_ENDED,
+    {COLUMN_NAMES("*status", "state", "orderstate"), IN_HOLDS, IF_CLOSED_STATUS,
      "indicates an order that is no longer open", "status", false},
-    {COLUMN_NAMES("status", "state"), IN_STOCK | IN_COUNT, IF_ENDED,
+    {COLUMN_NAMES("status", "state"), IN_STOCK | IN_COUNT, IF_CLOSED_STATUS,
      "marks the row as deleted or cancelled", NULL, false},
     {COLUMN_NAMES("expir*", "validuntil", "validto", "holduntil", "helduntil", "reserveduntil",
                   "deadline"),
@@ -121,10 +121,10 @@ static void find_suspects(struct unread_columns *unread, const struct table_file
         }
         for (const struct rule *rule = rules; rule < rules + sizeof rules / sizeof *rules; rule++) {
             struct suspect suspect = {rule, position, column_of(file, rule->column)};
-            bool competes = rule->trigger == IF_VARYING || rule->trigger == IF_DIFFERENT;
+            bool is_alternative = rule->trigger == IF_VARYING || rule->trigger == IF_DIFFERENT;
             if ((rule->kinds & 1u << layout->kind) != 0 &&
                 (!layout_is_platform(layout) || rule->also_in_exports) &&
-                !(competes &&
+                !(is_alternative &&
                   (suspect.column == TABLE_NO_CELL || is_unambiguous(file, suspect.column))) &&
                 matches(rule->patterns, names.each[position])) {
                 buffer_append(&unread->suspects, &suspect, sizeof suspect);
@@ -134,19 +134,19 @@ static void find_suspects(struct unread_columns *unread, const struct table_file
 }
 
 /* Returns true if `value` is new for the column `name`, and is not that column's first value. */
-static bool varies(struct unread_columns *unread, struct bytes name, struct bytes value)
+static bool is_second_value(struct unread_columns *unread, struct bytes name, struct bytes value)
 {
-    uint32_t known = unread->location_columns.count;
+    uint32_t previous_count = unread->location_columns.count;
     uint32_t pairs = unread->locations.count;
     struct buffer pair = {0};
     buffer_printf(&pair, "%u ", id_table_add(&unread->location_columns, name));
     buffer_append_bytes(&pair, value);
     bool is_new = id_table_add(&unread->locations, buffer_bytes(&pair)) == pairs;
     buffer_free(&pair);
-    return is_new && unread->location_columns.count == known;
+    return is_new && unread->location_columns.count == previous_count;
 }
 
-static bool has_ended(const struct table_file *file, struct bytes value)
+static bool is_closed_status(const struct table_file *file, struct bytes value)
 {
     return matches(COLUMN_NAMES("cancel*", "deleted", "removed", "void*"), value) ||
            (table_file_layout(file)->kind == FILE_HOLDS &&
@@ -156,18 +156,18 @@ static bool has_ended(const struct table_file *file, struct bytes value)
                     value));
 }
 
-static bool matters(struct unread_columns *unread, const struct table_file *file,
-                    const struct suspect *suspect, struct bytes value)
+static bool changes_result(struct unread_columns *unread, const struct table_file *file,
+                           const struct suspect *suspect, struct bytes value)
 {
     switch (suspect->rule->trigger) {
     case IF_PRESENT:
         return true;
     case IF_SET:
         return cell_is_set(value);
-    case IF_ENDED:
-        return has_ended(file, value);
+    case IF_CLOSED_STATUS:
+        return is_closed_status(file, value);
     case IF_VARYING:
-        return varies(unread, table_file_names(file).each[suspect->position], value);
+        return is_second_value(unread, table_file_names(file).each[suspect->position], value);
     case IF_DIFFERENT:
         return !bytes_equal(value, table_file_text(file, suspect->column));
     }
@@ -215,7 +215,7 @@ bool unread_columns_check(struct unread_columns *unread, const struct table_file
     const struct suspect *suspects = (const void *)unread->suspects.data;
     for (size_t i = 0; i < unread->suspects.len / sizeof *suspects; i++) {
         struct bytes value = table_file_text_at(file, suspects[i].position);
-        if (value.len > 0 && matters(unread, file, &suspects[i], value)) {
+        if (value.len > 0 && changes_result(unread, file, &suspects[i], value)) {
             return refuse(file, &suspects[i], value, error);
         }
     }

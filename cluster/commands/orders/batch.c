@@ -21,9 +21,9 @@
 #include "output/render.h"
 
 /* The maximum file size. It is larger than a message, to leave space for comments. */
-#define FILE_BYTES ((size_t)4 * LIMIT_MESSAGE_BYTES)
+#define MAX_FILE_BYTES ((size_t)4 * LIMIT_MESSAGE_BYTES)
 /* Parsing stops after this many invalid lines, to keep the error output readable. */
-#define BAD_LINES 10
+#define MAX_BAD_LINES 10
 
 struct batch {
     struct cli *cli;
@@ -54,7 +54,7 @@ static void free_batch(struct batch *batch)
 
 /* ---- parsing the file ---- */
 
-static void take_request(void *user, const hf_request *given)
+static void collect_request(void *user, const hf_request *given)
 {
     struct batch *batch = user;
     if (batch->count == batch->capacity) {
@@ -109,7 +109,7 @@ static bool read_command(struct batch *batch, char *line)
                            "unknown command; expected a line such as: stock adjust apple +5");
     }
     snprintf(where, sizeof where, "holdfast batch: %s:%" PRIu32, batch->file, batch->line);
-    const struct collector collector = {take_request, batch, where, batch->cli};
+    const struct collector collector = {collect_request, batch, where, batch->cli};
     enum exit_code code = subcommand_run(entry, count - name_words, words + name_words, &collector);
     batch->cli->exit_code = code != EXIT_CODE_DONE ? code : batch->cli->exit_code;
     return code == EXIT_CODE_DONE;
@@ -139,7 +139,7 @@ static bool read_commands(struct batch *batch)
         if (batch->cli->exit_code == EXIT_CODE_UNREACHED) { /* a warehouse lookup failed */
             return false;
         }
-        if (batch->bad_lines == BAD_LINES) {
+        if (batch->bad_lines == MAX_BAD_LINES) {
             return cli_fail(batch->cli, EXIT_CODE_USAGE,
                             "too many errors, skipping the remaining lines; nothing was changed");
         }
@@ -163,7 +163,7 @@ static bool read_text(struct batch *batch, const char *path)
     struct text_reader *text =
         input != NULL ? text_reader_open(input_file_read, input, NULL, &error) : NULL;
     long len = text != NULL ? 1 : -1;
-    while (len > 0 && batch->text.len <= FILE_BYTES) {
+    while (len > 0 && batch->text.len <= MAX_FILE_BYTES) {
         len = text_reader_read(text, buffer_reserve(&batch->text, 1 << 16), 1 << 16, &error);
         batch->text.len += len > 0 ? (size_t)len : 0;
     }

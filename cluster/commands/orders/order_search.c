@@ -8,27 +8,27 @@
 #include "commands/admin/every_node.h"
 #include "output/readable.h"
 
-#define SHARES 16
-_Static_assert(SHARES <= NODES_MAX, "all of them must be asked at once");
+#define THREAD_COUNT 16
+_Static_assert(THREAD_COUNT <= NODES_MAX, "all of them must be asked at once");
 
-struct share {
+struct range {
     const struct order_search *search;
     size_t first;
     size_t end;
-    hf_verdict failure; /* HF_OK if no call has failed */
-    hf_order *failed;   /* the reply to the failed call */
+    hf_verdict failure;     /* HF_OK if no call has failed */
+    hf_order *failed_reply; /* the reply to the failed call */
 };
 
-static void look_up_share(void *item)
+static void look_up_range(void *item)
 {
-    struct share *share = item;
-    const struct order_search *search = share->search;
+    struct range *range = item;
+    const struct order_search *search = range->search;
     /* With a log index, a stale read is enough: any node that has applied the index has all orders
      * that existed at that index. */
     const hf_call_options options = {.consistency =
                                          search->log_index != 0 ? HF_STALE : HF_LINEARIZABLE,
                                      .min_log_index = search->log_index};
-    for (size_t i = share->first; i < share->end; i++) {
+    for (size_t i = range->first; i < range->end; i++) {
         const char *id = search->id(search->user, i);
         if (id == NULL) {
             continue;
@@ -36,8 +36,8 @@ static void look_up_share(void *item)
         hf_order *order;
         hf_verdict verdict = hf_get_order(search->cli->client, id, &options, &order);
         if (verdict < 0) {
-            share->failure = verdict;
-            share->failed = order;
+            range->failure = verdict;
+            range->failed_reply = order;
             return;
         }
         if (verdict == HF_OK) {
@@ -49,24 +49,24 @@ static void look_up_share(void *item)
 
 bool order_search_run(const struct order_search *search)
 {
-    struct share shares[SHARES];
+    struct range ranges[THREAD_COUNT];
     bool answered = true;
-    for (size_t i = 0; i < SHARES; i++) {
-        shares[i] = (struct share){.search = search,
-                                   .first = search->count * i / SHARES,
-                                   .end = search->count * (i + 1) / SHARES,
+    for (size_t i = 0; i < THREAD_COUNT; i++) {
+        ranges[i] = (struct range){.search = search,
+                                   .first = search->count * i / THREAD_COUNT,
+                                   .end = search->count * (i + 1) / THREAD_COUNT,
                                    .failure = HF_OK};
     }
     progress_show(0, search->count,
                   readable_plural(search->count, "order checked", "orders checked"));
-    nodes_ask_each(look_up_share, shares, SHARES, sizeof shares[0]);
+    run_in_parallel(look_up_range, ranges, THREAD_COUNT, sizeof ranges[0]);
     progress_clear();
-    for (size_t i = 0; i < SHARES; i++) {
-        if (shares[i].failure != HF_OK && answered) {
-            cli_fail_call(search->cli, shares[i].failure, shares[i].failed->message, NULL);
+    for (size_t i = 0; i < THREAD_COUNT; i++) {
+        if (ranges[i].failure != HF_OK && answered) {
+            cli_fail_call(search->cli, ranges[i].failure, ranges[i].failed_reply->message, NULL);
             answered = false;
         }
-        hf_free(shares[i].failed);
+        hf_free(ranges[i].failed_reply);
     }
     return answered;
 }

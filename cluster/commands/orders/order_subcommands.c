@@ -29,7 +29,7 @@ static const char ttl_help[] =
 
 #define ORDER_ID {"the order id", &request.command.order_id}
 
-#define PLACES_OPTIONS                                                                             \
+#define SOURCES_AND_REPLACES_OPTIONS                                                               \
     ID_OPTION("replaces", &request.replaces, "ORDER",                                              \
               "Replace this order, such as a cart; the units it holds count as available"),        \
         SOURCES_OPTIONS
@@ -42,7 +42,7 @@ static const char ttl_help[] =
  * Programs rely on this. An interactive user has more likely mistyped the id, so the subcommands
  * look the order up first.
  */
-static bool is_known(struct cli *cli, const char *order_id, const char *hint)
+static bool check_order_exists(struct cli *cli, const char *order_id, const char *hint)
 {
     hf_order *order;
     if (!cli_connect(cli)) {
@@ -59,11 +59,11 @@ static bool is_known(struct cli *cli, const char *order_id, const char *hint)
     return verdict == HF_OK;
 }
 
-static bool check_places(struct cli *cli)
+static bool check_sources_and_replaces(struct cli *cli)
 {
     return take_sources(cli) &&
            (request.replaces == NULL || !cli_is_interactive(cli) ||
-            is_known(cli, request.replaces, "to continue without it, omit --replaces"));
+            check_order_exists(cli, request.replaces, "to continue without it, omit --replaces"));
 }
 
 const struct subcommand order_reserve_subcommand = {
@@ -91,10 +91,10 @@ const struct subcommand order_reserve_subcommand = {
             "Backorder missing units, up to the limit set with stock policy --backorder-limit"),
         FLAG_OPTION("confirm", &request.confirm,
                     "Also confirm the order, so that the hold does not expire", .excludes = "ttl"),
-        PLACES_OPTIONS, LINES_WAREHOUSE_OPTION("Warehouse")),
+        SOURCES_AND_REPLACES_OPTIONS, LINES_WAREHOUSE_OPTION("Warehouse")),
     .id = ORDER_ID,
     .lines = true,
-    .check = check_places,
+    .check = check_sources_and_replaces,
     .sends = HF_RESERVE,
 };
 
@@ -106,10 +106,10 @@ const struct subcommand order_sell_subcommand = {
         "Sell a new order in one step, without a hold. Either all lines are sold or none is.",
     .details = "To sell an order that is already reserved, use order deduct.",
     .examples = "holdfast order sell receipt-1 apple=2\n",
-    .options = OPTIONS(PLACES_OPTIONS, LINES_WAREHOUSE_OPTION("Warehouse")),
+    .options = OPTIONS(SOURCES_AND_REPLACES_OPTIONS, LINES_WAREHOUSE_OPTION("Warehouse")),
     .id = ORDER_ID,
     .lines = true,
-    .check = check_places,
+    .check = check_sources_and_replaces,
     .sends = HF_DEDUCT_NOW,
 };
 
@@ -173,11 +173,12 @@ static bool unseen;
 
 /* In interactive use, refuses to release or cancel an unknown order without --unseen. The ledger
  * would accept the command and block the order id. */
-static bool check_seen(struct cli *cli)
+static bool check_unseen_option(struct cli *cli)
 {
     return request.command.line_count > 0 || unseen || !cli_is_interactive(cli) ||
-           is_known(cli, request.command.order_id,
-                    "to block this id so that a later reservation is refused, use --unseen");
+           check_order_exists(
+               cli, request.command.order_id,
+               "to block this id so that a later reservation is refused, use --unseen");
 }
 
 #define UNSEEN_OPTION                                                                              \
@@ -201,7 +202,7 @@ const struct subcommand order_cancel_subcommand = {
     .examples = "holdfast order cancel order-1 --reason CUSTOMER\n",
     .options = OPTIONS(UNSEEN_OPTION),
     .id = ORDER_ID,
-    .check = check_seen,
+    .check = check_unseen_option,
     .sends = HF_CANCEL,
 };
 
@@ -220,7 +221,7 @@ const struct subcommand order_release_subcommand = {
     .options = OPTIONS(UNSEEN_OPTION, LINES_WAREHOUSE_OPTION("Warehouse")),
     .id = ORDER_ID,
     .lines = true,
-    .check = check_seen,
+    .check = check_unseen_option,
     .sends = HF_RELEASE,
 };
 

@@ -13,7 +13,7 @@ static const char *const classes[] = {"A", "B", "C", NULL};
 static int chosen_class;
 static bool has_class;
 static const char *count_id;
-static struct id_table to_count;
+static struct id_table skus_to_count;
 
 static void write_row(struct report_output *output, const hf_v1_report_row *row)
 {
@@ -38,36 +38,36 @@ static void explain(const hf_v1_get_report_response *page)
     }
 }
 
-static void take_sku(const hf_v1_report_row *row)
+static void collect_sku(const hf_v1_report_row *row)
 {
     if (row->stock_levels > 0) {
-        id_table_add(&to_count, bytes_of_string(row->sku));
+        id_table_add(&skus_to_count, bytes_of_string(row->sku));
     }
 }
 
 static void open_count(struct cli *cli)
 {
     /* A count without lines would cover the whole warehouse. */
-    if (to_count.count == 0) {
+    if (skus_to_count.count == 0) {
         cli_fail(cli, EXIT_CODE_REFUSED, "class %s has no SKU to count; no count was opened",
                  classes[chosen_class]);
         return;
     }
-    if (to_count.count > LIMIT_LINES) {
+    if (skus_to_count.count > LIMIT_LINES) {
         cli_fail(cli, EXIT_CODE_REFUSED,
                  "the class has more than the %d SKUs that a count can list; no count was "
                  "opened. Select fewer with --limit or --sku-prefix",
                  LIMIT_LINES);
         return;
     }
-    hf_line *lines = memory_zalloc(to_count.count * sizeof *lines);
-    for (uint32_t i = 0; i < to_count.count; i++) {
-        lines[i].sku = id_table_text(&to_count, i);
+    hf_line *lines = memory_zalloc(skus_to_count.count * sizeof *lines);
+    for (uint32_t i = 0; i < skus_to_count.count; i++) {
+        lines[i].sku = id_table_text(&skus_to_count, i);
     }
     request.command = (hf_command){.kind = HF_OPEN_COUNT,
                                    .warehouse = report_options.request.warehouse,
                                    .lines = lines,
-                                   .line_count = to_count.count,
+                                   .line_count = skus_to_count.count,
                                    .reason = "cycle count"};
     request.count_id = count_id;
     change_run_request(cli, &request);
@@ -91,12 +91,12 @@ static void run(struct cli *cli)
                                      .columns = columns,
                                      .write = write_row,
                                      .explain = explain,
-                                     .take = count_id != NULL ? take_sku : NULL,
+                                     .take = count_id != NULL ? collect_sku : NULL,
                                      .needs_all_rows = count_id != NULL};
     if (report_show(cli, &view) && count_id != NULL) {
         open_count(cli);
     }
-    id_table_free(&to_count);
+    id_table_free(&skus_to_count);
 }
 
 const struct subcommand report_abc_subcommand = {

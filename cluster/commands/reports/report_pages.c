@@ -9,15 +9,15 @@ enum { TABLE_ROWS = 20 };
 
 struct report_options report_options = {.request.size = sizeof report_options.request};
 
-struct showing {
+struct report_run {
     const struct report_view *view;
     bool is_complete;
 };
 
 bool report_check_period(struct cli *cli)
 {
-    hf_v1_get_report_request *asked = &report_options.request;
-    return take_period(cli, &report_options.period, &asked->since_ms, &asked->until_ms);
+    hf_v1_get_report_request *query = &report_options.request;
+    return take_period(cli, &report_options.period, &query->since_ms, &query->until_ms);
 }
 
 static uint64_t wanted_rows(const struct report_output *output, const struct report_view *view)
@@ -41,8 +41,8 @@ static void write_row(struct report_output *output, const struct report_view *vi
     }
 }
 
-static void write_end(struct report_output *output, const struct report_view *view,
-                      const hf_v1_get_report_response *page, uint64_t shown)
+static void write_footer(struct report_output *output, const struct report_view *view,
+                         const hf_v1_get_report_response *page, uint64_t shown)
 {
     char first[READABLE_BYTES];
     char second[READABLE_BYTES];
@@ -74,21 +74,21 @@ static void write_end(struct report_output *output, const struct report_view *vi
 
 static void write_pages(struct report_output *output, void *context)
 {
-    struct showing *showing = context;
-    const struct report_view *view = showing->view;
+    struct report_run *report_run = context;
+    const struct report_view *view = report_run->view;
     struct cli *cli = output->cli;
-    hf_v1_get_report_request *asked = &report_options.request;
+    hf_v1_get_report_request *query = &report_options.request;
     struct pages pages = pages_of(cli, output->out);
     uint64_t wanted = wanted_rows(output, view);
     uint64_t shown = 0;
-    asked->kind = view->kind;
+    query->kind = view->kind;
     while (pages_next(&pages)) {
         uint64_t left = wanted > shown ? wanted - shown : 1;
         hf_v1_get_report_response *page;
-        asked->max_rows = left < LIMIT_REPORT_ROWS ? (int32_t)left : LIMIT_REPORT_ROWS;
-        asked->page_token = pages.token;
+        query->max_rows = left < LIMIT_REPORT_ROWS ? (int32_t)left : LIMIT_REPORT_ROWS;
+        query->page_token = pages.token;
         hf_verdict verdict =
-            CLI_CALL(cli, hf_v1_get_report(cli->client, asked, &cli->reading.options, &page));
+            CLI_CALL(cli, hf_v1_get_report(cli->client, query, &cli->reading.options, &page));
         if (!pages_take(&pages, verdict, page)) {
             continue;
         }
@@ -97,8 +97,8 @@ static void write_pages(struct report_output *output, void *context)
         }
         pages.more = pages.more && shown < wanted;
         if (!pages.more) {
-            write_end(output, view, page, shown);
-            showing->is_complete = true;
+            write_footer(output, view, page, shown);
+            report_run->is_complete = true;
         } else if (output->table != NULL) {
             table_flush(output->table);
         }
@@ -107,8 +107,8 @@ static void write_pages(struct report_output *output, void *context)
 
 bool report_show(struct cli *cli, const struct report_view *view)
 {
-    struct showing showing = {.view = view};
-    report_output_run(cli, view->columns, write_pages, &showing);
+    struct report_run report_run = {.view = view};
+    report_output_run(cli, view->columns, write_pages, &report_run);
     stdout_flush();
-    return showing.is_complete && cli->exit_code == EXIT_CODE_DONE;
+    return report_run.is_complete && cli->exit_code == EXIT_CODE_DONE;
 }

@@ -58,23 +58,24 @@ static void explain(const hf_v1_get_report_response *page)
     }
 }
 
-static void take_change(const hf_v1_report_row *row)
+static void collect_change(const hf_v1_report_row *row)
 {
     const hf_v1_reorder_advice *advice = row->reorder;
-    int64_t more_withheld = advice->suggested_safety_stock - advice->safety_stock;
+    int64_t safety_stock_increase = advice->suggested_safety_stock - advice->safety_stock;
     const struct import_policy policy = {
         .low_stock_threshold = advice->suggested_low_stock_threshold,
-        .safety_stock = more_withheld != 0 ? advice->suggested_safety_stock : -1,
+        .safety_stock = safety_stock_increase != 0 ? advice->suggested_safety_stock : -1,
         .backorder_limit = -1};
-    if (more_withheld == 0 && policy.low_stock_threshold == advice->low_stock_threshold) {
+    if (safety_stock_increase == 0 && policy.low_stock_threshold == advice->low_stock_threshold) {
         return;
     }
-    uint32_t known = changes.levels.count;
+    uint32_t previous_count = changes.levels.count;
     /* Skip duplicates. A row can appear on two pages if a sale changes its rank between the
      * requests. */
-    if (stock_keys_add(&changes.levels, bytes_of_string(row->sku), row->warehouse) == known) {
+    if (stock_keys_add(&changes.levels, bytes_of_string(row->sku), row->warehouse) ==
+        previous_count) {
         buffer_append(&changes.policies, &policy, sizeof policy);
-        changes.sold_out += row->available > 0 && more_withheld >= row->available;
+        changes.sold_out += row->available > 0 && safety_stock_increase >= row->available;
     }
 }
 
@@ -171,7 +172,7 @@ static void run(struct cli *cli)
                                      .columns = columns,
                                      .write = write_row,
                                      .explain = explain,
-                                     .take = apply ? take_change : NULL,
+                                     .take = apply ? collect_change : NULL,
                                      .needs_all_rows = apply};
     if (report_show(cli, &view) && apply) {
         apply_changes(cli);

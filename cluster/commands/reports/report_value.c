@@ -54,7 +54,7 @@ static void add_level(struct valuation *sum, const char *sku, uint32_t warehouse
 static void add_current_page(struct valuation *sum, struct pages *pages)
 {
     struct cli *cli = sum->output->cli;
-    const hf_v1_list_stock_request asked = {.size = sizeof asked,
+    const hf_v1_list_stock_request query = {.size = sizeof query,
                                             .page_size = LIMIT_PAGE_ROWS,
                                             .page_token = pages->token,
                                             .sku_prefix = report_options.request.sku_prefix,
@@ -62,7 +62,7 @@ static void add_current_page(struct valuation *sum, struct pages *pages)
                                             .retired_too = true};
     hf_v1_list_stock_response *page;
     hf_verdict verdict =
-        CLI_CALL(cli, hf_v1_list_stock(cli->client, &asked, &cli->reading.options, &page));
+        CLI_CALL(cli, hf_v1_list_stock(cli->client, &query, &cli->reading.options, &page));
     bool is_read = pages_take(pages, verdict, page);
     for (size_t i = 0; is_read && i < page->count; i++) {
         add_level(sum, page->items[i]->sku, page->items[i]->warehouse, page->items[i]->on_hand);
@@ -72,13 +72,13 @@ static void add_current_page(struct valuation *sum, struct pages *pages)
 static void add_past_page(struct valuation *sum, struct pages *pages)
 {
     struct cli *cli = sum->output->cli;
-    const hf_v1_list_past_stock_request asked = {.size = sizeof asked,
+    const hf_v1_list_past_stock_request query = {.size = sizeof query,
                                                  .at_ms = at_ms,
                                                  .page_size = LIMIT_PAGE_ROWS,
                                                  .page_token = pages->token};
     hf_v1_list_past_stock_response *page;
     hf_verdict verdict =
-        CLI_CALL(cli, hf_v1_list_past_stock(cli->client, &asked, &cli->reading.options, &page));
+        CLI_CALL(cli, hf_v1_list_past_stock(cli->client, &query, &cli->reading.options, &page));
     bool is_read = pages_take(pages, verdict, page);
     for (size_t i = 0; is_read && i < page->count; i++) {
         add_level(sum, page->items[i]->sku, page->items[i]->warehouse, page->items[i]->on_hand);

@@ -23,9 +23,10 @@ static bool read_cost(const struct table_file *file, uint64_t *cost, struct erro
 {
     struct bytes text = table_file_text(file, COLUMN_COST);
     size_t whole = count_digits(text, 0);
-    bool has_mark = whole < text.len && (text.data[whole] == '.' || text.data[whole] == ',');
-    size_t decimals = has_mark ? count_digits(text, whole + 1) : 0;
-    if (whole + decimals == 0 || whole > WHOLE_DIGITS || whole + has_mark + decimals != text.len) {
+    bool has_separator = whole < text.len && (text.data[whole] == '.' || text.data[whole] == ',');
+    size_t decimals = has_separator ? count_digits(text, whole + 1) : 0;
+    if (whole + decimals == 0 || whole > WHOLE_DIGITS ||
+        whole + has_separator + decimals != text.len) {
         return table_file_refuse(file, COLUMN_COST, error,
                                  "is not a cost; write it like 1234.50, without a sign, a "
                                  "currency or thousands separators");

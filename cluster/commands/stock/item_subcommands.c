@@ -4,9 +4,9 @@
 #include "cli/subcommand.h"
 #include "output/render.h"
 
-#define FIELD_OPTION(name, target, value, words)                                                   \
+#define FIELD_OPTION(name, target, value, help_text)                                               \
     OPTION_ROW(OPTION_ANY_TEXT, const char **, name, target, .value_name = (value),                \
-               .max = LIMIT_TEXT_BYTES, .help = (words))
+               .max = LIMIT_TEXT_BYTES, .help = (help_text))
 
 static bool check_put(struct cli *cli)
 {

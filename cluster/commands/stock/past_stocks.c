@@ -66,17 +66,18 @@ void show_past_stocks(struct cli *cli, int64_t at_ms, const hf_stock_key *keys, 
     struct pages pages = pages_of(cli, stdout);
     struct table table;
     hf_past_stock_list *page;
-    size_t asked = 0;
+    size_t keys_sent = 0;
     table_begin(&table, stdout, past_stock_headings);
     while (pages_next(&pages)) {
-        size_t part = count - asked < LIMIT_PAGE_ROWS ? count - asked : LIMIT_PAGE_ROWS;
+        size_t part = count - keys_sent < LIMIT_PAGE_ROWS ? count - keys_sent : LIMIT_PAGE_ROWS;
         hf_verdict verdict = CLI_CALL(
-            cli, hf_list_past_stock(cli->client, at_ms, keys != NULL ? keys + asked : NULL, part,
-                                    LIMIT_PAGE_ROWS, pages.token, &cli->reading.options, &page));
-        asked += part;
+            cli,
+            hf_list_past_stock(cli->client, at_ms, keys != NULL ? keys + keys_sent : NULL, part,
+                               LIMIT_PAGE_ROWS, pages.token, &cli->reading.options, &page));
+        keys_sent += part;
         if (pages_take(&pages, verdict, page)) {
             print_page(cli, page, filter, &table);
-            pages.more = pages.more || asked < count;
+            pages.more = pages.more || keys_sent < count;
         }
     }
     if (cli->output == OUTPUT_TABLE && cli->exit_code == EXIT_CODE_DONE && !table.headed) {

@@ -50,7 +50,7 @@ void fail_missing_stock(struct cli *cli, const char *sku, hf_verdict verdict)
     struct buffer text = {0};
     append_name(&text, bytes_of_string(sku));
     buffer_printf(&text, ": %s: %s", hf_verdict_name(verdict), hf_verdict_text(verdict));
-    if (warehouse_seems_named(sku)) {
+    if (sku_has_warehouse_suffix(sku)) {
         warehouse_append_hint(&text, sku);
     } else {
         buffer_printf(&text,

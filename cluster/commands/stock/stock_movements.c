@@ -42,7 +42,7 @@ static void print_movement(struct table *table, const void *page, size_t at)
     }
 }
 
-static void refuse_sku(struct cli *cli, hf_verdict verdict)
+static void report_sku_not_found(struct cli *cli, hf_verdict verdict)
 {
     fail_missing_stock(cli, filter.sku, verdict);
 }
@@ -64,5 +64,6 @@ const struct subcommand stock_movements_subcommand = {
     .id = {"the SKU", &filter.sku},
     .check = check_period,
     .reads = true,
-    .list = &(const struct listing){fetch_movements, kind_sum_headings, print_movement, refuse_sku},
+    .list = &(const struct listing){fetch_movements, kind_sum_headings, print_movement,
+                                    report_sku_not_found},
 };

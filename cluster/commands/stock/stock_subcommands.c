@@ -23,7 +23,7 @@
 
 /* Parses the quantity of `stock set`. A sign is refused, because a user who writes "+7" wants to
  * add 7 units, not to set the level to 7. */
-static bool take_count(struct cli *cli, const char *sku, int64_t *quantity)
+static bool parse_absolute_quantity(struct cli *cli, const char *sku, int64_t *quantity)
 {
     const char *word = cli->arguments.operands[1];
     if ((*word == '+' || *word == '-') && word[1] != '\0') {
@@ -39,7 +39,7 @@ static bool take_count(struct cli *cli, const char *sku, int64_t *quantity)
  * warehouse 2 (warehouse.h). Scripts are not checked. Returns false after reporting an error. */
 static bool check_new_sku(struct cli *cli, const hf_command *command)
 {
-    if (command->warehouse != 0 || !warehouse_seems_named(command->sku) ||
+    if (command->warehouse != 0 || !sku_has_warehouse_suffix(command->sku) ||
         !cli_is_interactive(cli)) {
         return true;
     }
@@ -77,7 +77,7 @@ static bool check_set(struct cli *cli)
 {
     hf_command *command = &request.command;
     command->expected_version = (uint64_t)expected_version;
-    return take_count(cli, command->sku, &command->quantity) &&
+    return parse_absolute_quantity(cli, command->sku, &command->quantity) &&
            take_net_of(cli, net_of, &request.net_of_confirmed, &request.net_of_unsellable) &&
            check_new_sku(cli, command);
 }

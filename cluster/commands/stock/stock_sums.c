@@ -44,7 +44,7 @@ static void append_units(struct buffer *out, int64_t units, const char *what)
 /* Adds a row's last cell, with remarks that explain the quantities, such as safety stock or
  * incoming units. `place` is NULL for the total row. */
 static void tabulate_remark(struct table *table, const hf_v1_stock_place *place, int64_t incoming,
-                            int64_t overdue, int64_t undated, bool promises)
+                            int64_t overdue, int64_t undated, bool shows_promisable)
 {
     struct buffer remark = {0};
     if (place != NULL && place->disabled) {
@@ -55,7 +55,7 @@ static void tabulate_remark(struct table *table, const hf_v1_stock_place *place,
     }
     append_units(&remark, place != NULL ? place->stock->safety_stock : 0, "safety stock");
     append_units(&remark, place != NULL ? place->stock->overcommitted : 0, "overcommitted");
-    if (promises) {
+    if (shows_promisable) {
         append_units(&remark, overdue, "overdue");
         append_units(&remark, undated, "undated");
     } else {
@@ -67,39 +67,41 @@ static void tabulate_remark(struct table *table, const hf_v1_stock_place *place,
     buffer_free(&remark);
 }
 
-static void tabulate_place(struct table *table, const hf_v1_stock_place *place, bool promises)
+static void tabulate_place(struct table *table, const hf_v1_stock_place *place,
+                           bool shows_promisable)
 {
     const hf_v1_stock *stock = place->stock;
     int64_t available = place->disabled ? 0 : stock->available;
     table_text(table, stock->sku);
     table_uint(table, stock->warehouse);
-    table_int(table, promises ? available : stock->on_hand);
-    table_int(table, promises ? place->arriving : stock->reserved);
-    if (promises) {
+    table_int(table, shows_promisable ? available : stock->on_hand);
+    table_int(table, shows_promisable ? place->arriving : stock->reserved);
+    if (shows_promisable) {
         table_nonzero(table, place->stock->backordered);
     }
-    table_int(table, promises ? place->promisable : available);
-    tabulate_remark(table, place, place->stock->incoming, place->overdue, place->undated, promises);
+    table_int(table, shows_promisable ? place->promisable : available);
+    tabulate_remark(table, place, place->stock->incoming, place->overdue, place->undated,
+                    shows_promisable);
 }
 
-static void tabulate_sum(struct table *table, const hf_v1_stock_sum *sum, bool promises)
+static void tabulate_sum(struct table *table, const hf_v1_stock_sum *sum, bool shows_promisable)
 {
     int64_t backordered = 0;
     for (size_t i = 0; i < sum->places_count; i++) {
-        tabulate_place(table, sum->places[i], promises);
+        tabulate_place(table, sum->places[i], shows_promisable);
         if (__builtin_add_overflow(backordered, sum->places[i]->stock->backordered, &backordered)) {
             backordered = INT64_MAX;
         }
     }
     table_text(table, sum->sku);
     table_text(table, "all");
-    table_int(table, promises ? sum->available : sum->on_hand);
-    table_int(table, promises ? sum->arriving : sum->reserved);
-    if (promises) {
+    table_int(table, shows_promisable ? sum->available : sum->on_hand);
+    table_int(table, shows_promisable ? sum->arriving : sum->reserved);
+    if (shows_promisable) {
         table_nonzero(table, backordered);
     }
-    table_int(table, promises ? sum->promisable : sum->available);
-    tabulate_remark(table, NULL, sum->incoming, sum->overdue, sum->undated, promises);
+    table_int(table, shows_promisable ? sum->promisable : sum->available);
+    tabulate_remark(table, NULL, sum->incoming, sum->overdue, sum->undated, shows_promisable);
 }
 
 static const char *const arrival_headings[] = {"SKU", ">WAREHOUSE", "EXPECTED", ">UNITS", NULL};
@@ -131,18 +133,18 @@ static void print_arrivals(const hf_v1_sum_stock_response *sums)
     table_free(&table);
 }
 
-static void print_sums(struct cli *cli, const hf_v1_sum_stock_response *sums, bool promises)
+static void print_sums(struct cli *cli, const hf_v1_sum_stock_response *sums, bool shows_promisable)
 {
     struct table table;
     bool found = false;
-    table_begin(&table, stdout, promises ? promise_headings : sum_headings);
+    table_begin(&table, stdout, shows_promisable ? promise_headings : sum_headings);
     for (size_t i = 0; i < sums->sums_count; i++) {
         const hf_v1_stock_sum *sum = sums->sums[i];
         if (cli->output == OUTPUT_JSON) {
             PRINT_JSON(render_sum, sum, sums);
             cli->exit_code = sum->verdict != HF_OK ? exit_code_of(sum->verdict) : cli->exit_code;
         } else if (sum->verdict == HF_OK) {
-            tabulate_sum(&table, sum, promises);
+            tabulate_sum(&table, sum, shows_promisable);
             found = true;
         } else {
             cli_fail(cli, EXIT_CODE_REFUSED, "%s: %s: the SKU does not exist in any warehouse",

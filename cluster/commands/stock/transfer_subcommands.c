@@ -137,14 +137,15 @@ const struct subcommand transfer_cancel_subcommand = {
 
 /* ---- list ---- */
 
-static const char *only;
+static const char *selected_id;
 static bool closed;
 
 static hf_verdict fetch_transfers(struct cli *cli, const char *token, void *page)
 {
-    return only != NULL ? hf_get_transfer(cli->client, only, &cli->reading.options, page)
-                        : hf_list_transfers(cli->client, LIMIT_PAGE_ROWS, token,
-                                            &cli->reading.options, page);
+    return selected_id != NULL
+               ? hf_get_transfer(cli->client, selected_id, &cli->reading.options, page)
+               : hf_list_transfers(cli->client, LIMIT_PAGE_ROWS, token, &cli->reading.options,
+                                   page);
 }
 
 static void print_transfer(struct table *table, const void *page, size_t at)
@@ -152,13 +153,13 @@ static void print_transfer(struct table *table, const void *page, size_t at)
     const hf_transfer_list *list = page;
     table != NULL ? tabulate_transfer(table, hf_transfer_message_at(list, at))
                   : PRINT_JSON(render_transfer_on_its_way, hf_transfer_message_at(list, at));
-    if (table != NULL && only != NULL) {
+    if (table != NULL && selected_id != NULL) {
         table_flush(table);
         print_lines(hf_transfer_message_at(list, at), SIZE_MAX);
     }
 }
 
-static void refuse_transfer(struct cli *cli, hf_verdict verdict)
+static void report_transfer_not_found(struct cli *cli, hf_verdict verdict)
 {
     cli_fail(cli, EXIT_CODE_REFUSED, "%s: no open transfer has this id", hf_verdict_name(verdict));
 }
@@ -221,7 +222,7 @@ static void tabulate_closed_lines(const hf_v1_transfer_on_its_way *transfer)
 static void show_closed(struct cli *cli)
 {
     const hf_v1_get_transfer_request get = {
-        .size = sizeof get, .transfer_id = only, .closed = true};
+        .size = sizeof get, .transfer_id = selected_id, .closed = true};
     hf_v1_get_transfer_response *reply;
     hf_verdict verdict =
         CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, &cli->reading.options, &reply));
@@ -238,14 +239,14 @@ static void show_closed(struct cli *cli)
 
 static void run_list(struct cli *cli)
 {
-    static const struct listing open_ones = {fetch_transfers, transfer_headings, print_transfer,
-                                             refuse_transfer};
-    static const struct listing closed_ones = {fetch_closed, closed_headings, print_listed_closed,
-                                               NULL};
-    if (closed && only != NULL) {
+    static const struct listing open_listing = {fetch_transfers, transfer_headings, print_transfer,
+                                                report_transfer_not_found};
+    static const struct listing closed_listing = {fetch_closed, closed_headings,
+                                                  print_listed_closed, NULL};
+    if (closed && selected_id != NULL) {
         show_closed(cli);
     } else {
-        listing_print(cli, closed ? &closed_ones : &open_ones);
+        listing_print(cli, closed ? &closed_listing : &open_listing);
     }
 }
 
@@ -261,7 +262,7 @@ const struct subcommand transfer_list_subcommand = {
     .options = OPTIONS(FLAG_OPTION(
         "closed", &closed,
         "Show closed transfers instead, with the units that were shipped, received and lost")),
-    .id = {"the transfer id", &only},
+    .id = {"the transfer id", &selected_id},
     .reads = true,
     .run = run_list,
 };

@@ -25,7 +25,7 @@ static struct sku_parts split_sku(const char *text)
     return parts;
 }
 
-bool warehouse_seems_named(const char *sku)
+bool sku_has_warehouse_suffix(const char *sku)
 {
     return split_sku(sku).sku.len > 0;
 }

@@ -12,7 +12,7 @@
 #include "cli/arguments.h"
 
 /* Returns true if the SKU ends in "@" and a number. */
-bool warehouse_seems_named(const char *sku);
+bool sku_has_warehouse_suffix(const char *sku);
 
 /* For a SKU such as "apple@2", appends "; for apple in warehouse 2, use --warehouse 2". Appends
  * nothing for other SKUs. */

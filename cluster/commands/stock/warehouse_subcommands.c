@@ -9,9 +9,9 @@
 #include "output/render.h"
 #include "output/tabulate.h"
 
-#define FIELD_OPTION(name, target, value, words)                                                   \
+#define FIELD_OPTION(name, target, value, help_text)                                               \
     OPTION_ROW(OPTION_ANY_TEXT, const char **, name, target, .value_name = (value),                \
-               .max = LIMIT_TEXT_BYTES, .help = (words))
+               .max = LIMIT_TEXT_BYTES, .help = (help_text))
 
 static bool disable;
 
@@ -46,19 +46,20 @@ const struct subcommand warehouse_put_subcommand = {
 
 /* ---- list ---- */
 
-static uint32_t only;
+static uint32_t selected_warehouse;
 
 static bool check_list(struct cli *cli)
 {
     return cli->arguments.operand_count == 0 ||
-           take_warehouse(cli, "the warehouse", cli->arguments.operands[0], 1, &only);
+           take_warehouse(cli, "the warehouse", cli->arguments.operands[0], 1, &selected_warehouse);
 }
 
 static hf_verdict fetch_warehouses(struct cli *cli, const char *token, void *page)
 {
-    return only != 0 ? hf_get_warehouse(cli->client, only, &cli->reading.options, page)
-                     : hf_list_warehouses(cli->client, LIMIT_PAGE_ROWS, token,
-                                          &cli->reading.options, page);
+    return selected_warehouse != 0
+               ? hf_get_warehouse(cli->client, selected_warehouse, &cli->reading.options, page)
+               : hf_list_warehouses(cli->client, LIMIT_PAGE_ROWS, token, &cli->reading.options,
+                                    page);
 }
 
 static void print_warehouse(struct table *table, const void *page, size_t at)
@@ -68,11 +69,11 @@ static void print_warehouse(struct table *table, const void *page, size_t at)
                   : PRINT_JSON(render_hf_warehouse, &list->items[at]);
 }
 
-static void refuse_warehouse(struct cli *cli, hf_verdict verdict)
+static void report_not_registered(struct cli *cli, hf_verdict verdict)
 {
     cli_fail(cli, EXIT_CODE_REFUSED,
              "%s: warehouse %u is not registered; it accepts holds by default",
-             hf_verdict_name(verdict), only);
+             hf_verdict_name(verdict), selected_warehouse);
 }
 
 const struct subcommand warehouse_list_subcommand = {
@@ -85,5 +86,5 @@ const struct subcommand warehouse_list_subcommand = {
     .check = check_list,
     .reads = true,
     .list = &(const struct listing){fetch_warehouses, warehouse_headings, print_warehouse,
-                                    refuse_warehouse},
+                                    report_not_registered},
 };

@@ -79,7 +79,7 @@ static void tabulate_expiring(struct table *table, const hf_order *order)
     table_texts(table, (const char *[]){order->order_id, order->reason, note, NULL});
 }
 
-static void tabulate_switch(struct table *table, const hf_v1_watch_event *event)
+static void tabulate_warehouse_change(struct table *table, const hf_v1_watch_event *event)
 {
     const hf_v1_warehouse_change *change = event->warehouse_change;
     char time[READABLE_BYTES];
@@ -97,14 +97,15 @@ static void show(struct watch_run *run, const hf_event *event)
 {
     const hf_v1_watch_event *message = hf_event_message(event);
     bool is_event = event->op != 0 || (message != NULL && message->warehouse_change != NULL);
-    bool has_moved = strcmp(run->position, event->position) != 0;
-    if (has_moved) {
+    bool position_changed = strcmp(run->position, event->position) != 0;
+    if (position_changed) {
         free(run->position);
         run->position = memory_strdup(event->position);
     }
     run->shown += is_event;
     if (run->cli->output == OUTPUT_JSON) {
-        if (is_event || has_moved) { /* a consumer can resume from a position without an event */
+        if (is_event ||
+            position_changed) { /* a consumer can resume from a position without an event */
             PRINT_JSON(render_watch_event,
                        is_event ? message : &(hf_v1_watch_event){.position = event->position});
             stdout_flush();
@@ -115,7 +116,7 @@ static void show(struct watch_run *run, const hf_event *event)
         } else if (event->expiring != NULL) {
             tabulate_expiring(&run->table, event->expiring);
         } else {
-            tabulate_switch(&run->table, message);
+            tabulate_warehouse_change(&run->table, message);
         }
         table_flush(&run->table);
         stdout_flush();
@@ -140,10 +141,10 @@ static bool keep_waiting(struct watch_run *run, const hf_event *event)
     return true;
 }
 
-static bool take(struct watch_run *run, hf_watch *watch)
+static bool poll_event(struct watch_run *run, hf_watch *watch)
 {
     hf_event *event;
-    bool goes_on = true;
+    bool keep_going = true;
     hf_verdict verdict = hf_watch_next(watch, POLL_MS, &event);
     if (verdict == HF_OK) {
         run->is_served = true;
@@ -152,32 +153,32 @@ static bool take(struct watch_run *run, hf_watch *watch)
     } else if (verdict == HF_UNREACHABLE) {
         run->outage_start_ns = run->is_served ? clock_now_ns() : run->outage_start_ns;
         run->is_served = false;
-        goes_on = keep_waiting(run, event);
+        keep_going = keep_waiting(run, event);
     } else {
         cli_fail_call(run->cli, verdict, event->message, NULL);
-        goes_on = false;
+        keep_going = false;
     }
     hf_free(event);
-    return goes_on;
+    return keep_going;
 }
 
 static void follow(struct watch_run *run)
 {
-    const struct sigaction ends = {.sa_handler = on_signal};
+    const struct sigaction stop_action = {.sa_handler = on_signal};
     hf_watch *watch = hf_watch_open(run->cli->client, &run->options);
     if (watch == NULL) {
         cli_fail(run->cli, EXIT_CODE_USAGE, "%s", hf_last_error());
         return;
     }
-    sigaction(SIGINT, &ends, NULL);
-    sigaction(SIGTERM, &ends, NULL);
+    sigaction(SIGINT, &stop_action, NULL);
+    sigaction(SIGTERM, &stop_action, NULL);
     run->position = memory_strdup("");
     run->outage_start_ns = clock_now_ns();
     table_begin(&run->table, stdout, headings);
     /* Rows are printed one at a time, so the column widths must be set in advance. */
     run->table.widths[1] = strlen("RECOVERED");
     run->table.widths[2] = 12;
-    while (is_interrupted == 0 && !ferror(stdout) && take(run, watch) &&
+    while (is_interrupted == 0 && !ferror(stdout) && poll_event(run, watch) &&
            (run->exit_after == 0 || run->shown < run->exit_after)) {
     }
     hf_watch_close(watch);
@@ -242,16 +243,17 @@ static bool take_ops(struct watch_run *run, const char *text)
 
 /* Checks --op against --expiring. If both are given, adds EXPIRING to the operations, so that --op
  * does not hide those events. */
-static bool take_expiring(struct watch_run *run)
+static bool apply_expiring_option(struct watch_run *run)
 {
-    bool is_named = false;
+    bool lists_expiring = false;
     for (size_t i = 0; i < run->options.op_count; i++) {
-        is_named = is_named || run->ops[i] == HF_OP_EXPIRING;
+        lists_expiring = lists_expiring || run->ops[i] == HF_OP_EXPIRING;
     }
     if (run->options.expiring_ahead_ms == 0) {
-        return !is_named || cli_usage_error(run->cli, "--op expiring requires --expiring TIME");
+        return !lists_expiring ||
+               cli_usage_error(run->cli, "--op expiring requires --expiring TIME");
     }
-    if (run->options.op_count > 0 && !is_named && run->options.op_count < LIMIT_WATCHED) {
+    if (run->options.op_count > 0 && !lists_expiring && run->options.op_count < LIMIT_WATCHED) {
         run->ops[run->options.op_count++] = HF_OP_EXPIRING;
     }
     return true;
@@ -268,7 +270,7 @@ static void run_watch(struct cli *cli)
     run.options.sku_count = (size_t)cli->arguments.operand_count;
     run.options.warehouses = &warehouse;
     run.options.warehouse_count = warehouse != 0;
-    if (take_ops(&run, ops) && take_expiring(&run) && cli_connect(cli)) {
+    if (take_ops(&run, ops) && apply_expiring_option(&run) && cli_connect(cli)) {
         follow(&run);
     }
 }
