@@ -34,8 +34,8 @@ bool parse_number(const char *what, const char *text, int64_t min, int64_t max, 
 {
     const char *digits = text + (*text == '-' || *text == '+');
     /* Check the syntax first, because strtoll also accepts leading spaces. */
-    bool formed = *digits != '\0' && digits[strspn(digits, "0123456789")] == '\0';
-    if (!formed) {
+    bool well_formed = *digits != '\0' && digits[strspn(digits, "0123456789")] == '\0';
+    if (!well_formed) {
         bool grouped =
             strpbrk(text, ",._' ") != NULL && strspn(text, "0123456789,._' ") == strlen(text);
         return error_set(error, "%s: \"%.64s\" is not a whole number%s", what, text,
@@ -132,7 +132,7 @@ bool parse_line(char *text, struct line_argument *out, struct error *error)
 
 /* ---- options ---- */
 
-const struct command_option options_always[] = {
+const struct command_option builtin_options[] = {
     {.kind = OPTION_FLAG, .name = "help", .letter = 'h', .help = "Show this help"},
     {.kind = OPTION_FLAG, .name = "version", .letter = 'V', .help = "Show the version"},
     {.kind = OPTION_END},
@@ -172,7 +172,8 @@ static bool is_choice_of(const struct command_option *option, const char *word)
 static bool refuse_unknown(const struct command_syntax *syntax, const char *word,
                            struct error *error)
 {
-    const struct command_option *const tables[] = {syntax->options, syntax->common, options_always};
+    const struct command_option *const tables[] = {syntax->options, syntax->common,
+                                                   builtin_options};
     const char *nearest = NULL;
     char name[64];
     snprintf(name, sizeof name, "%.*s", (int)strcspn(word, "="), word);
@@ -184,7 +185,7 @@ static bool refuse_unknown(const struct command_syntax *syntax, const char *word
                 return error_set(error, "unknown option %s; did you mean --%s %s?", name,
                                  option->name, name + 2);
             }
-            nearest = spelling_nearer(&spelling, option->name) ? option->name : nearest;
+            nearest = spelling_try_word(&spelling, option->name) ? option->name : nearest;
         }
     }
     return nearest != NULL
@@ -195,22 +196,22 @@ static bool refuse_unknown(const struct command_syntax *syntax, const char *word
 static bool option_choose(const struct command_option *option, const char *what, const char *value,
                           struct error *error)
 {
-    struct error known = {0};
+    struct error choice_list = {0};
     for (int i = 0; option->choices[i] != NULL; i++) {
         if (strcasecmp(option->choices[i], value) == 0) { /* tables print choices in upper case */
             *(int *)option->target = i;
             return true;
         }
-        size_t len = strlen(known.text);
-        snprintf(known.text + len, sizeof known.text - len, "%s%s", i > 0 ? ", " : "",
+        size_t len = strlen(choice_list.text);
+        snprintf(choice_list.text + len, sizeof choice_list.text - len, "%s%s", i > 0 ? ", " : "",
                  option->choices[i]);
     }
     return error_set(error, "%s: invalid value \"%.64s\"; expected one of %s", what, value,
-                     known.text);
+                     choice_list.text);
 }
 
-static void note_warehouse(struct arguments *out, const struct command_option *option,
-                           const char *text)
+static void defer_warehouse(struct arguments *out, const struct command_option *option,
+                            const char *text)
 {
     size_t at = 0;
     while (out->warehouses[at].option != NULL && out->warehouses[at].option != option) {
@@ -257,12 +258,12 @@ static bool option_set(const struct command_option *option, const char *value,
     case OPTION_CHOICE:
         return option_choose(option, what, value, error);
     case OPTION_PAST:
-    case OPTION_AHEAD:
+    case OPTION_FUTURE:
         return moment_parse_option(what, value,
-                                   option->kind == OPTION_PAST ? MOMENT_PAST : MOMENT_AHEAD,
+                                   option->kind == OPTION_PAST ? MOMENT_PAST : MOMENT_FUTURE,
                                    clock_wall_ms(), option->target, error);
     case OPTION_WAREHOUSE:
-        note_warehouse(out, option, value);
+        defer_warehouse(out, option, value);
         return check_id(what, bytes_of_string(value), error);
     case OPTION_END:
         break;
@@ -303,7 +304,7 @@ static bool parse_option(const struct command_syntax *syntax, int argc, char **a
     return option_set(option, value, out, error);
 }
 
-static bool asks_for(const char *word, const char *name, const char *letter)
+static bool is_flag(const char *word, const char *name, const char *letter)
 {
     return strcmp(word, name) == 0 || strcmp(word, letter) == 0;
 }
@@ -330,8 +331,8 @@ bool arguments_parse(const struct command_syntax *syntax, int argc, char **argv,
     *out = (struct arguments){.operands = argv};
     /* --help and --version work even if the rest of the command line is invalid. */
     for (int i = 0; i < argc && strcmp(argv[i], "--") != 0; i++) {
-        out->help = out->help || asks_for(argv[i], "--help", "-h");
-        out->version = out->version || asks_for(argv[i], "--version", "-V");
+        out->help = out->help || is_flag(argv[i], "--help", "-h");
+        out->version = out->version || is_flag(argv[i], "--version", "-V");
     }
     if (out->help || out->version) {
         return true;
@@ -339,8 +340,8 @@ bool arguments_parse(const struct command_syntax *syntax, int argc, char **argv,
     bool options_ended = false;
     for (int i = 0; i < argc; i++) {
         const char *word = argv[i];
-        bool dashed = word[0] == '-' && word[1] != '\0' && !is_digit(word[1]);
-        if (options_ended || !dashed) {
+        bool is_option = word[0] == '-' && word[1] != '\0' && !is_digit(word[1]);
+        if (options_ended || !is_option) {
             argv[out->operand_count++] = argv[i];
         } else if (strcmp(word, "--") == 0) {
             options_ended = true;

@@ -25,7 +25,7 @@ enum option_kind {
     OPTION_TIME,     /* int64_t *: a duration in milliseconds, from `min` to `max` */
     OPTION_CHOICE,   /* int *: an index into `choices` */
     OPTION_PAST,     /* int64_t *: a time in the past (see moment.h) */
-    OPTION_AHEAD,    /* int64_t *: a time in the future */
+    OPTION_FUTURE,   /* int64_t *: a time in the future */
     /* uint32_t *: a warehouse, given as a number of at least `min` or as a name. The caller
      * resolves it (see struct arguments). */
     OPTION_WAREHOUSE,
@@ -79,8 +79,8 @@ struct command_option {
                .help = __VA_ARGS__)
 #define PAST_OPTION(name, target, ...)                                                             \
     OPTION_ROW(OPTION_PAST, int64_t *, name, target, .value_name = "TIME", .help = __VA_ARGS__)
-#define AHEAD_OPTION(name, target, ...)                                                            \
-    OPTION_ROW(OPTION_AHEAD, int64_t *, name, target, .value_name = "WHEN", .help = __VA_ARGS__)
+#define FUTURE_OPTION(name, target, ...)                                                           \
+    OPTION_ROW(OPTION_FUTURE, int64_t *, name, target, .value_name = "WHEN", .help = __VA_ARGS__)
 #define WAREHOUSE_OPTION(name, target, ...)                                                        \
     OPTION_ROW(OPTION_WAREHOUSE, uint32_t *, name, target, .value_name = "W", .help = __VA_ARGS__)
 
@@ -101,7 +101,7 @@ struct command_syntax {
 };
 
 /* --help and --version, which every subcommand accepts in addition to its options. */
-extern const struct command_option options_always[];
+extern const struct command_option builtin_options[];
 
 #define MAX_WAREHOUSE_OPTIONS 4
 

@@ -15,7 +15,7 @@
 bool batch_size_add(struct batch_size *size, const hf_command *command, size_t max_commands)
 {
     const char *id = command->order_id != NULL ? command->order_id : command->sku;
-    struct batch_size with = {
+    struct batch_size grown = {
         .commands = size->commands + 1,
         .lines = size->lines + (command->line_count > 0 ? command->line_count : 1),
         /* Some ids, such as a count's, are not in hf_command. Assume the maximum length for
@@ -23,13 +23,13 @@ bool batch_size_add(struct batch_size *size, const hf_command *command, size_t m
         .bytes = size->bytes + COMMAND_OVERHEAD_BYTES + (id != NULL ? strlen(id) : LIMIT_ID_BYTES),
     };
     for (size_t i = 0; i < command->line_count; i++) {
-        with.bytes += strlen(command->lines[i].sku) + LINE_OVERHEAD_BYTES;
+        grown.bytes += strlen(command->lines[i].sku) + LINE_OVERHEAD_BYTES;
     }
-    bool fits = with.commands <= max_commands && with.lines <= LIMIT_LINES &&
-                with.bytes <= LIMIT_MESSAGE_BYTES;
+    bool fits = grown.commands <= max_commands && grown.lines <= LIMIT_LINES &&
+                grown.bytes <= LIMIT_MESSAGE_BYTES;
     if (size->commands > 0 && !fits) {
         return false;
     }
-    *size = with;
+    *size = grown;
     return true;
 }

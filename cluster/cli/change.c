@@ -343,14 +343,14 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
                       readable_number(correction, change));
     }
     if (command->kind == HF_SET_POLICY && result->stock != NULL) {
-        char kept[READABLE_BYTES];
+        char amount[READABLE_BYTES];
         char low[READABLE_BYTES];
         buffer_printf(line, ", safety stock: %s, low-stock threshold: %s",
-                      readable_number(hf_result_details(result)->safety_stock, kept),
+                      readable_number(hf_result_details(result)->safety_stock, amount),
                       readable_number(result->stock->low_stock_threshold, low));
         if (hf_result_details(result)->backorder_limit > 0) {
             buffer_printf(line, ", backorder limit: %s",
-                          readable_number(hf_result_details(result)->backorder_limit, kept));
+                          readable_number(hf_result_details(result)->backorder_limit, amount));
         }
     }
     if (is_new_stock(command, result)) {
@@ -462,7 +462,7 @@ static void print_table(struct cli *cli, const hf_request *request, const hf_res
 
 void change_show(struct cli *cli, const hf_request *request, const hf_result *result)
 {
-    bool makes_stocks =
+    bool may_create_stocks =
         request->command.kind == HF_TRANSFER || request->command.kind == HF_SHIP_TRANSFER;
     cli->exit_code = exit_code_of(result->verdict);
     if (cli->output == OUTPUT_JSON) {
@@ -471,7 +471,7 @@ void change_show(struct cli *cli, const hf_request *request, const hf_result *re
         return;
     }
     print_table(cli, request, result);
-    if (makes_stocks && result->verdict == HF_OK && !result->replayed) {
+    if (may_create_stocks && result->verdict == HF_OK && !result->replayed) {
         print_new_stocks(cli, request, result);
     }
 }
@@ -494,8 +494,8 @@ bool change_run_request(struct cli *cli, hf_request *request)
         change_show(cli, request, result);
     }
     const hf_count_totals *count = verdict == HF_OK ? hf_result_count(result) : NULL;
-    bool is_left =
+    bool has_unposted_lines =
         count != NULL && request->command.kind == HF_POST_COUNT && count->posted < count->counted;
     hf_free(result);
-    return is_left;
+    return has_unposted_lines;
 }

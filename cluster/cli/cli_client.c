@@ -156,11 +156,12 @@ bool cli_open(struct cli *cli)
     return cli_load_token(cli);
 }
 
-static void fail_unreached(struct cli *cli, const char *reason, bool listens, const char *more)
+static void fail_no_node_reached(struct cli *cli, const char *reason, bool is_listening,
+                                 const char *more)
 {
-    cli_fail(cli, EXIT_CODE_UNREACHED, "cannot reach any node at %s: %s%s%s", cli->endpoints,
-             reason, listens ? "" : "; is a cluster running? start one with: holdfast playground",
-             more);
+    cli_fail(
+        cli, EXIT_CODE_UNREACHED, "cannot reach any node at %s: %s%s%s", cli->endpoints, reason,
+        is_listening ? "" : "; is a cluster running? start one with: holdfast playground", more);
 }
 
 /* Waits up to GRACE_MS for any endpoint to accept a connection, because the cluster may be
@@ -177,8 +178,8 @@ static bool await_listener(struct cli *cli, const struct endpoints *endpoints)
     }
     progress_clear();
     if (!found) {
-        fail_unreached(cli, reason.text, false,
-                       "; to wait for a cluster that is starting, use --timeout 10s");
+        fail_no_node_reached(cli, reason.text, false,
+                             "; to wait for a cluster that is starting, use --timeout 10s");
     }
     return found;
 }
@@ -324,7 +325,7 @@ int cli_error_cause(const char *message, const char **cause)
 }
 
 /* Returns true if the subcommand has the --stale option. */
-static bool has_stale(const struct cli *cli)
+static bool has_stale_option(const struct cli *cli)
 {
     const struct command_option *option = cli->syntax->options;
     while (option->kind != OPTION_END && strcmp(option->name, "stale") != 0) {
@@ -350,20 +351,20 @@ static void diagnose_unreachable(struct cli *cli, const struct endpoints *endpoi
             cli, EXIT_CODE_UNREACHED,
             "the cluster is unavailable; nothing was changed. %.*s; see: holdfast cluster status%s",
             (int)text.len, (const char *)text.data,
-            has_stale(cli) ? "; to read without a leader, use --stale" : "");
+            has_stale_option(cli) ? "; to read without a leader, use --stale" : "");
     } else {
         const char *cause;
         int len = cli_error_cause(nodes.items[0].status->message, &cause);
-        bool listens = reach_any(endpoints, CONNECT_WAIT_MS, &ignored);
+        bool is_listening = reach_any(endpoints, CONNECT_WAIT_MS, &ignored);
         buffer_printf(&text, "%.*s", len, cause);
         buffer_append(&text, "", 1);
-        fail_unreached(cli, (const char *)text.data, listens, "");
+        fail_no_node_reached(cli, (const char *)text.data, is_listening, "");
     }
     buffer_free(&text);
     nodes_free(&nodes);
 }
 
-static void fail_unreachable(struct cli *cli, const char *message)
+static void report_unreachable_verdict(struct cli *cli, const char *message)
 {
     struct endpoints endpoints;
     if (cli_split_endpoints(cli, &endpoints)) {
@@ -422,7 +423,7 @@ void cli_fail_call(struct cli *cli, hf_verdict verdict, const char *message,
 {
     enum exit_code code = exit_code_of(verdict);
     if (verdict == HF_UNREACHABLE) {
-        fail_unreachable(cli, message);
+        report_unreachable_verdict(cli, message);
     } else if (verdict == HF_CLOSED && (result == NULL || !result->may_have_executed)) {
         cli_fail(cli, code, "interrupted%s", result != NULL ? "; nothing was changed" : "");
     } else if (code == EXIT_CODE_OUTCOME_UNKNOWN && result != NULL && result->request_id != NULL) {

@@ -55,7 +55,7 @@ static void append_option(struct buffer *out, const struct command_option *optio
 {
     struct buffer form = {0};
     struct buffer help = {0};
-    struct buffer initial = {0};
+    struct buffer default_text = {0};
     if (option->letter != '\0') {
         buffer_printf(&form, "  -%c, --%s", option->letter, option->name);
     } else {
@@ -64,10 +64,11 @@ static void append_option(struct buffer *out, const struct command_option *optio
     if (option->value_name != NULL) {
         buffer_printf(&form, " %s", option->value_name);
     }
-    help_default(option, &initial);
+    help_default(option, &default_text);
     buffer_printf(&help, "%s", option->help);
-    if (initial.len > 0) {
-        buffer_printf(&help, " (default: %.*s)", (int)initial.len, (const char *)initial.data);
+    if (default_text.len > 0) {
+        buffer_printf(&help, " (default: %.*s)", (int)default_text.len,
+                      (const char *)default_text.data);
     }
     buffer_append(&help, "", 1);
     buffer_append_bytes(out, buffer_bytes(&form));
@@ -79,7 +80,7 @@ static void append_option(struct buffer *out, const struct command_option *optio
     append_wrapped(out, HELP_COLUMN, LINE_COLUMNS, (const char *)help.data);
     buffer_free(&form);
     buffer_free(&help);
-    buffer_free(&initial);
+    buffer_free(&default_text);
 }
 
 static void append_options(struct buffer *out, const struct command_option *table)
@@ -127,5 +128,5 @@ void help_subcommand(const struct command_syntax *syntax, struct buffer *out)
     }
     buffer_printf(out, "\nGlobal options:\n");
     append_options(out, syntax->common);
-    append_options(out, options_always);
+    append_options(out, builtin_options);
 }

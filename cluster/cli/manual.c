@@ -22,12 +22,12 @@
 static void print_text(const char *text)
 {
     for (char before = '\n'; *text != '\0'; before = *text++) {
-        bool begins = before == '\n';
-        if (begins && *text == '\n') {
+        bool at_line_start = before == '\n';
+        if (at_line_start && *text == '\n') {
             fputs(".Pp\n", stdout);
         } else if (before == '.' && *text == ' ') {
             fputc('\n', stdout);
-        } else if (begins && (*text == '.' || *text == '\'')) {
+        } else if (at_line_start && (*text == '.' || *text == '\'')) {
             printf("\\&%c", *text);
         } else if (*text == '\\') {
             fputs("\\e", stdout);
@@ -42,7 +42,7 @@ static void print_text(const char *text)
 
 static void print_option(const struct command_option *option, bool with_default)
 {
-    struct buffer initial = {0};
+    struct buffer default_text = {0};
     fputs(".It ", stdout);
     if (option->letter != '\0') {
         printf("Fl %c , ", option->letter);
@@ -54,12 +54,12 @@ static void print_option(const struct command_option *option, bool with_default)
     fputc('\n', stdout);
     print_text(option->help);
     if (with_default) {
-        help_default(option, &initial);
+        help_default(option, &default_text);
     }
-    if (initial.len > 0) {
-        printf("(default: %.*s)\n", (int)initial.len, (const char *)initial.data);
+    if (default_text.len > 0) {
+        printf("(default: %.*s)\n", (int)default_text.len, (const char *)default_text.data);
     }
-    buffer_free(&initial);
+    buffer_free(&default_text);
 }
 
 static void print_options(const struct command_option *table)
@@ -124,30 +124,30 @@ static void print_common(void *user, const struct command_syntax *syntax)
          option++) {
         print_option(option, option->kind != OPTION_TIME);
     }
-    print_options(options_always);
+    print_options(builtin_options);
     fputs(".El\n", stdout);
 }
 
-static const struct mark {
+static const struct marker {
     const char *line;
     syntax_callback print;
     bool for_each_subcommand; /* if false, `print` is called only for the first subcommand */
-} marks[] = {
+} markers[] = {
     {".\\\" SYNOPSIS OF THE VERBS\n", print_synopsis, true},
     {".\\\" COMMON OPTIONS\n", print_common, false},
     {".\\\" THE VERBS\n", print_subcommand, true},
 };
-#define MARK_COUNT (sizeof marks / sizeof *marks)
+#define MARKER_COUNT (sizeof markers / sizeof *markers)
 
 /* Prints the replacement for a marker line. Returns false if `line` is not a marker. */
-static bool print_mark(const char *line)
+static bool replace_marker(const char *line)
 {
-    for (size_t i = 0; i < MARK_COUNT; i++) {
-        if (strcmp(line, marks[i].line) == 0) {
+    for (size_t i = 0; i < MARKER_COUNT; i++) {
+        if (strcmp(line, markers[i].line) == 0) {
             for (const struct subcommand_entry *entry = subcommand_table; entry->subcommand != NULL;
                  entry++) {
-                if (marks[i].for_each_subcommand || entry == subcommand_table) {
-                    subcommand_describe(entry->subcommand, marks[i].print, NULL);
+                if (markers[i].for_each_subcommand || entry == subcommand_table) {
+                    subcommand_describe(entry->subcommand, markers[i].print, NULL);
                 }
             }
             return true;
@@ -166,15 +166,15 @@ int main(int argc, char **argv)
         return 1;
     }
     while (fgets(line, sizeof line, page) != NULL) {
-        if (print_mark(line)) {
+        if (replace_marker(line)) {
             found++;
         } else {
             fputs(line, stdout);
         }
     }
-    bool read = !ferror(page);
-    read = fclose(page) == 0 && read;
-    if (!read || found != MARK_COUNT || fflush(stdout) != 0) {
+    bool read_ok = !ferror(page);
+    read_ok = fclose(page) == 0 && read_ok;
+    if (!read_ok || found != MARKER_COUNT || fflush(stdout) != 0) {
         fprintf(stderr, "manual: %s: read or write failed, or a marker line is missing\n", argv[1]);
         return 1;
     }

@@ -16,7 +16,7 @@
 #define DAY_ENDS   "23:59:59.999"
 
 /* Formats the date that is `days` days from today as "2026-11-20 ", with a trailing space. */
-static void write_day(int64_t now_ms, int days, char *out, size_t size)
+static void format_day(int64_t now_ms, int days, char *out, size_t size)
 {
     time_t now = (time_t)(now_ms / 1000);
     struct tm tm;
@@ -28,14 +28,15 @@ static void write_day(int64_t now_ms, int days, char *out, size_t size)
     strftime(out, size, "%Y-%m-%d ", &tm);
 }
 
-static bool take_on_day(const char *time, int64_t now_ms, int days, int64_t *time_ms)
+static bool parse_time_on_day(const char *time, int64_t now_ms, int days, int64_t *time_ms)
 {
-    char whole[64];
+    char timestamp[64];
     struct error why;
-    write_day(now_ms, days, whole, sizeof whole);
-    size_t len = strlen(whole);
-    size_t wanted = (size_t)snprintf(whole + len, sizeof whole - len, "%s", time);
-    return wanted < sizeof whole - len && cell_time(bytes_of_string(whole), time_ms, &why);
+    format_day(now_ms, days, timestamp, sizeof timestamp);
+    size_t len = strlen(timestamp);
+    size_t time_len = (size_t)snprintf(timestamp + len, sizeof timestamp - len, "%s", time);
+    return time_len < sizeof timestamp - len &&
+           cell_time(bytes_of_string(timestamp), time_ms, &why);
 }
 
 /* Returns true if the text begins like a time of day, such as "9:00" or "09:00:30". */
@@ -45,46 +46,47 @@ static bool is_time_of_day(const char *text)
     return digits >= 1 && digits <= 2 && text[digits] == ':';
 }
 
-static bool take_time_of_day(const char *text, enum moment_kind kind, int64_t now_ms,
-                             int64_t *time_ms)
+static bool parse_time_of_day(const char *text, enum moment_kind kind, int64_t now_ms,
+                              int64_t *time_ms)
 {
-    if (!is_time_of_day(text) || !take_on_day(text, now_ms, 0, time_ms)) {
+    if (!is_time_of_day(text) || !parse_time_on_day(text, now_ms, 0, time_ms)) {
         return false;
     }
-    int days = kind == MOMENT_PAST && *time_ms > now_ms    ? -1
-               : kind == MOMENT_AHEAD && *time_ms < now_ms ? 1
-                                                           : 0;
-    return days == 0 || take_on_day(text, now_ms, days, time_ms);
+    int days = kind == MOMENT_PAST && *time_ms > now_ms     ? -1
+               : kind == MOMENT_FUTURE && *time_ms < now_ms ? 1
+                                                            : 0;
+    return days == 0 || parse_time_on_day(text, now_ms, days, time_ms);
 }
 
 /* Parses a day without a time, such as "today" or "2026-11-20". */
-static bool take_day(const char *text, enum moment_kind kind, int64_t now_ms, int64_t *time_ms)
+static bool parse_day(const char *text, enum moment_kind kind, int64_t now_ms, int64_t *time_ms)
 {
     static const char *const days[] = {"yesterday", "today", "tomorrow"};
-    const char *time = kind == MOMENT_AHEAD ? DAY_ENDS : DAY_BEGINS;
-    char whole[64];
+    const char *time = kind == MOMENT_FUTURE ? DAY_ENDS : DAY_BEGINS;
+    char timestamp[64];
     struct error why;
     for (int i = 0; i < 3; i++) {
         if (strcmp(text, days[i]) == 0) {
-            return take_on_day(time, now_ms, i - 1, time_ms);
+            return parse_time_on_day(time, now_ms, i - 1, time_ms);
         }
     }
-    int len = snprintf(whole, sizeof whole, "%s %s", text, time);
-    return len > 0 && (size_t)len < sizeof whole &&
-           cell_time(bytes_of_string(whole), time_ms, &why);
+    int len = snprintf(timestamp, sizeof timestamp, "%s %s", text, time);
+    return len > 0 && (size_t)len < sizeof timestamp &&
+           cell_time(bytes_of_string(timestamp), time_ms, &why);
 }
 
 /* Parses a time relative to now, such as "2h". A number without a unit is ambiguous, and is
  * rejected. */
-static bool take_span(const char *text, enum moment_kind kind, int64_t now_ms, int64_t *time_ms)
+static bool parse_relative_time(const char *text, enum moment_kind kind, int64_t now_ms,
+                                int64_t *time_ms)
 {
     int64_t span_ms;
     struct error why;
     if (*text == '\0' || !isalpha((unsigned char)text[strlen(text) - 1]) ||
-        !cell_span(bytes_of_string(text), &span_ms, &why)) {
+        !cell_duration(bytes_of_string(text), &span_ms, &why)) {
         return false;
     }
-    *time_ms = kind == MOMENT_AHEAD ? now_ms + span_ms : now_ms - span_ms;
+    *time_ms = kind == MOMENT_FUTURE ? now_ms + span_ms : now_ms - span_ms;
     return true;
 }
 
@@ -93,12 +95,12 @@ bool moment_parse(const char *text, enum moment_kind kind, int64_t now_ms, int64
 {
     struct error why;
     *time_ms = now_ms;
-    if (strcmp(text, "now") != 0 && !take_time_of_day(text, kind, now_ms, time_ms) &&
-        !take_day(text, kind, now_ms, time_ms) &&
+    if (strcmp(text, "now") != 0 && !parse_time_of_day(text, kind, now_ms, time_ms) &&
+        !parse_day(text, kind, now_ms, time_ms) &&
         !cell_time(bytes_of_string(text), time_ms, &why) &&
-        !take_span(text, kind, now_ms, time_ms)) {
+        !parse_relative_time(text, kind, now_ms, time_ms)) {
         return error_set(error, "is not a valid time; use a value %s",
-                         kind == MOMENT_AHEAD ? MOMENT_AHEAD_HELP : MOMENT_HELP);
+                         kind == MOMENT_FUTURE ? MOMENT_FUTURE_HELP : MOMENT_HELP);
     }
     if (*time_ms <= 0) {
         return error_set(error, "is before 1970");
@@ -116,8 +118,8 @@ bool moment_parse_option(const char *option, const char *text, enum moment_kind 
            error_set(error, "%s: '%s' %s", option, text, why.text);
 }
 
-bool take_moment(struct cli *cli, const char *option, const char *text, enum moment_kind kind,
-                 int64_t *time_ms)
+bool parse_time_argument(struct cli *cli, const char *option, const char *text,
+                         enum moment_kind kind, int64_t *time_ms)
 {
     struct error error;
     return moment_parse_option(option, text, kind, clock_wall_ms(), time_ms, &error) ||
@@ -136,7 +138,7 @@ bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms
         return true;
     }
     if (is_time_of_day(period->since) && is_time_of_day(period->until) &&
-        take_on_day(period->until, now_ms, -1, &before_ms) && before_ms > *since_ms) {
+        parse_time_on_day(period->until, now_ms, -1, &before_ms) && before_ms > *since_ms) {
         *until_ms = before_ms;
     }
     return *until_ms > *since_ms ||
@@ -146,7 +148,8 @@ bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms
                      period->until, period->since);
 }
 
-bool take_period(struct cli *cli, const struct period *period, int64_t *since_ms, int64_t *until_ms)
+bool parse_period_options(struct cli *cli, const struct period *period, int64_t *since_ms,
+                          int64_t *until_ms)
 {
     struct error error;
     return period_parse(period, clock_wall_ms(), since_ms, until_ms, &error) ||

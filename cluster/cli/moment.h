@@ -17,11 +17,11 @@ enum moment_kind {
     MOMENT_END,
     /* A future time. "18:00" is the next 18:00, "2h" is two hours from now, and a date is the end
      * of that day. */
-    MOMENT_AHEAD,
+    MOMENT_FUTURE,
 };
 
 #define MOMENT_HELP "such as 9:00, 2h (ago), yesterday, 2026-11-20 or \"2026-11-20 07:35\""
-#define MOMENT_AHEAD_HELP                                                                          \
+#define MOMENT_FUTURE_HELP                                                                         \
     "such as 2d (from now), tomorrow (end of day), 18:00, 2026-11-20 or \"2026-11-20 18:00\""
 
 bool moment_parse(const char *text, enum moment_kind kind, int64_t now_ms, int64_t *time_ms,
@@ -31,8 +31,8 @@ bool moment_parse_option(const char *option, const char *text, enum moment_kind 
                          int64_t now_ms, int64_t *time_ms, struct error *error);
 /* Like moment_parse_option with the current time, but reports a usage error before it returns
  * false. */
-bool take_moment(struct cli *cli, const char *option, const char *text, enum moment_kind kind,
-                 int64_t *time_ms);
+bool parse_time_argument(struct cli *cli, const char *option, const char *text,
+                         enum moment_kind kind, int64_t *time_ms);
 
 /* ---- periods: --since and --until ---- */
 
@@ -51,7 +51,7 @@ struct period {
  * the most recent such period. For example, at noon, 17:00 and 18:00 are both yesterday's. */
 bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms, int64_t *until_ms,
                   struct error *error);
-bool take_period(struct cli *cli, const struct period *period, int64_t *since_ms,
-                 int64_t *until_ms);
+bool parse_period_options(struct cli *cli, const struct period *period, int64_t *since_ms,
+                          int64_t *until_ms);
 
 #endif

@@ -14,7 +14,7 @@ static hf_warehouse_list head_of(const void *reply, bool is_page)
     return head;
 }
 
-bool reply_take(struct cli *cli, hf_verdict verdict, const void *reply)
+bool reply_accept(struct cli *cli, hf_verdict verdict, const void *reply)
 {
     hf_warehouse_list head = head_of(reply, false);
     if (verdict < 0) {
@@ -35,7 +35,7 @@ struct pages pages_of(struct cli *cli, FILE *out)
 
 static void free_last_page(struct pages *pages)
 {
-    if (!pages->are_kept) {
+    if (!pages->caller_frees_pages) {
         hf_free(pages->last);
     }
     pages->last = NULL;
@@ -50,7 +50,7 @@ bool pages_next(struct pages *pages)
     return false;
 }
 
-bool pages_take(struct pages *pages, hf_verdict verdict, void *page)
+bool pages_accept(struct pages *pages, hf_verdict verdict, void *page)
 {
     hf_warehouse_list head = head_of(page, true);
     free_last_page(pages);
@@ -74,7 +74,7 @@ void listing_print(struct cli *cli, const struct listing *listing)
     while (pages_next(&pages)) {
         void *page;
         hf_verdict verdict = CLI_CALL(cli, listing->fetch(cli, pages.token, &page));
-        if (pages_take(&pages, verdict, page)) {
+        if (pages_accept(&pages, verdict, page)) {
             for (size_t i = 0, count = head_of(page, true).count; i < count; i++) {
                 listing->print(as_table ? &table : NULL, page, i);
             }

@@ -8,7 +8,7 @@
  *     hf_order_list *page;
  *     while (pages_next(&pages)) {
  *         hf_verdict verdict = CLI_CALL(cli, hf_list_orders(..., pages.token, ..., &page));
- *         if (pages_take(&pages, verdict, page)) { ... }
+ *         if (pages_accept(&pages, verdict, page)) { ... }
  *     }
  *
  * This code relies on a common struct layout. Every reply to a read has the same members as
@@ -26,17 +26,17 @@
 /* Handles the reply to a single read, and sets the exit code. If the call failed, reports the error
  * and returns false. A refusal by the ledger is not a failure. The reply's age is recorded only for
  * table output, because JSON output already includes it. */
-bool reply_take(struct cli *cli, hf_verdict verdict, const void *reply);
+bool reply_accept(struct cli *cli, hf_verdict verdict, const void *reply);
 
 struct pages {
     /* The subcommand that reports errors and records each page's age. If NULL, the caller does
      * both. */
     struct cli *cli;
-    FILE *out;         /* the iteration stops if writing to this stream fails; may be NULL */
-    const char *token; /* the token of the next page */
-    bool more;         /* true if another page follows; the caller may override this */
-    bool are_kept;     /* if true, the caller frees all pages after the iteration */
-    void *last;        /* private */
+    FILE *out;               /* the iteration stops if writing to this stream fails; may be NULL */
+    const char *token;       /* the token of the next page */
+    bool more;               /* true if another page follows; the caller may override this */
+    bool caller_frees_pages; /* if true, the caller frees all pages after the iteration */
+    void *last;              /* private */
 };
 
 struct pages pages_of(struct cli *cli, FILE *out);
@@ -44,7 +44,7 @@ struct pages pages_of(struct cli *cli, FILE *out);
 bool pages_next(struct pages *pages);
 /* Takes ownership of a fetched page. Returns true if the verdict is HF_OK. Any other verdict ends
  * the iteration. The caller must report a refusal. */
-bool pages_take(struct pages *pages, hf_verdict verdict, void *page);
+bool pages_accept(struct pages *pages, hf_verdict verdict, void *page);
 
 struct listing {
     /* Fetches one page, using `cli->reading.options`. `page` is the `out` argument of the library

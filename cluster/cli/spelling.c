@@ -48,7 +48,7 @@ struct spelling spelling_of(const char *text)
     return (struct spelling){.text = text, .nearest = allowed + 1};
 }
 
-bool spelling_nearer(struct spelling *spelling, const char *word)
+bool spelling_try_word(struct spelling *spelling, const char *word)
 {
     size_t distance = edit_distance(spelling->text, word);
     size_t len = strlen(spelling->text);

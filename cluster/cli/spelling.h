@@ -2,9 +2,9 @@
  * spelling.h - finds the known word that is closest to a mistyped one, for "did you mean" hints.
  *
  *   struct spelling spelling = spelling_of("endpoint");
- *   for each known word: if (spelling_nearer(&spelling, word)) best = word;
+ *   for each known word: if (spelling_try_word(&spelling, word)) best = word;
  *
- * spelling_nearer returns true if the word is the best match so far. A word matches if its edit
+ * spelling_try_word returns true if the word is the best match so far. A word matches if its edit
  * distance from the text is small, or if the text is a prefix of the word. An edit inserts, deletes
  * or replaces a letter, or swaps two adjacent letters. A longer text allows more edits.
  */
@@ -20,6 +20,6 @@ struct spelling {
 };
 
 struct spelling spelling_of(const char *text);
-bool spelling_nearer(struct spelling *spelling, const char *word);
+bool spelling_try_word(struct spelling *spelling, const char *word);
 
 #endif

@@ -21,7 +21,7 @@
 hf_request request;
 uint32_t lines_warehouse;
 
-struct frame {
+struct invocation {
     struct cli cli;
     struct command_syntax syntax;
     struct command_option options[MAX_OPTIONS + 1];
@@ -98,11 +98,11 @@ static const struct command_option *const change_options =
             TEXT_OPTION("trace-id", &request.command.trace_id, "ID", LIMIT_TEXT_BYTES,
                         "Trace id to record"));
 
-static void frame_init(struct frame *frame, const struct subcommand *subcommand)
+static void invocation_init(struct invocation *invocation, const struct subcommand *subcommand)
 {
-    struct cli *cli = &frame->cli;
-    *frame = (struct frame){
-        .cli = {.syntax = &frame->syntax,
+    struct cli *cli = &invocation->cli;
+    *invocation = (struct invocation){
+        .cli = {.syntax = &invocation->syntax,
                 .endpoints = DEFAULT_CLIENT_ADDRESS,
                 .timeout_ms =
                     subcommand->timeout_ms != 0 ? subcommand->timeout_ms : DEFAULT_DEADLINE_MS},
@@ -111,48 +111,48 @@ static void frame_init(struct frame *frame, const struct subcommand *subcommand)
                    .summary = subcommand->summary,
                    .details = subcommand->details,
                    .examples = subcommand->examples,
-                   .options = frame->options,
-                   .common = frame->common},
+                   .options = invocation->options,
+                   .common = invocation->common},
     };
-    syntax_count_operands(&frame->syntax);
+    syntax_count_operands(&invocation->syntax);
     if (subcommand->operands_max != 0) {
-        frame->syntax.operands_max = subcommand->operands_max;
+        invocation->syntax.operands_max = subcommand->operands_max;
     }
-    append_common_options(frame->common, cli);
-    append_options(frame->options, subcommand->options);
+    append_common_options(invocation->common, cli);
+    append_options(invocation->options, subcommand->options);
     if (moves_units(subcommand->sends)) {
         append_options(
-            frame->options,
+            invocation->options,
             OPTIONS(PAST_OPTION("occurred-at", &request.occurred_at_ms,
                                 "When the units came or left (default: now), " MOMENT_HELP)));
     }
     if (subcommand->sends != 0) {
-        append_options(frame->options, change_options);
+        append_options(invocation->options, change_options);
     }
     if (subcommand->reads) {
         append_options(
-            frame->options,
+            invocation->options,
             OPTIONS(
                 FLAG_OPTION(
                     "stale", &cli->reading.stale,
                     "Read from any node, even without a leader, and report the data's maximum age"),
-                NUMBER_OPTION("min-index", &frame->min_index, "N", 0, INT64_MAX,
+                NUMBER_OPTION("min-index", &invocation->min_index, "N", 0, INT64_MAX,
                               "Wait until the responding node has applied log index N")));
     }
 }
 
 void subcommand_describe(const struct subcommand *subcommand, syntax_callback callback, void *user)
 {
-    struct frame frame;
-    frame_init(&frame, subcommand);
-    callback(user, &frame.syntax);
+    struct invocation invocation;
+    invocation_init(&invocation, subcommand);
+    callback(user, &invocation.syntax);
 }
 
 /* ---- command line and environment ---- */
 
 /* Reads the paths of the TLS and token files from the environment. An option takes precedence over
  * its environment variable. */
-static void read_files(struct cli *cli)
+static void read_path_variables(struct cli *cli)
 {
     const struct {
         const char **file;
@@ -185,7 +185,7 @@ static bool read_leader_hints(struct cli *cli)
 static bool read_environment(struct cli *cli)
 {
     const char *endpoints = getenv("HOLDFAST_ENDPOINTS");
-    read_files(cli);
+    read_path_variables(cli);
     if (!read_leader_hints(cli)) {
         return false;
     }
@@ -242,7 +242,7 @@ static bool parse(struct cli *cli, int argc, char **argv)
     return read_environment(cli);
 }
 
-static bool take_lines(struct cli *cli, int first)
+static bool parse_line_operands(struct cli *cli, int first)
 {
     int count = cli->arguments.operand_count - first;
     hf_line *lines = count > 0 ? memory_alloc((size_t)count * sizeof *lines) : NULL;
@@ -255,7 +255,7 @@ static bool take_lines(struct cli *cli, int first)
         }
         lines[i] = (hf_line){line.sku, 0, line.quantity};
         if (line.warehouse != NULL &&
-            !take_warehouse(cli, "the warehouse", line.warehouse, 0, &lines[i].warehouse)) {
+            !resolve_warehouse(cli, "the warehouse", line.warehouse, 0, &lines[i].warehouse)) {
             return false;
         }
         lines[i].warehouse = lines[i].warehouse != 0 ? lines[i].warehouse : lines_warehouse;
@@ -264,15 +264,15 @@ static bool take_lines(struct cli *cli, int first)
     return true;
 }
 
-static bool take_warehouse_options(struct cli *cli)
+static bool resolve_warehouse_options(struct cli *cli)
 {
     const struct arguments *arguments = &cli->arguments;
     for (size_t i = 0; i < MAX_WAREHOUSE_OPTIONS && arguments->warehouses[i].option != NULL; i++) {
         const struct command_option *option = arguments->warehouses[i].option;
         char what[64];
         snprintf(what, sizeof what, "--%s", option->name);
-        if (!take_warehouse(cli, what, arguments->warehouses[i].text, (uint32_t)option->min,
-                            option->target)) {
+        if (!resolve_warehouse(cli, what, arguments->warehouses[i].text, (uint32_t)option->min,
+                               option->target)) {
             return false;
         }
     }
@@ -283,7 +283,7 @@ static bool validate(struct cli *cli, const struct subcommand *subcommand)
 {
     struct error error;
     bool has_id = subcommand->id.target != NULL && cli->arguments.operand_count > 0;
-    if (!take_warehouse_options(cli)) {
+    if (!resolve_warehouse_options(cli)) {
         return false;
     }
     if (!arguments_check_rules(cli->syntax, &error)) {
@@ -295,7 +295,7 @@ static bool validate(struct cli *cli, const struct subcommand *subcommand)
             return cli_usage_error(cli, error.text);
         }
     }
-    return (!subcommand->lines || take_lines(cli, has_id)) &&
+    return (!subcommand->lines || parse_line_operands(cli, has_id)) &&
            (subcommand->check == NULL || subcommand->check(cli));
 }
 
@@ -311,16 +311,17 @@ static void report_age(const struct cli *cli)
     }
 }
 
-static void run(struct frame *frame, const struct subcommand *subcommand, int argc, char **argv)
+static void run(struct invocation *invocation, const struct subcommand *subcommand, int argc,
+                char **argv)
 {
-    struct cli *cli = &frame->cli;
+    struct cli *cli = &invocation->cli;
     request = (hf_request)HF_REQUEST(subcommand->sends);
     if (!parse(cli, argc, argv)) {
         return;
     }
     render_options.age = cli->reading.stale;
     cli->reading.options.consistency = cli->reading.stale ? HF_STALE : HF_LINEARIZABLE;
-    cli->reading.options.min_log_index = (uint64_t)frame->min_index;
+    cli->reading.options.min_log_index = (uint64_t)invocation->min_index;
     if (validate(cli, subcommand) && (!subcommand->reads || cli_connect(cli))) {
         if (subcommand->run != NULL) {
             subcommand->run(cli);
@@ -338,16 +339,16 @@ static void run(struct frame *frame, const struct subcommand *subcommand, int ar
 
 /* Runs one line of a batch, and then restores the options' defaults, because a later line may run
  * the same subcommand. */
-static void run_batch_line(struct frame *frame, const struct subcommand *subcommand, int argc,
-                           char **argv)
+static void run_batch_line(struct invocation *invocation, const struct subcommand *subcommand,
+                           int argc, char **argv)
 {
     int64_t defaults[MAX_OPTIONS];
-    const struct command_option *options = frame->options;
+    const struct command_option *options = invocation->options;
     size_t count = 0;
     for (; options[count].kind != OPTION_END; count++) {
         memcpy(&defaults[count], options[count].target, option_size(&options[count]));
     }
-    run(frame, subcommand, argc, argv);
+    run(invocation, subcommand, argc, argv);
     for (size_t i = 0; i < count; i++) {
         memcpy(options[i].target, &defaults[i], option_size(&options[i]));
         if (options[i].given != NULL) {
@@ -359,17 +360,18 @@ static void run_batch_line(struct frame *frame, const struct subcommand *subcomm
 enum exit_code subcommand_run(const struct subcommand *subcommand, int argc, char **argv,
                               const struct collector *collector)
 {
-    struct frame frame;
-    frame_init(&frame, subcommand);
-    frame.cli.collector = collector;
+    struct invocation invocation;
+    invocation_init(&invocation, subcommand);
+    invocation.cli.collector = collector;
     if (collector == NULL) {
-        run(&frame, subcommand, argc, argv);
-        return cli_end(&frame.cli);
+        run(&invocation, subcommand, argc, argv);
+        return cli_end(&invocation.cli);
     }
     if (subcommand->sends != 0) {
-        run_batch_line(&frame, subcommand, argc, argv);
+        run_batch_line(&invocation, subcommand, argc, argv);
     } else {
-        cli_fail(&frame.cli, EXIT_CODE_USAGE, "%s cannot be used in a batch", subcommand->name);
+        cli_fail(&invocation.cli, EXIT_CODE_USAGE, "%s cannot be used in a batch",
+                 subcommand->name);
     }
-    return frame.cli.exit_code;
+    return invocation.cli.exit_code;
 }

@@ -112,8 +112,8 @@ const struct subcommand_entry subcommand_table[] = {SUBCOMMANDS(ENTRY){NULL, NUL
 /* Returns the name without its noun: "set" for "stock set", and "watch" for "watch". */
 static const char *without_noun(const struct subcommand *subcommand)
 {
-    const char *blank = strchr(subcommand->name, ' ');
-    return blank != NULL ? blank + 1 : subcommand->name;
+    const char *space = strchr(subcommand->name, ' ');
+    return space != NULL ? space + 1 : subcommand->name;
 }
 
 bool subcommand_has_noun(const struct subcommand *subcommand, const char *noun)
@@ -135,7 +135,7 @@ bool subcommands_have_noun(const char *word)
 }
 
 /* Returns the number of words in `name` if argv begins with those words, or else 0. */
-static int words_of(const char *name, int argc, char *const *argv)
+static int count_matching_words(const char *name, int argc, char *const *argv)
 {
     for (int words = 0; words < argc; words++) {
         size_t length = strcspn(name, " ");
@@ -157,7 +157,7 @@ const struct subcommand *subcommand_find(int argc, char *const *argv, int *words
     *words = 0;
     for (const struct subcommand_entry *entry = subcommand_table; entry->subcommand != NULL;
          entry++) {
-        int count = words_of(entry->subcommand->name, argc, argv);
+        int count = count_matching_words(entry->subcommand->name, argc, argv);
         if (count > *words) {
             found = entry->subcommand;
             *words = count;
@@ -174,7 +174,7 @@ static const struct subcommand *nearest_of_noun(const char *noun, const char *wo
     for (const struct subcommand_entry *entry = subcommand_table; entry->subcommand != NULL;
          entry++) {
         if (subcommand_has_noun(entry->subcommand, noun) &&
-            spelling_nearer(&spelling, without_noun(entry->subcommand))) {
+            spelling_try_word(&spelling, without_noun(entry->subcommand))) {
             nearest = entry->subcommand;
         }
     }
@@ -189,17 +189,17 @@ static const struct subcommand *nearest_of_all(const char *first, const char *se
     snprintf(two_words, sizeof two_words, "%s %s", first, second);
     struct spelling one = spelling_of(first);
     struct spelling two = spelling_of(two_words);
-    const struct subcommand *by_one = NULL;
-    const struct subcommand *by_two = NULL;
+    const struct subcommand *one_word_match = NULL;
+    const struct subcommand *two_word_match = NULL;
     for (const struct subcommand_entry *entry = subcommand_table; entry->subcommand != NULL;
          entry++) {
         const struct subcommand *each = entry->subcommand;
-        by_one = spelling_nearer(&one, without_noun(each)) ? each : by_one;
-        if (without_noun(each) != each->name && spelling_nearer(&two, each->name)) {
-            by_two = each;
+        one_word_match = spelling_try_word(&one, without_noun(each)) ? each : one_word_match;
+        if (without_noun(each) != each->name && spelling_try_word(&two, each->name)) {
+            two_word_match = each;
         }
     }
-    return by_two != NULL ? by_two : by_one;
+    return two_word_match != NULL ? two_word_match : one_word_match;
 }
 
 static bool nearest_noun(const char *word, char nearest[SUBCOMMAND_NAME_BYTES])
@@ -211,7 +211,7 @@ static bool nearest_noun(const char *word, char nearest[SUBCOMMAND_NAME_BYTES])
         const char *name = entry->subcommand->name;
         char noun[SUBCOMMAND_NAME_BYTES];
         snprintf(noun, sizeof noun, "%.*s", (int)strcspn(name, " "), name);
-        if (subcommand_has_noun(entry->subcommand, noun) && spelling_nearer(&spelling, noun)) {
+        if (subcommand_has_noun(entry->subcommand, noun) && spelling_try_word(&spelling, noun)) {
             memcpy(nearest, noun, sizeof noun);
         }
     }

@@ -10,10 +10,10 @@
 #include "cli.h"
 #include "subcommand_table.h"
 
-static void offer(const char *typed, const char *word, const char *about)
+static void offer(const char *typed, const char *word, const char *description)
 {
     if (strncmp(typed, word, strlen(typed)) == 0) {
-        printf("%s\t%.*s\n", word, (int)strcspn(about, "\n"), about);
+        printf("%s\t%.*s\n", word, (int)strcspn(description, "\n"), description);
     }
 }
 
@@ -43,10 +43,10 @@ static void offer_subcommands(int count, char *const *before, const char *typed)
             continue;
         }
         size_t length = strcspn(word, " ");
-        bool is_whole = word[length] == '\0';
+        bool is_last_word = word[length] == '\0';
         word[length] = '\0';
         if (strcmp(last, word) != 0) {
-            offer(typed, word, is_whole ? entry->subcommand->title : "");
+            offer(typed, word, is_last_word ? entry->subcommand->title : "");
             snprintf(last, sizeof last, "%s", word);
         }
     }
@@ -121,7 +121,7 @@ static void offer_arguments(void *user, const struct command_syntax *syntax)
     } else if (typed[0] == '-' || syntax->operands_max == 0) {
         offer_options(syntax->options, typed);
         offer_options(syntax->common, typed);
-        offer_options(options_always, typed);
+        offer_options(builtin_options, typed);
     } else if (names_a_file(syntax->operands)) {
         puts(":files");
     }
@@ -130,11 +130,11 @@ static void offer_arguments(void *user, const struct command_syntax *syntax)
 int suggest(int argc, char **argv)
 {
     int words;
-    bool helps = argc > 1 && strcmp(argv[0], "help") == 0;
-    argc -= helps;
-    argv += helps;
+    bool is_help = argc > 1 && strcmp(argv[0], "help") == 0;
+    argc -= is_help;
+    argv += is_help;
     const struct subcommand *entry = argc > 1 ? subcommand_find(argc - 1, argv, &words) : NULL;
-    if (entry != NULL && !helps) {
+    if (entry != NULL && !is_help) {
         struct cursor cursor = {argc - words, argv + words};
         /* A subcommand such as "archive" is also the first word of others: "archive list". */
         if (cursor.argc == 1 && subcommands_have_noun(entry->name)) {
@@ -143,7 +143,7 @@ int suggest(int argc, char **argv)
         subcommand_describe(entry, offer_arguments, &cursor);
     } else if (argc > 0 && (entry == NULL || (argc == 2 && subcommands_have_noun(entry->name)))) {
         offer_subcommands(argc - 1, argv, argv[argc - 1]);
-        if (argc == 1 && !helps) {
+        if (argc == 1 && !is_help) {
             offer(argv[0], "help", "Show help for a command");
         }
     }

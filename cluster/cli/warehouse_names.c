@@ -36,7 +36,7 @@ static bool read_names(struct cli *cli)
         hf_verdict verdict =
             CLI_CALL(cli, hf_list_warehouses(cli->client, LIMIT_PAGE_ROWS, pages.token,
                                              &cli->reading.options, &page));
-        registered.is_read = pages_take(&pages, verdict, page);
+        registered.is_read = pages_accept(&pages, verdict, page);
         registered.items = memory_realloc(registered.items, (registered.count + page->count + 1) *
                                                                 sizeof *registered.items);
         for (size_t i = 0; i < page->count; i++) {
@@ -55,7 +55,8 @@ typedef int (*name_comparison)(const char *a, const char *b);
 /* Returns the number of warehouses that match `name`, or of all named warehouses if `compare` is
  * NULL. Stores the last match in *number, and formats the matches in `list` for an error
  * message. */
-static size_t find(const char *name, name_comparison compare, uint32_t *number, struct buffer *list)
+static size_t find_matches(const char *name, name_comparison compare, uint32_t *number,
+                           struct buffer *list)
 {
     size_t found = 0;
     buffer_clear(list);
@@ -85,12 +86,12 @@ bool warehouse_find_name(struct cli *cli, const char *name, uint32_t *warehouse,
     }
     struct buffer list = {0};
     uint32_t ignored;
-    size_t found = find(name, strcmp, warehouse, &list);
-    found = found > 0 ? found : find(name, strcasecmp, warehouse, &list);
+    size_t found = find_matches(name, strcmp, warehouse, &list);
+    found = found > 0 ? found : find_matches(name, strcasecmp, warehouse, &list);
     if (found > 1) {
         error_set(error, "\"%.100s\" matches several warehouses: %s; use the number", name,
                   (const char *)list.data);
-    } else if (found == 0 && find(name, NULL, &ignored, &list) > 0) {
+    } else if (found == 0 && find_matches(name, NULL, &ignored, &list) > 0) {
         error_set(error, "no warehouse is named \"%.100s\"; use a number or one of: %s", name,
                   (const char *)list.data);
     } else if (found == 0) {
@@ -119,7 +120,7 @@ bool warehouse_names_are_unused(void)
     return registered.is_read && registered.count == 0;
 }
 
-static bool take_name(struct cli *cli, const char *what, const char *name, uint32_t *warehouse)
+static bool resolve_name(struct cli *cli, const char *what, const char *name, uint32_t *warehouse)
 {
     struct cli *connection = cli->collector != NULL ? cli->collector->cli : cli;
     struct error error;
@@ -131,13 +132,13 @@ static bool take_name(struct cli *cli, const char *what, const char *name, uint3
            cli_fail(cli, EXIT_CODE_USAGE, "%s: %s", what, error.text);
 }
 
-bool take_warehouse(struct cli *cli, const char *what, const char *text, uint32_t min,
-                    uint32_t *warehouse)
+bool resolve_warehouse(struct cli *cli, const char *what, const char *text, uint32_t min,
+                       uint32_t *warehouse)
 {
     struct error error;
     int64_t number;
     if (text[strspn(text, "0123456789+-.,_'@ ")] != '\0') {
-        return take_name(cli, what, text, warehouse);
+        return resolve_name(cli, what, text, warehouse);
     }
     if (!parse_number(what, text, min, UINT32_MAX, &number, &error)) {
         return cli_usage_error(cli, error.text);
@@ -148,7 +149,7 @@ bool take_warehouse(struct cli *cli, const char *what, const char *text, uint32_
 
 const char *sources_option;
 
-bool take_sources(struct cli *cli)
+bool resolve_sources(struct cli *cli)
 {
     static uint32_t warehouses[LIMIT_SOURCES];
     char text[LIMIT_ID_BYTES + 1];
@@ -163,7 +164,7 @@ bool take_sources(struct cli *cli)
             return cli_fail(cli, EXIT_CODE_USAGE, "--sources lists more than %d warehouses",
                             LIMIT_SOURCES);
         }
-        if (!take_warehouse(cli, "--sources", one, 0, &warehouses[request.source_count++])) {
+        if (!resolve_warehouse(cli, "--sources", one, 0, &warehouses[request.source_count++])) {
             return false;
         }
     }

@@ -12,8 +12,8 @@
  * The first lookup of a name connects to the cluster and reads the list of warehouses. `what` names
  * the argument in error messages. Returns false after reporting a problem.
  */
-bool take_warehouse(struct cli *cli, const char *what, const char *text, uint32_t min,
-                    uint32_t *warehouse);
+bool resolve_warehouse(struct cli *cli, const char *what, const char *text, uint32_t min,
+                       uint32_t *warehouse);
 
 /* Resolves a warehouse name from a file. On failure, sets `error` and returns false. Prints an
  * error itself only if the cluster does not answer. */
@@ -26,7 +26,7 @@ bool warehouse_name_matches_other(const char *name, uint32_t warehouse);
 bool warehouse_names_are_unused(void);
 
 /* Sets request.sources from the value of --sources, such as "2,Berlin". */
-bool take_sources(struct cli *cli);
+bool resolve_sources(struct cli *cli);
 
 extern const char *sources_option;
 #define SOURCES_OPTIONS                                                                            \

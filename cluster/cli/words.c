@@ -16,7 +16,7 @@ void words_free(struct words *words)
     *words = (struct words){0};
 }
 
-static void add(struct words *words, char *word)
+static void append_word(struct words *words, char *word)
 {
     if (words->count == words->capacity) {
         words->capacity = words->capacity * 2 + 8;
@@ -78,7 +78,7 @@ static bool split_text(struct words *words, char *line, struct error *error)
         if (word == NULL) {
             return error_set(error, "unterminated quote");
         }
-        add(words, word);
+        append_word(words, word);
     }
     return true;
 }
@@ -99,7 +99,7 @@ static bool split_json(struct words *words, char *line, struct error *error)
         }
         size_t len = json_string_length(value) + 1;
         memcpy(line, json_string_value(value), len); /* fits, because the quotes are dropped */
-        add(words, line);
+        append_word(words, line);
         line += len;
     }
     json_decref(list);
@@ -111,6 +111,6 @@ bool words_split(struct words *words, char *line, struct error *error)
     words->count = 0;
     bool good = line[strspn(line, " \t")] == '[' ? split_json(words, line, error)
                                                  : split_text(words, line, error);
-    add(words, NULL);
+    append_word(words, NULL);
     return good;
 }

@@ -56,7 +56,7 @@ static struct bytes take_digits(struct bytes *text)
     return digits;
 }
 
-static bool take(struct bytes *text, const char *what)
+static bool skip_prefix(struct bytes *text, const char *what)
 {
     size_t len = strlen(what);
     if (text->len < len || memcmp(text->data, what, len) != 0) {
@@ -70,23 +70,23 @@ static bool take(struct bytes *text, const char *what)
  * which word processors substitute for a hyphen. */
 static bool take_sign(struct bytes *text)
 {
-    if (take(text, "+")) {
+    if (skip_prefix(text, "+")) {
         return false;
     }
-    return take(text, "-") || take(text, "\xe2\x88\x92");
+    return skip_prefix(text, "-") || skip_prefix(text, "\xe2\x88\x92");
 }
 
 static bool split_number(struct bytes text, struct parts *parts)
 {
     *parts = (struct parts){.negative = take_sign(&text)};
     parts->whole = take_digits(&text);
-    if (take(&text, ".") || take(&text, ",")) {
+    if (skip_prefix(&text, ".") || skip_prefix(&text, ",")) {
         parts->fraction = take_digits(&text);
         if (parts->fraction.len == 0) {
             return false;
         }
     }
-    if (take(&text, "E") || take(&text, "e")) {
+    if (skip_prefix(&text, "E") || skip_prefix(&text, "e")) {
         parts->exponent_negative = take_sign(&text);
         parts->exponent = take_digits(&text);
         if (parts->exponent.len == 0) {
@@ -149,11 +149,11 @@ static bool is_ambiguous(const struct parts *parts)
 static bool normalize_number(struct bytes cell, char plain[PLAIN_BYTES])
 {
     size_t len = 0;
-    take(&cell, "'"); /* a leading apostrophe keeps a spreadsheet from evaluating -2 */
-    bool in_brackets = cell.len > 2 && cell.data[0] == '(' && cell.data[cell.len - 1] == ')';
-    if (in_brackets || (cell.len > 1 && cell.data[cell.len - 1] == '-')) {
+    skip_prefix(&cell, "'"); /* a leading apostrophe keeps a spreadsheet from evaluating -2 */
+    bool in_parentheses = cell.len > 2 && cell.data[0] == '(' && cell.data[cell.len - 1] == ')';
+    if (in_parentheses || (cell.len > 1 && cell.data[cell.len - 1] == '-')) {
         plain[len++] = '-';
-        cell = bytes_of(cell.data + in_brackets, cell.len - in_brackets - 1);
+        cell = bytes_of(cell.data + in_parentheses, cell.len - in_parentheses - 1);
     }
     for (size_t taken = 0; cell.len > 0 && len < PLAIN_BYTES - 1;
          cell = bytes_of(cell.data + taken, cell.len - taken)) {
@@ -273,10 +273,10 @@ static bool is_rewritten_number(struct bytes cell)
 static bool is_spreadsheet_error(struct bytes cell)
 {
     static const char *const unavailable[] = {"N/A", "NV", "N/D", "N/B"};
-    if (take(&cell, "Err:")) {
+    if (skip_prefix(&cell, "Err:")) {
         return take_digits(&cell).len == 3 && cell.len == 0;
     }
-    if (!take(&cell, "#") || cell.len < 2) {
+    if (!skip_prefix(&cell, "#") || cell.len < 2) {
         return false;
     }
     for (size_t i = 0; i < sizeof unavailable / sizeof *unavailable; i++) {
@@ -290,13 +290,13 @@ static bool is_spreadsheet_error(struct bytes cell)
 
 bool cell_is_marked_digits(struct bytes cell)
 {
-    return take(&cell, "'") && take_digits(&cell).len > 0 && cell.len == 0;
+    return skip_prefix(&cell, "'") && take_digits(&cell).len > 0 && cell.len == 0;
 }
 
 static bool is_marked_as_text(struct bytes cell)
 {
     return cell_is_marked_digits(cell) ||
-           (take(&cell, "=\"") && cell.len > 0 && cell.data[cell.len - 1] == '"');
+           (skip_prefix(&cell, "=\"") && cell.len > 0 && cell.data[cell.len - 1] == '"');
 }
 
 bool cell_id(struct bytes cell, bool exact, struct error *error)

@@ -27,7 +27,7 @@ static bool refuse(struct error *error)
 }
 
 /* Copies the cell to a NUL-terminated string. Returns false if it is too long to be a time. */
-static bool copy(struct bytes cell, char out[TEXT_BYTES])
+static bool copy_to_string(struct bytes cell, char out[TEXT_BYTES])
 {
     bool fits = cell.len < TEXT_BYTES;
     snprintf(out, TEXT_BYTES, "%.*s", fits ? (int)cell.len : 0, (const char *)cell.data);
@@ -141,16 +141,16 @@ static const char *take_month_name(const char *text, int *month)
 
 /* Parses a date that ends with the year: 20.11.2026, 20 Nov 2026, 20/11/2026 or 11/20/2026. With
  * dots, the day always comes first. */
-static const char *take_day_before_year(const char *text, struct tm *tm, bool *is_ambiguous)
+static const char *take_date_with_year_last(const char *text, struct tm *tm, bool *is_ambiguous)
 {
     const char *at = take_short_number(text, &tm->tm_mday);
     if (at == NULL || *at == '\0' || strchr("./- ", *at) == NULL) {
         return NULL;
     }
     char separator = *at;
-    const char *named = take_month_name(at + 1, &tm->tm_mon);
-    at = named != NULL ? named : take_short_number(at + 1, &tm->tm_mon);
-    if (named == NULL && separator != '.') {
+    const char *after_month_name = take_month_name(at + 1, &tm->tm_mon);
+    at = after_month_name != NULL ? after_month_name : take_short_number(at + 1, &tm->tm_mon);
+    if (after_month_name == NULL && separator != '.') {
         int first = tm->tm_mday;
         bool is_known = date_order != DATE_ORDER_UNKNOWN;
         *is_ambiguous = !is_known && first <= 12 && tm->tm_mon <= 12 && first != tm->tm_mon;
@@ -163,7 +163,7 @@ static const char *take_day_before_year(const char *text, struct tm *tm, bool *i
 }
 
 /* Parses a date in any of the formats that cell_time.h lists. */
-static const char *take_day(const char *text, struct tm *tm, bool *is_ambiguous)
+static const char *take_date(const char *text, struct tm *tm, bool *is_ambiguous)
 {
     const char *at = take_month_name(text, &tm->tm_mon);
     if (at != NULL) {
@@ -172,7 +172,7 @@ static const char *take_day(const char *text, struct tm *tm, bool *is_ambiguous)
     }
     at = take_number(text, 4, &tm->tm_year);
     if (at == NULL || (*at != '-' && *at != '/')) {
-        return take_day_before_year(text, tm, is_ambiguous);
+        return take_date_with_year_last(text, tm, is_ambiguous);
     }
     char separator = *at;
     at = take_short_number(at + 1, &tm->tm_mon);
@@ -197,7 +197,7 @@ static bool parse_calendar(const char *text, int64_t *time_ms, bool *is_ambiguou
     struct tm tm = {0};
     int ms = 0;
     int64_t offset_s = 0;
-    const char *at = take_day(text, &tm, is_ambiguous);
+    const char *at = take_date(text, &tm, is_ambiguous);
     if (at == NULL || (*at != ' ' && *at != ',' && *at != 'T' && *at != 't')) {
         return false;
     }
@@ -226,7 +226,7 @@ static bool parse_calendar(const char *text, int64_t *time_ms, bool *is_ambiguou
 bool cell_time(struct bytes cell, int64_t *time_ms, struct error *error)
 {
     char text[TEXT_BYTES];
-    if (!copy(cell, text)) {
+    if (!copy_to_string(cell, text)) {
         return refuse(error);
     }
     size_t digits = strspn(text, "0123456789");
@@ -274,11 +274,11 @@ bool cell_time_set_zone(const char *zone, struct error *error)
     return is_set || error_set(error, "cannot set the time zone: out of memory");
 }
 
-bool cell_span(struct bytes cell, int64_t *span_ms, struct error *error)
+bool cell_duration(struct bytes cell, int64_t *span_ms, struct error *error)
 {
     char text[TEXT_BYTES];
     uint64_t ms;
-    if (!copy(cell, text) || !amount_parse(text, amount_ms, 1000, &ms) || ms == 0 ||
+    if (!copy_to_string(cell, text) || !amount_parse(text, amount_ms, 1000, &ms) || ms == 0 ||
         ms > (uint64_t)LIMIT_TIME_MS) {
         return error_set(error, "is not a duration such as 30m, 2h or 7d");
     }

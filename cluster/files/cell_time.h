@@ -28,6 +28,6 @@ void cell_time_set_date_order(enum date_order order);
 bool cell_time_set_zone(const char *zone, struct error *error);
 
 /* Parses a duration of at least 1 ms, such as 30m, 1h30m or 7d. A bare number means seconds. */
-bool cell_span(struct bytes cell, int64_t *span_ms, struct error *error);
+bool cell_duration(struct bytes cell, int64_t *span_ms, struct error *error);
 
 #endif

@@ -17,10 +17,10 @@
 #define FAILED      (-2)
 
 enum field_state {
-    FIELD_START,    /* the field is empty so far, or has only spaces and tabs */
-    FIELD_PLAIN,    /* unquoted text */
-    FIELD_QUOTED,   /* inside quotes */
-    FIELD_UNQUOTED, /* after the closing quote */
+    FIELD_START,       /* the field is empty so far, or has only spaces and tabs */
+    FIELD_PLAIN,       /* unquoted text */
+    FIELD_QUOTED,      /* inside quotes */
+    FIELD_AFTER_QUOTE, /* after the closing quote */
 };
 
 void csv_open(struct csv_reader *csv, text_source source, void *user, char separator)
@@ -148,7 +148,7 @@ static bool on_quoted(struct csv_reader *csv, int byte, enum field_state *state,
         csv->block_at++;
         return add_byte(csv, '"', error);
     }
-    *state = FIELD_UNQUOTED;
+    *state = FIELD_AFTER_QUOTE;
     return true;
 }
 
@@ -165,7 +165,7 @@ static bool on_text(struct csv_reader *csv, int byte, enum field_state *state, s
         *state = FIELD_QUOTED;
         return true;
     }
-    if (*state == FIELD_UNQUOTED) {
+    if (*state == FIELD_AFTER_QUOTE) {
         return is_blank(byte) || fail_in_field(csv, error, "unexpected text after the quoted value",
                                                "double any quote inside a quoted value");
     }
@@ -222,7 +222,7 @@ static bool read_record(struct csv_reader *csv, int byte, struct error *error)
         if (byte == END_OF_FILE && state == FIELD_QUOTED) {
             return fail_at(csv, error, "unterminated quote in this record");
         }
-        if (byte == '\\' && csv->has_escapes && state != FIELD_UNQUOTED) {
+        if (byte == '\\' && csv->has_escapes && state != FIELD_AFTER_QUOTE) {
             if (!on_escape(csv, &state, error)) {
                 return false;
             }

@@ -116,10 +116,10 @@ static bool read_line(struct json_lines *lines, struct error *error)
  * valid. */
 static struct bytes text_of(struct json_lines *lines, const json_t *value)
 {
-    size_t room = lines->numbers.capacity - lines->numbers.len;
+    size_t available = lines->numbers.capacity - lines->numbers.len;
     char *into = (char *)lines->numbers.data + lines->numbers.len;
-    size_t len = json_dumpb(value, into, room, JSON_ENCODE_ANY | JSON_COMPACT);
-    len = len < room ? len : room;
+    size_t len = json_dumpb(value, into, available, JSON_ENCODE_ANY | JSON_COMPACT);
+    len = len < available ? len : available;
     lines->numbers.len += len;
     return bytes_of(into, len);
 }

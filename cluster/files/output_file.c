@@ -22,14 +22,14 @@ static void clear(struct output_file *output)
  * not the link. The caller frees the result. */
 static char *resolve_path(const char *path)
 {
-    char *place = realpath(path, NULL);
-    return place != NULL ? place : memory_strdup(path);
+    char *resolved = realpath(path, NULL);
+    return resolved != NULL ? resolved : memory_strdup(path);
 }
 
 bool output_file_open(struct output_file *output, const char *path, struct error *error)
 {
-    struct stat known;
-    bool in_place = stat(path, &known) == 0 && !S_ISREG(known.st_mode);
+    struct stat status;
+    bool in_place = stat(path, &status) == 0 && !S_ISREG(status.st_mode);
     *output = (struct output_file){.path = resolve_path(path)};
     if (!in_place) {
         struct buffer part = {0};

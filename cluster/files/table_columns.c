@@ -34,7 +34,7 @@ const char *column_key(struct bytes name, char key[COLUMN_KEY_BYTES])
     return key;
 }
 
-static bool are_same(struct bytes name, struct bytes other)
+static bool names_match(struct bytes name, struct bytes other)
 {
     char key[COLUMN_KEY_BYTES];
     char other_key[COLUMN_KEY_BYTES];
@@ -43,7 +43,7 @@ static bool are_same(struct bytes name, struct bytes other)
 
 bool column_is_named(struct bytes name, const char *wanted)
 {
-    return are_same(name, bytes_of_string(wanted));
+    return names_match(name, bytes_of_string(wanted));
 }
 
 /* ---- --map and --ignore ---- */
@@ -63,9 +63,9 @@ static bool next_item(const char **list, struct bytes *item)
 /* Splits a --map entry such as "sku=Item". If there is no '=', *heading is empty. */
 static void split_pair(struct bytes pair, struct bytes *column, struct bytes *heading)
 {
-    const uint8_t *sign = memchr(pair.data, '=', pair.len);
-    *column = bytes_of(pair.data, sign != NULL ? (size_t)(sign - pair.data) : pair.len);
-    size_t taken = column->len + (sign != NULL);
+    const uint8_t *equals = memchr(pair.data, '=', pair.len);
+    *column = bytes_of(pair.data, equals != NULL ? (size_t)(equals - pair.data) : pair.len);
+    size_t taken = column->len + (equals != NULL);
     *heading = bytes_trim(bytes_of(pair.data + taken, pair.len - taken));
 }
 
@@ -73,7 +73,7 @@ bool column_is_ignored(const struct column_choices *choices, struct bytes name)
 {
     struct bytes item;
     for (const char *list = choices->ignore; next_item(&list, &item);) {
-        if (are_same(name, item)) {
+        if (names_match(name, item)) {
             return true;
         }
     }
@@ -102,7 +102,7 @@ static bool is_mapped_or_ignored(const struct column_choices *choices, struct by
     struct bytes heading;
     for (const char *list = choices->map; next_item(&list, &pair);) {
         split_pair(pair, &column, &heading);
-        if (are_same(name, heading)) {
+        if (names_match(name, heading)) {
             return true;
         }
     }
@@ -182,43 +182,43 @@ struct search {
     struct column_places places;
 };
 
-static void place(struct column_places *places, size_t index, const struct table_column *column,
-                  const char *name, size_t cell)
+static void record_position(struct column_places *places, size_t index,
+                            const struct table_column *column, const char *name, size_t cell)
 {
     if (places->at[index] != TABLE_NO_CELL) {
-        places->twice = column->name;
-        places->twice_at[0] = places->at[index];
-        places->twice_at[1] = cell;
+        places->duplicate_column = column->name;
+        places->duplicate_cells[0] = places->at[index];
+        places->duplicate_cells[1] = cell;
         return;
     }
     places->at[index] = cell;
     places->name[index] = name;
 }
 
-static void look_for(struct search *search, size_t index, const struct table_column *column,
-                     const char *name)
+static void find_by_name(struct search *search, size_t index, const struct table_column *column,
+                         const char *name)
 {
     for (size_t cell = 0; cell < search->names.count; cell++) {
         struct bytes heading = search->names.each[cell];
         if (column_is_named(heading, name) && !is_mapped_or_ignored(search->choices, heading)) {
-            place(&search->places, index, column, name, cell);
+            record_position(&search->places, index, column, name, cell);
         }
     }
 }
 
-static void look_for_any_name(struct search *search, size_t index,
-                              const struct table_column *column)
+static void find_by_name_or_alias(struct search *search, size_t index,
+                                  const struct table_column *column)
 {
     const size_t *at = &search->places.at[index];
-    look_for(search, index, column, column->name);
+    find_by_name(search, index, column, column->name);
     bool is_found = *at != TABLE_NO_CELL;
     for (const char *const *name = column->also; !is_found && name != NULL && *name != NULL;
          name++) {
-        look_for(search, index, column, *name);
+        find_by_name(search, index, column, *name);
     }
     for (const char *const *name = column->ranked;
          *at == TABLE_NO_CELL && name != NULL && *name != NULL; name++) {
-        look_for(search, index, column, *name);
+        find_by_name(search, index, column, *name);
     }
 }
 
@@ -235,12 +235,12 @@ struct column_places columns_find(const struct table_column *columns,
         struct bytes heading;
         bool is_mapped = column_is_mapped(choices, columns[i].name, &heading);
         for (size_t cell = 0; is_mapped && cell < names.count; cell++) {
-            if (are_same(names.each[cell], heading)) {
-                place(places, i, &columns[i], columns[i].name, cell);
+            if (names_match(names.each[cell], heading)) {
+                record_position(places, i, &columns[i], columns[i].name, cell);
             }
         }
         if (!is_mapped) {
-            look_for_any_name(&search, i, &columns[i]);
+            find_by_name_or_alias(&search, i, &columns[i]);
         }
         size_t cell = places->at[i];
         places->named += cell != TABLE_NO_CELL;
@@ -291,14 +291,14 @@ static int rank_of(const struct table_layout *layout)
 
 /* Compares two layouts that both fit, and keeps the better one in *best. On a tie, *best is kept,
  * because it is listed first. */
-static void compete(struct layout_match *best, const struct layout_match *next)
+static void keep_better_match(struct layout_match *best, const struct layout_match *next)
 {
-    int lead = rank_of(next->layout) - rank_of(best->layout);
-    if (lead > 0) {
+    int rank_difference = rank_of(next->layout) - rank_of(best->layout);
+    if (rank_difference > 0) {
         *best = *next;
     }
-    if (lead != 0 || best->layout->marks != NULL || next->layout->kind == best->layout->kind ||
-        best->rival != NULL) {
+    if (rank_difference != 0 || best->layout->marks != NULL ||
+        next->layout->kind == best->layout->kind || best->rival != NULL) {
         return;
     }
     size_t own_cell = unexplained_cell(best, next);
@@ -323,7 +323,7 @@ struct layout_match layouts_match(const struct table_layout *const *layouts,
         struct layout_match next = {.layout = *layouts,
                                     .places = columns_find((*layouts)->columns, choices, names)};
         if (next.places.lacking == 0 && best.places.lacking == 0) {
-            compete(&best, &next);
+            keep_better_match(&best, &next);
         } else if (next.places.lacking < best.places.lacking) {
             best = next;
         }
@@ -334,15 +334,15 @@ struct layout_match layouts_match(const struct table_layout *const *layouts,
 bool layout_match_check(const struct layout_match *match, struct column_names names,
                         struct error *error)
 {
-    const char *twice = match->places.twice;
-    if (match->rival == NULL && twice == NULL) {
+    const char *duplicate_column = match->places.duplicate_column;
+    if (match->rival == NULL && duplicate_column == NULL) {
         return true;
     }
     bool has_rival = match->rival != NULL;
     struct bytes a =
-        bytes_trim(names.each[has_rival ? match->own_cell : match->places.twice_at[0]]);
+        bytes_trim(names.each[has_rival ? match->own_cell : match->places.duplicate_cells[0]]);
     struct bytes b =
-        bytes_trim(names.each[has_rival ? match->rival_cell : match->places.twice_at[1]]);
+        bytes_trim(names.each[has_rival ? match->rival_cell : match->places.duplicate_cells[1]]);
     int a_len = bytes_shown_len(a, SHOWN_NAME_BYTES);
     int b_len = bytes_shown_len(b, SHOWN_NAME_BYTES);
     const char *a_text = (const char *)a.data;
@@ -353,12 +353,13 @@ bool layout_match_check(const struct layout_match *match, struct column_names na
                          "and to read it as %s, use --ignore \"%.*s\"",
                          match->layout->name, b_len, b_text, match->rival->name, a_len, a_text);
     }
-    if (match->layout->name == NULL || are_same(a, b)) {
+    if (match->layout->name == NULL || names_match(a, b)) {
         return error_set(error, "the header has two columns %s, \"%.*s\" and \"%.*s\"; rename one",
-                         twice, a_len, a_text, b_len, b_text);
+                         duplicate_column, a_len, a_text, b_len, b_text);
     }
     return error_set(error,
                      "the header has two columns %s; choose one with --map %s=\"%.*s\" or --map "
                      "%s=\"%.*s\"",
-                     twice, twice, a_len, a_text, twice, b_len, b_text);
+                     duplicate_column, duplicate_column, a_len, a_text, duplicate_column, b_len,
+                     b_text);
 }

@@ -61,11 +61,11 @@ struct column_places {
     /* For each column, the name or alias that matched. For a column given in --map, this is
      * table_column.name. */
     const char *name[TABLE_FILE_COLUMNS_MAX];
-    size_t named;      /* the number of columns found */
-    size_t lacking;    /* the number of required or mapped columns not found */
-    size_t needed;     /* the number of cells up to the last required column */
-    const char *twice; /* a column that matches two cells, or NULL */
-    size_t twice_at[2];
+    size_t named;                 /* the number of columns found */
+    size_t lacking;               /* the number of required or mapped columns not found */
+    size_t needed;                /* the number of cells up to the last required column */
+    const char *duplicate_column; /* a column that matches two cells, or NULL */
+    size_t duplicate_cells[2];
 };
 
 /* Normalizes a name into `key`, and returns `key`. Letters become lower case, spaces and

@@ -39,11 +39,11 @@ struct table_file {
     const char *name;
     const struct table_column *columns;
     const struct table_form *form;
-    struct table_layout only; /* the single layout, if the caller passed only columns */
+    struct table_layout single_layout; /* the single layout, if the caller passed only columns */
     struct table_header header;
     struct column_places places; /* the positions of the columns in the current row */
     bool is_dropped[TABLE_FILE_COLUMNS_MAX];
-    bool was_moved_to[CSV_FIELDS];
+    bool is_move_target[CSV_FIELDS];
 
     struct bytes names[CSV_FIELDS]; /* point into name_text */
     size_t name_count;
@@ -53,8 +53,8 @@ struct table_file {
     struct input_file *input; /* NULL if the caller supplied the source */
     text_source source;
     void *user;
-    uint8_t start[4];
-    struct bytes start_left;
+    uint8_t magic[4];
+    struct bytes unread_magic;
     struct text_reader *text;
     struct xlsx *workbook; /* if set, supplies the text instead of `text` */
     size_t sheet;
@@ -120,7 +120,7 @@ static struct bytes head_of(const struct table_file *file)
     return bytes_of(file->head, file->head_len);
 }
 
-static void keep_names(struct table_file *file, const struct bytes *names, size_t count)
+static void store_names(struct table_file *file, const struct bytes *names, size_t count)
 {
     buffer_clear(&file->name_text);
     for (size_t i = 0; i < count; i++) {
@@ -149,7 +149,7 @@ static bool begin_json(struct table_file *file, const struct table_layout *const
                                 layouts, &file->form->choices, &file->header, error)) {
         return error_wrap(error, "line %" PRIu64, json->line);
     }
-    keep_names(file, json->names, json->count);
+    store_names(file, json->names, json->count);
     json_lines_close(json);
     json_lines_open(json, read_text, file);
     return true;
@@ -177,7 +177,7 @@ static bool read_names(struct table_file *file, struct error *error)
         csv_open(csv, bytes_source, &text, header->separator);
     }
     bool is_read = csv_read(csv, error) == CSV_RECORD;
-    keep_names(file, csv->field, is_read ? header->width : 0);
+    store_names(file, csv->field, is_read ? header->width : 0);
     csv_close(csv);
     return is_read;
 }
@@ -267,35 +267,35 @@ static bool select_fitting_sheet(struct table_file *file, const struct table_lay
 
 /* ---- opening ---- */
 
-/* A text_source for the raw file. It first replays the bytes that read_start consumed to detect a
+/* A text_source for the raw file. It first replays the bytes that read_magic consumed to detect a
  * workbook. */
 static long read_source(void *user, void *into, size_t size, struct error *error)
 {
     struct table_file *file = user;
-    return file->start_left.len > 0 ? bytes_source(&file->start_left, into, size, error)
-                                    : file->source(file->user, into, size, error);
+    return file->unread_magic.len > 0 ? bytes_source(&file->unread_magic, into, size, error)
+                                      : file->source(file->user, into, size, error);
 }
 
-static bool read_start(struct table_file *file, struct error *error)
+static bool read_magic(struct table_file *file, struct error *error)
 {
     long len = 1;
     size_t taken = 0;
-    while (len > 0 && taken < sizeof file->start) {
-        len = file->source(file->user, file->start + taken, sizeof file->start - taken, error);
+    while (len > 0 && taken < sizeof file->magic) {
+        len = file->source(file->user, file->magic + taken, sizeof file->magic - taken, error);
         taken += len > 0 ? (size_t)len : 0;
     }
-    file->start_left = bytes_of(file->start, taken);
+    file->unread_magic = bytes_of(file->magic, taken);
     return len >= 0;
 }
 
-static bool begin(struct table_file *file, const struct table_layout *const *layouts,
-                  struct error *error)
+static bool detect_format_and_begin(struct table_file *file,
+                                    const struct table_layout *const *layouts, struct error *error)
 {
-    if (bytes_equal(file->start_left, BYTES_LITERAL("\xd0\xcf\x11\xe0"))) {
+    if (bytes_equal(file->unread_magic, BYTES_LITERAL("\xd0\xcf\x11\xe0"))) {
         return error_set(error, "the file is an .xls or password-protected workbook; save the "
                                 "sheet as CSV, or as .xlsx without a password");
     }
-    if (bytes_equal(file->start_left, BYTES_LITERAL("PK\x03\x04"))) {
+    if (bytes_equal(file->unread_magic, BYTES_LITERAL("PK\x03\x04"))) {
         file->workbook = xlsx_open(read_source, file, error);
         return file->workbook != NULL &&
                (file->form->sheet != NULL ? select_named_sheet(file, error)
@@ -320,16 +320,17 @@ static struct table_file *open_source(text_source source, void *user, const char
                                       const struct table_form *form, struct error *error)
 {
     struct table_file *file = memory_zalloc(sizeof *file);
-    const struct table_layout *const only[] = {&file->only, NULL};
-    layouts = layouts != NULL ? layouts : only;
-    file->only.columns = columns;
+    const struct table_layout *const single_layout[] = {&file->single_layout, NULL};
+    layouts = layouts != NULL ? layouts : single_layout;
+    file->single_layout.columns = columns;
     file->name = name;
     file->form = form;
     file->source = source;
     file->user = user;
     file->head = memory_alloc(HEAD_BYTES);
     if (column_choices_check(&form->choices, layouts, error) &&
-        ((read_start(file, error) && begin(file, layouts, error)) || fail(file, error))) {
+        ((read_magic(file, error) && detect_format_and_begin(file, layouts, error)) ||
+         fail(file, error))) {
         file->columns = file->header.match.layout->columns;
         file->places = file->header.match.places;
         return file;
@@ -439,13 +440,13 @@ void table_file_move(struct table_file *file, size_t column, size_t position)
     file->places.at[column] = position;
     file->is_dropped[column] = position == TABLE_NO_CELL;
     if (position != TABLE_NO_CELL) {
-        file->was_moved_to[position] = true;
+        file->is_move_target[position] = true;
     }
 }
 
 bool table_file_is_read(const struct table_file *file, size_t position)
 {
-    bool is_read = file->was_moved_to[position];
+    bool is_read = file->is_move_target[position];
     for (size_t i = 0; i < TABLE_FILE_COLUMNS_MAX; i++) {
         is_read = is_read || table_file_position(file, i) == position;
     }
@@ -570,8 +571,8 @@ static bool check_row(const struct table_file *file, size_t used, struct error *
  * if a column that expects a single value has a nested one. */
 static bool check_members(const struct table_file *file, struct error *error)
 {
-    if (file->places.twice != NULL) {
-        error_set(error, "two fields map to the column %s", file->places.twice);
+    if (file->places.duplicate_column != NULL) {
+        error_set(error, "two fields map to the column %s", file->places.duplicate_column);
         return fail_at(file, file->json.line, error);
     }
     for (size_t i = 0; file->columns[i].name != NULL; i++) {
@@ -595,7 +596,7 @@ static void match_members(struct table_file *file)
         are_same = bytes_equal(bytes_trim(json->names[i]), file->names[i]);
     }
     if (!are_same) {
-        keep_names(file, json->names, json->count);
+        store_names(file, json->names, json->count);
         file->name_changes++;
         file->places = columns_find(file->columns, &file->form->choices, table_file_names(file));
     }
@@ -701,7 +702,7 @@ static bool refuse_empty(const struct table_file *file, size_t column, struct er
 
 /* Removes the guard (see cell.h) that an export added to *id. Returns true if there was one, in
  * which case the rest of the id is exact. */
-static bool take_guard(const struct table_file *file, struct bytes *id)
+static bool strip_guard(const struct table_file *file, struct bytes *id)
 {
     bool guarded = file->form->guarded_ids && !file->is_json && cell_is_guarded(*id);
     *id = guarded ? bytes_of(id->data + 1, id->len - 1) : *id;
@@ -711,13 +712,13 @@ static bool take_guard(const struct table_file *file, struct bytes *id)
 struct bytes table_file_free_text(const struct table_file *file, size_t column)
 {
     struct bytes cell = raw_cell(file, column);
-    return take_guard(file, &cell) || file->is_json ? cell : bytes_trim(cell);
+    return strip_guard(file, &cell) || file->is_json ? cell : bytes_trim(cell);
 }
 
 /* Returns true if an id in a tab-separated file contains two consecutive backslashes. This is
  * ambiguous, because MySQL writes one backslash as two in this format, and other programs do
  * not. */
-static bool has_doubtful_backslash(const struct table_file *file, struct bytes id)
+static bool has_ambiguous_backslash(const struct table_file *file, struct bytes id)
 {
     return !file->is_json && file->header.separator == '\t' && !file->csv.has_escapes &&
            id.len > 1 && memmem(id.data, id.len, "\\\\", 2) != NULL;
@@ -728,7 +729,7 @@ bool table_file_id(const struct table_file *file, size_t column, struct bytes *i
 {
     struct error why;
     *id = raw_cell(file, column);
-    bool exact = take_guard(file, id) || file->form->exact_ids;
+    bool exact = strip_guard(file, id) || file->form->exact_ids;
     struct bytes trimmed = bytes_trim(*id);
     if (file->is_json && !exact && trimmed.len > 0 && trimmed.len < id->len) {
         return table_file_refuse(
@@ -739,7 +740,7 @@ bool table_file_id(const struct table_file *file, size_t column, struct bytes *i
     if (id->len == 0) {
         return refuse_empty(file, column, error);
     }
-    if (!exact && has_doubtful_backslash(file, *id)) {
+    if (!exact && has_ambiguous_backslash(file, *id)) {
         return table_file_refuse(file, column, error,
                                  "may contain an escaped backslash; export with mysql --raw, or "
                                  "use --exact-ids to keep both backslashes");

@@ -52,7 +52,7 @@ static struct trial try_record(struct bytes text, char separator,
     return trial;
 }
 
-static bool is_nearer(const struct trial *trial, const struct trial *best)
+static bool is_better_match(const struct trial *trial, const struct trial *best)
 {
     const struct column_places *a = &trial->header.match.places;
     const struct column_places *b = &best->header.match.places;
@@ -74,7 +74,7 @@ static struct trial find_best(struct bytes text, const struct table_layout *cons
             struct trial trial = try_record(left, separators[i], layouts, choices);
             trial.header.line = line;
             trial.header.offset = offset;
-            if (best.header.line == 0 || is_nearer(&trial, &best)) {
+            if (best.header.line == 0 || is_better_match(&trial, &best)) {
                 best = trial;
             }
             if (best.header.match.places.lacking == 0) {
@@ -88,8 +88,9 @@ static struct trial find_best(struct bytes text, const struct table_layout *cons
 }
 
 /* Appends the missing columns to `names`, and a --map option that would supply them to `advice`. */
-static void list_lacking(const struct layout_match *match, const struct column_choices *choices,
-                         struct buffer *names, struct buffer *advice)
+static void list_missing_columns(const struct layout_match *match,
+                                 const struct column_choices *choices, struct buffer *names,
+                                 struct buffer *advice)
 {
     const struct table_column *columns = match->layout->columns;
     for (size_t i = 0; columns[i].name != NULL; i++) {
@@ -124,7 +125,7 @@ static bool check_trial(const struct trial *trial, const struct column_choices *
         before = "missing header: expected a line with the columns";
         after = " above the rows";
     }
-    list_lacking(match, choices, &names, &advice);
+    list_missing_columns(match, choices, &names, &advice);
     error_set(error, "%s %s%s%s; found \"%.*s\"", before, (const char *)names.data, after,
               (const char *)advice.data, bytes_shown_len(trial->text, SHOWN_LINE_BYTES),
               (const char *)trial->text.data);

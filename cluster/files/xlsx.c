@@ -34,7 +34,7 @@ struct xlsx {
     struct xlsx_cells cells;
     struct xlsx_part *part; /* the selected sheet */
     bool is_done;
-    size_t taken; /* the number of bytes of cells.csv that xlsx_read has returned */
+    size_t csv_offset; /* the number of bytes of cells.csv that xlsx_read has returned */
 };
 
 /* ---- the list of sheets ---- */
@@ -183,7 +183,7 @@ bool xlsx_select(struct xlsx *xlsx, size_t sheet, struct error *error)
     xlsx_part_close(xlsx->part);
     xlsx_cells_rewind(&xlsx->cells);
     xlsx->is_done = false;
-    xlsx->taken = 0;
+    xlsx->csv_offset = 0;
     xlsx->part = xlsx_part_open(xlsx->archive, xlsx->sheets[sheet].path, &xlsx_sheet_handlers,
                                 &xlsx->cells, error);
     return xlsx->part != NULL;
@@ -194,19 +194,19 @@ long xlsx_read(void *user, void *into, size_t size, struct error *error)
     struct xlsx *xlsx = user;
     struct buffer *csv = &xlsx->cells.csv;
     assert(xlsx->part != NULL);
-    while (xlsx->taken == csv->len) {
+    while (xlsx->csv_offset == csv->len) {
         if (xlsx->is_done) {
             return 0;
         }
         buffer_clear(csv);
-        xlsx->taken = 0;
+        xlsx->csv_offset = 0;
         if (!xlsx_part_step(xlsx->part, &xlsx->is_done, error)) {
             return -1;
         }
     }
-    size_t len = csv->len - xlsx->taken < size ? csv->len - xlsx->taken : size;
-    memcpy(into, csv->data + xlsx->taken, len);
-    xlsx->taken += len;
+    size_t len = csv->len - xlsx->csv_offset < size ? csv->len - xlsx->csv_offset : size;
+    memcpy(into, csv->data + xlsx->csv_offset, len);
+    xlsx->csv_offset += len;
     return (long)len;
 }
 

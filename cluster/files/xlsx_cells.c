@@ -23,14 +23,14 @@
 
 /* How a number is formatted. A positive style is the width of a zero-padded format such as
  * 00000. */
-enum { STYLE_GENERAL = 0, STYLE_DAY = -1, STYLE_TIME = -2 };
+enum { STYLE_GENERAL = 0, STYLE_DATE = -1, STYLE_DATE_TIME = -2 };
 
 struct number_format {
     unsigned long id;
     int8_t style;
 };
 
-static bool is(const char *name, const char *wanted)
+static bool equals(const char *name, const char *wanted)
 {
     return strcmp(name, wanted) == 0;
 }
@@ -41,10 +41,10 @@ static bool is(const char *name, const char *wanted)
  * text elements of their own, which are not part of the value. */
 static void track_text(struct xlsx_cells *cells, const char *name, bool is_start)
 {
-    if (is(name, "rPh")) {
+    if (equals(name, "rPh")) {
         cells->in_phonetics = is_start;
     }
-    cells->in_text = is_start && !cells->in_phonetics && (is(name, "t") || is(name, "v"));
+    cells->in_text = is_start && !cells->in_phonetics && (equals(name, "t") || equals(name, "v"));
 }
 
 static bool on_text(void *user, struct bytes text, struct error *error)
@@ -95,7 +95,7 @@ static bool end_string(void *user, const char *name, struct error *error)
 {
     struct xlsx_cells *cells = user;
     track_text(cells, name, false);
-    if (!is(name, "si")) {
+    if (!equals(name, "si")) {
         return true;
     }
     buffer_append_bytes(&cells->strings, buffer_bytes(&cells->text));
@@ -142,9 +142,9 @@ static int8_t style_of_code(const char *code)
         } else if (strchr("\\_*", *code) != NULL) {
             code += code[1] != '\0';
         } else if (strchr("hHsS", *code) != NULL) {
-            return STYLE_TIME;
+            return STYLE_DATE_TIME;
         } else if (strchr("yYdDmM", *code) != NULL) {
-            style = STYLE_DAY;
+            style = STYLE_DATE;
         }
     }
     return style;
@@ -160,24 +160,24 @@ static int8_t style_of_format(const struct xlsx_cells *cells, unsigned long id)
     }
     /* Built-in formats. The ids 27 to 36 and 50 to 58 are East Asian dates. */
     if ((id >= 18 && id <= 22) || (id >= 45 && id <= 47)) {
-        return STYLE_TIME;
+        return STYLE_DATE_TIME;
     }
-    bool is_day = (id >= 14 && id <= 17) || (id >= 27 && id <= 36) || (id >= 50 && id <= 58);
-    return is_day ? STYLE_DAY : STYLE_GENERAL;
+    bool is_date = (id >= 14 && id <= 17) || (id >= 27 && id <= 36) || (id >= 50 && id <= 58);
+    return is_date ? STYLE_DATE : STYLE_GENERAL;
 }
 
 static bool start_style(void *user, const char *name, const char **attributes, struct error *error)
 {
     struct xlsx_cells *cells = user;
     unsigned long id = strtoul(xml_attribute(attributes, "numFmtId"), NULL, 10);
-    if (is(name, "numFmt")) {
+    if (equals(name, "numFmt")) {
         struct number_format format = {id, style_of_code(xml_attribute(attributes, "formatCode"))};
         buffer_append(&cells->formats, &format, sizeof format);
-    } else if (is(name, "xf") && cells->in_styles) {
+    } else if (equals(name, "xf") && cells->in_styles) {
         int8_t style = style_of_format(cells, id);
         buffer_append(&cells->styles, &style, 1);
     }
-    cells->in_styles = cells->in_styles || is(name, "cellXfs");
+    cells->in_styles = cells->in_styles || equals(name, "cellXfs");
     return (cells->formats.len <= FORMATS_MAX * sizeof(struct number_format) &&
             cells->styles.len <= STYLES_MAX) ||
            error_set(error, "the workbook exceeds the limit of %d number formats or %u styles",
@@ -188,7 +188,7 @@ static bool end_style(void *user, const char *name, struct error *error)
 {
     struct xlsx_cells *cells = user;
     (void)error;
-    cells->in_styles = cells->in_styles && !is(name, "cellXfs");
+    cells->in_styles = cells->in_styles && !equals(name, "cellXfs");
     return true;
 }
 
@@ -203,7 +203,7 @@ static void append_date(struct xlsx_cells *cells, double days)
     time_t seconds = (time_t)llround((days - (cells->counts_from_1904 ? 24107 : 25569)) * 86400);
     gmtime_r(&seconds, &tm);
     size_t len = strftime(text, sizeof text, "%Y-%m-%d %H:%M:%S", &tm);
-    bool has_time = cells->style == STYLE_TIME || seconds % 86400 != 0;
+    bool has_time = cells->style == STYLE_DATE_TIME || seconds % 86400 != 0;
     buffer_append(&cells->csv, text, has_time ? len : strlen("2026-11-20"));
 }
 
@@ -261,7 +261,7 @@ static bool start_cell(struct xlsx_cells *cells, const char **attributes, struct
         return refuse_cell(cells, error, "the cells are out of order; save the workbook again");
     }
     cells->column = column;
-    cells->type = (char)(is(type, "str") ? 'i' : *type != '\0' ? *type : 'n');
+    cells->type = (char)(equals(type, "str") ? 'i' : *type != '\0' ? *type : 'n');
     cells->style = (int8_t)(style < cells->styles.len ? cells->styles.data[style] : 0);
     cells->has_formula = false;
     buffer_clear(&cells->text);
@@ -272,12 +272,12 @@ static bool append_value(struct xlsx_cells *cells, const char *text, struct erro
 {
     struct bytes value = bytes_of_string(text);
     if (cells->type == 'n' && cells->has_formula &&
-        (*text == '\0' || (cells->is_uncalculated && is(text, "0")))) {
+        (*text == '\0' || (cells->is_uncalculated && equals(text, "0")))) {
         buffer_printf(&cells->csv, CELL_UNCALCULATED);
     } else if (cells->type == 'n') {
         append_number(cells, text);
     } else if (cells->type == 'b') {
-        buffer_printf(&cells->csv, "%s", is(text, "0") ? "FALSE" : "TRUE");
+        buffer_printf(&cells->csv, "%s", equals(text, "0") ? "FALSE" : "TRUE");
     } else if (cells->type == 's' && !find_string(cells, text, &value)) {
         return refuse_cell(cells, error, "a cell's text is missing; save the workbook again");
     } else {
@@ -314,19 +314,19 @@ static bool start_in_sheet(void *user, const char *name, const char **attributes
 {
     struct xlsx_cells *cells = user;
     track_text(cells, name, true);
-    cells->has_formula = cells->has_formula || is(name, "f");
-    if (is(name, "row")) {
+    cells->has_formula = cells->has_formula || equals(name, "f");
+    if (equals(name, "row")) {
         return start_row(cells, xml_attribute(attributes, "r"), error);
     }
-    return !is(name, "c") || start_cell(cells, attributes, error);
+    return !equals(name, "c") || start_cell(cells, attributes, error);
 }
 
 static bool end_in_sheet(void *user, const char *name, struct error *error)
 {
     struct xlsx_cells *cells = user;
     track_text(cells, name, false);
-    buffer_append(&cells->csv, "\n", is(name, "row"));
-    return !is(name, "c") || end_cell(cells, error);
+    buffer_append(&cells->csv, "\n", equals(name, "row"));
+    return !equals(name, "c") || end_cell(cells, error);
 }
 
 const struct xml_handlers xlsx_sheet_handlers = {start_in_sheet, end_in_sheet, on_text};

@@ -92,8 +92,8 @@ struct caller {
     struct random random;
     uint64_t begin_ns; /* when the current call was sent, or scheduled with --rate */
     struct caller *next_waiting;
-    hf_command *commands; /* this array and the next three have `batch` elements */
-    hf_command *endings;  /* the Deducts and Releases of checkouts */
+    hf_command *commands;         /* this array and the next three have `batch` elements */
+    hf_command *closing_commands; /* the Deducts and Releases of checkouts */
     hf_stock_key *keys;
     char (*order_ids)[ORDER_ID_BYTES];
     hf_line *lines; /* this array and `skus` have order_lines() elements per command */
@@ -154,14 +154,14 @@ static void on_checkouts_reserved(void *user, hf_results *results)
     size_t count = 0;
     pthread_mutex_lock(&bench->completion.lock);
     for (size_t i = 0; i < results->count; i++) {
-        uint64_t fate = random_below(&caller->random, 100);
+        uint64_t roll = random_below(&caller->random, 100);
         if (results->items[i].verdict != HF_OK) {
             count_error(bench, results->items[i].verdict, results->items[i].message, 1);
-        } else if (fate < CHECKOUT_PAID_PERCENT) {
-            caller->endings[count++] = (hf_command){
+        } else if (roll < CHECKOUT_PAID_PERCENT) {
+            caller->closing_commands[count++] = (hf_command){
                 .kind = HF_DEDUCT, .order_id = caller->order_ids[i], .reacquire = true};
-        } else if (fate < CHECKOUT_PAID_PERCENT + CHECKOUT_CANCELLED_PERCENT) {
-            caller->endings[count++] =
+        } else if (roll < CHECKOUT_PAID_PERCENT + CHECKOUT_CANCELLED_PERCENT) {
+            caller->closing_commands[count++] =
                 (hf_command){.kind = HF_RELEASE, .order_id = caller->order_ids[i]};
         } else {
             bench->acknowledged++;
@@ -176,7 +176,8 @@ static void on_checkouts_reserved(void *user, hf_results *results)
         caller_advance(caller);
         return;
     }
-    int rc = hf_submit(bench->cli->client, caller->endings, count, NULL, on_commands_done, caller);
+    int rc = hf_submit(bench->cli->client, caller->closing_commands, count, NULL, on_commands_done,
+                       caller);
     if (rc < 0) {
         caller_end(caller, rc, count);
     }
@@ -209,7 +210,7 @@ static size_t order_lines(const struct bench *bench)
     return bench->workload == WORKLOAD_CHECKOUT ? CHECKOUT_LINES : 1;
 }
 
-static void name_sku(char sku[SKU_BYTES], size_t rank)
+static void format_sku(char sku[SKU_BYTES], size_t rank)
 {
     snprintf(sku, SKU_BYTES, "bench-%07zu", rank + 1);
 }
@@ -217,7 +218,8 @@ static void name_sku(char sku[SKU_BYTES], size_t rank)
 static void draw_skus(struct caller *caller, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        name_sku(caller->skus[i], distribution_draw(&caller->bench->distribution, &caller->random));
+        format_sku(caller->skus[i],
+                   distribution_draw(&caller->bench->distribution, &caller->random));
     }
 }
 
@@ -265,12 +267,12 @@ static void caller_send(struct caller *caller)
 {
     int rc = 0;
     struct bench *bench = caller->bench;
-    bool over = caller->begin_ns >= bench->end_ns;
-    if (!over) {
+    bool is_finished = caller->begin_ns >= bench->end_ns;
+    if (!is_finished) {
         bool reads = (int64_t)random_below(&caller->random, 100) < bench->reads_percent;
         rc = reads ? submit_reads(caller) : submit_reserves(caller);
     }
-    if (over || rc < 0) {
+    if (is_finished || rc < 0) {
         caller_end(caller, rc, (uint64_t)bench->batch);
     }
 }
@@ -283,14 +285,14 @@ static bool schedule_call(struct caller *caller, uint64_t now_ns)
     double interval_ns = 1e9 * (double)bench->batch / (double)bench->rate;
     pthread_mutex_lock(&bench->completion.lock);
     caller->begin_ns = bench->start_ns + (uint64_t)((double)bench->scheduled_calls++ * interval_ns);
-    bool waits = caller->begin_ns > now_ns && caller->begin_ns < bench->end_ns;
-    if (waits) {
+    bool is_early = caller->begin_ns > now_ns && caller->begin_ns < bench->end_ns;
+    if (is_early) {
         caller->next_waiting = NULL;
         *bench->waiting_end = caller;
         bench->waiting_end = &caller->next_waiting;
     }
     pthread_mutex_unlock(&bench->completion.lock);
-    return waits;
+    return is_early;
 }
 
 static void caller_advance(struct caller *caller)
@@ -302,7 +304,7 @@ static void caller_advance(struct caller *caller)
 }
 
 /* Sends the queued calls that are due. Returns the nanoseconds to wait before checking again. */
-static uint64_t send_waiting(struct bench *bench)
+static uint64_t send_due_calls(struct bench *bench)
 {
     while (true) {
         uint64_t now_ns = clock_now_ns();
@@ -327,12 +329,12 @@ static uint64_t send_waiting(struct bench *bench)
 
 /* ---- setup ---- */
 
-static bool set_stocks_call(struct bench *bench, size_t first, size_t count)
+static bool set_stock_batch(struct bench *bench, size_t first, size_t count)
 {
     hf_command *commands = memory_zalloc(count * sizeof *commands);
     char(*skus)[SKU_BYTES] = memory_alloc(count * sizeof *skus);
     for (size_t i = 0; i < count; i++) {
-        name_sku(skus[i], first + i);
+        format_sku(skus[i], first + i);
         commands[i].kind = HF_SET_STOCK;
         commands[i].sku = skus[i];
         commands[i].quantity = STOCK_UNITS;
@@ -359,7 +361,7 @@ static bool set_stocks(struct bench *bench)
     for (size_t first = 0; first < total; first += STOCKS_PER_CALL) {
         size_t left = total - first;
         progress_show(first, total, readable_plural(total, "stock level set", "stock levels set"));
-        if (!set_stocks_call(bench, first, left < STOCKS_PER_CALL ? left : STOCKS_PER_CALL)) {
+        if (!set_stock_batch(bench, first, left < STOCKS_PER_CALL ? left : STOCKS_PER_CALL)) {
             return false;
         }
     }
@@ -376,7 +378,7 @@ static void caller_init(struct caller *caller, struct bench *bench, size_t numbe
         .number = (uint32_t)number,
         .random = {bench->run_id + number},
         .commands = memory_zalloc(batch * sizeof *caller->commands),
-        .endings = memory_zalloc(batch * sizeof *caller->endings),
+        .closing_commands = memory_zalloc(batch * sizeof *caller->closing_commands),
         .keys = memory_zalloc(batch * sizeof *caller->keys),
         .order_ids = memory_zalloc(batch * sizeof *caller->order_ids),
         .lines = memory_zalloc(batch * lines * sizeof *caller->lines),
@@ -400,7 +402,7 @@ static void caller_init(struct caller *caller, struct bench *bench, size_t numbe
 static void caller_free(struct caller *caller)
 {
     free(caller->commands);
-    free(caller->endings);
+    free(caller->closing_commands);
     free(caller->lines);
     free(caller->skus);
     free(caller->keys);
@@ -424,15 +426,15 @@ static double run_callers(struct bench *bench)
     for (size_t i = 0; i < count; i++) {
         caller_advance(&callers[i]);
     }
-    bool over;
+    bool is_finished;
     uint64_t shown_s = UINT64_MAX;
     do {
         if (bench->rate > 0) {
-            const struct timespec pause = {.tv_nsec = (long)send_waiting(bench)};
+            const struct timespec pause = {.tv_nsec = (long)send_due_calls(bench)};
             nanosleep(&pause, NULL);
         }
         pthread_mutex_lock(&bench->completion.lock);
-        over = completion_wait_ms(&bench->completion, bench->rate > 0 ? 0 : PROGRESS_MS);
+        is_finished = completion_wait_ms(&bench->completion, bench->rate > 0 ? 0 : PROGRESS_MS);
         pthread_mutex_unlock(&bench->completion.lock);
         uint64_t done_s = (clock_now_ns() - bench->start_ns) / UINT64_C(1000000000);
         if (done_s != shown_s) {
@@ -440,7 +442,7 @@ static double run_callers(struct bench *bench)
             progress_show(done_s, total_s, readable_plural(total_s, "second", "seconds"));
             shown_s = done_s;
         }
-    } while (!over);
+    } while (!is_finished);
     double seconds = (double)(clock_now_ns() - bench->start_ns) / 1e9;
     completion_destroy(&bench->completion);
     for (size_t i = 0; i < count; i++) {

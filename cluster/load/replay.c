@@ -40,13 +40,13 @@ static bool load(struct replay *replay, const char *path, const struct table_for
 static void warn_of_skipped_returns(const struct replay *replay)
 {
     const struct replay_plan *plan = &replay->plan;
-    if (plan->doubtful_count > 0) {
+    if (plan->suspect_return_count > 0) {
         cli_note(replay->cli,
                  "%zu %s skipped (first: %.64s): the prefix C marks a return, but no quantity is "
                  "negative; to replay it as an order, change its number",
-                 plan->doubtful_count,
-                 readable_plural(plan->doubtful_count, "invoice was", "invoices were"),
-                 id_table_text(&replay->orders.invoices, plan->doubtful));
+                 plan->suspect_return_count,
+                 readable_plural(plan->suspect_return_count, "invoice was", "invoices were"),
+                 id_table_text(&replay->orders.invoices, plan->first_suspect_return));
     }
 }
 
@@ -58,49 +58,51 @@ static void unload(struct replay *replay)
 }
 
 /* Formats the ids as "A, B, C and 17 more". */
-static void name_found(struct buffer *out, const struct replay_found *found)
+static void format_found_ids(struct buffer *out, const struct replay_found *found)
 {
-    for (size_t i = 0; i < found->count && i < REPLAY_NAMED; i++) {
+    for (size_t i = 0; i < found->count && i < REPLAY_MAX_LISTED_IDS; i++) {
         buffer_printf(out, "%s%.64s", i > 0 ? ", " : "", found->names[i]);
     }
-    if (found->count > REPLAY_NAMED) {
-        buffer_printf(out, " and %zu more", found->count - REPLAY_NAMED);
+    if (found->count > REPLAY_MAX_LISTED_IDS) {
+        buffer_printf(out, " and %zu more", found->count - REPLAY_MAX_LISTED_IDS);
     }
     buffer_append(out, "", 1);
 }
 
 /* Returns true if the replay may start. Otherwise reports which existing data prevents it. */
-static bool may_begin(const struct replay *replay, const struct replay_existing *present)
+static bool may_begin(const struct replay *replay, const struct replay_existing *existing)
 {
     struct cli *cli = replay->cli;
     struct buffer names = {0};
-    bool may = true;
-    if (present->orders.count > 0) {
-        name_found(&names, &present->orders);
-        may = cli_fail(cli, EXIT_CODE_REFUSED,
-                       "orders in this file already exist: %s; nothing was changed. A file can be "
-                       "replayed only once per cluster",
-                       (const char *)names.data);
-    } else if (present->stocks.count > 0 && !replay->overwrite) {
-        name_found(&names, &present->stocks);
-        may = cli_fail(cli, EXIT_CODE_REFUSED,
-                       "SKUs in this file already have stock levels: %s; nothing was changed. To "
-                       "set them all to %lld %s, use --overwrite",
-                       (const char *)names.data, (long long)replay->stock,
-                       readable_plural((uint64_t)replay->stock, "unit", "units"));
-    } else if (present->held_sku != NULL) {
-        uint64_t held = (uint64_t)present->held;
-        may = cli_fail(cli, EXIT_CODE_REFUSED,
-                       "%lld %s of %s %s reserved, more than --stock %lld; nothing was changed",
-                       (long long)present->held, readable_plural(held, "unit", "units"),
-                       present->held_sku, readable_plural(held, "is", "are"),
-                       (long long)replay->stock);
+    bool allowed = true;
+    if (existing->orders.count > 0) {
+        format_found_ids(&names, &existing->orders);
+        allowed =
+            cli_fail(cli, EXIT_CODE_REFUSED,
+                     "orders in this file already exist: %s; nothing was changed. A file can be "
+                     "replayed only once per cluster",
+                     (const char *)names.data);
+    } else if (existing->stocks.count > 0 && !replay->overwrite) {
+        format_found_ids(&names, &existing->stocks);
+        allowed =
+            cli_fail(cli, EXIT_CODE_REFUSED,
+                     "SKUs in this file already have stock levels: %s; nothing was changed. To "
+                     "set them all to %lld %s, use --overwrite",
+                     (const char *)names.data, (long long)replay->stock,
+                     readable_plural((uint64_t)replay->stock, "unit", "units"));
+    } else if (existing->held_sku != NULL) {
+        uint64_t held = (uint64_t)existing->held;
+        allowed = cli_fail(cli, EXIT_CODE_REFUSED,
+                           "%lld %s of %s %s reserved, more than --stock %lld; nothing was changed",
+                           (long long)existing->held, readable_plural(held, "unit", "units"),
+                           existing->held_sku, readable_plural(held, "is", "are"),
+                           (long long)replay->stock);
     }
     buffer_free(&names);
-    return may;
+    return allowed;
 }
 
-static void print_plan(const struct replay *replay, const struct replay_existing *present)
+static void print_plan(const struct replay *replay, const struct replay_existing *existing)
 {
     const struct replay_plan *plan = &replay->plan;
     double orders = 0;
@@ -120,8 +122,8 @@ static void print_plan(const struct replay *replay, const struct replay_existing
         {"units_ordered", units[0], 0},
         {"returned_units", units[1], 0},
         {"skus", replay->orders.skus.count, 0},
-        {"existing_skus", (double)present->stocks.count, 0},
-        {"existing_orders", (double)present->orders.count, 0},
+        {"existing_skus", (double)existing->stocks.count, 0},
+        {"existing_orders", (double)existing->orders.count, 0},
     };
     summary_print(replay->cli, statistics, sizeof statistics / sizeof *statistics);
 }
@@ -149,15 +151,15 @@ static void print_outcome(const struct replay *replay, const struct replay_outco
 
 static void run(const struct replay *replay, bool dry_run)
 {
-    struct replay_existing present;
+    struct replay_existing existing;
     warn_of_skipped_returns(replay);
-    if (!cli_connect(replay->cli) || !replay_find_existing(replay, &present)) {
+    if (!cli_connect(replay->cli) || !replay_find_existing(replay, &existing)) {
         return;
     }
     if (dry_run) {
-        print_plan(replay, &present);
+        print_plan(replay, &existing);
     }
-    if (!may_begin(replay, &present) || dry_run || !replay_set_stocks(replay)) {
+    if (!may_begin(replay, &existing) || dry_run || !replay_set_stocks(replay)) {
         return;
     }
     struct replay_outcome *outcome = memory_zalloc(sizeof *outcome);

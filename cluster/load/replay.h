@@ -29,11 +29,12 @@ static inline const char *replay_invoice_id(const struct replay *replay, size_t 
 
 /* ---- stage 1: preparation (replay_prepare.c) ---- */
 
-/* A count of ids that were found, and the first REPLAY_NAMED of them for error messages. */
-#define REPLAY_NAMED 3
+/* A count of ids that were found, and the first REPLAY_MAX_LISTED_IDS of them for error messages.
+ */
+#define REPLAY_MAX_LISTED_IDS 3
 struct replay_found {
     size_t count;
-    const char *names[REPLAY_NAMED];
+    const char *names[REPLAY_MAX_LISTED_IDS];
 };
 
 /* The stock levels and orders in the file that already exist in the cluster. */
@@ -45,7 +46,7 @@ struct replay_existing {
 };
 
 /* Finds the stock levels and orders that already exist. Changes nothing. */
-bool replay_find_existing(const struct replay *replay, struct replay_existing *present);
+bool replay_find_existing(const struct replay *replay, struct replay_existing *existing);
 
 /* Sets the initial stock of every SKU in the file. Without `overwrite`, fails if another client has
  * created one of the stock levels since replay_find_existing. */

@@ -43,21 +43,21 @@ static struct grouping group_by_invoice(const struct orders *orders)
 
 /* The line of a SKU in the current invoice. The entry is valid only if invoice_stamp matches that
  * invoice, so the table never needs clearing. */
-struct sku_place {
+struct sku_slot {
     uint32_t invoice_stamp; /* invoice number + 1 */
     size_t line;
 };
 
 static bool add_row(struct replay_plan *plan, const struct orders *orders,
-                    struct plan_invoice *invoice, struct sku_place *place, uint32_t sku,
+                    struct plan_invoice *invoice, struct sku_slot *slot, uint32_t sku,
                     int64_t quantity, struct error *error)
 {
-    if (place->invoice_stamp != invoice->invoice + 1) {
-        *place = (struct sku_place){invoice->invoice + 1, plan->line_count};
+    if (slot->invoice_stamp != invoice->invoice + 1) {
+        *slot = (struct sku_slot){invoice->invoice + 1, plan->line_count};
         plan->lines[plan->line_count++] = (struct plan_line){.sku = sku};
         invoice->line_count++;
     }
-    struct plan_line *line = &plan->lines[place->line];
+    struct plan_line *line = &plan->lines[slot->line];
     line->quantity += quantity; /* cannot overflow, as both terms are below 2^53 */
     if (line->quantity > LIMIT_QUANTITY) {
         return error_set(error, "invoice %.100s: the total quantity of %.100s exceeds 2^53-1",
@@ -67,7 +67,8 @@ static bool add_row(struct replay_plan *plan, const struct orders *orders,
     return true;
 }
 
-static bool orders_something(const struct orders *orders, const uint32_t *rows, size_t row_count)
+static bool has_positive_quantity(const struct orders *orders, const uint32_t *rows,
+                                  size_t row_count)
 {
     for (size_t i = 0; i < row_count; i++) {
         if (orders->rows[rows[i]].quantity > 0) {
@@ -78,27 +79,29 @@ static bool orders_something(const struct orders *orders, const uint32_t *rows, 
 }
 
 static bool plan_invoice(struct replay_plan *plan, const struct orders *orders, uint32_t number,
-                         const uint32_t *rows, size_t row_count, struct sku_place *places,
+                         const uint32_t *rows, size_t row_count, struct sku_slot *slots,
                          struct error *error)
 {
     char first = *id_table_text(&orders->invoices, number);
     struct plan_invoice invoice = {
         .invoice = number,
-        .is_return = first == 'C' || (first == 'c' && !orders_something(orders, rows, row_count)),
+        .is_return =
+            first == 'C' || (first == 'c' && !has_positive_quantity(orders, rows, row_count)),
         .first_line = plan->line_count,
     };
     for (size_t i = 0; i < row_count; i++) {
         const struct order_row *row = &orders->rows[rows[i]];
         int64_t quantity = invoice.is_return ? -row->quantity : row->quantity;
         if (quantity > 0 &&
-            !add_row(plan, orders, &invoice, &places[row->sku], row->sku, quantity, error)) {
+            !add_row(plan, orders, &invoice, &slots[row->sku], row->sku, quantity, error)) {
             return false;
         }
     }
     if (invoice.line_count == 0) {
         plan->skipped_count++;
-        if (invoice.is_return && orders_something(orders, rows, row_count)) {
-            plan->doubtful = plan->doubtful_count++ == 0 ? number : plan->doubtful;
+        if (invoice.is_return && has_positive_quantity(orders, rows, row_count)) {
+            plan->first_suspect_return =
+                plan->suspect_return_count++ == 0 ? number : plan->first_suspect_return;
         }
         return true;
     }
@@ -117,21 +120,21 @@ bool replay_plan_make(struct replay_plan *plan, const struct orders *orders, str
         .lines = memory_alloc(orders->row_count * sizeof *plan->lines),
     };
     struct grouping grouping = group_by_invoice(orders);
-    struct sku_place *places = memory_zalloc(orders->skus.count * sizeof *places);
-    bool done = true;
+    struct sku_slot *slots = memory_zalloc(orders->skus.count * sizeof *slots);
+    bool ok = true;
     size_t start = 0;
-    for (uint32_t i = 0; done && i < orders->invoices.count; i++) {
-        done = plan_invoice(plan, orders, i, grouping.rows + start, grouping.ends[i] - start,
-                            places, error);
+    for (uint32_t i = 0; ok && i < orders->invoices.count; i++) {
+        ok = plan_invoice(plan, orders, i, grouping.rows + start, grouping.ends[i] - start, slots,
+                          error);
         start = grouping.ends[i];
     }
-    free(places);
+    free(slots);
     free(grouping.rows);
     free(grouping.ends);
-    if (!done) {
+    if (!ok) {
         replay_plan_free(plan);
     }
-    return done;
+    return ok;
 }
 
 void replay_plan_free(struct replay_plan *plan)

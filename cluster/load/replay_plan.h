@@ -37,8 +37,8 @@ struct replay_plan {
     size_t skipped_count;
     /* The number of skipped returns that have positive quantities. These may be orders whose
      * numbers happen to begin with 'C'. */
-    size_t doubtful_count;
-    uint32_t doubtful; /* the first such invoice, as a number in orders->invoices */
+    size_t suspect_return_count;
+    uint32_t first_suspect_return; /* the first such invoice, as a number in orders->invoices */
 };
 
 /* Computes the plan. Fails if an order has more than LIMIT_LINES SKUs or a sum exceeds

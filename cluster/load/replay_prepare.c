@@ -19,7 +19,7 @@
 
 static void found_add(struct replay_found *found, const char *id)
 {
-    if (found->count < REPLAY_NAMED) {
+    if (found->count < REPLAY_MAX_LISTED_IDS) {
         found->names[found->count] = id;
     }
     found->count++;
@@ -27,37 +27,37 @@ static void found_add(struct replay_found *found, const char *id)
 
 /* ---- finding existing stock levels ---- */
 
-static uint32_t stocks_from(const struct replay *replay, uint32_t first)
+static uint32_t batch_size_at(const struct replay *replay, uint32_t first)
 {
     uint32_t left = replay->orders.skus.count - first;
     return left < STOCKS_PER_CALL ? left : STOCKS_PER_CALL;
 }
 
 static void note_stocks(const struct replay *replay, uint32_t first, const hf_stock_list *list,
-                        struct replay_existing *present)
+                        struct replay_existing *existing)
 {
     for (uint32_t i = 0; i < list->count; i++) {
         const char *sku = id_table_text(&replay->orders.skus, first + i);
         if (list->items[i].verdict != HF_OK) {
             continue;
         }
-        found_add(&present->stocks, sku);
-        if (list->items[i].stock.reserved > replay->stock && present->held_sku == NULL) {
-            present->held_sku = sku;
-            present->held = list->items[i].stock.reserved;
+        found_add(&existing->stocks, sku);
+        if (list->items[i].stock.reserved > replay->stock && existing->held_sku == NULL) {
+            existing->held_sku = sku;
+            existing->held = list->items[i].stock.reserved;
         }
     }
 }
 
 /* Finds the existing stock levels. Stores the log index of the last reply in *log_index. */
-static bool look_for_stocks(const struct replay *replay, struct replay_existing *present,
+static bool look_for_stocks(const struct replay *replay, struct replay_existing *existing,
                             uint64_t *log_index)
 {
     uint32_t total = replay->orders.skus.count;
     hf_stock_key *keys = memory_zalloc(STOCKS_PER_CALL * sizeof *keys);
     hf_verdict verdict = HF_OK;
     for (uint32_t first = 0; verdict == HF_OK && first < total; first += STOCKS_PER_CALL) {
-        uint32_t count = stocks_from(replay, first);
+        uint32_t count = batch_size_at(replay, first);
         for (uint32_t i = 0; i < count; i++) {
             keys[i].sku = id_table_text(&replay->orders.skus, first + i);
         }
@@ -67,7 +67,7 @@ static bool look_for_stocks(const struct replay *replay, struct replay_existing 
         verdict =
             CLI_CALL(replay->cli, hf_get_stocks(replay->cli->client, keys, count, NULL, &list));
         if (verdict == HF_OK) {
-            note_stocks(replay, first, list, present);
+            note_stocks(replay, first, list, existing);
             *log_index = list->log_index;
         } else {
             progress_clear();
@@ -122,17 +122,17 @@ static bool look_for_orders(const struct replay *replay, uint64_t log_index,
     return answered;
 }
 
-bool replay_find_existing(const struct replay *replay, struct replay_existing *present)
+bool replay_find_existing(const struct replay *replay, struct replay_existing *existing)
 {
     uint64_t log_index = 0;
-    *present = (struct replay_existing){0};
-    return look_for_stocks(replay, present, &log_index) &&
-           look_for_orders(replay, log_index, &present->orders);
+    *existing = (struct replay_existing){0};
+    return look_for_stocks(replay, existing, &log_index) &&
+           look_for_orders(replay, log_index, &existing->orders);
 }
 
 /* ---- setting the stock ---- */
 
-static void fail_to_set(struct cli *cli, const char *sku, const hf_result *result)
+static void report_set_failure(struct cli *cli, const char *sku, const hf_result *result)
 {
     if (result->verdict < 0) {
         cli_fail_call(cli, result->verdict, result->message, result);
@@ -145,9 +145,9 @@ static void fail_to_set(struct cli *cli, const char *sku, const hf_result *resul
     }
 }
 
-static bool set_stocks_call(const struct replay *replay, uint32_t first)
+static bool set_stock_batch(const struct replay *replay, uint32_t first)
 {
-    uint32_t count = stocks_from(replay, first);
+    uint32_t count = batch_size_at(replay, first);
     hf_command *commands = memory_zalloc(count * sizeof *commands);
     for (uint32_t i = 0; i < count; i++) {
         commands[i].kind = HF_SET_STOCK;
@@ -160,7 +160,7 @@ static bool set_stocks_call(const struct replay *replay, uint32_t first)
     for (uint32_t i = 0; verdict != HF_OK && i < results->count; i++) {
         if (results->items[i].verdict == verdict) {
             progress_clear();
-            fail_to_set(replay->cli, commands[i].sku, &results->items[i]);
+            report_set_failure(replay->cli, commands[i].sku, &results->items[i]);
             break;
         }
     }
@@ -174,7 +174,7 @@ bool replay_set_stocks(const struct replay *replay)
     uint32_t total = replay->orders.skus.count;
     for (uint32_t first = 0; first < total; first += STOCKS_PER_CALL) {
         progress_show(first, total, readable_plural(total, "stock level set", "stock levels set"));
-        if (!set_stocks_call(replay, first)) {
+        if (!set_stock_batch(replay, first)) {
             return false;
         }
     }

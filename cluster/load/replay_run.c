@@ -40,7 +40,7 @@ struct run {
 enum worker_phase { PHASE_RESERVE, PHASE_DEDUCT, PHASE_DONE };
 
 /* Identifies a command in flight by its invoice in the plan and, for a return, its line. */
-struct sent {
+struct origin {
     size_t invoice;
     size_t line;
 };
@@ -56,7 +56,7 @@ struct worker {
     bool *granted;        /* whether each order was reserved, indexed by invoice - first */
 
     hf_command *commands;
-    struct sent *sent;
+    struct origin *origin;
     size_t command_count;
     size_t command_capacity;
     struct batch_size size;
@@ -75,7 +75,7 @@ static int64_t add_units(int64_t sum, int64_t units)
 
 /* Adds a command to the worker's next call. Returns false if the call is full. An empty call
  * accepts any command. */
-static bool call_add(struct worker *worker, const hf_command *command, struct sent sent)
+static bool call_add(struct worker *worker, const hf_command *command, struct origin origin)
 {
     /* Without --batch, each command is sent in its own call. */
     size_t max_commands = worker->replay->batch == 1 ? 1 : LIMIT_BATCH_COMMANDS;
@@ -86,11 +86,11 @@ static bool call_add(struct worker *worker, const hf_command *command, struct se
         worker->command_capacity = worker->command_capacity == 0 ? 1 : worker->command_capacity * 2;
         worker->commands =
             memory_realloc(worker->commands, worker->command_capacity * sizeof *worker->commands);
-        worker->sent =
-            memory_realloc(worker->sent, worker->command_capacity * sizeof *worker->sent);
+        worker->origin =
+            memory_realloc(worker->origin, worker->command_capacity * sizeof *worker->origin);
     }
     worker->commands[worker->command_count] = *command;
-    worker->sent[worker->command_count] = sent;
+    worker->origin[worker->command_count] = origin;
     worker->command_count++;
     return true;
 }
@@ -105,7 +105,7 @@ static bool call_add_reserve(struct worker *worker)
         .lines = replay->lines + invoice->first_line,
         .line_count = invoice->line_count,
     };
-    return call_add(worker, &command, (struct sent){worker->invoice, 0});
+    return call_add(worker, &command, (struct origin){worker->invoice, 0});
 }
 
 /* Adds as many lines of the current return as fit. Returns true if all of them have been added. */
@@ -121,7 +121,7 @@ static bool call_add_return(struct worker *worker)
             .quantity = replay->lines[line].quantity,
             .reason = "RETURN",
         };
-        if (!call_add(worker, &command, (struct sent){worker->invoice, line})) {
+        if (!call_add(worker, &command, (struct origin){worker->invoice, line})) {
             return false;
         }
     }
@@ -147,7 +147,7 @@ static void fill_deducts(struct worker *worker)
             .order_id = replay_invoice_id(worker->replay, worker->invoice),
         };
         if (worker->granted[worker->invoice - worker->first] &&
-            !call_add(worker, &command, (struct sent){worker->invoice, 0})) {
+            !call_add(worker, &command, (struct origin){worker->invoice, 0})) {
             return;
         }
     }
@@ -195,10 +195,10 @@ static bool next_call(struct worker *worker)
     }
 }
 
-static void keep_failure(struct run *run, enum exit_code code, const char *format, ...)
+static void record_failure(struct run *run, enum exit_code code, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-static void keep_failure(struct run *run, enum exit_code code, const char *format, ...)
+static void record_failure(struct run *run, enum exit_code code, const char *format, ...)
 {
     if (run->failed) {
         return; /* later failures are usually consequences of the first */
@@ -211,7 +211,7 @@ static void keep_failure(struct run *run, enum exit_code code, const char *forma
     run->failure_code = code;
 }
 
-static void worker_done(void *user, hf_results *results);
+static void on_call_done(void *user, hf_results *results);
 
 /* Sends the worker's next call, or marks the worker as finished. The lock must not be held. */
 static void worker_advance(struct worker *worker)
@@ -228,11 +228,11 @@ static void worker_advance(struct worker *worker)
     }
     worker->sent_at_ns = clock_now_ns();
     int rc = hf_submit(run->replay->cli->client, worker->commands, worker->command_count, NULL,
-                       worker_done, worker);
+                       on_call_done, worker);
     if (rc < 0) {
         pthread_mutex_lock(&run->completion.lock);
-        keep_failure(run, exit_code_of((hf_verdict)rc), "invoice %s: %s",
-                     replay_invoice_id(run->replay, worker->sent[0].invoice), hf_last_error());
+        record_failure(run, exit_code_of((hf_verdict)rc), "invoice %s: %s",
+                       replay_invoice_id(run->replay, worker->origin[0].invoice), hf_last_error());
         completion_leave(&run->completion);
         pthread_mutex_unlock(&run->completion.lock);
     }
@@ -240,12 +240,12 @@ static void worker_advance(struct worker *worker)
 
 /* ---- handling results ---- */
 
-static void keep_unanswered(struct run *run, const char *id, const hf_result *result)
+static void record_failed_call(struct run *run, const char *id, const hf_result *result)
 {
     const char *request_id = result->request_id;
-    keep_failure(run, exit_code_of(result->verdict), "invoice %.100s: %s%s%.255s", id,
-                 result->message, request_id != NULL ? "; request id " : "",
-                 request_id != NULL ? request_id : "");
+    record_failure(run, exit_code_of(result->verdict), "invoice %.100s: %s%s%.255s", id,
+                   result->message, request_id != NULL ? "; request id " : "",
+                   request_id != NULL ? request_id : "");
 }
 
 static bool exists_already(const hf_result *result)
@@ -271,7 +271,7 @@ static void on_reserved(struct worker *worker, size_t invoice, const hf_result *
     struct run *run = worker->run;
     const char *id = replay_invoice_id(run->replay, invoice);
     if (exists_already(result)) {
-        keep_failure(
+        record_failure(
             run, EXIT_CODE_REFUSED,
             "order %.100s already exists (%s): another client created it during this replay", id,
             hf_verdict_name(result->verdict));
@@ -283,8 +283,8 @@ static void on_reserved(struct worker *worker, size_t invoice, const hf_result *
     } else if (result->verdict == HF_INSUFFICIENT_STOCK) {
         run->outcome->refused++;
     } else {
-        keep_failure(run, EXIT_CODE_REFUSED, "order %.100s: Reserve was refused: %s: %s", id,
-                     hf_verdict_name(result->verdict), result->message);
+        record_failure(run, EXIT_CODE_REFUSED, "order %.100s: Reserve was refused: %s: %s", id,
+                       hf_verdict_name(result->verdict), result->message);
         return;
     }
     run->outcome->reserve_lines += run->replay->plan.invoices[invoice].line_count;
@@ -294,9 +294,9 @@ static void on_deducted(struct run *run, size_t invoice, const hf_result *result
 {
     const struct plan_invoice *order = &run->replay->plan.invoices[invoice];
     if (result->verdict != HF_OK) {
-        keep_failure(run, EXIT_CODE_REFUSED, "order %.100s: Deduct was refused: %s: %s",
-                     replay_invoice_id(run->replay, invoice), hf_verdict_name(result->verdict),
-                     result->message);
+        record_failure(run, EXIT_CODE_REFUSED, "order %.100s: Deduct was refused: %s: %s",
+                       replay_invoice_id(run->replay, invoice), hf_verdict_name(result->verdict),
+                       result->message);
         return;
     }
     for (size_t i = 0; i < order->line_count; i++) {
@@ -305,14 +305,14 @@ static void on_deducted(struct run *run, size_t invoice, const hf_result *result
     }
 }
 
-static void on_returned(struct run *run, struct sent sent, const hf_result *result)
+static void on_returned(struct run *run, struct origin origin, const hf_result *result)
 {
-    const hf_line *line = &run->replay->lines[sent.line];
+    const hf_line *line = &run->replay->lines[origin.line];
     if (result->verdict != HF_OK) {
-        keep_failure(run, EXIT_CODE_REFUSED,
-                     "return %.100s: AdjustStock of %.100s was refused: %s: %s",
-                     replay_invoice_id(run->replay, sent.invoice), line->sku,
-                     hf_verdict_name(result->verdict), result->message);
+        record_failure(run, EXIT_CODE_REFUSED,
+                       "return %.100s: AdjustStock of %.100s was refused: %s: %s",
+                       replay_invoice_id(run->replay, origin.invoice), line->sku,
+                       hf_verdict_name(result->verdict), result->message);
         return;
     }
     run->outcome->returned_units = add_units(run->outcome->returned_units, line->quantity);
@@ -321,25 +321,25 @@ static void on_returned(struct run *run, struct sent sent, const hf_result *resu
 static void on_result(struct worker *worker, size_t position, const hf_result *result)
 {
     struct run *run = worker->run;
-    struct sent sent = worker->sent[position];
+    struct origin origin = worker->origin[position];
     if (result->verdict < 0) {
-        keep_unanswered(run, replay_invoice_id(run->replay, sent.invoice), result);
+        record_failed_call(run, replay_invoice_id(run->replay, origin.invoice), result);
         return;
     }
     switch (worker->commands[position].kind) {
     case HF_RESERVE:
-        on_reserved(worker, sent.invoice, result);
+        on_reserved(worker, origin.invoice, result);
         return;
     case HF_DEDUCT:
-        on_deducted(run, sent.invoice, result);
+        on_deducted(run, origin.invoice, result);
         return;
     default:
-        on_returned(run, sent, result);
+        on_returned(run, origin, result);
     }
 }
 
 /* Handles the results of a call. Runs on the client library's thread. */
-static void worker_done(void *user, hf_results *results)
+static void on_call_done(void *user, hf_results *results)
 {
     struct worker *worker = user;
     struct run *run = worker->run;
@@ -373,22 +373,22 @@ static void free_workers(struct worker *workers, size_t count)
     for (size_t i = 0; i < count; i++) {
         free(workers[i].granted);
         free(workers[i].commands);
-        free(workers[i].sent);
+        free(workers[i].origin);
     }
     free(workers);
 }
 
 static void wait_for_workers(struct run *run)
 {
-    bool over;
+    bool is_finished;
     do {
         pthread_mutex_lock(&run->completion.lock);
-        over = completion_wait_ms(&run->completion, PROGRESS_MS);
+        is_finished = completion_wait_ms(&run->completion, PROGRESS_MS);
         size_t taken = run->next_invoice;
         pthread_mutex_unlock(&run->completion.lock);
         size_t total = run->replay->plan.invoice_count;
         progress_show(taken, total, readable_plural(total, "invoice", "invoices"));
-    } while (!over);
+    } while (!is_finished);
     progress_clear();
 }
 

@@ -12,7 +12,7 @@
 #include <time.h>
 
 /* Copies a formatted number, and inserts thousands separators into its integer part. */
-static const char *group(const char *digits, char out[READABLE_BYTES])
+static const char *group_thousands(const char *digits, char out[READABLE_BYTES])
 {
     size_t whole = strcspn(digits, ".");
     size_t first = digits[0] == '-';
@@ -31,7 +31,7 @@ const char *readable_number(int64_t number, char out[READABLE_BYTES])
 {
     char digits[24];
     snprintf(digits, sizeof digits, "%" PRId64, number);
-    return group(digits, out);
+    return group_thousands(digits, out);
 }
 
 const char *readable_plural(uint64_t number, const char *one, const char *many)
@@ -43,7 +43,7 @@ const char *readable_decimal(double number, int digits, char out[READABLE_BYTES]
 {
     char text[READABLE_BYTES];
     snprintf(text, sizeof text, "%.*f", digits, number);
-    return group(text, out);
+    return group_thousands(text, out);
 }
 
 const char *readable_size(uint64_t bytes, char out[READABLE_BYTES])
@@ -60,7 +60,7 @@ const char *readable_size(uint64_t bytes, char out[READABLE_BYTES])
 }
 
 /* Formats a local time. If the time is out of range, formats the raw number and returns false. */
-static bool write_local(int64_t time_ms, struct tm *local, char out[READABLE_BYTES])
+static bool format_local(int64_t time_ms, struct tm *local, char out[READABLE_BYTES])
 {
     time_t when = (time_t)(time_ms / 1000 - (time_ms % 1000 < 0));
     if (localtime_r(&when, local) == NULL ||
@@ -74,14 +74,14 @@ static bool write_local(int64_t time_ms, struct tm *local, char out[READABLE_BYT
 const char *readable_local_time(int64_t time_ms, char out[READABLE_BYTES])
 {
     struct tm local;
-    write_local(time_ms, &local, out);
+    format_local(time_ms, &local, out);
     return out;
 }
 
 const char *readable_time(int64_t time_ms, char out[READABLE_BYTES])
 {
     struct tm local;
-    if (write_local(time_ms, &local, out)) {
+    if (format_local(time_ms, &local, out)) {
         size_t len = strlen(out);
         long minutes = labs(local.tm_gmtoff) / 60;
         snprintf(out + len, READABLE_BYTES - len, " %c%02d:%02d", local.tm_gmtoff < 0 ? '-' : '+',

@@ -107,20 +107,20 @@ struct heading {
     const char *title;
 };
 
-static bool take_mark(struct heading *heading, char mark)
+static bool take_flag(struct heading *heading, char flag)
 {
-    bool is_there = *heading->title == mark;
-    heading->title += is_there;
-    return is_there;
+    bool is_present = *heading->title == flag;
+    heading->title += is_present;
+    return is_present;
 }
 
 static struct heading heading_of(const struct table *table, size_t column)
 {
     struct heading heading = {.title = table->headings[column]};
-    heading.only_wide = take_mark(&heading, '+');
-    heading.only_filled = take_mark(&heading, '?');
-    heading.right = take_mark(&heading, '>');
-    heading.wraps = take_mark(&heading, '~');
+    heading.only_wide = take_flag(&heading, '+');
+    heading.only_filled = take_flag(&heading, '?');
+    heading.right = take_flag(&heading, '>');
+    heading.wraps = take_flag(&heading, '~');
     return heading;
 }
 
@@ -134,8 +134,8 @@ static size_t line_width_of(FILE *out)
     if (ioctl(fileno(out), TIOCGWINSZ, &size) == 0 && size.ws_col > 0) {
         return size.ws_col;
     }
-    unsigned long asked = columns != NULL ? strtoul(columns, NULL, 10) : 0;
-    return asked > 0 ? asked : SIZE_MAX;
+    unsigned long env_width = columns != NULL ? strtoul(columns, NULL, 10) : 0;
+    return env_width > 0 ? env_width : SIZE_MAX;
 }
 
 void table_begin(struct table *table, FILE *out, const char *const *headings)
@@ -164,7 +164,7 @@ void table_text(struct table *table, const char *text)
     if (width > 0 && !table->is_shown[column] &&
         (is_wide || !heading_of(table, column).only_wide)) {
         table->is_shown[column] = true;
-        table->headed = false; /* repeat the heading, to include the new column */
+        table->heading_written = false; /* repeat the heading, to include the new column */
     }
 }
 
@@ -280,13 +280,13 @@ static void write_heading(struct table *table)
         write_cell(table, column, heading_of(table, column).title);
     }
     table->bold = false;
-    table->headed = true;
+    table->heading_written = true;
 }
 
 void table_flush(struct table *table)
 {
     assert(table->cell_count % table->column_count == 0);
-    if (!table->headed) {
+    if (!table->heading_written) {
         write_heading(table);
     }
     const char *text = (const char *)table->cells.data;

@@ -37,10 +37,10 @@ struct table {
     bool is_shown[TABLE_COLUMNS];
     struct buffer cells; /* the buffered cells, each NUL-terminated */
     size_t cell_count;
-    bool headed;       /* true once the heading has been written */
-    bool bold;         /* true while the heading is being written to a terminal */
-    size_t blanks;     /* pending spaces, deferred so that no line has trailing spaces */
-    size_t line_width; /* the line width in columns; SIZE_MAX for no limit */
+    bool heading_written; /* true once the heading has been written */
+    bool bold;            /* true while the heading is being written to a terminal */
+    size_t blanks;        /* pending spaces, deferred so that no line has trailing spaces */
+    size_t line_width;    /* the line width in columns; SIZE_MAX for no limit */
 };
 
 /* Makes all later tables show every column and never wrap a row. */

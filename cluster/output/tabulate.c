@@ -110,17 +110,17 @@ static void append_stock_notes(struct buffer *out, const hf_v1_stock *stock)
 
 void tabulate_stock(struct table *table, const hf_v1_stock *stock)
 {
-    struct buffer special = {0};
-    append_stock_notes(&special, stock);
-    buffer_append(&special, "", 1);
+    struct buffer notes = {0};
+    append_stock_notes(&notes, stock);
+    buffer_append(&notes, "", 1);
     table_text(table, stock->sku);
     table_uint(table, stock->warehouse);
     table_int(table, stock->on_hand);
     table_int(table, stock->reserved);
     table_int(table, stock->available);
     table_uint(table, stock->version);
-    table_text(table, special.len > 2 ? (const char *)special.data + 2 : "");
-    buffer_free(&special);
+    table_text(table, notes.len > 2 ? (const char *)notes.data + 2 : "");
+    buffer_free(&notes);
 }
 
 const char *const failed_line_headings[] = {"SKU",        ">WAREHOUSE", ">REQUESTED",
@@ -242,13 +242,13 @@ void tabulate_history_details(struct table *table, const hf_v1_history_row *row)
 {
     char number[READABLE_BYTES];
     char note[NOTE_BYTES];
-    char waits[READABLE_BYTES + 16] = "";
+    char hold_note[READABLE_BYTES + 16] = "";
     int64_t change = row->backordered_change;
     if (change != 0 && change != -row->reserved_change) { /* skip a backorder that became a hold */
-        snprintf(waits, sizeof waits, "backordered %s", readable_number(change, number));
+        snprintf(hold_note, sizeof hold_note, "backordered %s", readable_number(change, number));
     }
     if (row->op == HF_OP_CONFIRM) {
-        snprintf(waits, sizeof waits, "%s confirmed",
+        snprintf(hold_note, sizeof hold_note, "%s confirmed",
                  readable_number(row->confirmed_after - row->confirmed_before, number));
     }
     struct buffer edits = {0};
@@ -258,7 +258,7 @@ void tabulate_history_details(struct table *table, const hf_v1_history_row *row)
         buffer_printf(&approved, "approved by %s", row->approved_by);
     }
     buffer_append(&approved, "", 1);
-    table_texts(table, (const char *[]){row->order_id, waits, format_row_note(row, note),
+    table_texts(table, (const char *[]){row->order_id, hold_note, format_row_note(row, note),
                                         (const char *)edits.data, (const char *)approved.data,
                                         row->reason, row->remark, NULL});
     buffer_free(&approved);
@@ -287,7 +287,7 @@ const char *const kind_sum_headings[] = {"SKU",   "?>WH",  "OP",    ">CHANGES", 
 
 /* Returns true for operations that can either add or remove units. All others have a fixed
  * direction. */
-static bool goes_both_ways(hf_history_op op)
+static bool is_bidirectional(hf_history_op op)
 {
     return op == HF_OP_SET || op == HF_OP_ADJUST || op == HF_OP_COUNT;
 }
@@ -298,13 +298,13 @@ static void tabulate_moved(struct table *table, int64_t units, int64_t change)
 {
     struct buffer text = {0};
     char number[READABLE_BYTES];
-    int64_t more = (int64_t)(((uint64_t)units + (uint64_t)change) / 2);
-    int64_t less = (int64_t)(((uint64_t)units - (uint64_t)change) / 2);
-    if (more != 0) {
-        buffer_printf(&text, "+%s%s", readable_number(more, number), less != 0 ? " " : "");
+    int64_t added = (int64_t)(((uint64_t)units + (uint64_t)change) / 2);
+    int64_t removed = (int64_t)(((uint64_t)units - (uint64_t)change) / 2);
+    if (added != 0) {
+        buffer_printf(&text, "+%s%s", readable_number(added, number), removed != 0 ? " " : "");
     }
-    if (less != 0) {
-        buffer_printf(&text, "%s", readable_number(-less, number));
+    if (removed != 0) {
+        buffer_printf(&text, "%s", readable_number(-removed, number));
     }
     buffer_append(&text, "", 1);
     table_text(table, (const char *)text.data);
@@ -332,7 +332,7 @@ void tabulate_kind_sum(struct table *table, const hf_v1_stock_movements *stock,
         table_text(table, "");
         table_text(table, units);
     } else {
-        if (goes_both_ways(kind->op)) {
+        if (is_bidirectional(kind->op)) {
             tabulate_moved(table, kind->units, kind->on_hand_change);
         } else {
             table_change(table, kind->on_hand_change);

@@ -27,11 +27,11 @@
 #include "playground_program.h"
 #include "playground_tls.h"
 
-#define DEFAULT_PORT     7070
-#define GATEWAY_BELOW    10 /* the gateway's default port is this far below --port: 7060 */
-#define START_TIMEOUT_MS 30000
-#define PROBE_TIMEOUT_MS 500
-#define PROBE_PAUSE_MS   50
+#define DEFAULT_PORT        7070
+#define GATEWAY_PORT_OFFSET 10 /* the gateway's default port is this far below --port: 7060 */
+#define START_TIMEOUT_MS    30000
+#define PROBE_TIMEOUT_MS    500
+#define PROBE_PAUSE_MS      50
 /* The nodes' election timeout. It is longer than a node's default, because a development machine
  * can stall, for example during a build. With the default, a stall would cause a needless election,
  * during which requests fail. */
@@ -46,7 +46,7 @@ struct playground {
     struct playground_processes processes;
     struct buffer endpoints; /* NUL-terminated */
     bool has_tls;
-    char authority[PATH_MAX]; /* with --tls, the path of the CA certificate */
+    char ca_certificate_path[PATH_MAX]; /* with --tls, the path of the CA certificate */
     bool has_access;
     struct playground_access admin; /* with --access */
     bool is_detached;
@@ -78,20 +78,20 @@ static bool start_nodes(struct playground *playground, const char *program, stru
         buffer_printf(&options, "%s%d=%s", i > 0 ? "," : " --initial-cluster ", i + 1,
                       nodes[i].peer_address);
     }
-    bool done =
-        !playground->has_tls ||
-        playground_tls_prepare(playground->directory.path, playground->authority, &options, error);
+    bool ok = !playground->has_tls ||
+              playground_tls_prepare(playground->directory.path, playground->ca_certificate_path,
+                                     &options, error);
     if (playground->has_access) {
         playground_access_append_node(&playground->admin, &options);
     }
-    for (int i = 0; done && i < count; i++) {
+    for (int i = 0; ok && i < count; i++) {
         nodes[i].process.election_timeout_ms = ELECTION_TIMEOUT_MS;
         nodes[i].process.memory_bytes = machine_default_memory((unsigned)count);
-        done = playground_node_prepare(&nodes[i], program, buffer_bytes(&options), error) &&
-               playground_process_start(&nodes[i].process, error);
+        ok = playground_node_prepare(&nodes[i], program, buffer_bytes(&options), error) &&
+             playground_process_start(&nodes[i].process, error);
     }
     buffer_free(&options);
-    return done;
+    return ok;
 }
 
 /* If a process has exited, reports the exit and the last lines of the process's log, and returns
@@ -112,7 +112,7 @@ static bool some_process_died(struct playground *playground)
     return dead != NULL;
 }
 
-static void show_answers(int answers, int nodes)
+static void show_startup_progress(int answers, int nodes)
 {
     progress_line("%d of %d %s up%s", answers, nodes,
                   readable_plural((uint64_t)nodes, "node", "nodes"),
@@ -144,7 +144,7 @@ static bool cluster_is_ready(struct playground *playground)
         cli_note(playground->cli, "access is denied (%s); retrying", probe->problem.text);
         playground->has_noted_denial = true;
     } else if (!probe->is_denied) {
-        show_answers(probe->answers, playground->layout.nodes);
+        show_startup_progress(probe->answers, playground->layout.nodes);
     }
     return ready;
 }
@@ -176,8 +176,9 @@ static bool gateway_is_ready(struct playground *playground)
 
 /* Polls until `is_ready` returns true. Returns false if a process dies, the check fails
  * permanently, a stop signal arrives or the timeout expires. Calls `fail` only for a timeout. */
-static bool await(struct playground *playground, bool (*is_ready)(struct playground *playground),
-                  void (*fail)(struct playground *playground))
+static bool wait_until_ready(struct playground *playground,
+                             bool (*is_ready)(struct playground *playground),
+                             void (*fail)(struct playground *playground))
 {
     struct cli *cli = playground->cli;
     uint64_t until_ns = clock_now_ns() + (uint64_t)cli->timeout_ms * UINT64_C(1000000);
@@ -207,7 +208,7 @@ static bool await_cluster(struct playground *playground)
 {
     bool ready = playground_probe_open(&playground->probe, playground->cli, playground->nodes,
                                        playground->layout.nodes) &&
-                 await(playground, cluster_is_ready, fail_cluster);
+                 wait_until_ready(playground, cluster_is_ready, fail_cluster);
     playground_probe_close(&playground->probe);
     return ready;
 }
@@ -223,17 +224,16 @@ static bool start_gateway(struct playground *playground, const char *program)
     if (playground->has_access) {
         playground_access_append_gateway(&playground->admin, &options);
     }
-    bool done =
-        (!playground->has_tls ||
-         playground_tls_append_gateway(playground->directory.path, &options, &error)) &&
-        playground_gateway_prepare(gateway, program, (const char *)playground->endpoints.data,
-                                   buffer_bytes(&options), &error) &&
-        playground_process_start(&gateway->process, &error);
+    bool ok = (!playground->has_tls ||
+               playground_tls_append_gateway(playground->directory.path, &options, &error)) &&
+              playground_gateway_prepare(gateway, program, (const char *)playground->endpoints.data,
+                                         buffer_bytes(&options), &error) &&
+              playground_process_start(&gateway->process, &error);
     buffer_free(&options);
-    if (!done) {
+    if (!ok) {
         return cli_fail(playground->cli, EXIT_CODE_USAGE, "%s", error.text);
     }
-    return await(playground, gateway_is_ready, fail_gateway);
+    return wait_until_ready(playground, gateway_is_ready, fail_gateway);
 }
 
 /* ---- running ---- */
@@ -258,7 +258,7 @@ static void suggest_commands(const struct playground *playground)
     struct buffer options = {0};
     buffer_printf(&options, "--endpoints %s", (const char *)playground->endpoints.data);
     if (playground->has_tls) {
-        append_path_option(&options, "tls-ca", playground->authority);
+        append_path_option(&options, "tls-ca", playground->ca_certificate_path);
     }
     if (playground->has_access) {
         append_path_option(&options, "token-file", playground->admin.token_file);
@@ -308,7 +308,7 @@ static void run_until_stopped(struct playground *playground)
     }
 }
 
-static void name_processes(struct playground *playground)
+static void init_processes(struct playground *playground)
 {
     struct playground_processes *processes = &playground->processes;
     const struct playground_layout *layout = &playground->layout;
@@ -336,11 +336,12 @@ static void run_processes(struct playground *playground, const struct programs *
 {
     struct error error;
     playground_block_signals(&playground->processes);
-    name_processes(playground);
+    init_processes(playground);
     playground_endpoints(playground->nodes, playground->layout.nodes, &playground->endpoints);
     buffer_append(&playground->endpoints, "", 1);
     /* Use the playground's own TLS settings, and ignore any from the environment. */
-    playground->cli->tls = (hf_tls){.ca_file = playground->has_tls ? playground->authority : NULL};
+    playground->cli->tls =
+        (hf_tls){.ca_file = playground->has_tls ? playground->ca_certificate_path : NULL};
     if (playground->has_access) {
         playground->cli->token_file = playground->admin.token_file;
         playground->cli->token_given = true;
@@ -361,12 +362,12 @@ static void run_processes(struct playground *playground, const struct programs *
 }
 
 /* Fills in defaults for the values that neither the command line nor the directory has set. */
-static void fill_layout(struct playground_layout *layout)
+static void apply_layout_defaults(struct playground_layout *layout)
 {
     layout->nodes = layout->nodes != 0 ? layout->nodes : 3;
     layout->port = layout->port != 0 ? layout->port : DEFAULT_PORT;
     layout->gateway_port =
-        layout->gateway_port != 0 ? layout->gateway_port : layout->port - GATEWAY_BELOW;
+        layout->gateway_port != 0 ? layout->gateway_port : layout->port - GATEWAY_PORT_OFFSET;
 }
 
 static bool find_programs(const struct playground_layout *layout,
@@ -382,18 +383,18 @@ static bool find_programs(const struct playground_layout *layout,
 static void run(struct playground *playground, const char *given_directory,
                 const struct programs_given *given)
 {
-    struct playground_layout asked = playground->layout;
+    struct playground_layout requested = playground->layout;
     struct programs programs;
     struct error error;
-    fill_layout(&asked);
-    if (!playground_ports_exist(&asked, &error) ||
-        !find_programs(&asked, given, &programs, &error) ||
+    apply_layout_defaults(&requested);
+    if (!playground_ports_in_range(&requested, &error) ||
+        !find_programs(&requested, given, &programs, &error) ||
         !playground_directory_open(&playground->directory, given_directory, &playground->layout,
                                    &error)) {
         cli_fail(playground->cli, EXIT_CODE_USAGE, "%s", error.text);
         return;
     }
-    fill_layout(&playground->layout);
+    apply_layout_defaults(&playground->layout);
     if (playground_ports_are_free(&playground->layout, &error) &&
         playground_directory_save_layout(&playground->directory, &playground->layout, &error)) {
         run_processes(playground, &programs);

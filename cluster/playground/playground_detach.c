@@ -35,25 +35,25 @@ static void await_child(struct cli *cli, pid_t child, int channel)
 
 bool playground_detach_fork(struct playground_detach *detach, struct cli *cli)
 {
-    int ends[2];
+    int sockets[2];
     pid_t parent = getpid();
-    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) != 0) {
         return cli_fail(cli, EXIT_CODE_USAGE, "cannot detach: %s", strerror(errno));
     }
     pid_t child = fork();
     if (child == 0) {
-        close(ends[0]);
-        detach->parent = ends[1];
+        close(sockets[0]);
+        detach->parent = sockets[1];
         return prctl(PR_SET_PDEATHSIG, SIGTERM) == 0 && getppid() == parent;
     }
     if (child < 0) {
         cli_fail(cli, EXIT_CODE_USAGE, "cannot detach: %s", strerror(errno));
     }
-    close(ends[1]);
+    close(sockets[1]);
     if (child > 0) {
-        await_child(cli, child, ends[0]);
+        await_child(cli, child, sockets[0]);
     }
-    close(ends[0]);
+    close(sockets[0]);
     return false;
 }
 
@@ -77,10 +77,10 @@ void playground_detach_finish(struct playground_detach *detach)
 {
     /* Close the inherited streams, because a script that captures the output waits until every copy
      * of its pipes is closed. */
-    int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
-    if (nothing >= 0) {
-        dup2(nothing, STDIN_FILENO);
-        close(nothing);
+    int null_fd = open("/dev/null", O_RDONLY | O_CLOEXEC);
+    if (null_fd >= 0) {
+        dup2(null_fd, STDIN_FILENO);
+        close(null_fd);
     }
     dup2(detach->log, STDOUT_FILENO);
     dup2(detach->log, STDERR_FILENO);

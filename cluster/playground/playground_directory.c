@@ -20,14 +20,14 @@
 static bool make_temporary(struct playground_directory *directory, struct error *error)
 {
     const char *parent = getenv("TMPDIR");
-    char made[PATH_MAX];
-    int len = snprintf(made, sizeof made, "%s/holdfast-playground-XXXXXX",
+    char temp_path[PATH_MAX];
+    int len = snprintf(temp_path, sizeof temp_path, "%s/holdfast-playground-XXXXXX",
                        parent != NULL && *parent != '\0' ? parent : "/tmp");
-    if (len >= (int)sizeof made || mkdtemp(made) == NULL ||
-        realpath(made, directory->path) == NULL) {
+    if (len >= (int)sizeof temp_path || mkdtemp(temp_path) == NULL ||
+        realpath(temp_path, directory->path) == NULL) {
         return error_set(
             error, "cannot create the temporary directory %s: %s; choose a directory with --dir",
-            made, strerror(errno));
+            temp_path, strerror(errno));
     }
     directory->is_new = true;
     directory->is_temporary = true;
@@ -45,24 +45,24 @@ static bool read_layout(const struct playground_directory *directory, const char
                         struct playground_layout *layout, struct error *error)
 {
     char line[64];
-    struct playground_layout kept = {0};
-    bool read =
+    struct playground_layout recorded = {0};
+    bool is_valid =
         fgets(line, sizeof line, file) != NULL &&
-        sscanf(line, LAYOUT_FORMAT, &kept.nodes, &kept.port) == 2 /* NOLINT(cert-err34-c) */ &&
-        (kept.nodes == 1 || kept.nodes == 3) && kept.port > 0 &&
-        kept.port + 2 * kept.nodes - 1 <= UINT16_MAX;
-    if (!read) {
+        sscanf(line, LAYOUT_FORMAT, &recorded.nodes, &recorded.port) == 2 /* NOLINT(cert-err34-c) */
+        && (recorded.nodes == 1 || recorded.nodes == 3) && recorded.port > 0 &&
+        recorded.port + 2 * recorded.nodes - 1 <= UINT16_MAX;
+    if (!is_valid) {
         return error_set(error, "%s is not a valid playground file", path);
     }
-    if ((layout->nodes != 0 && layout->nodes != kept.nodes) ||
-        (layout->port != 0 && layout->port != kept.port)) {
+    if ((layout->nodes != 0 && layout->nodes != recorded.nodes) ||
+        (layout->port != 0 && layout->port != recorded.port)) {
         return error_set(error,
                          "%s contains a cluster created with --nodes %d --port %d; use those "
                          "options or another --dir",
-                         directory->path, kept.nodes, kept.port);
+                         directory->path, recorded.nodes, recorded.port);
     }
-    layout->nodes = kept.nodes;
-    layout->port = kept.port;
+    layout->nodes = recorded.nodes;
+    layout->port = recorded.port;
     return true;
 }
 
@@ -85,9 +85,9 @@ bool playground_directory_open(struct playground_directory *directory, const cha
         directory->is_new = errno == ENOENT;
         return directory->is_new || error_set(error, "%s: %s", path, strerror(errno));
     }
-    bool done = read_layout(directory, path, file, layout, error);
+    bool ok = read_layout(directory, path, file, layout, error);
     fclose(file);
-    return done;
+    return ok;
 }
 
 bool playground_directory_save_layout(const struct playground_directory *directory,

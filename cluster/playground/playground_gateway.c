@@ -32,18 +32,18 @@ static bool create_configuration_if_missing(const char *path, struct error *erro
 bool playground_gateway_prepare(const struct playground_gateway *gateway, const char *program,
                                 const char *endpoints, struct bytes options, struct error *error)
 {
-    const char *configuration = gateway->process.mark;
+    const char *configuration = gateway->process.identifying_arg;
     struct buffer command_line = {0};
     shell_append_quoted(&command_line, program);
     buffer_printf(&command_line, " --address %s --endpoints %s --config ", gateway->address,
                   endpoints);
     shell_append_quoted(&command_line, configuration);
     buffer_append_bytes(&command_line, options);
-    bool done =
+    bool ok =
         create_configuration_if_missing(configuration, error) &&
         playground_process_write_script(&gateway->process, buffer_bytes(&command_line), error);
     buffer_free(&command_line);
-    return done;
+    return ok;
 }
 
 /* Returns a connected socket with send and receive timeouts, or -1 if the connection fails. */
@@ -67,17 +67,17 @@ static int connect_to(const char *address, int timeout_ms)
 
 bool playground_gateway_serves(const struct playground_gateway *gateway, int timeout_ms)
 {
-    static const char serves[] = "HTTP/1.1 200 ";
-    char question[96];
-    char answer[sizeof serves - 1];
+    static const char ok_status_line[] = "HTTP/1.1 200 ";
+    char http_request[96];
+    char response[sizeof ok_status_line - 1];
     int len =
-        snprintf(question, sizeof question,
+        snprintf(http_request, sizeof http_request,
                  "GET /health HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n", gateway->address);
     int fd = connect_to(gateway->address, timeout_ms);
-    bool answered = fd >= 0 && send(fd, question, (size_t)len, MSG_NOSIGNAL) == len &&
-                    recv(fd, answer, sizeof answer, MSG_WAITALL) == (ssize_t)sizeof answer;
+    bool answered = fd >= 0 && send(fd, http_request, (size_t)len, MSG_NOSIGNAL) == len &&
+                    recv(fd, response, sizeof response, MSG_WAITALL) == (ssize_t)sizeof response;
     if (fd >= 0) {
         close(fd);
     }
-    return answered && memcmp(answer, serves, sizeof answer) == 0;
+    return answered && memcmp(response, ok_status_line, sizeof response) == 0;
 }

@@ -42,7 +42,7 @@ void playground_endpoints(const struct playground_node *nodes, int count, struct
 bool playground_node_prepare(const struct playground_node *node, const char *holdfastd,
                              struct bytes options, struct error *error)
 {
-    const char *data = node->process.mark;
+    const char *data = node->process.identifying_arg;
     if (mkdir(data, 0700) != 0 && errno != EEXIST) {
         return error_set(error, "cannot create %s: %s", data, strerror(errno));
     }
@@ -53,7 +53,7 @@ bool playground_node_prepare(const struct playground_node *node, const char *hol
     buffer_printf(&command_line, " --client-address %s --peer-address %s", node->client_address,
                   node->peer_address);
     buffer_append_bytes(&command_line, options);
-    bool done = playground_process_write_script(&node->process, buffer_bytes(&command_line), error);
+    bool ok = playground_process_write_script(&node->process, buffer_bytes(&command_line), error);
     buffer_free(&command_line);
-    return done;
+    return ok;
 }

@@ -33,7 +33,7 @@ static int last_port(const struct playground_layout *layout)
     return layout->port + 2 * layout->nodes - 1;
 }
 
-bool playground_ports_exist(const struct playground_layout *layout, struct error *error)
+bool playground_ports_in_range(const struct playground_layout *layout, struct error *error)
 {
     return last_port(layout) <= UINT16_MAX ||
            error_set(error,

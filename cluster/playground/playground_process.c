@@ -27,13 +27,13 @@ char *playground_path(const char *directory, const char *name, const char *suffi
 }
 
 void playground_process_init(struct playground_process *process, const char *title,
-                             const char *directory, const char *name, char *mark)
+                             const char *directory, const char *name, char *identifying_arg)
 {
     *process = (struct playground_process){
         .log = playground_path(directory, name, ".log"),
         .command = playground_path(directory, name, ".command"),
         .pid_file = playground_path(directory, name, ".pid"),
-        .mark = mark,
+        .identifying_arg = identifying_arg,
     };
     snprintf(process->title, sizeof process->title, "%s", title);
 }
@@ -43,7 +43,7 @@ void playground_process_free(struct playground_process *process)
     free(process->log);
     free(process->command);
     free(process->pid_file);
-    free(process->mark);
+    free(process->identifying_arg);
     *process = (struct playground_process){.pid = 0};
 }
 
@@ -71,10 +71,10 @@ static void append_script(struct buffer *out, const struct playground_process *p
                   "pid=$(cat ",
                   process->title);
     shell_append_quoted(out, process->pid_file);
-    /* The script refuses to start a second instance, using a check like pid_has_mark. This protects
-     * the running instance's pid file, which the playground needs in order to stop it. */
+    /* The script refuses to start a second instance, using a check like pid_matches_process. This
+     * protects the running instance's pid file, which the playground needs in order to stop it. */
     buffer_printf(out, " 2>/dev/null)\nif grep -qszxF -e ");
-    shell_append_quoted(out, process->mark);
+    shell_append_quoted(out, process->identifying_arg);
     buffer_printf(out,
                   " \"/proc/$pid/cmdline\"; then\n"
                   "    echo \"%s is already running as process $pid\" >&2\n"
@@ -109,12 +109,12 @@ bool playground_process_write_script(const struct playground_process *process,
     int fd = open(process->command, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0755);
     ssize_t written = fd >= 0 ? write(fd, script.data, script.len) : -1;
     int failure = written < 0 ? errno : ENOSPC;
-    bool done = written == (ssize_t)script.len;
+    bool ok = written == (ssize_t)script.len;
     if (fd >= 0 && close(fd) != 0) {
-        done = false;
+        ok = false;
     }
     buffer_free(&script);
-    return done || error_set(error, "cannot write %s: %s", process->command, strerror(failure));
+    return ok || error_set(error, "cannot write %s: %s", process->command, strerror(failure));
 }
 
 /* ---- the process ---- */
@@ -194,7 +194,7 @@ void playground_process_append_log_tail(const struct playground_process *process
 
 /* Returns true if the command line of `pid` contains the identifying argument of `process`. This
  * guards against a pid that has been reused. */
-static bool pid_has_mark(pid_t pid, const struct playground_process *process)
+static bool pid_matches_process(pid_t pid, const struct playground_process *process)
 {
     char path[64];
     char command_line[8192];
@@ -205,11 +205,11 @@ static bool pid_has_mark(pid_t pid, const struct playground_process *process)
     }
     ssize_t len = read(fd, command_line, sizeof command_line);
     close(fd);
-    return len > 0 &&
-           memmem(command_line, (size_t)len, process->mark, strlen(process->mark) + 1) != NULL;
+    return len > 0 && memmem(command_line, (size_t)len, process->identifying_arg,
+                             strlen(process->identifying_arg) + 1) != NULL;
 }
 
-pid_t playground_process_adopted(const struct playground_process *process)
+pid_t playground_process_restarted_pid(const struct playground_process *process)
 {
     char text[32];
     size_t len = read_tail(process->pid_file, text, sizeof text - 1);
@@ -219,5 +219,5 @@ pid_t playground_process_adopted(const struct playground_process *process)
     if (end == text || pid <= 1 || pid > INT32_MAX || (pid_t)pid == process->pid) {
         return 0;
     }
-    return pid_has_mark((pid_t)pid, process) ? (pid_t)pid : 0;
+    return pid_matches_process((pid_t)pid, process) ? (pid_t)pid : 0;
 }

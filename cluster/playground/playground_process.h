@@ -18,7 +18,7 @@ struct playground_process {
     char *log;
     char *command;
     char *pid_file;
-    char *mark;                   /* a unique command-line argument that identifies the process */
+    char *identifying_arg;        /* a unique command-line argument that identifies the process */
     uint64_t memory_bytes;        /* a node's default memory budget; 0 for the gateway */
     unsigned election_timeout_ms; /* a node's default election timeout; 0 for the gateway */
     pid_t pid;                    /* the pid of the child process; 0 if no child is running */
@@ -27,9 +27,9 @@ struct playground_process {
 /* Returns "DIRECTORY/NAME" followed by `suffix`. The caller frees the result. */
 char *playground_path(const char *directory, const char *name, const char *suffix);
 
-/* Initializes the process, which takes ownership of `mark`. */
+/* Initializes the process, which takes ownership of `identifying_arg`. */
 void playground_process_init(struct playground_process *process, const char *title,
-                             const char *directory, const char *name, char *mark);
+                             const char *directory, const char *name, char *identifying_arg);
 void playground_process_free(struct playground_process *process);
 
 /* Appends `word`, quoted so that a POSIX shell reads it as one literal word. */
@@ -48,7 +48,8 @@ void playground_process_append_log_tail(const struct playground_process *process
                                         struct buffer *out);
 
 /* Returns the pid of an instance that the user restarted by hand, or 0 if there is none. The pid
- * comes from the pid file, and is verified by finding `mark` in that process's command line. */
-pid_t playground_process_adopted(const struct playground_process *process);
+ * comes from the pid file, and is verified by finding `identifying_arg` in that process's command
+ * line. */
+pid_t playground_process_restarted_pid(const struct playground_process *process);
 
 #endif

@@ -63,61 +63,61 @@ struct playground_process *playground_reap(struct playground_processes *processe
     return NULL;
 }
 
-static void open_adopted(struct playground_processes *processes, struct pollfd *adopted)
+static void open_restarted_pidfds(struct playground_processes *processes, struct pollfd *restarted)
 {
     for (int i = 0; i < processes->count; i++) {
-        pid_t pid = playground_process_adopted(processes->all[i]);
-        adopted[i] = (struct pollfd){.fd = pid > 0 ? pidfd_open(pid, 0) : -1, .events = POLLIN};
+        pid_t pid = playground_process_restarted_pid(processes->all[i]);
+        restarted[i] = (struct pollfd){.fd = pid > 0 ? pidfd_open(pid, 0) : -1, .events = POLLIN};
     }
 }
 
-static void signal_all(struct playground_processes *processes, const struct pollfd *adopted,
+static void signal_all(struct playground_processes *processes, const struct pollfd *restarted,
                        int signal_number)
 {
     for (int i = 0; i < processes->count; i++) {
         if (processes->all[i]->pid > 0) {
             kill(processes->all[i]->pid, signal_number);
         }
-        if (adopted[i].fd >= 0) {
-            pidfd_send_signal(adopted[i].fd, signal_number, NULL, 0);
+        if (restarted[i].fd >= 0) {
+            pidfd_send_signal(restarted[i].fd, signal_number, NULL, 0);
         }
     }
 }
 
 /* Reaps children, and closes the pidfds of restarted processes that have exited. Returns true if
  * all processes have exited. */
-static bool all_ended(struct playground_processes *processes, struct pollfd *adopted)
+static bool all_exited(struct playground_processes *processes, struct pollfd *restarted)
 {
     struct buffer ignored = {0};
     while (playground_reap(processes, &ignored) != NULL) {
         buffer_clear(&ignored);
     }
     buffer_free(&ignored);
-    bool ended = true;
-    poll(adopted, (nfds_t)processes->count, 0);
+    bool exited = true;
+    poll(restarted, (nfds_t)processes->count, 0);
     for (int i = 0; i < processes->count; i++) {
-        if (adopted[i].fd >= 0 && (adopted[i].revents & POLLIN) != 0) {
-            close(adopted[i].fd);
-            adopted[i].fd = -1;
+        if (restarted[i].fd >= 0 && (restarted[i].revents & POLLIN) != 0) {
+            close(restarted[i].fd);
+            restarted[i].fd = -1;
         }
-        ended = ended && processes->all[i]->pid == 0 && adopted[i].fd < 0;
+        exited = exited && processes->all[i]->pid == 0 && restarted[i].fd < 0;
     }
-    return ended;
+    return exited;
 }
 
 void playground_stop_all(struct playground_processes *processes)
 {
-    struct pollfd adopted[PLAYGROUND_PROCESSES];
-    open_adopted(processes, adopted);
+    struct pollfd restarted[PLAYGROUND_PROCESSES];
+    open_restarted_pidfds(processes, restarted);
     uint64_t until_ns = clock_now_ns() + STOP_TIMEOUT_MS * UINT64_C(1000000);
     bool killed = false;
-    signal_all(processes, adopted, SIGTERM);
-    while (!all_ended(processes, adopted)) {
+    signal_all(processes, restarted, SIGTERM);
+    while (!all_exited(processes, restarted)) {
         /* A second Ctrl-C kills the processes immediately. */
-        bool impatient = playground_wait_signal(processes, STOP_PAUSE_MS);
-        if (!killed && (impatient || clock_now_ns() > until_ns)) {
+        bool signalled_again = playground_wait_signal(processes, STOP_PAUSE_MS);
+        if (!killed && (signalled_again || clock_now_ns() > until_ns)) {
             fputs("holdfast playground: killing the remaining processes\n", stderr);
-            signal_all(processes, adopted, SIGKILL);
+            signal_all(processes, restarted, SIGKILL);
             killed = true;
         }
     }

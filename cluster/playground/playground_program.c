@@ -11,19 +11,19 @@
 /* For each program, the paths to try, relative to the running executable's directory: first the
  * installed location, then the build tree. The first path is the program's bare name, which is also
  * the name of the option that overrides the search. */
-static const char *const places[][2] = {
+static const char *const relative_paths[][2] = {
     [PLAYGROUND_HOLDFASTD] = {"holdfastd", "../node/holdfastd"},
     [PLAYGROUND_GATEWAY] = {"holdfast-gateway", "../gateway/holdfast-gateway"},
 };
 
-static bool use(const char *path, char program[PATH_MAX])
+static bool resolve_executable(const char *path, char program[PATH_MAX])
 {
     struct stat status;
     return stat(path, &status) == 0 && S_ISREG(status.st_mode) && access(path, X_OK) == 0 &&
            realpath(path, program) != NULL;
 }
 
-static bool find_beside_this(enum playground_program which, char program[PATH_MAX])
+static bool find_near_own_executable(enum playground_program which, char program[PATH_MAX])
 {
     char self[PATH_MAX];
     char path[2 * PATH_MAX];
@@ -31,8 +31,8 @@ static bool find_beside_this(enum playground_program which, char program[PATH_MA
     self[len > 0 ? len : 0] = '\0';
     char *slash = strrchr(self, '/');
     for (size_t i = 0; slash != NULL && i < 2; i++) {
-        snprintf(path, sizeof path, "%.*s/%s", (int)(slash - self), self, places[which][i]);
-        if (use(path, program)) {
+        snprintf(path, sizeof path, "%.*s/%s", (int)(slash - self), self, relative_paths[which][i]);
+        if (resolve_executable(path, program)) {
             return true;
         }
     }
@@ -47,7 +47,7 @@ static bool find_on_path(const char *name, char program[PATH_MAX])
     char *rest = search;
     for (char *each; !found && (each = strsep(&rest, ":")) != NULL;) {
         snprintf(path, sizeof path, "%.*s/%s", PATH_MAX, each, name);
-        found = *each != '\0' && use(path, program);
+        found = *each != '\0' && resolve_executable(path, program);
     }
     free(search);
     return found;
@@ -56,11 +56,12 @@ static bool find_on_path(const char *name, char program[PATH_MAX])
 bool playground_find_program(enum playground_program which, const char *given,
                              char program[PATH_MAX], struct error *error)
 {
-    const char *name = places[which][0];
+    const char *name = relative_paths[which][0];
     if (given != NULL) {
-        return use(given, program) || error_set(error, "%s is not an executable file", given);
+        return resolve_executable(given, program) ||
+               error_set(error, "%s is not an executable file", given);
     }
-    return find_beside_this(which, program) || find_on_path(name, program) ||
+    return find_near_own_executable(which, program) || find_on_path(name, program) ||
            error_set(error,
                      "cannot find %s next to this program or on the PATH; specify it with --%s",
                      name, name);

@@ -101,7 +101,7 @@ static void take_time(const char *text)
             fail("a time", text);
         }
     }
-    if (cell_span(bytes_of_string(text), &time_ms, &error) && time_ms <= 0) {
+    if (cell_duration(bytes_of_string(text), &time_ms, &error) && time_ms <= 0) {
         fail("a span of time", text);
     }
 }
@@ -115,7 +115,7 @@ static void take_moments(const char *text, const char *other)
         (past_ms <= 0 || past_ms > NOW_MS + 3600000)) {
         fail("a time that has been", text);
     }
-    if (moment_parse(text, MOMENT_AHEAD, NOW_MS, &end_ms, &error) && end_ms <= 0) {
+    if (moment_parse(text, MOMENT_FUTURE, NOW_MS, &end_ms, &error) && end_ms <= 0) {
         fail("a time ahead", text);
     }
     const struct period period = {text, other};
@@ -160,11 +160,11 @@ static void take_first_bytes(struct bytes input)
 static void take_word(const char *text, const char *other)
 {
     struct spelling spelling = spelling_of(text);
-    if (*text != '\0' && !spelling_nearer(&spelling, text) && strlen(text) <= 64) {
+    if (*text != '\0' && !spelling_try_word(&spelling, text) && strlen(text) <= 64) {
         fail("not near to itself", text);
     }
     spelling = spelling_of(text);
-    (void)spelling_nearer(&spelling, other);
+    (void)spelling_try_word(&spelling, other);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

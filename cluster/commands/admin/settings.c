@@ -89,7 +89,7 @@ static bool fail_unknown_setting(const hf_settings *settings, const char *name, 
     const char *nearest = NULL;
     for (size_t i = 0; i < settings->count; i++) {
         const char *known = settings->items[i].name;
-        nearest = spelling_nearer(&spelling, known) ? known : nearest;
+        nearest = spelling_try_word(&spelling, known) ? known : nearest;
     }
     return nearest != NULL
                ? error_set(error, "unknown setting \"%.80s\"; did you mean %s?", name, nearest)

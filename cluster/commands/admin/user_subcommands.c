@@ -31,7 +31,7 @@ static bool check_set(struct cli *cli)
             return cli_usage_error(cli, error.text);
         }
         if (warehouse != NULL &&
-            !take_warehouse(cli, "the warehouse", warehouse, 1, &grant->warehouse)) {
+            !resolve_warehouse(cli, "the warehouse", warehouse, 1, &grant->warehouse)) {
             return false;
         }
     }

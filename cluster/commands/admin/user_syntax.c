@@ -23,7 +23,7 @@ static bool parse_role(const char *word, hf_grant_role *role, struct error *erro
             *role = (hf_grant_role)i;
             return true;
         }
-        nearest = spelling_nearer(&spelling, roles[i]) ? roles[i] : nearest;
+        nearest = spelling_try_word(&spelling, roles[i]) ? roles[i] : nearest;
     }
     return nearest != NULL
                ? error_set(error, "unknown role \"%.40s\"; did you mean %s?", word, nearest)

@@ -18,7 +18,7 @@ hf_verdict count_missing(struct cli *cli, const char *count_id, bool scan_until_
         hf_counted_list *page;
         verdict = CLI_CALL(cli, hf_list_count_lines(cli->client, count_id, HF_LINES_TO_COUNT,
                                                     LIMIT_PAGE_ROWS, pages.token, NULL, &page));
-        pages_take(&pages, verdict, page);
+        pages_accept(&pages, verdict, page);
         missing->count += (int64_t)page->count;
         missing->more = pages.more;
         pages.more =

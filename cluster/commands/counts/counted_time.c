@@ -20,7 +20,7 @@ bool take_counted_time(struct cli *cli, const char *text, int64_t *time_ms)
     bool is_precise_enough = text == NULL || strcmp(text, "now") == 0 ||
                              strchr(text, ':') != NULL || text[strspn(text, "0123456789")] == '\0';
     return is_precise_enough
-               ? take_moment(cli, "--counted-at", text, MOMENT_PAST, time_ms)
+               ? parse_time_argument(cli, "--counted-at", text, MOMENT_PAST, time_ms)
                : cli_usage_error(
                      cli, "--counted-at must be a time such as 14:05, \"2026-11-20 14:05\" or now");
 }

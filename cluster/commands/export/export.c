@@ -68,7 +68,7 @@ void export_read_stocks(struct export *export,
         bool is_first = *pages.token == '\0';
         export_show_progress(export);
         hf_verdict verdict = CLI_CALL(cli, list_stocks(export, pages.token, &page));
-        if (pages_take(&pages, verdict, page)) {
+        if (pages_accept(&pages, verdict, page)) {
             export->first_index = is_first ? page->log_index : export->first_index;
             pages.more = take(export, page) && pages.more;
         }

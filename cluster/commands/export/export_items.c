@@ -18,7 +18,7 @@ static void write_all(struct export *export)
         export_show_progress(export);
         hf_verdict verdict =
             CLI_CALL(cli, hf_v1_search_items(cli->client, &all, &cli->reading.options, &page));
-        bool is_read = pages_take(&pages, verdict, page);
+        bool is_read = pages_accept(&pages, verdict, page);
         for (size_t i = 0; is_read && i < page->count; i++) {
             sheet_text(&export->sheet, page->items[i]->sku);
             sheet_text(&export->sheet, page->items[i]->name);

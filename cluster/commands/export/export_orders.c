@@ -45,7 +45,7 @@ static void read_overcommitted(struct cli *cli)
             pages.more = false;
             continue;
         }
-        bool is_read = pages_take(&pages, verdict, page);
+        bool is_read = pages_accept(&pages, verdict, page);
         for (size_t i = 0; is_read && i < page->count; i++) {
             const hf_v1_stock *stock = hf_stock_message_at(page, i);
             stock_keys_add(&overcommitted_levels, bytes_of_string(stock->sku), stock->warehouse);
@@ -108,7 +108,7 @@ static void write_all(struct export *export)
         hf_verdict verdict =
             CLI_CALL(cli, hf_list_orders(cli->client, NULL, LIMIT_PAGE_ROWS, pages.token,
                                          &export->cli->reading.options, &page));
-        if (pages_take(&pages, verdict, page)) {
+        if (pages_accept(&pages, verdict, page)) {
             write_page(export, page);
         }
     }

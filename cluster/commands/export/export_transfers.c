@@ -50,7 +50,7 @@ static void write_all(struct export *export)
         hf_verdict verdict =
             CLI_CALL(cli, hf_list_transfers(cli->client, LIMIT_PAGE_ROWS, pages.token,
                                             &cli->reading.options, &page));
-        bool good = pages_take(&pages, verdict, page);
+        bool good = pages_accept(&pages, verdict, page);
         for (size_t i = 0; good && i < page->count; i++) {
             good = write_transfer(export, page->items[i].transfer_id);
         }

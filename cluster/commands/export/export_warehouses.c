@@ -39,7 +39,7 @@ static void write_all(struct export *export)
         hf_verdict verdict =
             CLI_CALL(cli, hf_list_warehouses(cli->client, LIMIT_PAGE_ROWS, pages.token,
                                              &export->cli->reading.options, &page));
-        if (pages_take(&pages, verdict, page)) {
+        if (pages_accept(&pages, verdict, page)) {
             write_page(export, page);
         }
     }

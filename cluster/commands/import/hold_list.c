@@ -105,7 +105,7 @@ static bool parse_expiry(const struct reader *reader, const struct table_file *f
         !take_time(file, HOLD_UNTIL, &until_ms, error)) {
         return false;
     }
-    if (ttl.len > 0 && !cell_span(ttl, &ttl_ms, &why)) {
+    if (ttl.len > 0 && !cell_duration(ttl, &ttl_ms, &why)) {
         return table_file_refuse(file, HOLD_TTL, error, "%s", why.text);
     }
     if (until_ms != 0) {

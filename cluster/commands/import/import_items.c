@@ -87,7 +87,7 @@ static bool find_existing(struct items_import *run)
             .size = sizeof all, .page_size = LIMIT_PAGE_ROWS, .page_token = pages.token};
         hf_v1_search_items_response *page;
         hf_verdict verdict = CLI_CALL(cli, hf_v1_search_items(cli->client, &all, NULL, &page));
-        is_read = pages_take(&pages, verdict, page);
+        is_read = pages_accept(&pages, verdict, page);
         for (size_t i = 0; is_read && i < page->count; i++) {
             const hf_v1_item *item = page->items[i];
             uint32_t number;

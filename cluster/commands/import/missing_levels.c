@@ -67,7 +67,7 @@ static bool visit_all(struct search *search)
         hf_stock_list *page;
         hf_verdict verdict = CLI_CALL(
             cli, hf_find_stock(cli->client, &filter, LIMIT_PAGE_ROWS, pages.token, NULL, &page));
-        is_complete = pages_take(&pages, verdict, page);
+        is_complete = pages_accept(&pages, verdict, page);
         for (size_t i = 0; is_complete && i < page->count; i++) {
             visit(search, hf_stock_message_at(page, i));
         }

@@ -121,7 +121,7 @@ static hf_verdict wrap_warehouses(struct wrapping *wrapping, const struct restor
         hf_warehouse_list *page;
         verdict = CLI_CALL(
             cli, hf_list_warehouses(cli->client, LIMIT_PAGE_ROWS, pages.token, NULL, &page));
-        bool is_read = pages_take(&pages, verdict, page);
+        bool is_read = pages_accept(&pages, verdict, page);
         for (size_t i = 0; is_read && i < page->count; i++) {
             uint32_t warehouse = page->items[i].warehouse;
             if (!page->items[i].enabled && needs_units_in(restoration, warehouse)) {

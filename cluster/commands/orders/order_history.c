@@ -30,7 +30,7 @@ static bool read_pages(struct order_run *run, const hf_history_filter *filter)
 {
     struct pages pages = pages_of(run->cli, NULL);
     hf_verdict verdict = HF_OK;
-    pages.are_kept = true;
+    pages.caller_frees_pages = true;
     while (pages_next(&pages)) {
         hf_history *page;
         verdict =
@@ -38,7 +38,7 @@ static bool read_pages(struct order_run *run, const hf_history_filter *filter)
                                                pages.token, &run->cli->reading.options, &page));
         run->pages = memory_realloc(run->pages, (run->page_count + 1) * sizeof(hf_history *));
         run->pages[run->page_count++] = page;
-        if (!pages_take(&pages, verdict, page) && verdict > 0) {
+        if (!pages_accept(&pages, verdict, page) && verdict > 0) {
             cli_fail(run->cli, EXIT_CODE_REFUSED, "%s: %s", hf_verdict_name(verdict),
                      hf_verdict_text(verdict));
         }

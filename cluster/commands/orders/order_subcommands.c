@@ -61,7 +61,7 @@ static bool check_order_exists(struct cli *cli, const char *order_id, const char
 
 static bool check_sources_and_replaces(struct cli *cli)
 {
-    return take_sources(cli) &&
+    return resolve_sources(cli) &&
            (request.replaces == NULL || !cli_is_interactive(cli) ||
             check_order_exists(cli, request.replaces, "to continue without it, omit --replaces"));
 }
@@ -314,7 +314,7 @@ static void run_get(struct cli *cli)
     hf_v1_get_order_response *reply;
     hf_verdict verdict =
         CLI_CALL(cli, hf_v1_get_order(cli->client, &get, &cli->reading.options, &reply));
-    if (reply_take(cli, verdict, reply)) {
+    if (reply_accept(cli, verdict, reply)) {
         cli->output == OUTPUT_JSON ? PRINT_JSON(render_get_order_response, reply)
                                    : print_order_table(reply);
     }

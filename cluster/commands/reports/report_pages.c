@@ -17,7 +17,7 @@ struct report_run {
 bool report_check_period(struct cli *cli)
 {
     hf_v1_get_report_request *query = &report_options.request;
-    return take_period(cli, &report_options.period, &query->since_ms, &query->until_ms);
+    return parse_period_options(cli, &report_options.period, &query->since_ms, &query->until_ms);
 }
 
 static uint64_t wanted_rows(const struct report_output *output, const struct report_view *view)
@@ -89,7 +89,7 @@ static void write_pages(struct report_output *output, void *context)
         query->page_token = pages.token;
         hf_verdict verdict =
             CLI_CALL(cli, hf_v1_get_report(cli->client, query, &cli->reading.options, &page));
-        if (!pages_take(&pages, verdict, page)) {
+        if (!pages_accept(&pages, verdict, page)) {
             continue;
         }
         for (size_t i = 0; i < page->count && shown < wanted; i++, shown++) {

@@ -63,7 +63,7 @@ static void add_current_page(struct valuation *sum, struct pages *pages)
     hf_v1_list_stock_response *page;
     hf_verdict verdict =
         CLI_CALL(cli, hf_v1_list_stock(cli->client, &query, &cli->reading.options, &page));
-    bool is_read = pages_take(pages, verdict, page);
+    bool is_read = pages_accept(pages, verdict, page);
     for (size_t i = 0; is_read && i < page->count; i++) {
         add_level(sum, page->items[i]->sku, page->items[i]->warehouse, page->items[i]->on_hand);
     }
@@ -79,7 +79,7 @@ static void add_past_page(struct valuation *sum, struct pages *pages)
     hf_v1_list_past_stock_response *page;
     hf_verdict verdict =
         CLI_CALL(cli, hf_v1_list_past_stock(cli->client, &query, &cli->reading.options, &page));
-    bool is_read = pages_take(pages, verdict, page);
+    bool is_read = pages_accept(pages, verdict, page);
     for (size_t i = 0; is_read && i < page->count; i++) {
         add_level(sum, page->items[i]->sku, page->items[i]->warehouse, page->items[i]->on_hand);
     }

@@ -40,7 +40,8 @@ void history_rows_end(struct history_rows *rows)
 {
     const struct cli *cli = rows->cli;
     char time[READABLE_BYTES];
-    if (cli->output == OUTPUT_TABLE && cli->exit_code == EXIT_CODE_DONE && !rows->table.headed) {
+    if (cli->output == OUTPUT_TABLE && cli->exit_code == EXIT_CODE_DONE &&
+        !rows->table.heading_written) {
         table_flush(&rows->table);
     }
     table_free(&rows->table);

@@ -48,8 +48,8 @@ static void run_get(struct cli *cli)
     hf_v1_get_item_response *reply;
     hf_verdict verdict =
         CLI_CALL(cli, hf_v1_get_item(cli->client, &get, &cli->reading.options, &reply));
-    if (!reply_take(cli, verdict, reply)) {
-        /* reply_take has reported the error. */
+    if (!reply_accept(cli, verdict, reply)) {
+        /* reply_accept has reported the error. */
     } else if (cli->output != OUTPUT_TABLE) {
         PRINT_JSON(render_get_item_response, reply);
     } else if (verdict == HF_OK) {

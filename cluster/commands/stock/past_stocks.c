@@ -75,12 +75,12 @@ void show_past_stocks(struct cli *cli, int64_t at_ms, const hf_stock_key *keys, 
             hf_list_past_stock(cli->client, at_ms, keys != NULL ? keys + keys_sent : NULL, part,
                                LIMIT_PAGE_ROWS, pages.token, &cli->reading.options, &page));
         keys_sent += part;
-        if (pages_take(&pages, verdict, page)) {
+        if (pages_accept(&pages, verdict, page)) {
             print_page(cli, page, filter, &table);
             pages.more = pages.more || keys_sent < count;
         }
     }
-    if (cli->output == OUTPUT_TABLE && cli->exit_code == EXIT_CODE_DONE && !table.headed) {
+    if (cli->output == OUTPUT_TABLE && cli->exit_code == EXIT_CODE_DONE && !table.heading_written) {
         table_flush(&table);
     }
     table_free(&table);

@@ -26,7 +26,7 @@ static bool read_page(struct history_run *run, struct pages *pages, size_t size,
     hf_verdict verdict =
         CLI_CALL(run->cli, hf_find_history(run->cli->client, &run->filter, (uint32_t)size,
                                            pages->token, &run->cli->reading.options, page));
-    bool good = pages_take(pages, verdict, *page);
+    bool good = pages_accept(pages, verdict, *page);
     if (!good && verdict > 0) {
         fail_missing_stock(run->cli, run->filter.sku, verdict);
     }
@@ -53,7 +53,7 @@ static void show_last(struct history_run *run)
     size_t left = (size_t)run->last;
     hf_history **kept = NULL;
     size_t count = 0;
-    pages.are_kept = true;
+    pages.caller_frees_pages = true;
     while (left > 0 && pages_next(&pages)) {
         kept = memory_realloc(kept, (count + 1) * sizeof(hf_history *));
         read_page(run, &pages, left < LIMIT_PAGE_ROWS ? left : LIMIT_PAGE_ROWS, &kept[count]);
@@ -76,7 +76,7 @@ static struct period period;
 
 static bool check_period(struct cli *cli)
 {
-    return take_period(cli, &period, &run.filter.since_ms, &run.filter.until_ms);
+    return parse_period_options(cli, &period, &run.filter.since_ms, &run.filter.until_ms);
 }
 
 static void show_history(struct cli *cli)

@@ -17,7 +17,7 @@ static struct period period;
 
 static bool check_period(struct cli *cli)
 {
-    bool valid = take_period(cli, &period, &filter.since_ms, &filter.until_ms);
+    bool valid = parse_period_options(cli, &period, &filter.since_ms, &filter.until_ms);
     int64_t now_ms = clock_wall_ms();
     if (filter.until_ms == 0 || filter.until_ms > now_ms) {
         filter.until_ms = now_ms;

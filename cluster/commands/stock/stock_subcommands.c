@@ -156,7 +156,7 @@ static void get_stocks(struct cli *cli, const hf_stock_key *keys, size_t count)
     hf_stock_list *list;
     hf_verdict verdict =
         CLI_CALL(cli, hf_get_stocks(cli->client, keys, count, &cli->reading.options, &list));
-    if (reply_take(cli, verdict, list)) {
+    if (reply_accept(cli, verdict, list)) {
         for (size_t i = 0; i < list->count && cli->exit_code == EXIT_CODE_DONE; i++) {
             cli->exit_code = exit_code_of(list->items[i].verdict);
         }
@@ -306,7 +306,7 @@ static void run_check(struct cli *cli)
     check.split_lines = request.split_lines;
     hf_verdict verdict =
         CLI_CALL(cli, hf_v1_check_stock(cli->client, &check, &cli->reading.options, &availability));
-    if (reply_take(cli, verdict, availability)) {
+    if (reply_accept(cli, verdict, availability)) {
         cli->exit_code = availability->available ? EXIT_CODE_DONE : EXIT_CODE_REFUSED;
         print_availability(cli, availability);
     }
@@ -329,7 +329,7 @@ const struct subcommand stock_check_subcommand = {
                             "Count units that can be backordered as available"),
                 SOURCES_OPTIONS),
     .lines = true,
-    .check = take_sources,
+    .check = resolve_sources,
     .reads = true,
     .run = run_check,
 };

@@ -168,7 +168,7 @@ void show_stock_sums(struct cli *cli, int64_t promise_by_ms)
     render_options.promise = promise_by_ms != 0;
     hf_verdict verdict =
         CLI_CALL(cli, hf_v1_sum_stock(cli->client, &sum, &cli->reading.options, &sums));
-    if (reply_take(cli, verdict, sums)) {
+    if (reply_accept(cli, verdict, sums)) {
         print_sums(cli, sums, promise_by_ms != 0);
     }
     hf_free(sums);
@@ -194,8 +194,8 @@ const struct subcommand stock_promise_subcommand = {
                "that time, minus backorders (PROMISED). Overdue and undated arrivals are shown "
                "but not counted. Nothing is reserved.",
     .examples = "holdfast stock promise apple --by tomorrow\n",
-    .options = OPTIONS(AHEAD_OPTION(
-        "by", &by_ms, "Time by which the units are needed, " MOMENT_AHEAD_HELP " (required)",
+    .options = OPTIONS(FUTURE_OPTION(
+        "by", &by_ms, "Time by which the units are needed, " MOMENT_FUTURE_HELP " (required)",
         .required = true)),
     .check = check_skus,
     .reads = true,

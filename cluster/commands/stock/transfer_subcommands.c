@@ -65,8 +65,8 @@ const struct subcommand transfer_ship_subcommand = {
                                  .min = 1, .required = true),
                 FLAG_OPTION("from-outside", &request.from_outside,
                             "Record a supplier delivery, which has no source warehouse"),
-                AHEAD_OPTION("expected", &request.expected_at_ms,
-                             "Expected arrival time, " MOMENT_AHEAD_HELP),
+                FUTURE_OPTION("expected", &request.expected_at_ms,
+                              "Expected arrival time, " MOMENT_FUTURE_HELP),
                 LINES_WAREHOUSE_OPTION("Source warehouse")),
     .id = {"the transfer id", &request.transfer_id},
     .lines = true,
@@ -226,7 +226,7 @@ static void show_closed(struct cli *cli)
     hf_v1_get_transfer_response *reply;
     hf_verdict verdict =
         CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, &cli->reading.options, &reply));
-    if (reply_take(cli, verdict, reply) && verdict != HF_OK) {
+    if (reply_accept(cli, verdict, reply) && verdict != HF_OK) {
         cli_fail(cli, EXIT_CODE_REFUSED, "%s: no closed transfer has this id",
                  hf_verdict_name(verdict));
     } else if (verdict == HF_OK && cli->output == OUTPUT_JSON) {

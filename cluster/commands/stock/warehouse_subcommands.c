@@ -18,8 +18,8 @@ static bool disable;
 static bool check_put(struct cli *cli)
 {
     request.has_enabled = request.enabled || disable;
-    return take_warehouse(cli, "the warehouse", cli->arguments.operands[0], 1,
-                          &request.command.warehouse);
+    return resolve_warehouse(cli, "the warehouse", cli->arguments.operands[0], 1,
+                             &request.command.warehouse);
 }
 
 const struct subcommand warehouse_put_subcommand = {
@@ -51,7 +51,8 @@ static uint32_t selected_warehouse;
 static bool check_list(struct cli *cli)
 {
     return cli->arguments.operand_count == 0 ||
-           take_warehouse(cli, "the warehouse", cli->arguments.operands[0], 1, &selected_warehouse);
+           resolve_warehouse(cli, "the warehouse", cli->arguments.operands[0], 1,
+                             &selected_warehouse);
 }
 
 static hf_verdict fetch_warehouses(struct cli *cli, const char *token, void *page)

@@ -49,7 +49,7 @@ static void the_same_words(void **state)
     int64_t time_ms;
     int64_t now_ms = at(NOON);
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        for (int sense = MOMENT_PAST; sense <= MOMENT_AHEAD; sense++) {
+        for (int sense = MOMENT_PAST; sense <= MOMENT_FUTURE; sense++) {
             const char *expected = cases[i].in_sense[sense];
             bool taken =
                 moment_parse(cases[i].text, (enum moment_kind)sense, now_ms, &time_ms, &error);
@@ -63,7 +63,7 @@ static void the_same_words(void **state)
         }
     }
     for (size_t i = 0; i < sizeof none / sizeof *none; i++) {
-        for (int sense = MOMENT_PAST; sense <= MOMENT_AHEAD; sense++) {
+        for (int sense = MOMENT_PAST; sense <= MOMENT_FUTURE; sense++) {
             if (moment_parse(none[i], (enum moment_kind)sense, now_ms, &time_ms, &error)) {
                 fail_msg("%s is taken in sense %d", none[i], sense);
             }
@@ -77,7 +77,7 @@ static void days_without_an_hour(void **state)
     (void)state;
     struct error error;
     int64_t time_ms;
-    assert_true(moment_parse("tomorrow", MOMENT_AHEAD, at("2026-03-28 23:30"), &time_ms, &error));
+    assert_true(moment_parse("tomorrow", MOMENT_FUTURE, at("2026-03-28 23:30"), &time_ms, &error));
     assert_int_equal(time_ms, at("2026-03-29 23:59:59.999"));
     assert_true(moment_parse("23:30", MOMENT_PAST, at("2026-03-30 00:10"), &time_ms, &error));
     assert_int_equal(time_ms, at("2026-03-29 23:30"));

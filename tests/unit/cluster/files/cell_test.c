@@ -248,12 +248,12 @@ static void times(void **state)
     cell_time_set_date_order(DATE_ORDER_DAY_FIRST);
     assert_true(cell_time(BYTES_LITERAL("1/7/2026 2:00"), &time_ms, &error));
     assert_int_equal(time_ms, 1782864000000);
-    assert_true(cell_span(BYTES_LITERAL("1h30m"), &time_ms, &error));
+    assert_true(cell_duration(BYTES_LITERAL("1h30m"), &time_ms, &error));
     assert_int_equal(time_ms, 5400000);
-    assert_true(cell_span(BYTES_LITERAL("90"), &time_ms, &error));
+    assert_true(cell_duration(BYTES_LITERAL("90"), &time_ms, &error));
     assert_int_equal(time_ms, 90000);
-    assert_false(cell_span(BYTES_LITERAL("0"), &time_ms, &error));
-    assert_false(cell_span(BYTES_LITERAL("0:30:00"), &time_ms, &error));
+    assert_false(cell_duration(BYTES_LITERAL("0"), &time_ms, &error));
+    assert_false(cell_duration(BYTES_LITERAL("0:30:00"), &time_ms, &error));
 }
 
 int main(void)

@@ -134,8 +134,8 @@ static void a_return_that_only_orders_is_doubted(void **state)
     load(&orders, "t,C1,x,0\nt,C2,x,-1\nt,C2,x,2\nt,CART-3,x,1\nt,CART-4,x,1\nt,5,x,-1\n");
     assert_true(replay_plan_make(&plan, &orders, &error));
     assert_int_equal(plan.skipped_count, 4);
-    assert_int_equal(plan.doubtful_count, 2);
-    assert_string_equal(id_table_text(&orders.invoices, plan.doubtful), "CART-3");
+    assert_int_equal(plan.suspect_return_count, 2);
+    assert_string_equal(id_table_text(&orders.invoices, plan.first_suspect_return), "CART-3");
     replay_plan_free(&plan);
     orders_free(&orders);
 }
