@@ -24,7 +24,7 @@
 
 /* The state of a client. Its delegated clients share this state. */
 struct background {
-    hf_client own; /* the handle that hf_client_open returns */
+    hf_client public_handle; /* the handle that hf_client_open returns */
     /* Set when the client is opened, and read-only afterwards. */
     uint32_t timeout_ms;
     uint32_t attempt_timeout_ms;
@@ -37,7 +37,7 @@ struct background {
     /* The number of calls in flight, and the total size of their requests. */
     atomic_uint calls;
     atomic_size_t request_bytes;
-    atomic_uint guests; /* number of open delegated clients */
+    atomic_uint delegated_clients; /* number of open delegated clients */
 
     /* Protects the members from here to `wake`. */
     pthread_mutex_t lock;
@@ -142,7 +142,7 @@ static void wake_waiter(struct waiter *waiter, hf_verdict verdict)
     uv_sem_post(&waiter->ended); /* the waiter's memory may be invalid after this */
 }
 
-static void call_back(const struct program_callback *callback, void *object)
+static void invoke_callback(const struct program_callback *callback, void *object)
 {
     if (callback->on_results != NULL) {
         callback->on_results(callback->user, object);
@@ -164,7 +164,7 @@ static void on_call_ended(struct call *call)
     if (call->waiter != NULL) {
         wake_waiter(call->waiter, call->verdict);
     } else {
-        call_back(&call->callback, call->object);
+        invoke_callback(&call->callback, call->object);
     }
     call_free(call);
 }
@@ -293,7 +293,7 @@ void request_pin_endpoint(struct request *request, const char *endpoint)
     request->call->only_endpoint = memory_strdup(endpoint);
 }
 
-static bool set_times(struct request *request, const hf_call_options *options)
+static bool set_timeouts(struct request *request, const hf_call_options *options)
 {
     const struct background *client = request->client;
     uint32_t timeout_ms = client->timeout_ms;
@@ -386,7 +386,7 @@ static bool post_call(struct request *request, const char *path, const hf_call_o
     request->call->owner = request->client;
     request->call->ended = on_call_ended;
     request->call->at_most_once |= request->client->no_resend && !request->call->shape->is_read;
-    if (!set_times(request, options) || !check_read_options(request, options)) {
+    if (!set_timeouts(request, options) || !check_read_options(request, options)) {
         return refuse(request, HF_INVALID_ARGUMENT);
     }
     if (!reserve_slot(request)) {
@@ -563,7 +563,7 @@ hf_client *hf_client_open_tls(const hf_options *given, const hf_tls *tls)
         return NULL;
     }
     struct background *client = memory_zalloc(sizeof(*client));
-    client->own.background = client;
+    client->public_handle.background = client;
     client->timeout_ms = options.timeout_ms;
     client->attempt_timeout_ms = options.attempt_timeout_ms;
     client->max_waiting = options.max_waiting;
@@ -593,7 +593,7 @@ hf_client *hf_client_open_tls(const hf_options *given, const hf_tls *tls)
     if (!start_thread(client)) {
         goto err_after_dispatch;
     }
-    return &client->own;
+    return &client->public_handle;
 
 err_after_dispatch:
     dispatch_close(&client->dispatch);
@@ -655,19 +655,19 @@ hf_client *hf_client_for(hf_client *client, const hf_guest *guest)
         error_set(&last_error, "client is NULL: hf_client_open failed or was not called");
         return NULL;
     }
-    struct guest *kept = guest_new(guest, &last_error);
-    if (kept == NULL) {
+    struct guest *credentials = guest_new(guest, &last_error);
+    if (credentials == NULL) {
         return NULL;
     }
-    hf_client *made = memory_alloc(sizeof *made);
-    *made = (hf_client){.background = client->background, .guest = kept};
-    atomic_fetch_add(&made->background->guests, 1);
-    return made;
+    hf_client *delegated = memory_alloc(sizeof *delegated);
+    *delegated = (hf_client){.background = client->background, .guest = credentials};
+    atomic_fetch_add(&delegated->background->delegated_clients, 1);
+    return delegated;
 }
 
 static void close_delegated(hf_client *client)
 {
-    atomic_fetch_sub(&client->background->guests, 1);
+    atomic_fetch_sub(&client->background->delegated_clients, 1);
     guest_release(client->guest);
     free(client);
 }
@@ -682,7 +682,8 @@ void hf_client_close(hf_client *handle)
         return;
     }
     struct background *client = handle->background;
-    assert(atomic_load(&client->guests) == 0 && "delegated clients must be closed first");
+    assert(atomic_load(&client->delegated_clients) == 0 &&
+           "delegated clients must be closed first");
     uv_thread_t self = uv_thread_self();
     assert(uv_thread_equal(&self, &client->thread) == 0 && "hf_client_close within a callback");
 

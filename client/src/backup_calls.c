@@ -27,10 +27,10 @@ static bool encode(struct request *request, const char *backup_id, const Protobu
 
 /* ---- beginning a backup ---- */
 
-static void fill_backup(hf_incremental_backup *whole, struct arena *arena,
+static void fill_backup(hf_incremental_backup *incremental, struct arena *arena,
                         const Holdfast__V1__BeginBackupResponse *reply)
 {
-    hf_backup *backup = &whole->backup;
+    hf_backup *backup = &incremental->backup;
     hf_file_identity *identities = arena_zalloc_array(arena, reply->n_files, sizeof(*identities));
     hf_backup_file *files = arena_zalloc_array(arena, reply->n_files, sizeof(*files));
     for (size_t i = 0; i < reply->n_files; i++) {
@@ -40,7 +40,7 @@ static void fill_backup(hf_incremental_backup *whole, struct arena *arena,
             memcpy(identities[i].bytes, reply->files[i]->identity.data, sizeof identities[i].bytes);
         }
     }
-    whole->identities = identities;
+    incremental->identities = identities;
     backup->backup_id = decode_text(arena, reply->backup_id);
     backup->node_id = reply->node_id;
     backup->cluster_id = decode_text(arena, reply->cluster_id);
@@ -138,8 +138,8 @@ static hf_verdict decode_part(void *object, struct bytes reply, uint32_t attempt
     return verdict;
 }
 
-static hf_verdict decode_end(void *object, struct bytes reply, uint32_t attempts,
-                             struct error *error)
+static hf_verdict decode_finish(void *object, struct bytes reply, uint32_t attempts,
+                                struct error *error)
 {
     struct scratch scratch;
     const Holdfast__V1__FinishBackupResponse *message =
@@ -171,8 +171,8 @@ static const struct reply_shape REPLY_PART = {sizeof(hf_backup_part), true, deco
                                               .marks_resent = false};
 static const struct reply_shape REPLY_NOTHING = {sizeof(hf_backup_part), true, decode_nothing,
                                                  fail_part, .marks_resent = false};
-static const struct reply_shape REPLY_END = {sizeof(hf_backup_part), true, decode_end, fail_part,
-                                             .marks_resent = false};
+static const struct reply_shape REPLY_FINISH = {sizeof(hf_backup_part), true, decode_finish,
+                                                fail_part, .marks_resent = false};
 
 hf_verdict hf_read_backup(hf_client *client, const char *endpoint, const char *backup_id,
                           uint32_t file, uint64_t offset, const hf_call_options *options,
@@ -194,7 +194,7 @@ static hf_verdict finish(hf_client *client, const char *endpoint, const char *ba
                          bool abandons, const hf_call_options *options, hf_backup_part **out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, abandons ? &REPLY_NOTHING : &REPLY_END,
+    if (request_begin(&request, client, REQUEST_WAITS, abandons ? &REPLY_NOTHING : &REPLY_FINISH,
                       REPLY_ARENA_BYTES)) {
         Holdfast__V1__FinishBackupRequest message = HOLDFAST__V1__FINISH_BACKUP_REQUEST__INIT;
         message.backup_id = (char *)backup_id;
@@ -241,7 +241,7 @@ hf_verdict hf_finish_incremental_backup(hf_client *client, const char *endpoint,
                                         hf_backup_part **out)
 {
     struct request request;
-    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_END, REPLY_ARENA_BYTES)) {
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_FINISH, REPLY_ARENA_BYTES)) {
         request_check(&request, encode_skipped(&request, backup_id, skipped, skipped_count));
         request_pin_endpoint(&request, endpoint);
     }

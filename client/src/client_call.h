@@ -50,8 +50,8 @@ struct program_callback {
 /* A record of a failed attempt, kept for the call's error message. */
 struct attempt_error {
     uint32_t attempt;
-    char where[LIMIT_ADDRESS_BYTES + 1];
-    struct error what;
+    char node_address[LIMIT_ADDRESS_BYTES + 1];
+    struct error cause;
 };
 
 struct call {

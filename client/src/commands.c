@@ -14,7 +14,7 @@
 #define RESULT_ARENA_BYTES 640
 
 /* Allows a single command to be batched with other calls (gather.h). */
-static void allow_gathering(struct call *call, const struct given_commands *given)
+static void allow_batching(struct call *call, const struct given_commands *given)
 {
     call->command_number = (uint32_t)encode_single_kind(given);
     call->gathered_as = call->command_number != 0 ? GATHERED_COMMANDS : GATHERED_NEVER;
@@ -32,7 +32,7 @@ static hf_verdict call(hf_client *client, const struct given_commands *given,
         request_check(&request, encoded);
         path = encoded ? encode_commands_path(given) : NULL;
         if (encoded) {
-            allow_gathering(request.call, given);
+            allow_batching(request.call, given);
         }
     }
     return request_wait(&request, path, options, out);
@@ -52,7 +52,7 @@ static const char *encode_batch(struct request *request, const struct given_comm
     }
     request_check(request, encoded);
     if (encoded) {
-        allow_gathering(request->call, given);
+        allow_batching(request->call, given);
     }
     return encoded ? encode_commands_path(given) : NULL;
 }

@@ -12,8 +12,8 @@ struct rpc_client *connections_open(struct connections *connections, const char 
     return rpc_client_open(connections->loop, &config, error);
 }
 
-size_t connections_find(struct connections *connections, const char *address,
-                        enum endpoint_origin origin, struct error *error)
+size_t connections_find_or_add(struct connections *connections, const char *address,
+                               enum endpoint_origin origin, struct error *error)
 {
     uint64_t now_ms = uv_now(connections->loop);
     void *dropped = NULL;
@@ -23,7 +23,7 @@ size_t connections_find(struct connections *connections, const char *address,
         if (connection == NULL) {
             return ENDPOINT_NONE;
         }
-        index = endpoints_find(&connections->endpoints, address, origin, now_ms, &dropped);
+        index = endpoints_find_or_add(&connections->endpoints, address, origin, now_ms, &dropped);
         if (index == ENDPOINT_NONE) {
             rpc_client_close(connection, NULL, NULL);
             error_set(error, "cannot connect to %s: calls are in flight to %d other nodes", address,
@@ -36,5 +36,5 @@ size_t connections_find(struct connections *connections, const char *address,
         }
         return index;
     }
-    return endpoints_find(&connections->endpoints, address, origin, now_ms, &dropped);
+    return endpoints_find_or_add(&connections->endpoints, address, origin, now_ms, &dropped);
 }

@@ -27,7 +27,7 @@ struct rpc_client *connections_open(struct connections *connections, const char 
 
 /* Returns the index of the endpoint with this address, and adds it with a connection if it is new.
  * Returns ENDPOINT_NONE if the address is invalid or all entries are in use. */
-size_t connections_find(struct connections *connections, const char *address,
-                        enum endpoint_origin origin, struct error *error);
+size_t connections_find_or_add(struct connections *connections, const char *address,
+                               enum endpoint_origin origin, struct error *error);
 
 #endif

@@ -70,43 +70,44 @@ void dispatch_end_closed(struct call *call)
 
 /* Strips a leading "ADDRESS: " from a connection error, because the call's message already includes
  * the address. */
-static const char *without_address(const char *what, const char *where)
+static const char *without_address(const char *cause, const char *node_address)
 {
-    size_t len = strlen(where);
-    bool repeated = strncmp(what, where, len) == 0 && strncmp(what + len, ": ", 2) == 0;
-    return repeated ? what + len + 2 : what;
+    size_t len = strlen(node_address);
+    bool repeated = strncmp(cause, node_address, len) == 0 && strncmp(cause + len, ": ", 2) == 0;
+    return repeated ? cause + len + 2 : cause;
 }
 
 /* Saves the error of a failed attempt. If a later attempt merely times out, the saved error is the
  * more useful one to report. */
-static void save_attempt_error(struct call *call, const char *where, const char *what)
+static void save_attempt_error(struct call *call, const char *node_address, const char *cause)
 {
     if (call->last_failure == NULL) {
         call->last_failure = memory_zalloc(sizeof *call->last_failure);
     }
     call->last_failure->attempt = call->attempts;
-    snprintf(call->last_failure->where, sizeof call->last_failure->where, "%s", where);
-    error_set(&call->last_failure->what, "%s", without_address(what, where));
+    snprintf(call->last_failure->node_address, sizeof call->last_failure->node_address, "%s",
+             node_address);
+    error_set(&call->last_failure->cause, "%s", without_address(cause, node_address));
 }
 
 /* Ends a call whose last attempt failed. The message gives the endpoint and the error of the last
  * attempt that has a useful one. */
-static void end_after_attempt(struct call *call, struct attempt_end last, const char *where,
-                              const char *what)
+static void end_after_attempt(struct call *call, struct attempt_end last, const char *node_address,
+                              const char *cause)
 {
     hf_verdict verdict = retry_end_verdict(last, call->shape->is_read, call->may_have_executed);
     struct error message;
     bool is_auth_failure =
         call->guest != NULL && (verdict == HF_DENIED || verdict == HF_UNAUTHENTICATED);
     if (verdict == HF_INVALID_ARGUMENT || verdict == HF_REFUSED || is_auth_failure) {
-        error_set(&message, "%s", what); /* the node's message is sufficient */
+        error_set(&message, "%s", cause); /* the node's message is sufficient */
     } else if (last.ran_out_of_time && call->last_failure != NULL) {
         error_set(&message, "%s (attempt %u, %s: %s)", hf_verdict_text(verdict),
-                  call->last_failure->attempt, call->last_failure->where,
-                  call->last_failure->what.text);
+                  call->last_failure->attempt, call->last_failure->node_address,
+                  call->last_failure->cause.text);
     } else {
         error_set(&message, "%s (attempt %u, %s: %s)", hf_verdict_text(verdict), call->attempts,
-                  where, without_address(what, where));
+                  node_address, without_address(cause, node_address));
     }
     end_without_answer(call, verdict, message.text);
 }
@@ -145,7 +146,7 @@ static void on_timer(uv_timer_t *timer)
 /* Decides from a reply whether reads may be batched. Reads are not batched if the user has rate
  * limits, because a node would count a batch as one call of a different method. Replies to
  * delegated calls are ignored, because each delegated caller has its own limits. */
-static void learn_limits(const struct call *call, const struct rpc_outcome *outcome)
+static void update_read_batching(const struct call *call, const struct rpc_outcome *outcome)
 {
     if (call->gathered_as != GATHERED_NEVER && call->guest == NULL) {
         call->dispatch->gathers_reads =
@@ -153,8 +154,8 @@ static void learn_limits(const struct call *call, const struct rpc_outcome *outc
     }
 }
 
-static void learn_endpoint(struct dispatch *dispatch, const struct call *call,
-                           enum attempt_class class)
+static void update_endpoint_health(struct dispatch *dispatch, const struct call *call,
+                                   enum attempt_class class)
 {
     switch (class) {
     case ATTEMPT_ANSWERED:
@@ -180,8 +181,8 @@ static bool awaits_election(const struct call *call, struct attempt_end last)
            backoff.min_ms == DEFAULT_BACKOFF_MIN_MS && backoff.max_ms == DEFAULT_BACKOFF_MAX_MS;
 }
 
-static void retry_or_end(struct call *call, struct attempt_end last, const char *where,
-                         const char *what)
+static void retry_or_end(struct call *call, struct attempt_end last, const char *node_address,
+                         const char *cause)
 {
     struct dispatch *dispatch = call->dispatch;
     bool final = last.class == ATTEMPT_REFUSED || call->only_endpoint != NULL ||
@@ -200,7 +201,7 @@ static void retry_or_end(struct call *call, struct attempt_end last, const char 
             return;
         }
     }
-    end_after_attempt(call, last, where, what);
+    end_after_attempt(call, last, node_address, cause);
 }
 
 /* Returns true if the attempt timed out without a specific reason. That includes a
@@ -234,14 +235,14 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
         last.refusal = HF_UNAUTHENTICATED;
     }
     struct error error;
-    const char *what =
+    const char *cause =
         outcome->message[0] != '\0' ? outcome->message : rpc_status_text(outcome->status);
     hf_verdict verdict = HF_VERDICT_UNSPECIFIED;
     if (last.class == ATTEMPT_ANSWERED) {
         verdict = decode_reply(call->shape, call->object, outcome->body, call->attempts, &error);
         if (verdict == HF_VERDICT_UNSPECIFIED) {
             last.class = ATTEMPT_UNKNOWN;
-            what = error.text;
+            cause = error.text;
         }
     }
     call->last_class = last.class;
@@ -250,7 +251,7 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
      * timeout itself, because the timeout is the reason why its outcome is unknown. */
     last.ran_out_of_time = call->shape->is_read && ran_out_of_time(outcome);
     if (!last.ran_out_of_time && last.class != ATTEMPT_ANSWERED) {
-        save_attempt_error(call, endpoint->address, what);
+        save_attempt_error(call, endpoint->address, cause);
     }
 
     if (!dispatch->connections.closing) {
@@ -258,9 +259,9 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
         if (call->only_endpoint == NULL) {
             hints_learn(&dispatch->hints, call->endpoint, outcome,
                         last.class == ATTEMPT_NOT_EXECUTED || last.class == ATTEMPT_UNKNOWN);
-            learn_endpoint(dispatch, call, last.class);
+            update_endpoint_health(dispatch, call, last.class);
         }
-        learn_limits(call, outcome);
+        update_read_batching(call, outcome);
     }
     endpoints_end(&dispatch->connections.endpoints,
                   call->endpoint); /* last, because the entry may be evicted once it is idle */
@@ -270,7 +271,7 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
     } else if (dispatch->connections.closing) {
         dispatch_end_closed(call);
     } else {
-        retry_or_end(call, last, endpoint->address, what);
+        retry_or_end(call, last, endpoint->address, cause);
     }
 }
 
@@ -378,7 +379,7 @@ static void on_batch_of_one_done(void *context, const struct rpc_outcome *outcom
     on_attempt_done(call, outcome);
 }
 
-static void send_gathered(struct dispatch *dispatch, struct gather *gather)
+static void send_batch(struct dispatch *dispatch, struct gather *gather)
 {
     uint64_t now_ms = uv_now(dispatch->loop);
     size_t index = endpoints_choose(&dispatch->connections.endpoints, now_ms);
@@ -412,34 +413,34 @@ static void send_gathered(struct dispatch *dispatch, struct gather *gather)
 
 /* Sends the held-back calls of each kind as long as fewer than max_in_flight requests of that kind
  * are in flight. Returns true if any calls are still held back. */
-static bool send_waiting(struct dispatch *dispatch, uint32_t max_in_flight)
+static bool send_held_back(struct dispatch *dispatch, uint32_t max_in_flight)
 {
-    bool some_wait = false;
+    bool any_held_back = false;
     for (size_t kind = 0; kind < GATHERED_KINDS; kind++) {
         struct gather *gather = &dispatch->gathers[kind];
         while (gather->count > 0 && gather->in_flight < max_in_flight) {
-            send_gathered(dispatch, gather);
+            send_batch(dispatch, gather);
         }
-        some_wait |= gather->count > 0;
+        any_held_back |= gather->count > 0;
     }
-    return some_wait;
+    return any_held_back;
 }
 
 static void on_gather_timer(uv_timer_t *timer)
 {
-    send_waiting(timer->data, UINT32_MAX);
+    send_held_back(timer->data, UINT32_MAX);
 }
 
 void dispatch_flush(struct dispatch *dispatch)
 {
-    if (!dispatch->connections.closing && send_waiting(dispatch, GATHER_MAX_IN_FLIGHT) &&
+    if (!dispatch->connections.closing && send_held_back(dispatch, GATHER_MAX_IN_FLIGHT) &&
         !uv_is_active((uv_handle_t *)&dispatch->gather_timer)) {
         int rc = uv_timer_start(&dispatch->gather_timer, on_gather_timer, GATHER_WAIT_MS, 0);
         assert(rc == 0);
     }
 }
 
-static bool is_gathered(const struct call *call)
+static bool is_batchable(const struct call *call)
 {
     return call->gathered_as == GATHERED_COMMANDS ||
            (call->gathered_as == GATHERED_STOCKS && call->guest == NULL &&
@@ -459,7 +460,7 @@ static void attempt(struct call *call)
         return;
     }
     struct gather *gather = &dispatch->gathers[call->gathered_as];
-    if (is_gathered(call) && gather_accepts(gather, call, now_ms)) {
+    if (is_batchable(call) && gather_accepts(gather, call, now_ms)) {
         gather_add(gather, call);
         return;
     }
@@ -473,8 +474,8 @@ static void attempt(struct call *call)
         return;
     }
     struct error error;
-    size_t index =
-        connections_find(&dispatch->connections, call->only_endpoint, ENDPOINT_DIRECT, &error);
+    size_t index = connections_find_or_add(&dispatch->connections, call->only_endpoint,
+                                           ENDPOINT_DIRECT, &error);
     if (index == ENDPOINT_NONE) {
         end_without_answer(call, HF_INVALID_ARGUMENT, error.text);
         return;
@@ -525,7 +526,7 @@ void dispatch_begin(struct dispatch *dispatch, struct call *call)
     attempt(call);
 }
 
-static void close_waiting(struct gather *gather)
+static void end_held_back(struct gather *gather)
 {
     while (gather->count > 0) {
         size_t count;
@@ -545,7 +546,7 @@ void dispatch_close(struct dispatch *dispatch)
     }
     pauses_free(&dispatch->pauses);
     for (size_t kind = 0; kind < GATHERED_KINDS; kind++) {
-        close_waiting(&dispatch->gathers[kind]);
+        end_held_back(&dispatch->gathers[kind]);
     }
     for (size_t i = 0; i < dispatch->connections.endpoints.count; i++) {
         struct endpoint *endpoint = &dispatch->connections.endpoints.items[i];

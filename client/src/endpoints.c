@@ -120,8 +120,8 @@ size_t endpoints_lookup(const struct endpoints *endpoints, const char *address)
     return find_address(endpoints, address, strlen(address));
 }
 
-size_t endpoints_find(struct endpoints *endpoints, const char *address, enum endpoint_origin origin,
-                      uint64_t now_ms, void **dropped)
+size_t endpoints_find_or_add(struct endpoints *endpoints, const char *address,
+                             enum endpoint_origin origin, uint64_t now_ms, void **dropped)
 {
     *dropped = NULL;
     size_t len = strlen(address);

@@ -40,7 +40,7 @@ struct endpoint {
     /* True if the endpoint is reachable. An endpoint from a hint must also have the expected
      * identity. */
     bool is_verified;
-    bool is_probed; /* true while a probe is in flight */
+    bool is_probing; /* true while a probe is in flight */
     /* The identity that a leader hint gave for this address, or "". */
     char identity[ENDPOINT_IDENTITY_BYTES + 1];
     uint32_t failures; /* number of consecutive failures */
@@ -85,8 +85,8 @@ size_t endpoints_lookup(const struct endpoints *endpoints, const char *address);
  * If the table is full, the least recently used idle entry is evicted. Its connection is stored in
  * *dropped, and the caller must close it. Otherwise *dropped is NULL.
  */
-size_t endpoints_find(struct endpoints *endpoints, const char *address, enum endpoint_origin origin,
-                      uint64_t now_ms, void **dropped);
+size_t endpoints_find_or_add(struct endpoints *endpoints, const char *address,
+                             enum endpoint_origin origin, uint64_t now_ms, void **dropped);
 
 /* Marks the endpoint as in use until the matching endpoints_end. */
 void endpoints_begin(struct endpoints *endpoints, size_t index, uint64_t now_ms);

@@ -47,19 +47,19 @@ static bool check_address(const char *address, struct error *error)
                      LIMIT_ADDRESS_BYTES);
 }
 
-struct guest *guest_new(const hf_guest *about, struct error *error)
+struct guest *guest_new(const hf_guest *config, struct error *error)
 {
     char *authorization = NULL;
-    if (about == NULL || about->size != sizeof *about) {
-        error_set(error, about == NULL ? "guest is NULL"
-                                       : "guest.size is invalid; initialize it with HF_GUEST");
+    if (config == NULL || config->size != sizeof *config) {
+        error_set(error, config == NULL ? "guest is NULL"
+                                        : "guest.size is invalid; initialize it with HF_GUEST");
         return NULL;
     }
-    if (about->address != NULL && !check_address(about->address, error)) {
+    if (config->address != NULL && !check_address(config->address, error)) {
         return NULL;
     }
-    if (about->token != NULL) {
-        authorization = authorization_of(about->token, error);
+    if (config->token != NULL) {
+        authorization = authorization_of(config->token, error);
         if (authorization == NULL) {
             return NULL;
         }
@@ -67,7 +67,7 @@ struct guest *guest_new(const hf_guest *about, struct error *error)
     struct guest *guest = memory_zalloc(sizeof *guest);
     atomic_init(&guest->references, 1);
     guest->authorization = authorization;
-    guest->address = memory_strdup(about->address != NULL ? about->address : "-");
+    guest->address = memory_strdup(config->address != NULL ? config->address : "-");
     return guest;
 }
 

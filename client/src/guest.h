@@ -25,8 +25,8 @@ struct guest {
  * invalid. */
 char *authorization_of(const char *token, struct error *error);
 
-/* Creates a guest with one reference. Returns NULL and sets `error` if `about` is invalid. */
-struct guest *guest_new(const hf_guest *about, struct error *error);
+/* Creates a guest with one reference. Returns NULL and sets `error` if `config` is invalid. */
+struct guest *guest_new(const hf_guest *config, struct error *error);
 struct guest *guest_retain(struct guest *guest);
 void guest_release(struct guest *guest); /* this function and guest_retain accept NULL */
 

@@ -40,7 +40,8 @@ static const char *read_id(const struct rpc_outcome *outcome, const char *name, 
 /* Reads the cluster id from a Status reply, and returns false if there is none. A probe requests
  * Status only from nodes of older releases, which always encode the id first, as field 1 with 16
  * digits. */
-static bool read_status(const struct rpc_outcome *outcome, char cluster[CLUSTER_ID_DIGITS + 1])
+static bool read_status_cluster_id(const struct rpc_outcome *outcome,
+                                   char cluster[CLUSTER_ID_DIGITS + 1])
 {
     if (outcome->body.len < 2 + CLUSTER_ID_DIGITS ||
         !bytes_begin_with(outcome->body, BYTES_LITERAL("\x0a\x10"))) {
@@ -69,7 +70,7 @@ static void end_probe(struct probe *probe, bool is_verified)
     } else if (is_current(probe)) {
         endpoints_failed(endpoints, probe->target, probe->began_ms, now_ms);
     }
-    entry_at(hints, probe->target)->is_probed = false;
+    entry_at(hints, probe->target)->is_probing = false;
     endpoints_end(endpoints, probe->target);
     endpoints_end(endpoints, probe->source);
     free(probe);
@@ -94,7 +95,7 @@ static void request_status(struct probe *probe, size_t index, rpc_callback done)
 static void on_target_status(void *context, const struct rpc_outcome *outcome)
 {
     char cluster[CLUSTER_ID_DIGITS + 1];
-    end_probe(context, read_status(outcome, cluster) && is_expected(context, cluster));
+    end_probe(context, read_status_cluster_id(outcome, cluster) && is_expected(context, cluster));
 }
 
 static void on_health(void *context, const struct rpc_outcome *outcome)
@@ -126,7 +127,7 @@ static void on_source_status(void *context, const struct rpc_outcome *outcome)
 {
     struct probe *probe = context;
     char cluster[CLUSTER_ID_DIGITS + 1];
-    if (is_current(probe) && read_status(outcome, cluster)) {
+    if (is_current(probe) && read_status_cluster_id(outcome, cluster)) {
         memcpy(entry_at(probe->hints, probe->target)->identity, cluster, sizeof cluster);
         request_health(probe);
     } else {
@@ -138,12 +139,12 @@ static void probe_if_due(struct hints *hints, size_t target, size_t source)
 {
     struct endpoint *entry = entry_at(hints, target);
     uint64_t now_ms = uv_now(hints->connections->loop);
-    if (entry->is_verified || entry->is_probed || endpoint_is_suspect(entry, now_ms)) {
+    if (entry->is_verified || entry->is_probing || endpoint_is_suspect(entry, now_ms)) {
         return;
     }
     struct probe *probe = memory_alloc(sizeof *probe);
     *probe = (struct probe){hints, target, source, hints->generation, now_ms};
-    entry->is_probed = true;
+    entry->is_probing = true;
     endpoints_begin(&hints->connections->endpoints, target, now_ms);
     endpoints_begin(&hints->connections->endpoints, source, now_ms);
     if (entry->origin != ENDPOINT_CONFIGURED && entry->identity[0] == '\0') {
@@ -192,8 +193,8 @@ static void follow_hint(struct hints *hints, size_t source, const struct rpc_out
         return;
     }
     struct error error; /* ignored: without the hint, the other nodes still forward calls */
-    size_t index = connections_find(hints->connections, address, ENDPOINT_LEADER, &error);
-    if (index == ENDPOINT_NONE || entry_at(hints, index)->is_probed) {
+    size_t index = connections_find_or_add(hints->connections, address, ENDPOINT_LEADER, &error);
+    if (index == ENDPOINT_NONE || entry_at(hints, index)->is_probing) {
         return;
     }
     struct endpoint *entry = entry_at(hints, index);

@@ -7,7 +7,7 @@
 
 /* Classifies a status that a node sent. UNAVAILABLE guarantees that the command was not executed
  * (see ledger.proto). For a status without such a guarantee, the command may have been executed. */
-static struct attempt_end classify_of_node(enum rpc_status status)
+static struct attempt_end classify_node_status(enum rpc_status status)
 {
     switch (status) {
     case RPC_OK:
@@ -47,7 +47,7 @@ struct attempt_end retry_classify(enum rpc_status status, bool from_node, bool n
             .class = status == RPC_RESOURCE_EXHAUSTED ? ATTEMPT_OVERLOADED : ATTEMPT_NOT_EXECUTED};
     }
     if (from_node) {
-        return classify_of_node(status);
+        return classify_node_status(status);
     }
     /* The status comes from the transport: the connection broke, the attempt timed out, or the
      * reply was malformed. The request may have reached a node. */

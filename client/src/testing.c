@@ -15,8 +15,8 @@
 
 #include "background.h"
 
-#define MAX_OPTIONS 64
-#define START_MS    60000
+#define MAX_OPTIONS      64
+#define START_TIMEOUT_MS 60000
 
 struct hf_test_node {
     pid_t pid;  /* 0: not running */
@@ -93,11 +93,12 @@ static int reap(hf_test_node *node)
 static bool read_address(hf_test_node *node, const char *program, struct error *error)
 {
     struct pollfd output = {.fd = node->output, .events = POLLIN};
-    uint64_t deadline_ms = uv_hrtime() / 1000000 + START_MS;
+    uint64_t deadline_ms = uv_hrtime() / 1000000 + START_TIMEOUT_MS;
     for (int ready = 0; ready <= 0;) {
         uint64_t now_ms = uv_hrtime() / 1000000;
         if (now_ms >= deadline_ms) {
-            return error_set(error, "%s was not ready within %d s", program, START_MS / 1000);
+            return error_set(error, "%s was not ready within %d s", program,
+                             START_TIMEOUT_MS / 1000);
         }
         ready = poll(&output, 1, (int)(deadline_ms - now_ms));
         if (ready < 0 && errno != EINTR) {

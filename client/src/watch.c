@@ -19,15 +19,15 @@
  * itself. */
 static bool queue_task(struct hf_watch *watch)
 {
-    if (watch->has_ended || watch->is_sent) {
+    if (watch->has_ended || watch->is_task_queued) {
         return true;
     }
     atomic_fetch_add(&watch->references, 1);
-    watch->is_sent = background_send(watch->background, &watch->task);
-    if (!watch->is_sent) {
+    watch->is_task_queued = background_send(watch->background, &watch->task);
+    if (!watch->is_task_queued) {
         atomic_fetch_sub(&watch->references, 1); /* never the last reference */
     }
-    return watch->is_sent;
+    return watch->is_task_queued;
 }
 
 /* ---- open and close ---- */
@@ -39,7 +39,7 @@ static struct hf_watch *watch_new(hf_client *client)
     watch->task.run = watch_stream_run;
     watch->background = client != NULL ? client->background : NULL;
     watch->guest = client != NULL ? guest_retain(client->guest) : NULL;
-    watch->taken = memory_strdup("");
+    watch->consumed_position = memory_strdup("");
     atomic_init(&watch->references, 1);
     pthread_mutex_init(&watch->lock, NULL); /* none of these can fail on Linux */
     pthread_condattr_init(&clock);
@@ -63,8 +63,8 @@ static bool begin(struct hf_watch *watch, const hf_watch_options *options, struc
     const char *position = options->position != NULL ? options->position : "";
     buffer_append(&watch->position, position, strlen(position) + 1);
     watch->from_oldest = options->from_oldest;
-    free(watch->taken);
-    watch->taken = memory_strdup(position);
+    free(watch->consumed_position);
+    watch->consumed_position = memory_strdup(position);
     pthread_mutex_lock(&watch->lock);
     bool begun = queue_task(watch);
     pthread_mutex_unlock(&watch->lock);
@@ -124,7 +124,7 @@ static hf_event *take_event(struct hf_watch *watch, uint32_t timeout_ms)
     hf_event *event = watch->events[watch->first];
     watch->first = (watch->first + 1) % WATCH_AHEAD;
     watch->count--;
-    if (watch->count + watch->wanted <= WATCH_AHEAD / 2) {
+    if (watch->count + watch->requested <= WATCH_AHEAD / 2) {
         (void)queue_task(watch);
     }
     return event;
@@ -136,7 +136,7 @@ static hf_event *no_event(const struct hf_watch *watch, hf_verdict verdict, cons
     hf_event *event = object_new(sizeof(*event), 0);
     event->verdict = verdict;
     event->message = arena_copy_string(object_arena(event), message);
-    event->position = arena_copy_string(object_arena(event), watch->taken);
+    event->position = arena_copy_string(object_arena(event), watch->consumed_position);
     event->sku = "";
     event->age_ms = -1;
     return event;
@@ -152,11 +152,11 @@ static hf_event *next_event(struct hf_watch *watch, uint32_t timeout_ms)
     }
     hf_event *event = take_event(watch, timeout_ms);
     if (event != NULL) {
-        free(watch->taken);
-        watch->taken = memory_strdup(event->position);
+        free(watch->consumed_position);
+        watch->consumed_position = memory_strdup(event->position);
     } else if (watch->has_ended) {
         event = no_event(watch, watch->verdict, watch->reason.text);
-    } else if (watch->is_served) {
+    } else if (watch->has_received) {
         event = no_event(watch, HF_OK, "no event yet");
     } else {
         event =

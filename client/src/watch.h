@@ -50,16 +50,16 @@ struct hf_watch {
     hf_event *events[WATCH_AHEAD]; /* a ring buffer */
     size_t first;
     size_t count;
-    size_t wanted;  /* number of events requested but not yet received */
-    bool is_sent;   /* true while the task is queued */
-    bool is_served; /* true if the current attempt has delivered a message */
-    bool is_closed; /* true after hf_watch_close */
-    bool has_ended; /* true once the loop thread has ended the stream with `verdict` */
+    size_t requested;    /* number of events requested but not yet received */
+    bool is_task_queued; /* true while the task is queued */
+    bool has_received;   /* true if the current attempt has delivered a message */
+    bool is_closed;      /* true after hf_watch_close */
+    bool has_ended;      /* true once the loop thread has ended the stream with `verdict` */
     hf_verdict verdict;
     struct error reason; /* the reason why the stream ended, or why the last attempt failed */
 
     /* Used only on the application thread. */
-    char *taken; /* position of the last event that hf_watch_next returned */
+    char *consumed_position; /* position of the last event that hf_watch_next returned */
 
     /* Used only on the loop thread. */
     enum stream_state state;

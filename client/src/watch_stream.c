@@ -47,7 +47,7 @@ void watch_release(struct hf_watch *watch)
     buffer_free(&watch->request);
     buffer_free(&watch->position);
     guest_release(watch->guest);
-    free(watch->taken);
+    free(watch->consumed_position);
     free(watch);
 }
 
@@ -83,8 +83,8 @@ static void on_client_closing(void *watch)
 static size_t claim_free_slots(struct hf_watch *watch)
 {
     pthread_mutex_lock(&watch->lock);
-    size_t more = WATCH_AHEAD - watch->count - watch->wanted;
-    watch->wanted += more;
+    size_t more = WATCH_AHEAD - watch->count - watch->requested;
+    watch->requested += more;
     pthread_mutex_unlock(&watch->lock);
     return more;
 }
@@ -108,24 +108,24 @@ static void on_message(void *context, struct rpc_request *request, struct bytes 
         watch->attempts = 0;
     }
     pthread_mutex_lock(&watch->lock);
-    assert(watch->count < WATCH_AHEAD && watch->wanted > 0);
+    assert(watch->count < WATCH_AHEAD && watch->requested > 0);
     watch->events[(watch->first + watch->count) % WATCH_AHEAD] = event;
     watch->count++;
-    watch->wanted--;
-    watch->is_served = true;
+    watch->requested--;
+    watch->has_received = true;
     pthread_cond_signal(&watch->changed);
     pthread_mutex_unlock(&watch->lock);
 }
 
 /* ---- attempts ---- */
 
-static void pause_after(struct hf_watch *watch, uint32_t wait_ms, const char *where,
-                        const char *what)
+static void pause_after(struct hf_watch *watch, uint32_t wait_ms, const char *node_address,
+                        const char *cause)
 {
     struct dispatch *dispatch = background_dispatch(watch->background);
     pthread_mutex_lock(&watch->lock);
-    watch->is_served = false;
-    error_set(&watch->reason, "%s: %s", where, what);
+    watch->has_received = false;
+    error_set(&watch->reason, "%s: %s", node_address, cause);
     pthread_mutex_unlock(&watch->lock);
     watch->state = STREAM_PAUSING;
     watch->attempts++;
@@ -139,8 +139,8 @@ static void on_done(void *context, const struct rpc_outcome *outcome)
     struct dispatch *dispatch = background_dispatch(watch->background);
     struct attempt_end last =
         retry_classify(outcome->status, outcome->answered, outcome->never_sent);
-    const char *where = dispatch->connections.endpoints.items[watch->endpoint].address;
-    const char *what =
+    const char *node_address = dispatch->connections.endpoints.items[watch->endpoint].address;
+    const char *cause =
         outcome->message[0] != '\0' ? outcome->message : rpc_status_text(outcome->status);
     watch->call = NULL;
     /* A stream that is rejected because the reader is too slow, or because the node has too many
@@ -159,10 +159,11 @@ static void on_done(void *context, const struct rpc_outcome *outcome)
         return;
     }
     if (last.class == ATTEMPT_REFUSED) {
-        end(watch, outcome->status == RPC_OUT_OF_RANGE ? HF_OUT_OF_RANGE : last.refusal, what);
+        end(watch, outcome->status == RPC_OUT_OF_RANGE ? HF_OUT_OF_RANGE : last.refusal, cause);
     } else {
         bool is_overloaded = last.class == ATTEMPT_OVERLOADED;
-        pause_after(watch, is_overloaded ? rpc_outcome_retry_delay_ms(outcome) : 0, where, what);
+        pause_after(watch, is_overloaded ? rpc_outcome_retry_delay_ms(outcome) : 0, node_address,
+                    cause);
     }
 }
 
@@ -174,7 +175,7 @@ static void attempt(struct hf_watch *watch)
     size_t metadata_count =
         guest_metadata(watch->guest, dispatch->connections.authorization, metadata);
     pthread_mutex_lock(&watch->lock);
-    watch->wanted = 0; /* events requested from the previous attempt will not arrive */
+    watch->requested = 0; /* events requested from the previous attempt will not arrive */
     pthread_mutex_unlock(&watch->lock);
     size_t free_slots = claim_free_slots(watch);
     if (free_slots == 0) {
@@ -207,12 +208,12 @@ static void on_timer(uv_timer_t *timer)
     } else if (watch->state == STREAM_READING) {
         uint64_t silent_ms = uv_now(timer->loop) - watch->last_message_ms;
         pthread_mutex_lock(&watch->lock);
-        bool is_wanted = watch->wanted > 0;
+        bool expects_events = watch->requested > 0;
         pthread_mutex_unlock(&watch->lock);
-        if (is_wanted && silent_ms >= SILENCE_MS) {
+        if (expects_events && silent_ms >= SILENCE_MS) {
             rpc_client_cancel(watch->call);
         } else {
-            set_timer(watch, is_wanted ? SILENCE_MS - silent_ms : SILENCE_MS);
+            set_timer(watch, expects_events ? SILENCE_MS - silent_ms : SILENCE_MS);
         }
     }
 }
@@ -257,7 +258,7 @@ void watch_stream_run(struct task *task)
 {
     struct hf_watch *watch = (struct hf_watch *)task;
     pthread_mutex_lock(&watch->lock);
-    watch->is_sent = false;
+    watch->is_task_queued = false;
     bool is_closed = watch->is_closed;
     pthread_mutex_unlock(&watch->lock);
     if (watch->state == STREAM_NEW && !is_closed) {

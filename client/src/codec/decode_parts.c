@@ -78,7 +78,7 @@ struct head {
 
 /* Checks that a response with the verdict OK includes its record. This applies to responses that
  * have a verdict in their first field and a single record in field 2. */
-static bool check_found(const ProtobufCMessage *message, struct error *error)
+static bool check_record_present(const ProtobufCMessage *message, struct error *error)
 {
     const ProtobufCFieldDescriptor *fields = message->descriptor->fields;
     bool has_record = fields[0].descriptor == &holdfast__v1__verdict__descriptor &&
@@ -120,7 +120,7 @@ hf_verdict decode_reply(const struct reply_shape *shape, void *object, struct by
     head.attempts = attempts;
     memcpy(response, &head, sizeof head);
     if (decode_verdict((int)head.verdict, error) == HF_VERDICT_UNSPECIFIED ||
-        (head.verdict == HF_OK && !check_found(message, error)) ||
+        (head.verdict == HF_OK && !check_record_present(message, error)) ||
         (shape->check != NULL && !shape->check(object, response, error))) {
         return HF_VERDICT_UNSPECIFIED;
     }

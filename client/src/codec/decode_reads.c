@@ -181,22 +181,22 @@ bool decode_event(hf_event *event, struct bytes message, struct error *error)
     if (unpacked == NULL || unpacked->position[0] == '\0') {
         return unpacked != NULL && error_set(error, "an event has no position");
     }
-    const hf_v1_watch_event *whole =
-        decode_message(arena, sizeof *whole, decode_v1_watch_event, unpacked);
-    object_set_messages(event, whole);
+    const hf_v1_watch_event *decoded =
+        decode_message(arena, sizeof *decoded, decode_v1_watch_event, unpacked);
+    object_set_messages(event, decoded);
     event->verdict = HF_OK;
     event->message = hf_verdict_text(HF_OK);
-    event->position = whole->position;
-    event->sku = whole->sku;
-    event->warehouse = whole->warehouse;
-    event->age_ms = unpacked->age != NULL ? whole->age_ms : -1;
-    if (whole->change != NULL) {
-        event->op = whole->change->op;
-        event->change = fill_history_row_array(arena, &whole->change, 1);
-        fill_history_details(&event->details, whole->change, arena);
-    } else if (whole->expiring != NULL) {
+    event->position = decoded->position;
+    event->sku = decoded->sku;
+    event->warehouse = decoded->warehouse;
+    event->age_ms = unpacked->age != NULL ? decoded->age_ms : -1;
+    if (decoded->change != NULL) {
+        event->op = decoded->change->op;
+        event->change = fill_history_row_array(arena, &decoded->change, 1);
+        fill_history_details(&event->details, decoded->change, arena);
+    } else if (decoded->expiring != NULL) {
         hf_order *order = arena_zalloc_array(arena, 1, sizeof *order);
-        fill_whole_order(order, whole->expiring, arena);
+        fill_whole_order(order, decoded->expiring, arena);
         event->op = HF_OP_EXPIRING;
         event->expiring = order;
     }

@@ -198,7 +198,7 @@ static bool check_availability(const void *object, const void *source, struct er
 }
 
 /* The verdict is the first failed line's reason, as it would be for a Reserve. */
-static void fill_check(void *object, const void *source, struct arena *arena)
+static void fill_availability_reply(void *object, const void *source, struct arena *arena)
 {
     hf_availability *availability = object;
     fill_availability(availability, source, arena);
@@ -209,4 +209,4 @@ static void fill_check(void *object, const void *source, struct arena *arena)
 }
 
 const struct reply_shape REPLY_AVAILABILITY =
-    READ_REPLY(hf_availability, CHECK_STOCK_RESPONSE, fill_check, check_availability);
+    READ_REPLY(hf_availability, CHECK_STOCK_RESPONSE, fill_availability_reply, check_availability);

@@ -39,10 +39,10 @@ void encode_resent(struct buffer *out);
 
 /* Encodes a single command as the request of its own method, or a batch as an ExecuteRequest.
  * Stores each command's request id and requested_at_ms in `results`. The ids are allocated in
- * `kept`, and are generated for commands that have none. */
+ * `id_arena`, and are generated for commands that have none. */
 bool encode_commands(struct buffer *out, const struct given_commands *given,
-                     const struct encode_defaults *defaults, hf_result *results, struct arena *kept,
-                     struct error *error);
+                     const struct encode_defaults *defaults, hf_result *results,
+                     struct arena *id_arena, struct error *error);
 /* Returns the path of the method for these commands. encode_commands must have succeeded. */
 const char *encode_commands_path(const struct given_commands *given);
 /* Returns the kind of a single command, which is sent with its own method. Returns 0 for a batch,

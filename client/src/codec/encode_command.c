@@ -33,7 +33,7 @@ enum value_type {
     VALUE_U64,
     VALUE_I64,
     VALUE_OPTIONAL, /* a has_* flag; optional_value returns the value */
-    VALUE_THIRD,    /* bool that stands for an enum's value 2, sent as 2 if true */
+    VALUE_ENUM_2,   /* bool that stands for an enum's value 2, sent as 2 if true */
     VALUE_SOURCES,  /* const uint32_t *, with source_count */
     /* hf_setting_value array, with setting_count; each element names the protobuf field that it
      * sets */
@@ -67,7 +67,7 @@ enum value_type {
     X(transfer_id, "transfer_id", "", VALUE_TEXT, transfer_id)                                     \
     X(from_outside, "from_outside", "", VALUE_FLAG, from_outside)                                  \
     X(expected_at_ms, "expected_at", "", VALUE_DURATION, expected_at_ms)                           \
-    X(set_lines, "mode", "", VALUE_THIRD, set_lines)                                               \
+    X(set_lines, "mode", "", VALUE_ENUM_2, set_lines)                                              \
     X(replaces, "replaces", "", VALUE_TEXT, replaces)                                              \
     X(sources, "sources", "", VALUE_SOURCES, sources)                                              \
     X(split, "split", "", VALUE_FLAG, split)                                                       \
@@ -98,7 +98,7 @@ typedef uint64_t field_set;
 _Static_assert(FIELD_COUNT <= 64, "a set has room for every field");
 
 static const struct {
-    const char *own_name;
+    const char *c_name;
     const char *names[2];
     enum value_type type;
     size_t offset;
@@ -125,17 +125,17 @@ enum { NUMBER_ATOMIC = 2 };
 
 #define KINDS 64
 
-struct command_form {
+struct command_schema {
     const char *name; /* such as "ReturnOrder"; NULL if there is no such kind */
     const char *path;
     uint32_t numbers[FIELD_COUNT];
-    field_set taken;
+    field_set accepted;
     field_set needed;
 };
 
-static struct command_form forms[KINDS];
+static struct command_schema schemas[KINDS];
 
-static uint32_t number_in(const ProtobufCMessageDescriptor *request, size_t field)
+static uint32_t field_number_in(const ProtobufCMessageDescriptor *request, size_t field)
 {
     const char *const names[] = {fields[field].names[0], fields[field].names[1],
                                  field == FIELD_quantity ? "quantity" : ""};
@@ -168,34 +168,34 @@ static bool is_required(const ProtobufCFieldDescriptor *command, uint32_t number
     return false;
 }
 
-static void make_forms(void)
+static void build_schemas(void)
 {
     const ProtobufCMessageDescriptor *commands = &holdfast__v1__command__descriptor;
     for (unsigned i = 0; i < commands->n_fields; i++) {
         assert(commands->fields[i].id < KINDS);
-        struct command_form *form = &forms[commands->fields[i].id];
-        form->name = method_name(commands->fields[i].descriptor);
-        form->path = method_path(commands->fields[i].descriptor);
+        struct command_schema *schema = &schemas[commands->fields[i].id];
+        schema->name = method_name(commands->fields[i].descriptor);
+        schema->path = method_path(commands->fields[i].descriptor);
         for (size_t field = 0; field < FIELD_COUNT; field++) {
-            uint32_t number = number_in(commands->fields[i].descriptor, field);
+            uint32_t number = field_number_in(commands->fields[i].descriptor, field);
             field_set bit = UINT64_C(1) << field;
-            form->numbers[field] = number;
+            schema->numbers[field] = number;
             if (number != 0) {
                 bool is_needed =
                     field == FIELD_settings || is_required(&commands->fields[i], number);
-                form->taken |= bit;
-                form->needed |= is_needed ? bit : 0;
+                schema->accepted |= bit;
+                schema->needed |= is_needed ? bit : 0;
             }
         }
     }
 }
 
-static const struct command_form *form_of(hf_command_kind kind)
+static const struct command_schema *schema_of(hf_command_kind kind)
 {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
-    pthread_once(&once, make_forms);
+    pthread_once(&once, build_schemas);
     unsigned number = (unsigned)kind;
-    return number < KINDS && forms[number].name != NULL ? &forms[number] : NULL;
+    return number < KINDS && schemas[number].name != NULL ? &schemas[number] : NULL;
 }
 
 /* ---- checks ---- */
@@ -215,7 +215,7 @@ static const void *value_of(const hf_request *request, size_t field)
 #define IS_VALUE_U64(value)      ((value) != 0)
 #define IS_VALUE_I64(value)      ((value) != 0)
 #define IS_VALUE_OPTIONAL(value) (value)
-#define IS_VALUE_THIRD(value)    (value)
+#define IS_VALUE_ENUM_2(value)   (value)
 #define IS_VALUE_SOURCES(value)  (request->source_count > 0)
 #define IS_VALUE_SETTINGS(value) (request->setting_count > 0)
 #define IS_VALUE_GRANTS(value)   (request->grant_count > 0)
@@ -233,9 +233,9 @@ static field_set fields_set(const hf_request *request)
     return set;
 }
 
-static const char *first_name(field_set set)
+static const char *first_field_name(field_set set)
 {
-    return fields[__builtin_ctzll(set)].own_name;
+    return fields[__builtin_ctzll(set)].c_name;
 }
 
 bool encode_check_lines(const hf_line *lines, size_t count, struct error *error)
@@ -283,16 +283,18 @@ static bool check_settings(const hf_request *request, struct error *error)
 static bool check_command(const hf_request *request, struct error *error)
 {
     const hf_command *command = &request->command;
-    const struct command_form *form = form_of(command->kind);
-    if (form == NULL) {
+    const struct command_schema *schema = schema_of(command->kind);
+    if (schema == NULL) {
         return error_set(error, "unknown command kind %d", (int)command->kind);
     }
     field_set set = fields_set(request);
-    if ((form->needed & ~set) != 0) {
-        return error_set(error, "%s needs %s", form->name, first_name(form->needed & ~set));
+    if ((schema->needed & ~set) != 0) {
+        return error_set(error, "%s needs %s", schema->name,
+                         first_field_name(schema->needed & ~set));
     }
-    if ((set & ~form->taken) != 0) {
-        return error_set(error, "%s does not take %s", form->name, first_name(set & ~form->taken));
+    if ((set & ~schema->accepted) != 0) {
+        return error_set(error, "%s does not take %s", schema->name,
+                         first_field_name(set & ~schema->accepted));
     }
     if (command->add_lines && request->set_lines) {
         return error_set(error, "add_lines and set_lines are mutually exclusive");
@@ -326,7 +328,7 @@ static bool check_command(const hf_request *request, struct error *error)
 /* The size of the first released version of hf_request. No application has a smaller one. */
 #define MIN_REQUEST_BYTES (offsetof(hf_request, hold_again) + sizeof(const char *))
 
-static bool take_request(const hf_request *given, hf_request *request, struct error *error)
+static bool copy_request(const hf_request *given, hf_request *request, struct error *error)
 {
     size_t size = given->size;
     if (size < MIN_REQUEST_BYTES) {
@@ -338,7 +340,7 @@ static bool take_request(const hf_request *given, hf_request *request, struct er
 /* Copies command `at` into this library's version of hf_request, whichever version the application
  * was built with. Returns false if the command's size is invalid or it sets an unsupported
  * field. */
-static bool take_command(const struct given_commands *given, size_t at, hf_request *request,
+static bool copy_command(const struct given_commands *given, size_t at, hf_request *request,
                          struct error *error)
 {
     *request = (hf_request){.size = sizeof(*request)};
@@ -348,7 +350,7 @@ static bool take_command(const struct given_commands *given, size_t at, hf_reque
     }
     const char *first = (const char *)given->requests;
     const void *one = first + at * given->requests->size;
-    return take_request(one, request, error);
+    return copy_request(one, request, error);
 }
 
 bool encode_check_commands(const struct given_commands *given, struct error *error)
@@ -363,7 +365,7 @@ bool encode_check_commands(const struct given_commands *given, struct error *err
     }
     for (size_t i = 0; i < given->count; i++) {
         hf_request request;
-        if (!take_command(given, i, &request, error) || !check_command(&request, error)) {
+        if (!copy_command(given, i, &request, error) || !check_command(&request, error)) {
             return given->count == 1 ? false : error_wrap(error, "commands[%zu]", i);
         }
         if (given->atomic &&
@@ -393,14 +395,14 @@ hf_command_kind encode_single_kind(const struct given_commands *given)
 const char *encode_commands_path(const struct given_commands *given)
 {
     hf_command_kind kind = encode_single_kind(given);
-    return kind == 0 ? METHOD_PATH(execute) : form_of(kind)->path;
+    return kind == 0 ? METHOD_PATH(execute) : schema_of(kind)->path;
 }
 
 /* ---- request ids ---- */
 
-static char *make_request_id(struct arena *kept, int64_t now_ms)
+static char *make_request_id(struct arena *id_arena, int64_t now_ms)
 {
-    char *id = arena_alloc(kept, REQUEST_ID_LETTERS + 1);
+    char *id = arena_alloc(id_arena, REQUEST_ID_LENGTH + 1);
     request_id_make(id, now_ms);
     return id;
 }
@@ -409,10 +411,11 @@ static char *make_request_id(struct arena *kept, int64_t now_ms)
  * Even a command that is deduplicated by its order id gets a request id. The ledger records a
  * refusal under that id, which makes the verdict final. */
 static void assign_request_id(const hf_command *command, const struct encode_defaults *defaults,
-                              hf_result *result, struct arena *kept)
+                              hf_result *result, struct arena *id_arena)
 {
-    result->request_id = command->request_id != NULL ? arena_copy_string(kept, command->request_id)
-                                                     : make_request_id(kept, defaults->now_ms);
+    result->request_id = command->request_id != NULL
+                             ? arena_copy_string(id_arena, command->request_id)
+                             : make_request_id(id_arena, defaults->now_ms);
     result->requested_at_ms =
         command->requested_at_ms != 0 ? command->requested_at_ms : defaults->now_ms;
 }
@@ -435,23 +438,23 @@ static void put_settings(struct message *message, const hf_request *request)
 static void put_grants(struct message *message, uint32_t number, const hf_request *request)
 {
     for (size_t i = 0; i < request->grant_count; i++) {
-        size_t began = begin_part(message, number);
+        size_t start_offset = begin_part(message, number);
         put_number(message, 1, (uint64_t)request->grants[i].role);
         put_text(message, 2, request->grants[i].sku_prefix);
         put_number(message, 3, request->grants[i].warehouse);
-        end_part(message, began);
+        end_part(message, start_offset);
     }
 }
 
 static void put_limits(struct message *message, uint32_t number, const hf_request *request)
 {
     for (size_t i = 0; i < request->limit_count; i++) {
-        size_t began = begin_part(message, number);
+        size_t start_offset = begin_part(message, number);
         put_text(message, 1, request->limits[i].method);
         put_number(message, 2, request->limits[i].per_second);
         put_number(message, 3, request->limits[i].burst);
         put_number(message, 4, request->limits[i].at_once);
-        end_part(message, began);
+        end_part(message, start_offset);
     }
 }
 
@@ -506,7 +509,7 @@ static void put_field(struct message *message, uint32_t number, const hf_request
     case VALUE_I64:
         put_number(message, number, (uint64_t)*(const int64_t *)value);
         return;
-    case VALUE_THIRD:
+    case VALUE_ENUM_2:
         put_number(message, number, 2);
         return;
     case VALUE_SOURCES:
@@ -546,10 +549,10 @@ static void put_command(struct message *message, const hf_request *request,
                         const struct encode_defaults *defaults, const hf_result *result)
 {
     const hf_command *command = &request->command;
-    const struct command_form *form = form_of(command->kind);
+    const struct command_schema *schema = schema_of(command->kind);
     for (field_set set = fields_set(request); set != 0; set &= set - 1) {
         int field = __builtin_ctzll(set);
-        put_field(message, form->numbers[field], request, (size_t)field);
+        put_field(message, schema->numbers[field], request, (size_t)field);
     }
     if (result != NULL) {
         put_request_id(message, result, command->request_id != NULL);
@@ -570,30 +573,30 @@ void encode_resent(struct buffer *out)
 #define TYPICAL_COMMAND_BYTES 256
 
 bool encode_commands(struct buffer *out, const struct given_commands *given,
-                     const struct encode_defaults *defaults, hf_result *results, struct arena *kept,
-                     struct error *error)
+                     const struct encode_defaults *defaults, hf_result *results,
+                     struct arena *id_arena, struct error *error)
 {
     struct message message = {out, 0};
     if (!encode_check_commands(given, error)) {
         return false;
     }
     buffer_reserve(out, TYPICAL_COMMAND_BYTES);
-    hf_result whole = {0};
+    hf_result batch_result = {0};
     if (given->atomic) {
         const hf_command identity = {.request_id = given->request_id,
                                      .requested_at_ms = given->requested_at_ms};
-        assign_request_id(&identity, defaults, &whole, kept);
+        assign_request_id(&identity, defaults, &batch_result, id_arena);
     }
     for (size_t i = 0; i < given->count; i++) {
         hf_request request;
-        bool taken = take_command(given, i, &request, error);
-        assert(taken);
-        (void)taken;
+        bool accepted = copy_command(given, i, &request, error);
+        assert(accepted);
+        (void)accepted;
         if (given->atomic) {
-            results[i].request_id = whole.request_id;
-            results[i].requested_at_ms = whole.requested_at_ms;
+            results[i].request_id = batch_result.request_id;
+            results[i].requested_at_ms = batch_result.requested_at_ms;
         } else {
-            assign_request_id(&request.command, defaults, &results[i], kept);
+            assign_request_id(&request.command, defaults, &results[i], id_arena);
         }
         if (given->count == 1 && !given->atomic) {
             put_command(&message, &request, defaults, &results[i]);
@@ -607,7 +610,7 @@ bool encode_commands(struct buffer *out, const struct given_commands *given,
     }
     if (given->atomic) {
         put_number(&message, NUMBER_ATOMIC, true);
-        put_request_id(&message, &whole, given->request_id != NULL);
+        put_request_id(&message, &batch_result, given->request_id != NULL);
     }
     return message_fits(&message, error);
 }

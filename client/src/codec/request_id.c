@@ -19,7 +19,7 @@
 #define CACHED_IDS 12
 
 struct id_cache {
-    uint8_t ids[CACHED_IDS][REQUEST_ID_LETTERS];
+    uint8_t ids[CACHED_IDS][REQUEST_ID_LENGTH];
     size_t left;
     int64_t at_ms;
 };
@@ -45,20 +45,20 @@ static void refill_id_cache(int64_t now_ms)
     pthread_once(&once, install_fork_handler);
     id_cache.left = has_fork_handler ? CACHED_IDS : 1;
     id_cache.at_ms = now_ms;
-    size_t bytes = id_cache.left * REQUEST_ID_LETTERS;
+    size_t bytes = id_cache.left * REQUEST_ID_LENGTH;
     ssize_t filled = getrandom(id_cache.ids, bytes, 0);
     assert(filled == (ssize_t)bytes);
 }
 
-void request_id_make(char id[REQUEST_ID_LETTERS + 1], int64_t now_ms)
+void request_id_make(char id[REQUEST_ID_LENGTH + 1], int64_t now_ms)
 {
-    static const char letters[] = "0123456789abcdefghjkmnpqrstvwxyz";
+    static const char alphabet[] = "0123456789abcdefghjkmnpqrstvwxyz";
     if (id_cache.left == 0 || id_cache.at_ms != now_ms) {
         refill_id_cache(now_ms);
     }
     const uint8_t *random = id_cache.ids[--id_cache.left];
-    for (size_t i = 0; i < REQUEST_ID_LETTERS; i++) {
-        id[i] = letters[random[i] & 31];
+    for (size_t i = 0; i < REQUEST_ID_LENGTH; i++) {
+        id[i] = alphabet[random[i] & 31];
     }
-    id[REQUEST_ID_LETTERS] = '\0';
+    id[REQUEST_ID_LENGTH] = '\0';
 }

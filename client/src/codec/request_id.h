@@ -9,9 +9,9 @@
 
 #include <stdint.h>
 
-#define REQUEST_ID_LETTERS 20
+#define REQUEST_ID_LENGTH 20
 
 /* Writes a new NUL-terminated id. now_ms is the wall-clock time. */
-void request_id_make(char id[REQUEST_ID_LETTERS + 1], int64_t now_ms);
+void request_id_make(char id[REQUEST_ID_LENGTH + 1], int64_t now_ms);
 
 #endif

@@ -66,22 +66,22 @@ static inline size_t begin_part(struct message *message, uint32_t number)
     return message->size;
 }
 
-static inline void end_part(struct message *message, size_t began)
+static inline void end_part(struct message *message, size_t start_offset)
 {
-    size_t len = message->size - began;
-    size_t more = 0;
+    size_t len = message->size - start_offset;
+    size_t extra_bytes = 0;
     for (size_t rest = len >> 7; rest != 0; rest >>= 7) {
-        more++;
+        extra_bytes++;
     }
-    message->size += more;
+    message->size += extra_bytes;
     if (message->size > ENCODE_MAX_BYTES) {
         return;
     }
-    buffer_reserve(message->out, more);
+    buffer_reserve(message->out, extra_bytes);
     uint8_t *at = message->out->data + message->out->len - len;
-    memmove(at + more, at, len);
-    message->out->len += more;
-    for (at--; more > 0; more--, len >>= 7) {
+    memmove(at + extra_bytes, at, len);
+    message->out->len += extra_bytes;
+    for (at--; extra_bytes > 0; extra_bytes--, len >>= 7) {
         *at++ = (uint8_t)(len | 0x80);
     }
     *at = (uint8_t)len;
@@ -92,21 +92,21 @@ static inline void end_part(struct message *message, size_t began)
 static inline void put_time(struct message *message, uint32_t number, int64_t ms)
 {
     int64_t seconds = ms / 1000 - (ms % 1000 < 0);
-    size_t began = begin_part(message, number);
+    size_t start_offset = begin_part(message, number);
     put_number(message, 1, (uint64_t)seconds);
     put_number(message, 2, (uint64_t)((ms - seconds * 1000) * 1000000));
-    end_part(message, began);
+    end_part(message, start_offset);
 }
 
 static inline void put_lines(struct message *message, uint32_t number, const hf_line *lines,
                              size_t count)
 {
     for (size_t i = 0; i < count && message->size <= ENCODE_MAX_BYTES; i++) {
-        size_t began = begin_part(message, number);
+        size_t start_offset = begin_part(message, number);
         put_text(message, 1, lines[i].sku);
         put_number(message, 2, lines[i].warehouse);
         put_number(message, 3, (uint64_t)lines[i].quantity);
-        end_part(message, began);
+        end_part(message, start_offset);
     }
 }
 

@@ -169,7 +169,7 @@ static void a_named_leader_is_preferred(void **state)
     (void)state;
     verified_leader(index_of("c:3"), 5);
     assert_string_equal(chosen(5), "c:3");
-    size_t index = endpoints_find(&endpoints, "d:4", ENDPOINT_LEADER, 6, &dropped);
+    size_t index = endpoints_find_or_add(&endpoints, "d:4", ENDPOINT_LEADER, 6, &dropped);
     assert_int_equal(index, 3); /* it need not be among the given ones */
     endpoints_leader_named(&endpoints, index, 6);
     assert_string_equal(chosen(6), "c:3"); /* not before it is verified */
@@ -193,18 +193,19 @@ static void a_suspect_leader_is_not_believed_in(void **state)
 static void a_node_that_was_only_asked_gets_no_calls(void **state)
 {
     (void)state;
-    size_t asked = endpoints_find(&endpoints, "other:9", ENDPOINT_DIRECT, 1, &dropped);
+    size_t asked = endpoints_find_or_add(&endpoints, "other:9", ENDPOINT_DIRECT, 1, &dropped);
     fail_at("a:1", 1, 2);
     fail_at("b:2", 1, 2);
     fail_at("c:3", 1, 2);
     assert_int_not_equal(endpoints_choose(&endpoints, 3), asked);
     /* until it turns out to be the leader */
-    assert_int_equal(endpoints_find(&endpoints, "other:9", ENDPOINT_LEADER, 3, &dropped), asked);
+    assert_int_equal(endpoints_find_or_add(&endpoints, "other:9", ENDPOINT_LEADER, 3, &dropped),
+                     asked);
     assert_int_not_equal(endpoints_choose(&endpoints, 3), asked);
     verified_leader(asked, 3);
     assert_int_equal(endpoints_choose(&endpoints, 3), asked);
     /* and it does not fall back */
-    endpoints_find(&endpoints, "other:9", ENDPOINT_DIRECT, 4, &dropped);
+    endpoints_find_or_add(&endpoints, "other:9", ENDPOINT_DIRECT, 4, &dropped);
     assert_int_equal(endpoints.items[asked].origin, ENDPOINT_LEADER);
 }
 
@@ -215,14 +216,14 @@ static void a_full_table_drops_what_is_unused_for_longest(void **state)
     char address[32];
     for (uint64_t i = endpoints.count; i < LIMIT_CLIENT_ENDPOINTS; i++) {
         snprintf(address, sizeof(address), "n:%d", (int)i);
-        size_t index = endpoints_find(&endpoints, address, ENDPOINT_LEADER, i, &dropped);
+        size_t index = endpoints_find_or_add(&endpoints, address, ENDPOINT_LEADER, i, &dropped);
         assert_int_equal(index, i);
         assert_null(dropped);
         endpoints.items[index].connection = &connections[i];
     }
     endpoints_begin(&endpoints, index_of("n:3"), 100); /* in use */
     verified_leader(index_of("n:4"), 100);
-    size_t index = endpoints_find(&endpoints, "new:1", ENDPOINT_LEADER, 101, &dropped);
+    size_t index = endpoints_find_or_add(&endpoints, "new:1", ENDPOINT_LEADER, 101, &dropped);
     assert_int_equal(index, 5);
     assert_ptr_equal(dropped, &connections[5]);
     assert_null(endpoints.items[index].connection);
@@ -233,10 +234,10 @@ static void a_full_table_drops_what_is_unused_for_longest(void **state)
     for (size_t i = 0; i < endpoints.count; i++) {
         endpoints_begin(&endpoints, i, 102);
     }
-    assert_int_equal(endpoints_find(&endpoints, "new:2", ENDPOINT_LEADER, 103, &dropped),
+    assert_int_equal(endpoints_find_or_add(&endpoints, "new:2", ENDPOINT_LEADER, 103, &dropped),
                      ENDPOINT_NONE);
     endpoints_end(&endpoints, 7);
-    assert_int_equal(endpoints_find(&endpoints, "new:2", ENDPOINT_LEADER, 103, &dropped), 7);
+    assert_int_equal(endpoints_find_or_add(&endpoints, "new:2", ENDPOINT_LEADER, 103, &dropped), 7);
 }
 
 static void an_address_that_is_too_long_has_no_entry(void **state)
@@ -245,9 +246,10 @@ static void an_address_that_is_too_long_has_no_entry(void **state)
     char address[LIMIT_ADDRESS_BYTES + 2];
     memset(address, 'x', sizeof(address) - 1);
     address[sizeof(address) - 1] = '\0';
-    assert_int_equal(endpoints_find(&endpoints, address, ENDPOINT_LEADER, 1, &dropped),
+    assert_int_equal(endpoints_find_or_add(&endpoints, address, ENDPOINT_LEADER, 1, &dropped),
                      ENDPOINT_NONE);
-    assert_int_equal(endpoints_find(&endpoints, "", ENDPOINT_LEADER, 1, &dropped), ENDPOINT_NONE);
+    assert_int_equal(endpoints_find_or_add(&endpoints, "", ENDPOINT_LEADER, 1, &dropped),
+                     ENDPOINT_NONE);
 }
 
 int main(void)

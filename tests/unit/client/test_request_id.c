@@ -17,7 +17,7 @@
 
 #include "codec/request_id.h"
 
-enum { ID_BYTES = REQUEST_ID_LETTERS + 1 };
+enum { ID_BYTES = REQUEST_ID_LENGTH + 1 };
 
 static int compare(const void *a, const void *b)
 {
@@ -31,7 +31,7 @@ static void test_ids_of_one_moment_differ(void **state)
     static char ids[IDS][ID_BYTES];
     for (size_t i = 0; i < IDS; i++) {
         request_id_make(ids[i], 1);
-        assert_int_equal(strlen(ids[i]), REQUEST_ID_LETTERS);
+        assert_int_equal(strlen(ids[i]), REQUEST_ID_LENGTH);
     }
     qsort(ids, IDS, ID_BYTES, compare);
     for (size_t i = 1; i < IDS; i++) {
