@@ -262,7 +262,7 @@ static void write_operation(struct timeline *timeline, uint32_t at)
     plot_escape(timeline->out, bytes_of(text.data, tooltip_len));
     buffer_printf(timeline->out, "\">");
     buffer_clear(&text);
-    history_describe_asked(&text, history, at);
+    history_describe_request(&text, history, at);
     plot_escape(timeline->out, bytes_of(text.data, text.len < 120 ? text.len : 120));
     buffer_printf(timeline->out, "<br>");
     buffer_clear(&text);

@@ -32,7 +32,7 @@ static void add_reason(struct check *check, enum check_verdict verdict, struct c
                        const char *format, va_list arguments)
 {
     char text[REASON_TEXT];
-    struct buffer whole = {0};
+    struct buffer message = {0};
     if (verdict < check->verdict) {
         return; /* an "unknown" reason adds nothing once the verdict is "invalid" */
     }
@@ -47,16 +47,16 @@ static void add_reason(struct check *check, enum check_verdict verdict, struct c
     struct check_reason *reason = &check->reasons[check->reason_count++];
     reason->count = 0;
     vsnprintf(text, sizeof text, format, arguments);
-    buffer_printf(&whole, "%s", text);
+    buffer_printf(&message, "%s", text);
     for (uint32_t i = 0; i < named.count; i++) {
         if (named.operations[i] != NAME_NONE) {
             reason->operations[reason->count++] = named.operations[i];
-            buffer_printf(&whole, "%s", reason->count == 1 ? ": " : "; ");
-            history_describe(&whole, check->history, named.operations[i]);
+            buffer_printf(&message, "%s", reason->count == 1 ? ": " : "; ");
+            history_describe(&message, check->history, named.operations[i]);
         }
     }
-    buffer_append(&whole, "", 1);
-    reason->text = (char *)whole.data;
+    buffer_append(&message, "", 1);
+    reason->text = (char *)message.data;
 }
 
 void check_invalid(struct check *check, struct check_named named, const char *format, ...)

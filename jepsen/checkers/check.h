@@ -21,15 +21,15 @@
 
 #include "history.h"
 
-#define CHECK_REASONS 16 /* maximum reasons stored; further ones are only counted */
-#define CHECK_NAMED   6  /* maximum operations that one reason refers to */
-#define CHECK_FACTS   24
+#define CHECK_REASONS           16 /* maximum reasons stored; further ones are only counted */
+#define CHECK_REASON_OPERATIONS 6  /* maximum operations that one reason refers to */
+#define CHECK_FACTS             24
 
 enum check_verdict { CHECK_SKIPPED, CHECK_VALID, CHECK_UNKNOWN, CHECK_INVALID };
 
 struct check_reason {
     char *text;
-    uint32_t operations[CHECK_NAMED];
+    uint32_t operations[CHECK_REASON_OPERATIONS];
     uint32_t count;
 };
 
@@ -52,7 +52,7 @@ struct check {
 
 /* The operations that a reason refers to. NAME_NONE entries are ignored. */
 struct check_named {
-    uint32_t operations[CHECK_NAMED];
+    uint32_t operations[CHECK_REASON_OPERATIONS];
     uint32_t count;
 };
 #define CHECK_NAMES(...)                                                                           \

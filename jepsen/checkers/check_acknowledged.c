@@ -36,7 +36,7 @@ static bool has_lines(const struct acknowledged *acknowledged, const struct oper
     const struct history *history = acknowledged->history;
     for (uint32_t i = 0; i < read->answered_count; i++) {
         const struct history_order_line *line = &history->order_lines.items[read->answered + i];
-        if (reserve_units(history, granted, line->stock) != line->reserved) {
+        if (units_requested_by(history, granted, line->stock) != line->reserved) {
             return false;
         }
     }
@@ -75,9 +75,9 @@ static void check_read(struct acknowledged *acknowledged, uint32_t at)
         read->state != HF_STATE_EXPIRED && !facts->partial) {
         check_invalid(check, CHECK_NAMES(facts->released, at), "an acknowledged release is lost");
     }
-    bool is_off = read->state == HF_STATE_RELEASED || read->state == HF_STATE_EXPIRED ||
-                  read->state == HF_STATE_RETURNED;
-    if (returned_before(acknowledged, facts->cancelled, read) && !is_off &&
+    bool is_cancelled = read->state == HF_STATE_RELEASED || read->state == HF_STATE_EXPIRED ||
+                        read->state == HF_STATE_RETURNED;
+    if (returned_before(acknowledged, facts->cancelled, read) && !is_cancelled &&
         (read->state != HF_STATE_DEDUCTED || !facts->paid_late)) {
         check_invalid(check, CHECK_NAMES(facts->cancelled, at), "an acknowledged cancel is lost");
     }
@@ -99,9 +99,9 @@ static bool was_executed(const struct operation *operation)
 }
 
 /* Duplicates are detected in separate namespaces. Each function from Reserve to DeductNow has one,
- * keyed by order id. The last namespace, BY_ID, is keyed by request id. */
-#define ACTS  (FUNCTION_DEDUCT_NOW - FUNCTION_RESERVE + 2u)
-#define BY_ID (ACTS - 1)
+ * keyed by order id. The last namespace, BY_REQUEST_ID, is keyed by request id. */
+#define NAMESPACES    (FUNCTION_DEDUCT_NOW - FUNCTION_RESERVE + 2u)
+#define BY_REQUEST_ID (NAMESPACES - 1)
 
 /* Reports each command that was executed again under an order id or request id that is already used
  * in its namespace. */
@@ -109,21 +109,22 @@ static void check_duplicates(struct acknowledged *acknowledged)
 {
     const struct history *history = acknowledged->history;
     size_t texts = history->texts.count + 1u;
-    uint32_t *firsts = memory_alloc(texts * ACTS * sizeof *firsts);
-    memset(firsts, 0xff, texts * ACTS * sizeof *firsts);
+    uint32_t *firsts = memory_alloc(texts * NAMESPACES * sizeof *firsts);
+    memset(firsts, 0xff, texts * NAMESPACES * sizeof *firsts);
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *operation = operation_at(acknowledged, i);
         bool by_request = command_needs_request(operation);
         uint32_t name = by_request ? operation->request : operation->order;
-        uint32_t act = by_request ? BY_ID : operation->function - (uint32_t)FUNCTION_RESERVE;
-        bool may_prolong = operation->function == FUNCTION_RESERVE &&
-                           (operation->number != 0 || operation->other != NAME_NONE);
+        uint32_t namespace_index =
+            by_request ? BY_REQUEST_ID : operation->function - (uint32_t)FUNCTION_RESERVE;
+        bool may_extend_hold = operation->function == FUNCTION_RESERVE &&
+                               (operation->number != 0 || operation->other != NAME_NONE);
         if (!was_executed(operation) || name == NAME_NONE ||
-            (!by_request && (operation->add_lines || may_prolong ||
+            (!by_request && (operation->add_lines || may_extend_hold ||
                              acknowledged->orders[operation->order].partial))) {
             continue;
         }
-        uint32_t *first = &firsts[(size_t)act * texts + name];
+        uint32_t *first = &firsts[(size_t)namespace_index * texts + name];
         if (*first == NAME_NONE) {
             *first = i;
         } else {

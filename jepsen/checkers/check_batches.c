@@ -34,8 +34,8 @@ struct batches {
     uint32_t part_count;
     struct first_row *rows; /* sorted by order, stock level and log index */
     uint32_t row_count;
-    uint64_t *ends;     /* stock level -> log index up to which its history was read */
-    uint32_t *creators; /* order -> the only batch that can create it, or NAME_NONE */
+    uint64_t *read_up_to; /* stock level -> log index up to which its history was read */
+    uint32_t *creators;   /* order -> the only batch that can create it, or NAME_NONE */
 };
 
 static const struct operation *operation_at(const struct batches *batches, uint32_t at)
@@ -43,7 +43,7 @@ static const struct operation *operation_at(const struct batches *batches, uint3
     return &batches->history->operations.items[at];
 }
 
-static int by_answer(const void *left, const void *right)
+static int by_batch_and_index(const void *left, const void *right)
 {
     const struct part *a = left;
     const struct part *b = right;
@@ -67,7 +67,7 @@ static void collect_parts(struct batches *batches)
                 command->batch, i, operation_answered(command) ? command->log_index : 0};
         }
     }
-    qsort(batches->parts, batches->part_count, sizeof *batches->parts, by_answer);
+    qsort(batches->parts, batches->part_count, sizeof *batches->parts, by_batch_and_index);
 }
 
 /* ---- responses ---- */
@@ -76,7 +76,7 @@ static void collect_parts(struct batches *batches)
  * They may come from several responses, in which case each command appears once per response. */
 static void check_answers_at(struct batches *batches, uint32_t first, uint32_t end)
 {
-    uint32_t done = 0;
+    uint32_t succeeded = 0;
     uint32_t reasons = 0;
     uint32_t answers = 0;
     bool request_refused =
@@ -85,17 +85,17 @@ static void check_answers_at(struct batches *batches, uint32_t first, uint32_t e
         const struct operation *command = operation_at(batches, batches->parts[i].operation);
         answers +=
             command->request == operation_at(batches, batches->parts[first].operation)->request;
-        done += command->verdict == HF_OK;
+        succeeded += command->verdict == HF_OK;
         reasons += command->verdict != HF_OK && command->verdict != HF_BATCH_REFUSED;
         request_refused |=
             command->verdict == HF_IDEMPOTENCY_MISMATCH || command->verdict == HF_REQUEST_EXPIRED;
     }
-    if (done != 0 && done != end - first) {
+    if (succeeded != 0 && succeeded != end - first) {
         check_invalid(
             batches->check,
             CHECK_NAMES(batches->parts[first].operation, batches->parts[end - 1].operation),
-            "%" PRIu32 " of a batch's %" PRIu32 " commands were done", done, end - first);
-    } else if (done == 0 && reasons != answers && !request_refused) {
+            "%" PRIu32 " of a batch's %" PRIu32 " commands were done", succeeded, end - first);
+    } else if (succeeded == 0 && reasons != answers && !request_refused) {
         check_invalid(batches->check, CHECK_NAMES(batches->parts[first].operation),
                       "a batch was refused, and %" PRIu32 " of its commands say why", reasons);
     }
@@ -142,7 +142,7 @@ static void collect_rows(struct batches *batches)
             continue;
         }
         uint32_t stock = operation_stock(history, read);
-        uint64_t *end = &batches->ends[stock];
+        uint64_t *end = &batches->read_up_to[stock];
         for (uint32_t k = 0; k < read->answered_count; k++) {
             const struct history_row *row = &history->rows.items[read->answered + k];
             if (row->order != NAME_NONE && row->log_index > *end) {
@@ -179,26 +179,26 @@ static void find_creators(struct batches *batches)
 {
     const struct history *history = batches->history;
     uint32_t texts = history->texts.count;
-    bool *others = memory_zalloc((texts + 1u) * sizeof *others);
+    bool *has_other_creator = memory_zalloc((texts + 1u) * sizeof *has_other_creator);
     memset(batches->creators, 0xff, (texts + 1u) * sizeof *batches->creators);
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *command = operation_at(batches, i);
         if (command->other != NAME_NONE) {
-            others[command->other] = true;
+            has_other_creator[command->other] = true;
         }
         if (!function_makes_order((enum event_function)command->function)) {
             continue;
         }
-        uint32_t *maker = &batches->creators[command->order];
-        others[command->order] |= command->batch == NAME_NONE || command->add_lines ||
-                                  command->set_lines || operation_is_sourced(command) ||
-                                  (*maker != NAME_NONE && *maker != command->batch);
-        *maker = command->batch;
+        uint32_t *creator = &batches->creators[command->order];
+        has_other_creator[command->order] |= command->batch == NAME_NONE || command->add_lines ||
+                                             command->set_lines || operation_is_sourced(command) ||
+                                             (*creator != NAME_NONE && *creator != command->batch);
+        *creator = command->batch;
     }
     for (uint32_t i = 0; i < texts; i++) {
-        batches->creators[i] = others[i] ? NAME_NONE : batches->creators[i];
+        batches->creators[i] = has_other_creator[i] ? NAME_NONE : batches->creators[i];
     }
-    free(others);
+    free(has_other_creator);
 }
 
 struct latest_row {
@@ -216,15 +216,15 @@ static void check_batch(struct batches *batches, uint32_t first, uint32_t end)
         for (uint32_t i = first; i < end; i++) {
             uint32_t at = batches->parts[i].operation;
             const struct operation *command = operation_at(batches, at);
-            bool makes = function_makes_order((enum event_function)command->function) &&
-                         batches->creators[command->order] == command->batch;
-            for (uint32_t k = 0; makes && k < command->asked_count; k++) {
+            bool creates_order = function_makes_order((enum event_function)command->function) &&
+                                 batches->creators[command->order] == command->batch;
+            for (uint32_t k = 0; creates_order && k < command->asked_count; k++) {
                 uint32_t stock = history->lines.items[command->asked + k].stock;
                 uint64_t index = first_index(batches, command->order, stock);
                 if (pass == 0 && index > seen.log_index) {
                     seen = (struct latest_row){at, index};
                 } else if (pass == 1 && index != seen.log_index &&
-                           (index != 0 || batches->ends[stock] >= seen.log_index)) {
+                           (index != 0 || batches->read_up_to[stock] >= seen.log_index)) {
                     check_invalid(batches->check, CHECK_NAMES(seen.operation, at),
                                   "half of a batch: one order of it is at %" PRIu64
                                   ", the other at %" PRIu64 " (0: nowhere)",
@@ -254,7 +254,7 @@ void check_batches(struct check *check, const struct history *history,
     struct batches batches = {
         .check = check,
         .history = history,
-        .ends = memory_zalloc((history_stock_count(history) + 1u) * sizeof(uint64_t)),
+        .read_up_to = memory_zalloc((history_stock_count(history) + 1u) * sizeof(uint64_t)),
         .creators = memory_alloc((history->texts.count + 1u) * sizeof(uint32_t)),
     };
     (void)options;
@@ -269,6 +269,6 @@ void check_batches(struct check *check, const struct history *history,
     check_add_fact(check, "commands", batches.part_count);
     free(batches.parts);
     free(batches.rows);
-    free(batches.ends);
+    free(batches.read_up_to);
     free(batches.creators);
 }

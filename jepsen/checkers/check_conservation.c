@@ -27,12 +27,12 @@ struct range {
 };
 
 struct account {
-    uint32_t read;  /* last linearizable read of the stock level, or NAME_NONE */
-    uint32_t shown; /* result of that read, as an index into history.stocks */
+    uint32_t read;   /* last linearizable read of the stock level, or NAME_NONE */
+    uint32_t result; /* result of that read, as an index into history.stocks */
     uint64_t read_key;
     uint64_t set_key; /* key of the last SetStock before that read, or 0 */
     uint32_t set;     /* operation index of that SetStock */
-    bool unsure;
+    bool uncertain;
     struct range on_hand;
     struct range reserved;
     int64_t sold;
@@ -52,7 +52,7 @@ static const struct operation *operation_at(const struct conservation *conservat
     return &conservation->history->operations.items[at];
 }
 
-static void widen(struct range *range, int64_t low, int64_t high)
+static void add_to_range(struct range *range, int64_t low, int64_t high)
 {
     range->low += low;
     range->high += high;
@@ -64,7 +64,7 @@ static void find_reads(struct conservation *conservation)
     struct stock_facts *stocks = stock_table(history);
     for (uint32_t i = 0; i < history_stock_count(history); i++) {
         conservation->accounts[i].read = NAME_NONE;
-        conservation->accounts[i].unsure = stocks[i].counted;
+        conservation->accounts[i].uncertain = stocks[i].counted;
     }
     free(stocks);
     for (uint32_t i = 0; i < history->operations.count; i++) {
@@ -72,11 +72,11 @@ static void find_reads(struct conservation *conservation)
         for (uint32_t k = 0;
              read->function == FUNCTION_READ_STOCK && !read->stale && k < read->answered_count;
              k++) {
-            uint32_t shown = read->answered + k;
-            struct account *account = &conservation->accounts[history->stocks.items[shown].stock];
+            uint32_t result = read->answered + k;
+            struct account *account = &conservation->accounts[history->stocks.items[result].stock];
             if (account->read == NAME_NONE || key_of(read) >= account->read_key) {
                 account->read = i;
-                account->shown = shown;
+                account->result = result;
                 account->read_key = key_of(read);
             }
         }
@@ -85,12 +85,12 @@ static void find_reads(struct conservation *conservation)
 
 /* ---- stock commands ---- */
 
-static void take_set(struct conservation *conservation, const struct operation *set)
+static void account_for_set(struct conservation *conservation, const struct operation *set)
 {
     const struct history *history = conservation->history;
     struct account *account = &conservation->accounts[operation_stock(history, set)];
     if (set->outcome == OUTCOME_UNKNOWN || set->attempts > 1) {
-        account->unsure = true;
+        account->uncertain = true;
     } else if (set->outcome == OUTCOME_OK && !set->replayed && key_of(set) < account->read_key &&
                key_of(set) >= account->set_key) {
         account->set_key = key_of(set);
@@ -133,8 +133,8 @@ static struct request *find_requests(const struct conservation *conservation)
 /* Accounts for an adjustment whose request certainly took effect between the last SetStock and the
  * last read. The quantity is added only once, for the call request->success. Returns false if the
  * request's position is uncertain, and the caller must then account for `adjust` separately. */
-static bool take_request(struct conservation *conservation, const struct request *request,
-                         const struct operation *adjust)
+static bool account_for_request(struct conservation *conservation, const struct request *request,
+                                const struct operation *adjust)
 {
     if (request->success == NAME_NONE) {
         return false;
@@ -151,59 +151,60 @@ static bool take_request(struct conservation *conservation, const struct request
     }
     if (adjust == success) {
         int64_t quantity = operation_quantity(conservation->history, success);
-        widen(&account->on_hand, quantity, quantity);
+        add_to_range(&account->on_hand, quantity, quantity);
         account->received += quantity;
     }
     return true;
 }
 
-static void take_adjustment(struct conservation *conservation, const struct operation *adjust)
+static void account_for_adjustment(struct conservation *conservation,
+                                   const struct operation *adjust)
 {
     const struct history *history = conservation->history;
     struct account *account = &conservation->accounts[operation_stock(history, adjust)];
     int64_t quantity = operation_quantity(history, adjust);
     if (adjust->outcome == OUTCOME_UNKNOWN ||
         (operation_answered(adjust) && adjust->attempts > 1)) {
-        widen(&account->on_hand, quantity < 0 ? quantity : 0, quantity > 0 ? quantity : 0);
+        add_to_range(&account->on_hand, quantity < 0 ? quantity : 0, quantity > 0 ? quantity : 0);
     } else if (adjust->outcome == OUTCOME_OK && !adjust->replayed &&
                key_of(adjust) < account->read_key && key_of(adjust) > account->set_key) {
-        widen(&account->on_hand, quantity, quantity);
+        add_to_range(&account->on_hand, quantity, quantity);
         account->received += quantity;
     }
 }
 
 /* Excludes the stock levels that take part in transfers. check_transfers.c covers them. */
-static void take_transfers(struct conservation *conservation)
+static void exclude_transfers(struct conservation *conservation)
 {
     const struct history *history = conservation->history;
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *transfer = operation_at(conservation, i);
-        bool goes = function_is_transfer((enum event_function)transfer->function) &&
-                    transfer->places > 0 && transfer->outcome != OUTCOME_FAILED;
-        for (uint32_t k = 0; goes && k < transfer->asked_count; k++) {
+        bool has_destination = function_is_transfer((enum event_function)transfer->function) &&
+                               transfer->places > 0 && transfer->outcome != OUTCOME_FAILED;
+        for (uint32_t k = 0; has_destination && k < transfer->asked_count; k++) {
             uint32_t from = history->lines.items[transfer->asked + k].stock;
-            conservation->accounts[from].unsure = true;
-            conservation->accounts[operation_stock_at(history, transfer, 0, k)].unsure = true;
+            conservation->accounts[from].uncertain = true;
+            conservation->accounts[operation_stock_at(history, transfer, 0, k)].uncertain = true;
         }
     }
 }
 
-static void take_stock_commands(struct conservation *conservation)
+static void account_for_stock_commands(struct conservation *conservation)
 {
     const struct history *history = conservation->history;
     for (uint32_t i = 0; i < history->operations.count; i++) {
         if (operation_at(conservation, i)->function == FUNCTION_SET_STOCK) {
-            take_set(conservation, operation_at(conservation, i));
+            account_for_set(conservation, operation_at(conservation, i));
         }
     }
-    take_transfers(conservation);
+    exclude_transfers(conservation);
     struct request *requests = find_requests(conservation);
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *adjust = operation_at(conservation, i);
         if (adjust->function == FUNCTION_ADJUST_STOCK &&
             (adjust->request == NAME_NONE ||
-             !take_request(conservation, &requests[adjust->request], adjust))) {
-            take_adjustment(conservation, adjust);
+             !account_for_request(conservation, &requests[adjust->request], adjust))) {
+            account_for_adjustment(conservation, adjust);
         }
     }
     free(requests);
@@ -302,7 +303,7 @@ static bool shows_units_sold(const struct conservation *conservation, uint32_t o
            is_after_set(conservation, order, account);
 }
 
-static void take_order_reads(struct conservation *conservation)
+static void account_for_order_reads(struct conservation *conservation)
 {
     const struct history *history = conservation->history;
     for (uint32_t order = 0; order < history->texts.count; order++) {
@@ -319,9 +320,10 @@ static void take_order_reads(struct conservation *conservation)
                 int64_t held = open - line->backordered;
                 int64_t sold = line->deducted - line->returned;
                 const struct order_facts *facts = &conservation->orders[order];
-                bool moves = !settled && (facts->unsure || facts->waits);
-                widen(&account->on_hand, -sold, -sold);
-                widen(&account->reserved, moves ? 0 : held, moves ? open + line->expired : held);
+                bool held_may_differ = !settled && (facts->uncertain || facts->may_backorder);
+                add_to_range(&account->on_hand, -sold, -sold);
+                add_to_range(&account->reserved, held_may_differ ? 0 : held,
+                             held_may_differ ? open + line->expired : held);
                 account->sold += sold;
             }
         }
@@ -337,13 +339,13 @@ static bool is_before(const struct conservation *conservation, uint32_t at, uint
 
 /* Returns whether the log position of a full Deduct or Release is known, or there is no such
  * command. A replayed response shows only that the command took effect at some earlier position. */
-static bool is_placed(const struct conservation *conservation, uint32_t at)
+static bool has_known_position(const struct conservation *conservation, uint32_t at)
 {
     return at == NAME_NONE || !operation_at(conservation, at)->replayed;
 }
 
-static void take_line(struct conservation *conservation, uint32_t order,
-                      const struct history_line *line)
+static void account_for_line(struct conservation *conservation, uint32_t order,
+                             const struct history_line *line)
 {
     const struct order_facts *facts = &conservation->orders[order];
     struct account *account = &conservation->accounts[line->stock];
@@ -353,26 +355,27 @@ static void take_line(struct conservation *conservation, uint32_t order,
         shows_units_sold(conservation, order, account)) {
         return;
     }
-    if (facts->unsure || facts->partial || facts->granted == NAME_NONE ||
-        !is_placed(conservation, facts->deducted) || !is_placed(conservation, facts->released)) {
+    if (facts->uncertain || facts->partial || facts->granted == NAME_NONE ||
+        !has_known_position(conservation, facts->deducted) ||
+        !has_known_position(conservation, facts->released)) {
         /* Units that were sold before the SetStock may have been returned after it. */
-        bool comes_in = facts->returns && !is_after_set(conservation, order, account);
-        widen(&account->on_hand, -units, comes_in ? units : 0);
-        widen(&account->reserved, 0, units);
+        bool may_add_units = facts->returns && !is_after_set(conservation, order, account);
+        add_to_range(&account->on_hand, -units, may_add_units ? units : 0);
+        add_to_range(&account->reserved, 0, units);
     } else if (!is_before(conservation, facts->granted, key)) {
         return;
     } else if (is_before(conservation, facts->deducted, key)) {
         account->sold += units;
         if (!is_before(conservation, facts->deducted, account->set_key)) {
-            widen(&account->on_hand, -units, -units);
+            add_to_range(&account->on_hand, -units, -units);
         }
     } else if (!is_before(conservation, facts->released, key)) {
-        widen(&account->reserved, units, units);
+        add_to_range(&account->reserved, units, units);
     }
 }
 
 /* Returns the order that the command can create, or NAME_NONE. */
-static uint32_t made_order(const struct operation *command)
+static uint32_t created_order(const struct operation *command)
 {
     return function_makes_order((enum event_function)command->function) ? command->order
            : command->function == FUNCTION_RETURN_ORDER                 ? command->other
@@ -381,37 +384,38 @@ static uint32_t made_order(const struct operation *command)
 
 /* Accounts for the command's lines. If the ledger's choice of source is unknown, each line counts
  * for every possible source. */
-static void take_lines(struct conservation *conservation, const struct operation *reserve)
+static void account_for_lines(struct conservation *conservation, const struct operation *reserve)
 {
     const struct history *history = conservation->history;
-    bool somewhere = operation_is_sourced(reserve) && !reserve->placed;
+    bool source_unknown = operation_is_sourced(reserve) && !reserve->placed;
     for (uint32_t i = 0; i < reserve->asked_count; i++) {
         struct history_line line = history->lines.items[reserve->asked + i];
-        for (uint32_t place = 0; somewhere && place + 1 < reserve->places; place++) {
+        for (uint32_t place = 0; source_unknown && place + 1 < reserve->places; place++) {
             line.stock = operation_stock_at(history, reserve, place + 1, i);
-            take_line(conservation, made_order(reserve), &line);
+            account_for_line(conservation, created_order(reserve), &line);
         }
-        take_line(conservation, made_order(reserve), &history->lines.items[reserve->asked + i]);
+        account_for_line(conservation, created_order(reserve),
+                         &history->lines.items[reserve->asked + i]);
     }
 }
 
 /* Accounts for the orders from their commands. If an order is uncertain, for example because lines
  * were added or one of several conflicting Reserves has an unknown outcome, the lines of all its
  * possible Reserves count as ranges. */
-static void take_orders(struct conservation *conservation)
+static void account_for_orders(struct conservation *conservation)
 {
     const struct history *history = conservation->history;
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *reserve = operation_at(conservation, i);
-        if (made_order(reserve) == NAME_NONE || reserve->outcome == OUTCOME_FAILED) {
+        if (created_order(reserve) == NAME_NONE || reserve->outcome == OUTCOME_FAILED) {
             continue;
         }
-        const struct order_facts *facts = &conservation->orders[made_order(reserve)];
-        bool counts = facts->unsure || facts->partial
-                          ? reserve->outcome != OUTCOME_REFUSED || reserve->attempts > 1
-                          : facts->granted == i;
-        if (counts && facts->possible) {
-            take_lines(conservation, reserve);
+        const struct order_facts *facts = &conservation->orders[created_order(reserve)];
+        bool contributes = facts->uncertain || facts->partial
+                               ? reserve->outcome != OUTCOME_REFUSED || reserve->attempts > 1
+                               : facts->granted == i;
+        if (contributes && facts->possible) {
+            account_for_lines(conservation, reserve);
         }
     }
 }
@@ -425,25 +429,25 @@ static void compare(struct conservation *conservation, uint32_t stock)
 {
     const struct account *account = &conservation->accounts[stock];
     struct bytes sku = history_sku(conservation->history, stock);
-    const struct history_stock *shown = &conservation->history->stocks.items[account->shown];
-    if (!shown->found) {
+    const struct history_stock *result = &conservation->history->stocks.items[account->result];
+    if (!result->found) {
         if (account->set_key != 0) {
             check_invalid(conservation->check, CHECK_NAMES(account->read),
                           "%.*s was set, and is not there", (int)sku.len, (const char *)sku.data);
         }
         return;
     }
-    if (!is_within(&account->on_hand, shown->on_hand)) {
+    if (!is_within(&account->on_hand, result->on_hand)) {
         check_invalid(conservation->check, CHECK_NAMES(account->read),
                       "%.*s has %" PRId64 " on hand; set + received - sold is %" PRId64
                       " to %" PRId64,
-                      (int)sku.len, (const char *)sku.data, shown->on_hand, account->on_hand.low,
+                      (int)sku.len, (const char *)sku.data, result->on_hand, account->on_hand.low,
                       account->on_hand.high);
     }
-    if (!is_within(&account->reserved, shown->reserved)) {
+    if (!is_within(&account->reserved, result->reserved)) {
         check_invalid(conservation->check, CHECK_NAMES(account->read),
                       "%.*s has %" PRId64 " reserved; orders hold %" PRId64 " to %" PRId64,
-                      (int)sku.len, (const char *)sku.data, shown->reserved, account->reserved.low,
+                      (int)sku.len, (const char *)sku.data, result->reserved, account->reserved.low,
                       account->reserved.high);
     }
 }
@@ -459,13 +463,13 @@ void check_conservation(struct check *check, const struct history *history,
     int64_t sold = 0;
     int64_t received = 0;
     find_reads(&conservation);
-    take_stock_commands(&conservation);
+    account_for_stock_commands(&conservation);
     find_order_reads(&conservation);
-    take_order_reads(&conservation);
-    take_orders(&conservation);
+    account_for_order_reads(&conservation);
+    account_for_orders(&conservation);
     for (uint32_t i = 0; i < history_stock_count(history); i++) {
         const struct account *account = &conservation.accounts[i];
-        if (account->read == NAME_NONE || account->unsure) {
+        if (account->read == NAME_NONE || account->uncertain) {
             continue;
         }
         check_mark_examined(check);

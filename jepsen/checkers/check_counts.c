@@ -173,7 +173,7 @@ static bool has_changed(const struct counts *counts, uint32_t first, uint32_t en
 /* ---- checking postings ---- */
 
 /* Returns the sum of the corrections that counts made in rows `first` to `end` - 1. */
-static int64_t counted_in(const struct counts *counts, uint32_t first, uint32_t end)
+static int64_t count_corrections(const struct counts *counts, uint32_t first, uint32_t end)
 {
     int64_t units = 0;
     for (uint32_t i = first; i < end; i++) {
@@ -198,7 +198,7 @@ static bool explains_posting(const struct counts *counts, const struct submissio
         }
     }
     for (uint32_t i = row_at(counts, first); i <= since; i++) {
-        int64_t moved = counts->on_hand[at] - counts->on_hand[i] - counted_in(counts, i, at);
+        int64_t moved = counts->on_hand[at] - counts->on_hand[i] - count_corrections(counts, i, at);
         if (after == (submission->quantity + moved > 0 ? submission->quantity + moved : 0)) {
             return true;
         }
@@ -239,13 +239,13 @@ static void report_violation(struct counts *counts, uint32_t first, uint32_t at,
 /* Checks the history rows that the count wrote. Returns whether there are any. */
 static bool check_count_rows(struct counts *counts, uint32_t first, uint32_t end)
 {
-    bool shown = false;
+    bool has_rows = false;
     for (uint32_t i = 0; i < counts->row_count; i++) {
         const struct history_row *row = &counts->rows[i];
         if (row->op != HF_OP_COUNT || row->order != counts->submissions[first].count) {
             continue;
         }
-        shown = true;
+        has_rows = true;
         counts->posted++;
         if (!is_explained(counts, first, end, row->log_index, i, counts->on_hand[i + 1])) {
             report_violation(
@@ -257,7 +257,7 @@ static bool check_count_rows(struct counts *counts, uint32_t first, uint32_t end
                       "else has corrected it since");
         }
     }
-    return shown;
+    return has_rows;
 }
 
 static bool names_stock(const struct counts *counts, const struct operation *post, uint32_t stock)
@@ -290,8 +290,8 @@ static void check_posting_without_row(struct counts *counts, uint32_t first, uin
 
 /* Returns whether another count may have counted the stock level later than the submission `own`
  * and been posted. Such a posting writes no row if it finds no difference. */
-static bool may_be_overtaken(const struct counts *counts, uint32_t own,
-                             const struct operation *post)
+static bool may_be_superseded(const struct counts *counts, uint32_t own,
+                              const struct operation *post)
 {
     const struct submission *submission = &counts->submissions[own];
     uint32_t i = own;
@@ -320,15 +320,15 @@ static bool may_be_stale(const struct counts *counts, uint32_t first, uint32_t e
         uint64_t last;
         window_of(counts->submissions[i].request_span, post->log_index, &from, &last);
         if (has_changed(counts, row_at(counts, from), row_at(counts, post->log_index + 1), any) ||
-            may_be_overtaken(counts, i, post)) {
+            may_be_superseded(counts, i, post)) {
             return true;
         }
     }
     return false;
 }
 
-static bool is_stale_there(const struct counts *counts, const struct operation *post,
-                           uint32_t stock)
+static bool was_refused_as_stale(const struct counts *counts, const struct operation *post,
+                                 uint32_t stock)
 {
     for (uint32_t i = 0; i < post->answered_count; i++) {
         const struct history_failed_line *line = &counts->history->failed.items[post->answered + i];
@@ -340,17 +340,17 @@ static bool is_stale_there(const struct counts *counts, const struct operation *
 }
 
 static void check_posting(struct counts *counts, uint32_t first, uint32_t end, uint32_t at,
-                          bool shown)
+                          bool has_rows)
 {
     const struct operation *post = operation_at(counts, at);
     uint32_t stock = counts->submissions[first].stock;
     if (post->log_index > operation_at(counts, counts->reading)->log_index) {
         return;
     }
-    if (post->verdict == HF_OK && !shown && counts->requests[post->order] == 1 &&
+    if (post->verdict == HF_OK && !has_rows && counts->requests[post->order] == 1 &&
         names_stock(counts, post, stock)) {
         check_posting_without_row(counts, first, end, at);
-    } else if (is_stale_there(counts, post, stock)) {
+    } else if (was_refused_as_stale(counts, post, stock)) {
         counts->refused++;
         if (!may_be_stale(counts, first, end, post)) {
             report_violation(counts, first, at, "refused as stale, and nothing has changed since");
@@ -362,7 +362,7 @@ static void check_posting(struct counts *counts, uint32_t first, uint32_t end, u
 static void check_one_count(struct counts *counts, uint32_t first, uint32_t end)
 {
     uint32_t name = counts->submissions[first].count;
-    bool shown = check_count_rows(counts, first, end);
+    bool has_rows = check_count_rows(counts, first, end);
     uint32_t low = 0;
     uint32_t high = counts->posting_count;
     while (low < high) {
@@ -374,7 +374,7 @@ static void check_one_count(struct counts *counts, uint32_t first, uint32_t end)
         }
     }
     for (; low < counts->posting_count && counts->postings[low].count == name; low++) {
-        check_posting(counts, first, end, counts->postings[low].operation, shown);
+        check_posting(counts, first, end, counts->postings[low].operation, has_rows);
     }
 }
 

@@ -45,7 +45,7 @@ static const struct operation *operation_at(const struct events *events, uint32_
 
 /* ---- expected events ---- */
 
-static int compare_places(const struct history_row *a, const struct history_row *b)
+static int compare_positions(const struct history_row *a, const struct history_row *b)
 {
     if (a->log_index != b->log_index) {
         return a->log_index < b->log_index ? -1 : 1;
@@ -53,10 +53,10 @@ static int compare_places(const struct history_row *a, const struct history_row 
     return a->sub < b->sub ? -1 : a->sub > b->sub;
 }
 
-static int by_place(const void *left, const void *right)
+static int by_position(const void *left, const void *right)
 {
-    return compare_places(*(const struct history_row *const *)left,
-                          *(const struct history_row *const *)right);
+    return compare_positions(*(const struct history_row *const *)left,
+                             *(const struct history_row *const *)right);
 }
 
 static void find_rows(struct events *events)
@@ -72,7 +72,7 @@ static void find_rows(struct events *events)
             events->rows[events->row_count++] = &history->rows.items[reading->answered + i];
         }
     }
-    qsort(events->rows, events->row_count, sizeof *events->rows, by_place);
+    qsort(events->rows, events->row_count, sizeof *events->rows, by_position);
 }
 
 static int by_consumer(const void *left, const void *right)
@@ -121,13 +121,13 @@ static bool is_same_change(const struct history_row *a, const struct history_row
            a->backordered_change == b->backordered_change && a->order == b->order;
 }
 
-static void take_event(struct events *events, uint32_t at, const struct history_row *event)
+static void check_event(struct events *events, uint32_t at, const struct history_row *event)
 {
     const struct stock_facts *stock = &events->stocks[event->stock];
     const struct history_row *next =
         events->next < events->row_count ? events->rows[events->next] : NULL;
-    int compared = next != NULL ? compare_places(next, event) : 1;
-    if (events->last != NULL && compare_places(events->last, event) >= 0) {
+    int compared = next != NULL ? compare_positions(next, event) : 1;
+    if (events->last != NULL && compare_positions(events->last, event) >= 0) {
         report_violation(events, at, event, "told again, or not in order");
     } else if (compared < 0) {
         report_violation(events, at, next, "never told");
@@ -145,14 +145,15 @@ static void take_event(struct events *events, uint32_t at, const struct history_
 }
 
 /* If the read reports an age, checks that the consumer has received all changes older than that. */
-static void check_end(struct events *events, uint32_t at)
+static void check_freshness(struct events *events, uint32_t at)
 {
     const struct operation *read = operation_at(events, at);
-    int64_t reach_ns =
+    int64_t cutoff_ns =
         read->invoked_ns - (read->age_ms + events->options->age_slack_ms) * INT64_C(1000000);
-    uint32_t moved = log_progress_before(events->history, &events->progress, reach_ns);
-    if (read->age_ms != 0 && moved != NAME_NONE && events->next < events->row_count &&
-        events->rows[events->next]->log_index <= operation_at(events, moved)->log_index) {
+    uint32_t last_acknowledged = log_progress_before(events->history, &events->progress, cutoff_ns);
+    if (read->age_ms != 0 && last_acknowledged != NAME_NONE && events->next < events->row_count &&
+        events->rows[events->next]->log_index <=
+            operation_at(events, last_acknowledged)->log_index) {
         report_violation(events, at, events->rows[events->next],
                          "never told, though it says to be up to "
                          "date");
@@ -168,10 +169,10 @@ static void check_consumer(struct events *events, uint32_t first, uint32_t end)
         uint32_t at = events->reads[i].operation;
         const struct operation *read = operation_at(events, at);
         for (uint32_t k = 0; k < read->answered_count && !events->failed; k++) {
-            take_event(events, at, &events->history->rows.items[read->answered + k]);
+            check_event(events, at, &events->history->rows.items[read->answered + k]);
         }
         if (!events->failed) {
-            check_end(events, at);
+            check_freshness(events, at);
         }
     }
 }

@@ -16,9 +16,9 @@
 struct tally {
     int64_t max_on_hand; /* upper bound on units on hand, excluding may_have_received */
     int64_t may_have_received;
-    int64_t surely_held;
-    uint32_t set; /* event number of the last SetStock completion */
-    bool unsure;  /* no upper bound is known, as after a transfer or an uncertain SetStock */
+    int64_t min_held;
+    uint32_t set;   /* event number of the last SetStock completion */
+    bool uncertain; /* no upper bound is known, as after a transfer or an uncertain SetStock */
     bool reported;
 };
 
@@ -32,26 +32,27 @@ struct oversell {
 
 /* Returns whether a stock level in a response is valid. A stock count may leave fewer units on hand
  * than are reserved. */
-static bool is_shown_sound(const struct oversell *oversell, const struct history_stock *stock)
+static bool is_reported_stock_valid(const struct oversell *oversell,
+                                    const struct history_stock *stock)
 {
     return !stock->found || (stock->reserved >= 0 && (stock->reserved <= stock->on_hand ||
                                                       oversell->stocks[stock->stock].counted));
 }
 
-static uint64_t check_shown(const struct oversell *oversell)
+static uint64_t check_reported_stocks(const struct oversell *oversell)
 {
     const struct history *history = oversell->history;
-    uint64_t shown = 0;
+    uint64_t stocks_checked = 0;
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *operation = &history->operations.items[i];
-        bool shows = operation->function == FUNCTION_READ_STOCK ||
-                     operation->function == FUNCTION_SET_STOCK ||
-                     operation->function == FUNCTION_ADJUST_STOCK;
-        for (uint32_t k = 0; shows && k < operation->answered_count; k++) {
+        bool reports_stocks = operation->function == FUNCTION_READ_STOCK ||
+                              operation->function == FUNCTION_SET_STOCK ||
+                              operation->function == FUNCTION_ADJUST_STOCK;
+        for (uint32_t k = 0; reports_stocks && k < operation->answered_count; k++) {
             const struct history_stock *stock = &history->stocks.items[operation->answered + k];
             struct bytes sku = history_sku(history, stock->stock);
-            shown++;
-            if (!is_shown_sound(oversell, stock)) {
+            stocks_checked++;
+            if (!is_reported_stock_valid(oversell, stock)) {
                 check_invalid(oversell->check, CHECK_NAMES(i),
                               "%.*s shows %" PRId64 " on hand and %" PRId64 " reserved",
                               (int)sku.len, (const char *)sku.data, stock->on_hand,
@@ -59,14 +60,14 @@ static uint64_t check_shown(const struct oversell *oversell)
             }
         }
     }
-    return shown;
+    return stocks_checked;
 }
 
 /* ---- replay in log order ---- */
 
 /* Raises the upper bounds for possible returns. Units that were sold before a SetStock are not part
  * of its quantity, but may be returned after it. */
-static void take_returns(struct oversell *oversell)
+static void account_for_returns(struct oversell *oversell)
 {
     const struct history *history = oversell->history;
     for (uint32_t i = 0; i < history->operations.count; i++) {
@@ -78,10 +79,10 @@ static void take_returns(struct oversell *oversell)
     }
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *reserve = &history->operations.items[i];
-        bool counts = function_makes_order((enum event_function)reserve->function) &&
-                      reserve->outcome != OUTCOME_FAILED &&
-                      oversell->orders[reserve->order].returns;
-        for (uint32_t k = 0; counts && k < reserve->asked_count; k++) {
+        bool may_be_returned = function_makes_order((enum event_function)reserve->function) &&
+                               reserve->outcome != OUTCOME_FAILED &&
+                               oversell->orders[reserve->order].returns;
+        for (uint32_t k = 0; may_be_returned && k < reserve->asked_count; k++) {
             const struct history_line *line = &history->lines.items[reserve->asked + k];
             struct tally *tally = &oversell->tallies[line->stock];
             tally->may_have_received += reserve->invoked < tally->set ? line->quantity : 0;
@@ -90,37 +91,38 @@ static void take_returns(struct oversell *oversell)
 }
 
 /* Excludes both ends of a transfer from the replay, which does not track transferred units. */
-static void take_transfer(struct oversell *oversell, const struct operation *transfer)
+static void exclude_transfer(struct oversell *oversell, const struct operation *transfer)
 {
     for (uint32_t i = 0; transfer->places > 0 && i < transfer->asked_count; i++) {
         uint32_t to = operation_stock_at(oversell->history, transfer, 0, i);
-        oversell->tallies[to].unsure = true;
-        oversell->tallies[oversell->history->lines.items[transfer->asked + i].stock].unsure = true;
+        oversell->tallies[to].uncertain = true;
+        oversell->tallies[oversell->history->lines.items[transfer->asked + i].stock].uncertain =
+            true;
     }
 }
 
 /* Accounts for commands whose log position is unknown. Units that they may have added count from
  * the start of the history. */
-static void take_unknown(struct oversell *oversell)
+static void account_for_indeterminate(struct oversell *oversell)
 {
     const struct history *history = oversell->history;
     for (uint32_t i = 0; i < history_stock_count(history); i++) {
-        oversell->tallies[i].unsure = !stock_is_determined_by_commands(&oversell->stocks[i]);
+        oversell->tallies[i].uncertain = !stock_is_determined_by_commands(&oversell->stocks[i]);
     }
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *operation = &history->operations.items[i];
-        bool hidden = operation->outcome == OUTCOME_UNKNOWN || operation->attempts > 1;
+        bool indeterminate = operation->outcome == OUTCOME_UNKNOWN || operation->attempts > 1;
         if (function_is_transfer((enum event_function)operation->function)) {
-            take_transfer(oversell, operation);
+            exclude_transfer(oversell, operation);
         }
-        if (!hidden || operation->outcome == OUTCOME_FAILED) {
+        if (!indeterminate || operation->outcome == OUTCOME_FAILED) {
             continue;
         }
         if (operation->function == FUNCTION_SET_STOCK) {
-            oversell->tallies[operation_stock(history, operation)].unsure = true;
+            oversell->tallies[operation_stock(history, operation)].uncertain = true;
         } else if (operation->function == FUNCTION_ADJUST_STOCK) {
             struct tally *tally = &oversell->tallies[operation_stock(history, operation)];
-            /* take_stock_command skips a retried receipt, so it is counted only here. */
+            /* replay_stock_command skips a retried receipt, so it is counted only here. */
             int64_t quantity = operation_quantity(history, operation);
             tally->may_have_received += quantity > 0 ? quantity : 0;
         }
@@ -132,13 +134,13 @@ static void check_bound(struct oversell *oversell, uint32_t at, uint32_t stock)
     struct tally *tally = &oversell->tallies[stock];
     struct bytes sku = history_sku(oversell->history, stock);
     int64_t upper_bound = tally->max_on_hand + tally->may_have_received;
-    if (tally->unsure || tally->reported || tally->surely_held <= upper_bound) {
+    if (tally->uncertain || tally->reported || tally->min_held <= upper_bound) {
         return;
     }
     tally->reported = true;
     check_invalid(oversell->check, CHECK_NAMES(at),
                   "%.*s is oversold: %" PRId64 " held, of at most %" PRId64 " on hand",
-                  (int)sku.len, (const char *)sku.data, tally->surely_held, upper_bound);
+                  (int)sku.len, (const char *)sku.data, tally->min_held, upper_bound);
 }
 
 /* Adds the lines of the Reserve `granted`, multiplied by `sign`, to the units held. If `sold` is
@@ -149,18 +151,18 @@ static void change_held(struct oversell *oversell, uint32_t granted, int64_t sig
     const struct operation *reserve = &history->operations.items[granted];
     for (uint32_t i = 0; i < reserve->asked_count; i++) {
         const struct history_line *line = &history->lines.items[reserve->asked + i];
-        oversell->tallies[line->stock].surely_held += sign * line->quantity;
+        oversell->tallies[line->stock].min_held += sign * line->quantity;
         oversell->tallies[line->stock].max_on_hand -= sold ? line->quantity : 0;
     }
 }
 
-static void take_order_command(struct oversell *oversell, uint32_t at)
+static void replay_order_command(struct oversell *oversell, uint32_t at)
 {
     const struct history *history = oversell->history;
     const struct operation *command = &history->operations.items[at];
     const struct order_facts *facts = &oversell->orders[command->order];
     bool sells = command->function == FUNCTION_DEDUCT_NOW;
-    if (facts->unsure || facts->partial || facts->granted == NAME_NONE ||
+    if (facts->uncertain || facts->partial || facts->granted == NAME_NONE ||
         command->function == FUNCTION_EXTEND) {
         return;
     }
@@ -174,7 +176,7 @@ static void take_order_command(struct oversell *oversell, uint32_t at)
     }
 }
 
-static void take_stock_command(struct oversell *oversell, uint32_t at)
+static void replay_stock_command(struct oversell *oversell, uint32_t at)
 {
     const struct history *history = oversell->history;
     const struct operation *command = &history->operations.items[at];
@@ -200,10 +202,10 @@ void check_oversell(struct check *check, const struct history *history,
         check, history, order_table(history, options), stock_table(history),
         memory_zalloc((history_stock_count(history) + 1u) * sizeof(struct tally))};
     uint32_t *sorted = log_order(history, &count);
-    uint64_t shown = check_shown(&oversell);
+    uint64_t stocks_checked = check_reported_stocks(&oversell);
     uint64_t granted = 0;
-    take_returns(&oversell);
-    take_unknown(&oversell);
+    account_for_returns(&oversell);
+    account_for_indeterminate(&oversell);
     for (uint32_t i = 0; i < count; i++) {
         const struct operation *operation = &history->operations.items[sorted[i]];
         if (operation->outcome != OUTCOME_OK || !operation_is_command(operation)) {
@@ -211,16 +213,16 @@ void check_oversell(struct check *check, const struct history *history,
         }
         granted += function_makes_order((enum event_function)operation->function);
         if (function_is_order_command((enum event_function)operation->function)) {
-            take_order_command(&oversell, sorted[i]);
+            replay_order_command(&oversell, sorted[i]);
         } else if (operation->function == FUNCTION_SET_STOCK ||
                    operation->function == FUNCTION_ADJUST_STOCK) {
-            take_stock_command(&oversell, sorted[i]);
+            replay_stock_command(&oversell, sorted[i]);
         }
     }
-    if (shown + granted > 0) {
+    if (stocks_checked + granted > 0) {
         check_mark_examined(check);
     }
-    check_add_fact(check, "stocks-shown", (int64_t)shown);
+    check_add_fact(check, "stocks-shown", (int64_t)stocks_checked);
     check_add_fact(check, "granted", (int64_t)granted);
     free(sorted);
     free(oversell.orders);

@@ -25,18 +25,19 @@
 
 /* With at most this many waiting orders, backorders must be filled in the same log entry that makes
  * units available. */
-#define SERVED_AT_ONCE 100
+#define MAX_FILLED_PER_ENTRY 100
 
 /* One order's units of the stock level that is being replayed. */
 struct holder {
     int64_t sold; /* net of returns */
     int64_t held;
     int64_t waiting;
-    uint64_t since; /* queue position: the row, counted from 1, at which it joined the queue */
-    /* `left_index` is the log index at which the order's backorder last shrank. `left` is the
+    uint64_t
+        queue_position; /* queue position: the row, counted from 1, at which it joined the queue */
+    /* `shrank_at_index` is the log index at which the order's backorder last shrank. `left` is the
      * number of units that were waiting before then. An order that replaces this one in the same
      * log entry inherits its queue position. */
-    uint64_t left_index;
+    uint64_t shrank_at_index;
     int64_t left;
 };
 
@@ -45,7 +46,7 @@ struct read_result {
     uint64_t log_index;
     uint32_t stock;
     uint32_t operation;
-    uint32_t shown; /* index into history.stocks or history.order_lines */
+    uint32_t result; /* index into history.stocks or history.order_lines */
 };
 
 struct record {
@@ -87,13 +88,13 @@ static void add_read_results(struct record *record, uint32_t at)
 {
     const struct history *history = record->history;
     const struct operation *read = operation_at(record, at);
-    bool of_stock = read->function == FUNCTION_READ_STOCK;
+    bool is_stock_read = read->function == FUNCTION_READ_STOCK;
     for (uint32_t i = 0; i < read->answered_count; i++) {
-        uint32_t shown = read->answered + i;
-        uint32_t stock =
-            of_stock ? history->stocks.items[shown].stock : history->order_lines.items[shown].stock;
+        uint32_t result = read->answered + i;
+        uint32_t stock = is_stock_read ? history->stocks.items[result].stock
+                                       : history->order_lines.items[result].stock;
         record->read_results[record->read_result_count++] =
-            (struct read_result){read->log_index, stock, at, shown};
+            (struct read_result){read->log_index, stock, at, result};
     }
 }
 
@@ -128,20 +129,20 @@ static void find_read_results(struct record *record)
 
 static void compare_stock(struct record *record, const struct read_result *read_result)
 {
-    const struct history_stock *shown = &record->history->stocks.items[read_result->shown];
-    int64_t free = shown->on_hand - shown->reserved - shown->safety_stock;
-    if (shown->found != record->found || shown->on_hand != record->on_hand ||
-        shown->reserved != record->reserved || shown->backordered != record->backordered) {
+    const struct history_stock *result = &record->history->stocks.items[read_result->result];
+    int64_t free = result->on_hand - result->reserved - result->safety_stock;
+    if (result->found != record->found || result->on_hand != record->on_hand ||
+        result->reserved != record->reserved || result->backordered != record->backordered) {
         check_invalid(record->check, CHECK_NAMES(read_result->operation, record->reading),
                       "read with %" PRId64 " on hand, %" PRId64 " held, %" PRId64
                       " waited for; its history makes %" PRId64 ", %" PRId64 ", %" PRId64,
-                      shown->on_hand, shown->reserved, shown->backordered, record->on_hand,
+                      result->on_hand, result->reserved, result->backordered, record->on_hand,
                       record->reserved, record->backordered);
     } else if ((shortage(record) > 0) != record->is_overcommitted) {
         check_invalid(record->check, CHECK_NAMES(read_result->operation, record->reading),
                       "orders hold %" PRId64 " units that are missing; its history says that %s",
                       shortage(record), record->is_overcommitted ? "some are" : "none are");
-    } else if (free > 0 && record->queue_count > 0 && record->queue_count <= SERVED_AT_ONCE) {
+    } else if (free > 0 && record->queue_count > 0 && record->queue_count <= MAX_FILLED_PER_ENTRY) {
         check_invalid(record->check, CHECK_NAMES(read_result->operation, record->reading),
                       "%" PRId64 " units are there, and orders that wait don't get them", free);
     }
@@ -149,7 +150,8 @@ static void compare_stock(struct record *record, const struct read_result *read_
 
 static void compare_order(struct record *record, const struct read_result *read_result)
 {
-    const struct history_order_line *line = &record->history->order_lines.items[read_result->shown];
+    const struct history_order_line *line =
+        &record->history->order_lines.items[read_result->result];
     const struct operation *read = operation_at(record, read_result->operation);
     const struct holder *holder = &record->holders[read->order];
     int64_t open = line->reserved - line->deducted - line->released - line->expired;
@@ -173,9 +175,9 @@ static uint32_t compare_before(struct record *record, uint32_t at, uint64_t log_
     while (at < record->read_result_count && record->read_results[at].stock == record->stock &&
            record->read_results[at].log_index < log_index) {
         const struct read_result *read_result = &record->read_results[at++];
-        bool of_stock =
+        bool is_stock_read =
             operation_at(record, read_result->operation)->function == FUNCTION_READ_STOCK;
-        (of_stock ? compare_stock : compare_order)(record, read_result);
+        (is_stock_read ? compare_stock : compare_order)(record, read_result);
         record->compared++;
     }
     return at;
@@ -213,18 +215,18 @@ static void leave_queue(struct record *record, uint32_t order)
 
 /* Moves an order whose backorder grew to the end of the queue. An order that replaces another, and
  * waits for no more units than that one did, inherits its position instead. */
-static void join_queue(struct record *record, const struct history_row *row, uint64_t place)
+static void join_queue(struct record *record, const struct history_row *row, uint64_t position)
 {
     struct holder *holder = &record->holders[row->order];
     uint32_t replaced = record->replaced[row->order];
     const struct holder *before = replaced != NAME_NONE ? &record->holders[replaced] : NULL;
-    bool takes_place = holder->waiting == 0 && before != NULL &&
-                       before->left_index == row->log_index &&
-                       before->left >= row->backordered_change;
+    bool inherits_position = holder->waiting == 0 && before != NULL &&
+                             before->shrank_at_index == row->log_index &&
+                             before->left >= row->backordered_change;
     if (holder->waiting == 0) {
         record->queue[record->queue_count++] = row->order;
     }
-    holder->since = takes_place ? before->since : place;
+    holder->queue_position = inherits_position ? before->queue_position : position;
 }
 
 /* Checks that an order's row respects the backorder queue. Called before the row is applied. */
@@ -232,14 +234,15 @@ static void check_order_row(struct record *record, const struct history_row *row
 {
     const struct holder *holder = &record->holders[row->order];
     int64_t others = record->backordered - holder->waiting;
-    int64_t takes = row->reserved_change - row->on_hand_change;
+    int64_t units_taken = row->reserved_change - row->on_hand_change;
     bool is_new = (row->op == HF_OP_RESERVE || row->op == HF_OP_DEDUCT) &&
                   record->replaced[row->order] == NAME_NONE;
-    if (is_new && takes > 0 && others > 0 && takes > record->on_hand - record->reserved - others) {
+    if (is_new && units_taken > 0 && others > 0 &&
+        units_taken > record->on_hand - record->reserved - others) {
         report_violation(record, row, NAME_NONE, "has units that others wait for");
     }
     for (uint32_t i = 0; row->op == HF_OP_COVER && i < record->queue_count; i++) {
-        if (record->holders[record->queue[i]].since < holder->since) {
+        if (record->holders[record->queue[i]].queue_position < holder->queue_position) {
             report_violation(record, row, record->queue[i],
                              "is served before one that waits for longer:");
             break;
@@ -248,13 +251,13 @@ static void check_order_row(struct record *record, const struct history_row *row
     record->covered += row->op == HF_OP_COVER;
 }
 
-static void take_order_row(struct record *record, const struct history_row *row, uint64_t place)
+static void apply_order_row(struct record *record, const struct history_row *row, uint64_t position)
 {
     struct holder *holder = &record->holders[row->order];
     if (row->backordered_change > 0) {
-        join_queue(record, row, place);
+        join_queue(record, row, position);
     } else if (row->backordered_change < 0) {
-        holder->left_index = row->log_index;
+        holder->shrank_at_index = row->log_index;
         holder->left = holder->waiting;
     }
     holder->sold -= row->op == HF_OP_DEDUCT || row->op == HF_OP_RETURN ? row->on_hand_change : 0;
@@ -279,7 +282,7 @@ static int64_t max_shortage(const struct record *record, const struct history_ro
                                                               : before;
 }
 
-static void take_row(struct record *record, const struct history_row *row, uint64_t place)
+static void apply_row(struct record *record, const struct history_row *row, uint64_t position)
 {
     if (row->log_index != record->log_index) {
         record->log_index = row->log_index;
@@ -288,7 +291,7 @@ static void take_row(struct record *record, const struct history_row *row, uint6
     int64_t allowed = max_shortage(record, row);
     if (row->order != NAME_NONE) {
         check_order_row(record, row);
-        take_order_row(record, row, place);
+        apply_order_row(record, row, position);
     }
     if (row->op == HF_OP_OVERCOMMITTED || row->op == HF_OP_MADE_GOOD) {
         record->is_overcommitted = row->op == HF_OP_OVERCOMMITTED;
@@ -313,7 +316,7 @@ static void replay(struct record *record, uint32_t at)
     record->queue_count = 0;
     for (uint32_t i = 0; i < reading->answered_count; i++) {
         at = compare_before(record, at, rows[i].log_index);
-        take_row(record, &rows[i], i + 1u);
+        apply_row(record, &rows[i], i + 1u);
     }
     compare_before(record, at, reading->log_index + 1);
     for (uint32_t i = 0; i < reading->answered_count; i++) {

@@ -29,15 +29,15 @@ struct recovery {
     const struct fault_window *windows;
     uint32_t window_count;
     int64_t limit_ns;
-    int64_t asked_ns; /* time of the last command event */
+    int64_t commands_end_ns; /* time of the last command event */
     int64_t *times_ns;
     uint32_t measured;
-    uint32_t unjudged; /* number of faults whose recovery could not be measured */
+    uint32_t unmeasured; /* number of faults whose recovery could not be measured */
 };
 
 /* Returns the time of the last invocation or completion of a command. No response can be expected
  * after that time. */
-static int64_t asked_until(const struct history *history)
+static int64_t last_command_time(const struct history *history)
 {
     int64_t until_ns = 0;
     for (uint32_t i = 0; i < history->operations.count; i++) {
@@ -52,9 +52,9 @@ static int64_t asked_until(const struct history *history)
 }
 
 /* Returns when the next fault after `time_ns` starts or the commands end, whichever is earlier. */
-static int64_t quiet_until(const struct recovery *recovery, int64_t time_ns)
+static int64_t fault_free_until(const struct recovery *recovery, int64_t time_ns)
 {
-    int64_t until_ns = recovery->asked_ns;
+    int64_t until_ns = recovery->commands_end_ns;
     for (uint32_t i = 0; i < recovery->window_count; i++) {
         int64_t from_ns = recovery->windows[i].from_ns;
         if (from_ns > time_ns && from_ns < until_ns) {
@@ -113,12 +113,12 @@ static void check_not_healthy(struct check *check, const struct fault_window *wi
 static bool measure(struct recovery *recovery, int64_t time_ns, struct bytes name, const char *what,
                     int64_t *took_ns)
 {
-    int64_t quiet_ns = quiet_until(recovery, time_ns);
-    uint32_t found = first_answered(recovery->history, time_ns, quiet_ns);
+    int64_t fault_free_end_ns = fault_free_until(recovery, time_ns);
+    uint32_t found = first_answered(recovery->history, time_ns, fault_free_end_ns);
     int64_t answered_ns =
         found != NAME_NONE ? recovery->history->operations.items[found].completed_ns : INT64_MAX;
-    bool answered = answered_ns <= quiet_ns;
-    *took_ns = (answered ? answered_ns : quiet_ns) - time_ns;
+    bool answered = answered_ns <= fault_free_end_ns;
+    *took_ns = (answered ? answered_ns : fault_free_end_ns) - time_ns;
     if (*took_ns > recovery->limit_ns) {
         check_invalid(recovery->check, CHECK_NAMES(found),
                       "%.*s %s at %.1f s, and no command was answered within %.1f s", (int)name.len,
@@ -152,11 +152,11 @@ static void check_storm(struct recovery *recovery, const struct fault_window *la
 {
     int64_t took_ns = 0;
     if (!last->ended) {
-        recovery->unjudged += faults;
+        recovery->unmeasured += faults;
     } else if (measure(recovery, last->until_ns, last->name, "ended", &took_ns)) {
         recovery->times_ns[recovery->measured++] = took_ns;
     } else if (took_ns <= recovery->limit_ns) {
-        recovery->unjudged += faults;
+        recovery->unmeasured += faults;
     }
 }
 
@@ -181,21 +181,21 @@ static uint32_t check_storms(struct recovery *recovery)
     return all;
 }
 
-static void check_finishes(struct recovery *recovery)
+static void check_cleanups(struct recovery *recovery)
 {
     const struct bytes prefix = BYTES_LITERAL("finish-");
     const struct history *history = recovery->history;
     for (uint32_t i = 0; i < history->faults.count; i++) {
         const struct fault_event *event = &history->faults.items[i];
-        struct bytes word = names_text(&history->texts, event->fault);
+        struct bytes keyword = names_text(&history->texts, event->fault);
         int64_t took_ns;
-        if (word.len > prefix.len && memcmp(word.data, prefix.data, prefix.len) == 0) {
-            (void)measure(recovery, event->time_ns, word, "was on", &took_ns);
+        if (keyword.len > prefix.len && memcmp(keyword.data, prefix.data, prefix.len) == 0) {
+            (void)measure(recovery, event->time_ns, keyword, "was on", &took_ns);
         }
     }
 }
 
-static int by_size(const void *left, const void *right)
+static int by_duration(const void *left, const void *right)
 {
     const int64_t *a = left;
     const int64_t *b = right;
@@ -213,20 +213,20 @@ void check_recovery(struct check *check, const struct history *history,
         .windows = windows,
         .window_count = count,
         .limit_ns = options->recovery_limit_ms * INT64_C(1000000),
-        .asked_ns = asked_until(history),
+        .commands_end_ns = last_command_time(history),
         .times_ns = memory_alloc((count + 1u) * sizeof(int64_t)),
     };
     uint32_t faults = check_storms(&recovery);
-    check_finishes(&recovery);
+    check_cleanups(&recovery);
     if (check->verdict == CHECK_SKIPPED && faults > 0) {
         check_unknown(check, CHECK_NAMES_NONE,
                       "none of the %u faults can be judged: the next one began, or the commands "
                       "ended, within %.1f s and before one was answered",
                       faults, (double)recovery.limit_ns / 1e9);
     }
-    qsort(recovery.times_ns, recovery.measured, sizeof *recovery.times_ns, by_size);
+    qsort(recovery.times_ns, recovery.measured, sizeof *recovery.times_ns, by_duration);
     check_add_fact(check, "faults", faults);
-    check_add_fact(check, "unjudged", recovery.unjudged);
+    check_add_fact(check, "unjudged", recovery.unmeasured);
     check_add_fact(check, "recoveries", recovery.measured);
     if (recovery.measured > 0) {
         check_add_fact(check, "median-ms", recovery.times_ns[recovery.measured / 2] / 1000000);

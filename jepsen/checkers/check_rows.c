@@ -24,8 +24,8 @@ struct rows {
     uint32_t sorted_count;
     struct stock_facts *stocks;
     /* For each stock level: whether an indeterminate command without an order id names it (see
-     * operation_is_hidden). */
-    bool *unsure;
+     * operation_is_indeterminate). */
+    bool *uncertain;
     int64_t compared;
 };
 
@@ -66,11 +66,11 @@ static uint32_t op_of(const struct operation *command)
 /* Returns whether the command can write a row of this kind. Some commands write more than one kind:
  * a final Deduct or an edit releases the remaining units, and a Cancel returns units that were
  * sold. */
-static bool may_do(const struct operation *command, uint32_t op)
+static bool may_write_op(const struct operation *command, uint32_t op)
 {
-    bool gives_back =
+    bool releases_rest =
         (command->function == FUNCTION_DEDUCT && command->final) || command->set_lines;
-    return op_of(command) == op || (op == HF_OP_RELEASE && gives_back) ||
+    return op_of(command) == op || (op == HF_OP_RELEASE && releases_rest) ||
            (op == HF_OP_RETURN && command->function == FUNCTION_CANCEL) ||
            (op == HF_OP_REVIVE && command->function == FUNCTION_SET_STOCK) ||
            (op == HF_OP_CREATE && command->function == FUNCTION_SHIP_TRANSFER) ||
@@ -80,7 +80,7 @@ static bool may_do(const struct operation *command, uint32_t op)
 
 /* Returns whether the command can write a row of this kind for its second order. A replaced order
  * gets a release row, and the order that holds returned units gets a reserve row. */
-static bool may_do_to_other(const struct operation *command, uint32_t op)
+static bool may_write_op_for_other(const struct operation *command, uint32_t op)
 {
     return op == (command->function == FUNCTION_RETURN_ORDER ? HF_OP_RESERVE : HF_OP_RELEASE);
 }
@@ -98,15 +98,15 @@ static bool names_stock(const struct history *history, const struct operation *c
 }
 
 /* Returns whether the command can have written this row of the stock level's history. */
-static bool may_have_made(const struct rows *rows, const struct operation *command,
-                          const struct history_row *row, uint32_t stock)
+static bool may_have_written(const struct rows *rows, const struct operation *command,
+                             const struct history_row *row, uint32_t stock)
 {
     if (row->order == NAME_NONE) {
-        return command->order == NAME_NONE && may_do(command, row->op) &&
+        return command->order == NAME_NONE && may_write_op(command, row->op) &&
                names_stock(rows->history, command, stock);
     }
-    return (command->order == row->order && may_do(command, row->op)) ||
-           (command->other == row->order && may_do_to_other(command, row->op));
+    return (command->order == row->order && may_write_op(command, row->op)) ||
+           (command->other == row->order && may_write_op_for_other(command, row->op));
 }
 
 static bool was_executed(const struct operation *operation)
@@ -133,14 +133,15 @@ static uint32_t first_at(const struct rows *rows, uint64_t log_index)
     return low;
 }
 
-static bool was_answered(const struct rows *rows, const struct history_row *row, uint32_t stock)
+static bool has_acknowledged_command(const struct rows *rows, const struct history_row *row,
+                                     uint32_t stock)
 {
     for (uint32_t i = first_at(rows, row->log_index); i < rows->sorted_count; i++) {
         const struct operation *command = operation_at(rows, rows->sorted[i]);
         if (command->log_index != row->log_index) {
             break;
         }
-        if (was_executed(command) && may_have_made(rows, command, row, stock)) {
+        if (was_executed(command) && may_have_written(rows, command, row, stock)) {
             return true;
         }
     }
@@ -158,10 +159,10 @@ static bool is_automatic(const struct history_row *row)
 static void check_row(struct rows *rows, uint32_t reading, const struct history_row *row,
                       uint32_t stock)
 {
-    if (is_automatic(row) || was_answered(rows, row, stock)) {
+    if (is_automatic(row) || has_acknowledged_command(rows, row, stock)) {
         return;
     }
-    if (row->order != NAME_NONE ? rows->orders[row->order].unsure : rows->unsure[stock]) {
+    if (row->order != NAME_NONE ? rows->orders[row->order].uncertain : rows->uncertain[stock]) {
         return;
     }
     check_invalid(rows->check,
@@ -171,7 +172,7 @@ static void check_row(struct rows *rows, uint32_t reading, const struct history_
                   event_history_op_name((hf_history_op)row->op), row->log_index, row->sub);
 }
 
-static void check_reading(struct rows *rows, uint32_t stock)
+static void check_history_read(struct rows *rows, uint32_t stock)
 {
     uint32_t reading = rows->stocks[stock].reading;
     const struct operation *read = operation_at(rows, reading);
@@ -192,14 +193,14 @@ static void check_reading(struct rows *rows, uint32_t stock)
 
 /* Counts the rows in `read` that are at the command's log index and have the given kind and
  * changes. */
-static uint32_t count_shown(const struct rows *rows, const struct operation *read,
-                            const struct operation *command, uint32_t op, int64_t on_hand,
-                            int64_t held)
+static uint32_t count_matching_rows(const struct rows *rows, const struct operation *read,
+                                    const struct operation *command, uint32_t op, int64_t on_hand,
+                                    int64_t held)
 {
     const struct history_row *all = rows_of(rows, read);
     uint32_t low = 0;
     uint32_t high = read->answered_count;
-    uint32_t shown = 0;
+    uint32_t matches = 0;
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
         if (all[middle].log_index < command->log_index) {
@@ -209,28 +210,29 @@ static uint32_t count_shown(const struct rows *rows, const struct operation *rea
         }
     }
     for (; low < read->answered_count && all[low].log_index == command->log_index; low++) {
-        shown += all[low].op == op && all[low].on_hand_change == on_hand &&
-                 all[low].reserved_change == held &&
-                 (command->order == NAME_NONE || all[low].order == command->order);
+        matches += all[low].op == op && all[low].on_hand_change == on_hand &&
+                   all[low].reserved_change == held &&
+                   (command->order == NAME_NONE || all[low].order == command->order);
     }
-    return shown;
+    return matches;
 }
 
-static void check_shown(struct rows *rows, uint32_t at, uint32_t stock, uint32_t op,
-                        int64_t on_hand, int64_t held)
+static void check_row_exists(struct rows *rows, uint32_t at, uint32_t stock, uint32_t op,
+                             int64_t on_hand, int64_t held)
 {
     const struct operation *command = operation_at(rows, at);
     uint32_t reading = rows->stocks[stock].reading;
     if (reading == NAME_NONE || command->log_index > operation_at(rows, reading)->log_index) {
         return;
     }
-    uint32_t shown = count_shown(rows, operation_at(rows, reading), command, op, on_hand, held);
+    uint32_t matches =
+        count_matching_rows(rows, operation_at(rows, reading), command, op, on_hand, held);
     bool once = command->order != NAME_NONE; /* one entry may hold two identical adjustments */
-    if (shown == 0 || (once && shown > 1)) {
+    if (matches == 0 || (once && matches > 1)) {
         check_invalid(rows->check, CHECK_NAMES(at, reading),
-                      shown == 0 ? "acknowledged, but the history of the stock does not have it"
-                                 : "the history of the stock has it %" PRIu32 " times",
-                      shown);
+                      matches == 0 ? "acknowledged, but the history of the stock does not have it"
+                                   : "the history of the stock has it %" PRIu32 " times",
+                      matches);
     }
 }
 
@@ -239,7 +241,7 @@ static void check_order_command(struct rows *rows, uint32_t at)
 {
     const struct operation *command = operation_at(rows, at);
     const struct order_facts *facts = &rows->orders[command->order];
-    if (facts->unsure || facts->partial || facts->granted == NAME_NONE ||
+    if (facts->uncertain || facts->partial || facts->granted == NAME_NONE ||
         command->function == FUNCTION_EXTEND ||
         (function_makes_order((enum event_function)command->function) && at != facts->granted)) {
         return;
@@ -247,11 +249,12 @@ static void check_order_command(struct rows *rows, uint32_t at)
     const struct operation *reserve = operation_at(rows, facts->granted);
     for (uint32_t i = 0; i < reserve->asked_count; i++) {
         uint32_t stock = rows->history->lines.items[reserve->asked + i].stock;
-        int64_t units = reserve_units(rows->history, facts->granted, stock);
-        check_shown(rows, at, stock, op_of(command), op_of(command) == HF_OP_DEDUCT ? -units : 0,
-                    command->function == FUNCTION_RESERVE      ? units
-                    : command->function == FUNCTION_DEDUCT_NOW ? 0
-                                                               : -units);
+        int64_t units = units_requested_by(rows->history, facts->granted, stock);
+        check_row_exists(rows, at, stock, op_of(command),
+                         op_of(command) == HF_OP_DEDUCT ? -units : 0,
+                         command->function == FUNCTION_RESERVE      ? units
+                         : command->function == FUNCTION_DEDUCT_NOW ? 0
+                                                                    : -units);
     }
 }
 
@@ -264,11 +267,11 @@ static void check_transfer(struct rows *rows, uint32_t at)
     for (uint32_t i = 0; transfer->places > 0 && i < transfer->asked_count; i++) {
         const struct history_line *line = &history->lines.items[transfer->asked + i];
         if (!transfer->from_outside) {
-            check_shown(rows, at, line->stock, HF_OP_TRANSFER_OUT, -line->quantity, 0);
+            check_row_exists(rows, at, line->stock, HF_OP_TRANSFER_OUT, -line->quantity, 0);
         }
         if (transfer->function == FUNCTION_TRANSFER) {
-            check_shown(rows, at, operation_stock_at(history, transfer, 0, i), HF_OP_TRANSFER_IN,
-                        line->quantity, 0);
+            check_row_exists(rows, at, operation_stock_at(history, transfer, 0, i),
+                             HF_OP_TRANSFER_IN, line->quantity, 0);
         }
     }
 }
@@ -284,27 +287,27 @@ static void check_command(struct rows *rows, uint32_t at)
     } else if (command->order != NAME_NONE) {
         check_order_command(rows, at);
     } else if (command->function == FUNCTION_ADJUST_STOCK) {
-        check_shown(rows, at, operation_stock(rows->history, command), HF_OP_ADJUST,
-                    operation_quantity(rows->history, command), 0);
+        check_row_exists(rows, at, operation_stock(rows->history, command), HF_OP_ADJUST,
+                         operation_quantity(rows->history, command), 0);
     } /* SetStock is not checked, because it writes no row if the quantity is unchanged. */
 }
 
 /* ---- entry point ---- */
 
-static void mark_unsure(struct rows *rows, const struct operation *command)
+static void mark_uncertain(struct rows *rows, const struct operation *command)
 {
     uint32_t count = (command->places + 1u) * command->asked_count;
     for (uint32_t i = 0; i < count; i++) {
-        rows->unsure[rows->history->lines.items[command->asked + i].stock] = true;
+        rows->uncertain[rows->history->lines.items[command->asked + i].stock] = true;
     }
 }
 
-static void find_unsure(struct rows *rows)
+static void find_uncertain(struct rows *rows)
 {
     for (uint32_t i = 0; i < rows->history->operations.count; i++) {
         const struct operation *operation = operation_at(rows, i);
-        if (operation_is_hidden(operation) && operation->order == NAME_NONE) {
-            mark_unsure(rows, operation);
+        if (operation_is_indeterminate(operation) && operation->order == NAME_NONE) {
+            mark_uncertain(rows, operation);
         }
     }
 }
@@ -317,14 +320,14 @@ void check_rows(struct check *check, const struct history *history,
                         .history = history,
                         .orders = order_table(history, options),
                         .stocks = stock_table(history),
-                        .unsure = memory_zalloc((stocks + 1u) * sizeof(bool))};
+                        .uncertain = memory_zalloc((stocks + 1u) * sizeof(bool))};
     uint32_t *sorted = log_order(history, &rows.sorted_count);
     rows.sorted = sorted;
-    find_unsure(&rows);
+    find_uncertain(&rows);
     for (uint32_t stock = 0; stock < stocks; stock++) {
         if (rows.stocks[stock].reading != NAME_NONE) {
             check_mark_examined(check);
-            check_reading(&rows, stock);
+            check_history_read(&rows, stock);
         }
     }
     for (uint32_t i = 0; i < rows.sorted_count; i++) {
@@ -334,5 +337,5 @@ void check_rows(struct check *check, const struct history *history,
     free(sorted);
     free(rows.orders);
     free(rows.stocks);
-    free(rows.unsure);
+    free(rows.uncertain);
 }

@@ -39,7 +39,7 @@ struct changes {
     const struct request_span **items; /* the changes of one setting, sorted by `until` */
     uint32_t count;
     uint32_t passed; /* number of changes that certainly precede the current command */
-    uint64_t since;  /* result of request_overwrite_cutoff over those changes */
+    uint64_t cutoff; /* result of request_overwrite_cutoff over those changes */
     bool known;      /* at least one change has certainly taken effect */
 };
 
@@ -95,22 +95,22 @@ static bool is_less(int64_t value, int64_t asked)
 }
 
 /* Returns whether a hold lasted for the TTL `value`, allowing for clock skew. */
-static bool is_about(int64_t value, int64_t held_ms)
+static bool matches_ttl(int64_t value, int64_t held_ms)
 {
     return value - held_ms <= CLOCK_SKEW_MS && held_ms - value <= CLOCK_SKEW_MS;
 }
 
 /* Returns whether the setting can have had a value at `key` for which fits(value, asked) is true.
  * `key` must not decrease between calls. */
-static bool may_have(struct settings *settings, enum setting setting, uint64_t key,
-                     bool (*fits)(int64_t value, int64_t asked), int64_t asked)
+static bool setting_may_satisfy(struct settings *settings, enum setting setting, uint64_t key,
+                                bool (*fits)(int64_t value, int64_t asked), int64_t asked)
 {
     struct changes *changes = &settings->changes[setting];
     for (; changes->passed < changes->count && changes->items[changes->passed]->until < key;
          changes->passed++) {
         changes->known = true;
-        changes->since =
-            request_overwrite_cutoff(changes->since, changes->items[changes->passed], key);
+        changes->cutoff =
+            request_overwrite_cutoff(changes->cutoff, changes->items[changes->passed], key);
     }
     if (!changes->known) {
         return true;
@@ -118,9 +118,9 @@ static bool may_have(struct settings *settings, enum setting setting, uint64_t k
     settings->checked++;
     for (uint32_t i = 0; i < changes->count; i++) {
         int64_t value = operation_at(settings, changes->items[i]->first)->number;
-        bool any = setting == LARGEST_ADJUSTMENT && value == 0;
-        if (request_may_be_latest(changes->items[i], changes->since, key) &&
-            fits(any ? INT64_MAX : value, asked)) {
+        bool unlimited = setting == LARGEST_ADJUSTMENT && value == 0;
+        if (request_may_be_latest(changes->items[i], changes->cutoff, key) &&
+            fits(unlimited ? INT64_MAX : value, asked)) {
             return true;
         }
     }
@@ -139,7 +139,7 @@ static void check_accepted(struct settings *settings, uint32_t at, enum setting 
                            int64_t asked)
 {
     uint64_t key = key_of(operation_at(settings, at));
-    if (asked != 0 && !may_have(settings, setting, key, is_at_least, asked)) {
+    if (asked != 0 && !setting_may_satisfy(settings, setting, key, is_at_least, asked)) {
         report_violation(settings, at, setting);
     }
 }
@@ -166,7 +166,7 @@ static void check_adjustment(struct settings *settings, uint32_t at)
     if (adjust->verdict == HF_OK) {
         check_accepted(settings, at, LARGEST_ADJUSTMENT, units);
     } else if (adjust->verdict == HF_LIMIT_EXCEEDED &&
-               !may_have(settings, LARGEST_ADJUSTMENT, key_of(adjust), is_less, units)) {
+               !setting_may_satisfy(settings, LARGEST_ADJUSTMENT, key_of(adjust), is_less, units)) {
         report_violation(settings, at, LARGEST_ADJUSTMENT);
     }
 }
@@ -184,15 +184,17 @@ static void check_order_command(struct settings *settings, uint32_t at)
     bool is_new = function_makes_order((enum event_function)command->function) && ttl_ms == 0 &&
                   !adds && command->other == NAME_NONE;
     if (command->verdict == HF_LIMIT_EXCEEDED) {
-        bool too_long = ttl_ms != 0 && may_have(settings, LONGEST_TTL, key, is_less, ttl_ms);
-        if (!too_long && !may_have(settings, MOST_LINES, key, is_less, adds ? INT64_MAX : lines)) {
+        bool too_long =
+            ttl_ms != 0 && setting_may_satisfy(settings, LONGEST_TTL, key, is_less, ttl_ms);
+        if (!too_long &&
+            !setting_may_satisfy(settings, MOST_LINES, key, is_less, adds ? INT64_MAX : lines)) {
             report_violation(settings, at, ttl_ms != 0 ? LONGEST_TTL : MOST_LINES);
         }
     } else if (command->verdict == HF_OK || command->verdict == HF_INSUFFICIENT_STOCK) {
         check_accepted(settings, at, LONGEST_TTL, ttl_ms);
         check_accepted(settings, at, MOST_LINES, is_new ? lines : 0);
         if (is_new && command->age_ms != 0 &&
-            !may_have(settings, DEFAULT_TTL, key, is_about, command->age_ms)) {
+            !setting_may_satisfy(settings, DEFAULT_TTL, key, matches_ttl, command->age_ms)) {
             report_violation(settings, at, DEFAULT_TTL);
         }
     }

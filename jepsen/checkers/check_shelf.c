@@ -88,16 +88,16 @@ static struct step *add_step(struct shelves *shelves, const struct request_span 
     return (struct step *)(shelves->steps.data + shelves->steps.len) - 1;
 }
 
-static void mark(struct step *step, unsigned condition, int64_t units)
+static void add_to_condition(struct step *step, unsigned condition, int64_t units)
 {
     step->units[DAMAGED] += condition == CONDITION_DAMAGED ? units : 0;
     step->units[INSPECTION] += condition == CONDITION_INSPECTION ? units : 0;
 }
 
-static void arrive(struct step *step, unsigned condition, int64_t units)
+static void receive_units(struct step *step, unsigned condition, int64_t units)
 {
     step->units[ON_HAND] += condition != CONDITION_DISCARDED ? units : 0;
-    mark(step, condition, units);
+    add_to_condition(step, condition, units);
 }
 
 /* Divides an order between its two sources. If either source can supply the whole line, the first
@@ -131,8 +131,8 @@ static void add_order_command(struct shelves *shelves, const struct request_span
     if (command->function == FUNCTION_RETURN_ORDER) {
         uint32_t stock =
             command->places != 0 ? operation_stock_at(history, command, 0, 0) : order->stock;
-        arrive(add_step(shelves, request_span, stock), command->condition,
-               operation_quantity(history, command));
+        receive_units(add_step(shelves, request_span, stock), command->condition,
+                      operation_quantity(history, command));
         return;
     }
     bool is_confirmed = command->confirm || command->function == FUNCTION_CONFIRM;
@@ -164,8 +164,9 @@ static void add_transfer_command(struct shelves *shelves, const struct request_s
     bool is_received = command->function == FUNCTION_RECEIVE_TRANSFER;
     transfer->units -= units;
     add_step(shelves, request_span, transfer->destination)->units[INCOMING] = -units;
-    arrive(add_step(shelves, request_span, is_received ? transfer->destination : transfer->stock),
-           command->condition, units);
+    receive_units(
+        add_step(shelves, request_span, is_received ? transfer->destination : transfer->stock),
+        command->condition, units);
 }
 
 static void add_stock_command(struct shelves *shelves, const struct request_span *request_span,
@@ -174,8 +175,8 @@ static void add_stock_command(struct shelves *shelves, const struct request_span
     struct step *step = add_step(shelves, request_span, operation_stock(shelves->history, command));
     int64_t units = operation_quantity(shelves->history, command);
     if (command->function == FUNCTION_MARK_STOCK) {
-        mark(step, command->from_condition, -units);
-        mark(step, command->condition, units);
+        add_to_condition(step, command->from_condition, -units);
+        add_to_condition(step, command->condition, units);
     } else {
         step->units[ON_HAND] = units;
     }
@@ -263,7 +264,7 @@ static void add_read(struct shelves *shelves, uint32_t at)
 
 /* Orders steps by stock level, then by `from`. A read sorts before other steps with the same
  * `from`, because those take effect after that key. */
-static int by_place(const void *left, const void *right)
+static int by_stock_and_key(const void *left, const void *right)
 {
     const struct step *a = left;
     const struct step *b = right;
@@ -286,7 +287,7 @@ struct level {
 /* Returns the units that `change` adds to on_hand, given the observation `basis`. A change that
  * occurred before the observation is already part of it, apart from any confirmed or unsellable
  * units that the observation excludes. */
-static int64_t added_to(const struct step *basis, const struct step *change)
+static int64_t on_hand_delta(const struct step *basis, const struct step *change)
 {
     const int64_t *units = change->units;
     if (change->at_ms > basis->at_ms) {
@@ -296,7 +297,8 @@ static int64_t added_to(const struct step *basis, const struct step *change)
            (basis->net_of_unsellable ? units[DAMAGED] + units[INSPECTION] : 0);
 }
 
-static void recount(struct level *level, const struct step *first, const struct step *last)
+static void recompute_on_hand(struct level *level, const struct step *first,
+                              const struct step *last)
 {
     level->basis = (struct step){0};
     for (const struct step *step = first; step <= last; step++) {
@@ -307,7 +309,7 @@ static void recount(struct level *level, const struct step *first, const struct 
     }
     level->units[ON_HAND] = level->basis.units[ON_HAND];
     for (const struct step *step = first; step <= last; step++) {
-        level->units[ON_HAND] += step->kind == STEP_CHANGE ? added_to(&level->basis, step) : 0;
+        level->units[ON_HAND] += step->kind == STEP_CHANGE ? on_hand_delta(&level->basis, step) : 0;
     }
 }
 
@@ -316,7 +318,7 @@ static void apply(struct level *level, struct step *first, const struct step *st
     level->certain_from = step->until > level->certain_from ? step->until : level->certain_from;
     if (step->kind == STEP_CHANGE) {
         for (int i = 0; i < QUANTITIES; i++) {
-            level->units[i] += i == ON_HAND ? added_to(&level->basis, step) : step->units[i];
+            level->units[i] += i == ON_HAND ? on_hand_delta(&level->basis, step) : step->units[i];
         }
         return;
     }
@@ -325,7 +327,7 @@ static void apply(struct level *level, struct step *first, const struct step *st
             earlier->undone_by = step->until;
         }
     }
-    recount(level, first, step);
+    recompute_on_hand(level, first, step);
 }
 
 static void compare(struct shelves *shelves, const struct level *level, const struct step *read)
@@ -384,7 +386,7 @@ static void replay(struct shelves *shelves)
     struct step *steps = (struct step *)shelves->steps.data;
     size_t count = shelves->steps.len / sizeof *steps;
     if (count != 0) {
-        qsort(steps, count, sizeof *steps, by_place);
+        qsort(steps, count, sizeof *steps, by_stock_and_key);
     }
     for (size_t first = 0, end = 0; first < count; first = end) {
         while (end < count && steps[end].stock == steps[first].stock) {
@@ -401,19 +403,19 @@ static void check_item(struct shelves *shelves, uint32_t at)
     const struct operation *operations = shelves->history->operations.items;
     const struct operation *read = &operations[at];
     const struct request_span *names = (const struct request_span *)shelves->names.data;
-    const struct request_span *shown = NULL;
-    uint64_t since = 0;
+    const struct request_span *matching_put = NULL;
+    uint64_t cutoff = 0;
     for (size_t i = 0; i < shelves->names.len / sizeof *names; i++) {
         const struct operation *put = &operations[names[i].first];
         if (put->order == read->order) {
-            since = request_overwrite_cutoff(since, &names[i], key_of(read));
-            shown = put->request == read->note ? &names[i] : shown;
+            cutoff = request_overwrite_cutoff(cutoff, &names[i], key_of(read));
+            matching_put = put->request == read->note ? &names[i] : matching_put;
         }
     }
     shelves->item_reads++;
     if (read->note == NAME_NONE
-            ? since != 0
-            : shown == NULL || !request_may_be_latest(shown, since, key_of(read))) {
+            ? cutoff != 0
+            : matching_put == NULL || !request_may_be_latest(matching_put, cutoff, key_of(read))) {
         check_invalid(shelves->check, CHECK_NAMES(at), "the item does not have its last name");
     }
 }

@@ -44,14 +44,17 @@ static void check_read(struct check *check, const struct history *history, uint3
         }
         return;
     }
-    int64_t reach_ns = read->invoked_ns - (read->age_ms + options->age_slack_ms) * INT64_C(1000000);
-    uint32_t moved = log_progress_before(history, progress, reach_ns);
-    if (moved != NAME_NONE && read->log_index < operation_at(history, moved)->log_index) {
-        check_invalid(check, CHECK_NAMES(at, moved),
+    int64_t cutoff_ns =
+        read->invoked_ns - (read->age_ms + options->age_slack_ms) * INT64_C(1000000);
+    uint32_t last_acknowledged = log_progress_before(history, progress, cutoff_ns);
+    if (last_acknowledged != NAME_NONE &&
+        read->log_index < operation_at(history, last_acknowledged)->log_index) {
+        check_invalid(check, CHECK_NAMES(at, last_acknowledged),
                       "a stale read says that it is at most %" PRIu32
                       " ms old, but lacks what was acknowledged %" PRId64 " ms before it",
                       read->age_ms,
-                      (read->invoked_ns - operation_at(history, moved)->completed_ns) / 1000000);
+                      (read->invoked_ns - operation_at(history, last_acknowledged)->completed_ns) /
+                          1000000);
     }
 }
 
@@ -64,7 +67,7 @@ void check_stale(struct check *check, const struct history *history,
     struct log_progress progress = log_progress(history);
     int64_t linearizable = 0;
     int64_t stale = 0;
-    int64_t oldest_ms = 0;
+    int64_t max_age_ms = 0;
     for (uint32_t event = 0; event < history->events; event++) {
         uint32_t at = history->event_operations.items[event];
         if (at == NAME_NONE) {
@@ -84,14 +87,14 @@ void check_stale(struct check *check, const struct history *history,
             check_mark_examined(check);
             linearizable += !operation->stale;
             stale += operation->stale;
-            oldest_ms =
-                operation->stale && operation->age_ms > oldest_ms ? operation->age_ms : oldest_ms;
+            max_age_ms =
+                operation->stale && operation->age_ms > max_age_ms ? operation->age_ms : max_age_ms;
             check_read(check, history, at, newest_at[at], &progress, options);
         }
     }
     check_add_fact(check, "linearizable-reads", linearizable);
     check_add_fact(check, "stale-reads", stale);
-    check_add_fact(check, "oldest-ms", oldest_ms);
+    check_add_fact(check, "oldest-ms", max_age_ms);
     free(newest_at);
     free(progress.operations);
 }

@@ -29,8 +29,8 @@ struct step {
 
 struct sku {
     uint32_t stocks; /* number of warehouses that have the SKU */
-    bool moved;
-    bool left_out;
+    bool transferred;
+    bool excluded;
 };
 
 struct transfers {
@@ -89,29 +89,29 @@ static void find_skus(struct transfers *transfers)
     }
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *command = operation_at(transfers, i);
-        bool moves = function_is_transfer((enum event_function)command->function);
-        bool counts = function_is_count((enum event_function)command->function);
-        moves = moves && command->places > 0;
-        for (uint32_t k = 0; (moves || counts) && k < command->asked_count; k++) {
+        bool is_transfer = function_is_transfer((enum event_function)command->function);
+        bool is_count = function_is_count((enum event_function)command->function);
+        is_transfer = is_transfer && command->places > 0;
+        for (uint32_t k = 0; (is_transfer || is_count) && k < command->asked_count; k++) {
             uint32_t stock = history->lines.items[command->asked + k].stock;
-            transfers->skus[transfers->sku_of[stock]].moved |= moves;
-            transfers->skus[transfers->sku_of[stock]].left_out |= command->from_outside || counts;
+            transfers->skus[transfers->sku_of[stock]].transferred |= is_transfer;
+            transfers->skus[transfers->sku_of[stock]].excluded |= command->from_outside || is_count;
         }
     }
 }
 
 /* ---- changes to the totals ---- */
 
-static void take_set(struct transfers *transfers, const struct operation *set)
+static void account_for_set(struct transfers *transfers, const struct operation *set)
 {
     uint32_t stock = operation_stock(transfers->history, set);
     if (set->outcome == OUTCOME_REFUSED || set->outcome == OUTCOME_FAILED) {
         return;
     }
-    bool was_there =
+    bool already_existed =
         set->answered_count > 0 && transfers->history->stocks.items[set->answered].version > 1;
-    if (transfers->set[stock] || was_there || operation_is_hidden(set)) {
-        transfers->skus[transfers->sku_of[stock]].left_out = true;
+    if (transfers->set[stock] || already_existed || operation_is_indeterminate(set)) {
+        transfers->skus[transfers->sku_of[stock]].excluded = true;
         return;
     }
     int64_t quantity = operation_quantity(transfers->history, set);
@@ -140,7 +140,7 @@ static uint32_t more_precise_call(const struct transfers *transfers, uint32_t kn
                : known;
 }
 
-static void take_adjustments(struct transfers *transfers)
+static void account_for_adjustments(struct transfers *transfers)
 {
     const struct history *history = transfers->history;
     uint32_t *requests = memory_alloc((history->texts.count + 1u) * sizeof *requests);
@@ -191,12 +191,12 @@ static void find_reads(struct transfers *transfers)
  * position. */
 static bool is_known(const struct transfers *transfers, const struct order_facts *facts)
 {
-    return !facts->unsure && !facts->partial &&
+    return !facts->uncertain && !facts->partial &&
            (facts->deducted == NAME_NONE || !operation_at(transfers, facts->deducted)->replayed);
 }
 
 /* Accounts for the sale of the units that the command `at` may have reserved for `order`. */
-static void take_reserve(struct transfers *transfers, uint32_t at, uint32_t order)
+static void account_for_reserve(struct transfers *transfers, uint32_t at, uint32_t order)
 {
     const struct history *history = transfers->history;
     const struct operation *reserve = operation_at(transfers, at);
@@ -224,7 +224,7 @@ static void take_reserve(struct transfers *transfers, uint32_t at, uint32_t orde
 
 /* Accounts for the order's final units sold, from the position of its last read onward. Does
  * nothing unless that read follows the order's last command. */
-static void take_read(struct transfers *transfers, uint32_t order)
+static void account_for_order_read(struct transfers *transfers, uint32_t order)
 {
     const struct history *history = transfers->history;
     const struct order_facts *facts = &transfers->orders[order];
@@ -236,7 +236,7 @@ static void take_read(struct transfers *transfers, uint32_t order)
     }
 }
 
-static void take_orders(struct transfers *transfers)
+static void account_for_orders(struct transfers *transfers)
 {
     const struct history *history = transfers->history;
     for (uint32_t i = 0; i < history->operations.count; i++) {
@@ -245,15 +245,15 @@ static void take_orders(struct transfers *transfers)
             continue;
         }
         if (function_makes_order((enum event_function)command->function)) {
-            take_reserve(transfers, i, command->order);
+            account_for_reserve(transfers, i, command->order);
         } else if (command->function == FUNCTION_RETURN_ORDER && command->other != NAME_NONE) {
-            take_reserve(transfers, i, command->other);
+            account_for_reserve(transfers, i, command->other);
         }
     }
     for (uint32_t order = 0; order < history->texts.count; order++) {
         if (transfers->reads[order] != NAME_NONE &&
             !is_known(transfers, &transfers->orders[order])) {
-            take_read(transfers, order);
+            account_for_order_read(transfers, order);
         }
     }
 }
@@ -272,7 +272,7 @@ static int by_sku(const void *left, const void *right)
 
 /* Sorts the steps and replaces them with running totals per SKU, so that each step holds the bounds
  * at its key. */
-static void sum_up(struct transfers *transfers)
+static void accumulate_steps(struct transfers *transfers)
 {
     struct step *steps = transfers->steps.items;
     if (transfers->steps.count > 1) {
@@ -309,26 +309,26 @@ static void compare(struct transfers *transfers, uint32_t at, uint32_t first)
 {
     const struct history *history = transfers->history;
     const struct operation *read = operation_at(transfers, at);
-    const struct history_stock *shown = &history->stocks.items[read->answered];
-    uint32_t sku = transfers->sku_of[shown[first].stock];
+    const struct history_stock *results = &history->stocks.items[read->answered];
+    uint32_t sku = transfers->sku_of[results[first].stock];
     uint32_t stocks = 0;
     int64_t sum = 0;
     for (uint32_t i = 0; i < read->answered_count; i++) {
-        if (transfers->sku_of[shown[i].stock] == sku) {
+        if (transfers->sku_of[results[i].stock] == sku) {
             stocks++;
-            sum += shown[i].on_hand + shown[i].incoming;
+            sum += results[i].on_hand + results[i].incoming;
             first = i < first ? i : first;
         }
     }
     const struct step *bounds = bounds_at(transfers, sku, key_of(read));
-    if (transfers->sku_of[shown[first].stock] != sku || stocks != transfers->skus[sku].stocks ||
+    if (transfers->sku_of[results[first].stock] != sku || stocks != transfers->skus[sku].stocks ||
         bounds == NULL) {
         return;
     }
     check_mark_examined(transfers->check);
     transfers->compared++;
     if (sum < bounds->lower || sum > bounds->upper) {
-        struct bytes name = history_sku(history, shown[first].stock);
+        struct bytes name = history_sku(history, results[first].stock);
         check_invalid(transfers->check, CHECK_NAMES(at),
                       "%.*s has %" PRId64 " units in all warehouses and on the way; set + received "
                       "- sold is %" PRId64 " to %" PRId64,
@@ -351,7 +351,7 @@ static void compare_all(struct transfers *transfers)
                     transfers->sku_of[history->stocks.items[read->answered + other].stock] !=
                     transfers->sku_of[stock];
             }
-            if (sku->moved && !sku->left_out && is_first) {
+            if (sku->transferred && !sku->excluded && is_first) {
                 compare(transfers, i, k);
             }
         }
@@ -374,12 +374,12 @@ void check_transfers(struct check *check, const struct history *history,
     find_reads(&transfers);
     for (uint32_t i = 0; i < history->operations.count; i++) {
         if (operation_at(&transfers, i)->function == FUNCTION_SET_STOCK) {
-            take_set(&transfers, operation_at(&transfers, i));
+            account_for_set(&transfers, operation_at(&transfers, i));
         }
     }
-    take_adjustments(&transfers);
-    take_orders(&transfers);
-    sum_up(&transfers);
+    account_for_adjustments(&transfers);
+    account_for_orders(&transfers);
+    accumulate_steps(&transfers);
     compare_all(&transfers);
     check_add_fact(check, "sums", transfers.compared);
     names_free(&transfers.names);

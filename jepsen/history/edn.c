@@ -19,7 +19,7 @@ struct parser {
     struct error *error;
 };
 
-static bool refuse(struct parser *parser, const char *why)
+static bool parse_error(struct parser *parser, const char *why)
 {
     return error_set(parser->error, "byte %zu: %s", parser->at, why);
 }
@@ -99,20 +99,20 @@ static int hex_digit(uint8_t byte)
     return byte >= 'a' && byte <= 'f' ? byte - 'a' + 10 : -1;
 }
 
-static void append_utf8(struct buffer *out, uint32_t point)
+static void append_utf8(struct buffer *out, uint32_t code_point)
 {
     uint8_t bytes[3];
     size_t len = 1;
-    if (point < 0x80) {
-        bytes[0] = (uint8_t)point;
-    } else if (point < 0x800) {
-        bytes[0] = (uint8_t)(0xc0 | point >> 6);
-        bytes[1] = (uint8_t)(0x80 | (point & 0x3f));
+    if (code_point < 0x80) {
+        bytes[0] = (uint8_t)code_point;
+    } else if (code_point < 0x800) {
+        bytes[0] = (uint8_t)(0xc0 | code_point >> 6);
+        bytes[1] = (uint8_t)(0x80 | (code_point & 0x3f));
         len = 2;
     } else {
-        bytes[0] = (uint8_t)(0xe0 | point >> 12);
-        bytes[1] = (uint8_t)(0x80 | (point >> 6 & 0x3f));
-        bytes[2] = (uint8_t)(0x80 | (point & 0x3f));
+        bytes[0] = (uint8_t)(0xe0 | code_point >> 12);
+        bytes[1] = (uint8_t)(0x80 | (code_point >> 6 & 0x3f));
+        bytes[2] = (uint8_t)(0x80 | (code_point & 0x3f));
         len = 3;
     }
     buffer_append(out, bytes, len);
@@ -122,7 +122,7 @@ static bool read_escape(struct parser *parser)
 {
     struct buffer *texts = &parser->edn->texts;
     if (parser->at == parser->len) {
-        return refuse(parser, "the string does not end");
+        return parse_error(parser, "the string does not end");
     }
     uint8_t byte = parser->data[parser->at++];
     if (byte != '\0' && strchr("\"\\ntr", byte) != NULL) {
@@ -131,20 +131,20 @@ static bool read_escape(struct parser *parser)
         return true;
     }
     if (byte != 'u' || parser->len - parser->at < 4) {
-        return refuse(parser, "an escape that EDN does not have");
+        return parse_error(parser, "an escape that EDN does not have");
     }
-    uint32_t point = 0;
+    uint32_t code_point = 0;
     for (int i = 0; i < 4; i++) {
         int digit = hex_digit(parser->data[parser->at++]);
         if (digit < 0) {
-            return refuse(parser, "\\u wants four hexadecimal digits");
+            return parse_error(parser, "\\u wants four hexadecimal digits");
         }
-        point = point * 16 + (uint32_t)digit;
+        code_point = code_point * 16 + (uint32_t)digit;
     }
-    if (point >= 0xd800 && point <= 0xdfff) {
-        return refuse(parser, "\\u names half a character");
+    if (code_point >= 0xd800 && code_point <= 0xdfff) {
+        return parse_error(parser, "\\u names half a character");
     }
-    append_utf8(texts, point);
+    append_utf8(texts, code_point);
     return true;
 }
 
@@ -162,7 +162,7 @@ static bool read_string(struct parser *parser, uint32_t *node)
         }
         buffer_append(texts, parser->data + plain, parser->at - plain);
         if (parser->at == parser->len) {
-            return refuse(parser, "the string does not end");
+            return parse_error(parser, "the string does not end");
         }
         if (parser->data[parser->at++] == '"') {
             break;
@@ -186,7 +186,7 @@ static bool read_number(struct parser *parser, struct edn_node *node, struct byt
     for (; at < token.len && token.data[at] >= '0' && token.data[at] <= '9'; at++) {
         uint64_t digit = (uint64_t)(token.data[at] - '0');
         if (number > ((uint64_t)INT64_MAX + negative - digit) / 10) {
-            return refuse(parser, "an integer beyond 64 bits");
+            return parse_error(parser, "an integer beyond 64 bits");
         }
         number = number * 10 + digit;
     }
@@ -197,7 +197,7 @@ static bool read_number(struct parser *parser, struct edn_node *node, struct byt
     }
     char text[NUMBER_TEXT];
     if (token.len >= sizeof text) {
-        return refuse(parser, "a number too long");
+        return parse_error(parser, "a number too long");
     }
     memcpy(text, token.data, token.len);
     text[token.len] = '\0';
@@ -205,7 +205,7 @@ static bool read_number(struct parser *parser, struct edn_node *node, struct byt
     double value = strtod(text, &end);
     bool exact = *end == 'M' && end[1] == '\0';
     if ((*end != '\0' && !exact) || !(value > -9e18 && value < 9e18)) {
-        return refuse(parser, "no number");
+        return parse_error(parser, "no number");
     }
     node->kind = EDN_FLOAT;
     node->number = (int64_t)value;
@@ -227,7 +227,7 @@ static bool read_token(struct parser *parser, uint32_t *at)
     }
     struct bytes token = bytes_of(parser->data + begin, parser->at - begin);
     if (token.len == 0) {
-        return refuse(parser, "no value begins here");
+        return parse_error(parser, "no value begins here");
     }
     uint8_t first = token.data[0];
     uint8_t digit = token.len > 1 && (first == '-' || first == '+') ? token.data[1] : first;
@@ -245,7 +245,7 @@ static bool read_token(struct parser *parser, uint32_t *at)
     }
     if (first == ':') {
         if (token.len == 1) {
-            return refuse(parser, "a keyword without a name");
+            return parse_error(parser, "a keyword without a name");
         }
         node->kind = EDN_KEYWORD;
         token = bytes_of(token.data + 1, token.len - 1);
@@ -271,7 +271,7 @@ static bool read_collection(struct parser *parser, enum edn_kind kind, uint8_t c
             return false;
         }
         if (parser->at == parser->len) {
-            return refuse(parser, "a collection does not end");
+            return parse_error(parser, "a collection does not end");
         }
         if (parser->data[parser->at] == closing) {
             parser->at++;
@@ -289,7 +289,8 @@ static bool read_collection(struct parser *parser, enum edn_kind kind, uint8_t c
         count++;
     }
     parser->edn->nodes[*node].count = count;
-    return kind != EDN_MAP || count % 2 == 0 || refuse(parser, "a map has a key without a value");
+    return kind != EDN_MAP || count % 2 == 0 ||
+           parse_error(parser, "a map has a key without a value");
 }
 
 static bool read_tagged(struct parser *parser, unsigned depth, uint32_t *node)
@@ -303,44 +304,44 @@ static bool read_tagged(struct parser *parser, unsigned depth, uint32_t *node)
 static bool read_value(struct parser *parser, unsigned depth, uint32_t *node)
 {
     if (depth > EDN_DEPTH) {
-        return refuse(parser, "nested too deep");
+        return parse_error(parser, "nested too deep");
     }
     if (!skip(parser, depth)) {
         return false;
     }
     if (parser->at == parser->len) {
-        return refuse(parser, "a value is missing");
+        return parse_error(parser, "a value is missing");
     }
     if (parser->edn->count == EDN_NODES) {
-        return refuse(parser, "too many values");
+        return parse_error(parser, "too many values");
     }
-    bool done;
+    bool ok;
     switch (parser->data[parser->at]) {
     case '"':
-        done = read_string(parser, node);
+        ok = read_string(parser, node);
         break;
     case '(':
-        done = read_collection(parser, EDN_LIST, ')', depth, node);
+        ok = read_collection(parser, EDN_LIST, ')', depth, node);
         break;
     case '[':
-        done = read_collection(parser, EDN_VECTOR, ']', depth, node);
+        ok = read_collection(parser, EDN_VECTOR, ']', depth, node);
         break;
     case '{':
-        done = read_collection(parser, EDN_MAP, '}', depth, node);
+        ok = read_collection(parser, EDN_MAP, '}', depth, node);
         break;
     case '#':
-        done = parser->at + 1 < parser->len && parser->data[parser->at + 1] == '{'
-                   ? read_collection(parser, EDN_SET, '}', depth, node)
-                   : read_tagged(parser, depth, node);
+        ok = parser->at + 1 < parser->len && parser->data[parser->at + 1] == '{'
+                 ? read_collection(parser, EDN_SET, '}', depth, node)
+                 : read_tagged(parser, depth, node);
         break;
     default:
-        done = read_token(parser, node);
+        ok = read_token(parser, node);
         break;
     }
-    if (done) {
+    if (ok) {
         parser->edn->nodes[*node].end = parser->at;
     }
-    return done;
+    return ok;
 }
 
 bool edn_parse(struct edn *edn, struct bytes input, struct error *error)
@@ -358,7 +359,7 @@ bool edn_parse(struct edn *edn, struct bytes input, struct error *error)
     if (!read_value(&parser, 0, &root) || !skip(&parser, 0)) {
         return false;
     }
-    return parser.at == parser.len || refuse(&parser, "something follows the value");
+    return parser.at == parser.len || parse_error(&parser, "something follows the value");
 }
 
 void edn_free(struct edn *edn)

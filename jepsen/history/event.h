@@ -131,13 +131,13 @@ static inline bool function_is_count(enum event_function function)
 }
 
 /* Returns whether the function's lines list only stock levels, without quantities. */
-static inline bool function_names_stocks(enum event_function function)
+static inline bool function_lines_lack_quantities(enum event_function function)
 {
     return function == FUNCTION_READ_STOCK || function == FUNCTION_OPEN_COUNT ||
            function == FUNCTION_POST_COUNT;
 }
 
-static inline bool function_shows_rows(enum event_function function)
+static inline bool function_returns_rows(enum event_function function)
 {
     return function == FUNCTION_READ_HISTORY || function == FUNCTION_READ_EVENTS;
 }

@@ -20,38 +20,40 @@ static const char *function_name(int number)
     return event_function_name((enum event_function)number);
 }
 
-static bool read_line(struct reading *reading, uint32_t node, bool bare, struct event_line *line)
+static bool read_line(struct reading *reading, uint32_t node, bool stocks_only,
+                      struct event_line *line)
 {
     const struct edn *edn = reading->edn;
     /* Only a stock count may report 0 units. */
-    bool counts = reading->event->function == FUNCTION_SUBMIT_COUNT;
-    if (bare) {
+    bool allows_zero = reading->event->function == FUNCTION_SUBMIT_COUNT;
+    if (stocks_only) {
         return reading_stock_name(reading, node, &line->sku, &line->warehouse);
     }
     if (edn_at(edn, node)->kind != EDN_VECTOR || edn_at(edn, node)->count != 2) {
         return error_set(reading->error, "a line is not [stock quantity]");
     }
     uint32_t quantity = edn_at(edn, edn_at(edn, node)->first)->next;
-    if (edn_at(edn, quantity)->kind != EDN_INTEGER || edn_at(edn, quantity)->number < !counts) {
+    if (edn_at(edn, quantity)->kind != EDN_INTEGER ||
+        edn_at(edn, quantity)->number < !allows_zero) {
         return error_set(reading->error, "a line's quantity is not a number from 1 on");
     }
     line->quantity = edn_at(edn, quantity)->number;
     return reading_stock_name(reading, edn_at(edn, node)->first, &line->sku, &line->warehouse);
 }
 
-static bool read_lines(struct reading *reading, uint32_t value, const char *key, bool bare)
+static bool read_lines(struct reading *reading, uint32_t value, const char *key, bool stocks_only)
 {
     uint32_t node = edn_get(reading->edn, value, key);
     struct buffer *lines = &reading->reader->lines;
     if (node == EDN_NONE) {
         return true;
     }
-    if (!reading_open(reading, node, key, EDN_VECTOR, EVENT_LINES, &node)) {
+    if (!reading_collection(reading, node, key, EDN_VECTOR, EVENT_LINES, &node)) {
         return false;
     }
     for (; node != EDN_NONE; node = edn_at(reading->edn, node)->next) {
         struct event_line line = {.quantity = 0};
-        if (!read_line(reading, node, bare, &line)) {
+        if (!read_line(reading, node, stocks_only, &line)) {
             return false;
         }
         buffer_append(lines, &line, sizeof line);
@@ -90,7 +92,7 @@ static bool read_one_stock(struct reading *reading, uint32_t value, const char *
 
 /* ---- requests ---- */
 
-static bool need_order(struct reading *reading)
+static bool require_order(struct reading *reading)
 {
     return reading->event->order.len != 0 || error_set(reading->error, ":order is missing");
 }
@@ -98,7 +100,7 @@ static bool need_order(struct reading *reading)
 static bool read_order_command(struct reading *reading, uint32_t value)
 {
     struct event *event = reading->event;
-    if (!need_order(reading) || !read_lines(reading, value, "lines", false) ||
+    if (!require_order(reading) || !read_lines(reading, value, "lines", false) ||
         !reading_integer(reading, value, "ttl-ms", 0, &event->ttl_ms) ||
         !reading_flag(reading, value, "add-lines", &event->add_lines) ||
         !reading_flag(reading, value, "set-lines", &event->set_lines) ||
@@ -145,7 +147,8 @@ static bool read_stock_command(struct reading *reading, uint32_t value)
 static bool read_transfer(struct reading *reading, uint32_t value)
 {
     struct event *event = reading->event;
-    bool goes = event->function == FUNCTION_TRANSFER || event->function == FUNCTION_SHIP_TRANSFER;
+    bool starts_transfer =
+        event->function == FUNCTION_TRANSFER || event->function == FUNCTION_SHIP_TRANSFER;
     if (!read_lines(reading, value, "lines", false) ||
         !reading_u32(reading, value, "to", &event->to_warehouse) ||
         !reading_flag(reading, value, "from-outside", &event->from_outside)) {
@@ -158,7 +161,7 @@ static bool read_transfer(struct reading *reading, uint32_t value)
             }
         }
     }
-    if (goes && (event->line_count == 0 || event->to_warehouse == 0)) {
+    if (starts_transfer && (event->line_count == 0 || event->to_warehouse == 0)) {
         return error_set(reading->error, "a transfer has no :lines, or no :to");
     }
     if (event->function != FUNCTION_TRANSFER && event->order.len == 0) {
@@ -170,8 +173,8 @@ static bool read_transfer(struct reading *reading, uint32_t value)
 static bool read_count(struct reading *reading, uint32_t value)
 {
     struct event *event = reading->event;
-    bool bare = function_names_stocks(event->function);
-    return read_lines(reading, value, bare ? "stocks" : "lines", bare) &&
+    bool stocks_only = function_lines_lack_quantities(event->function);
+    return read_lines(reading, value, stocks_only ? "stocks" : "lines", stocks_only) &&
            reading_flag(reading, value, "strict", &event->strict) &&
            ((event->order.len != 0 && event->request.len != 0) ||
             error_set(reading->error, ":count is missing, or :request-id"));
@@ -221,7 +224,7 @@ static bool read_condition(struct reading *reading, uint32_t value, const char *
     return true;
 }
 
-static bool read_asked(struct reading *reading, uint32_t value)
+static bool read_request(struct reading *reading, uint32_t value)
 {
     struct event *event = reading->event;
     if (!reading_text(reading, value, "request-id", &event->request) ||
@@ -280,7 +283,7 @@ static bool read_asked(struct reading *reading, uint32_t value)
     case FUNCTION_CHECK_STOCK:
         return read_lines(reading, value, "lines", false) && read_consistency(reading, value);
     case FUNCTION_READ_ORDER:
-        return need_order(reading) && read_consistency(reading, value);
+        return require_order(reading) && read_consistency(reading, value);
     case FUNCTION_READ_HISTORY:
         return read_one_stock(reading, value, NULL, 0) && read_consistency(reading, value);
     case FUNCTION_READ_EVENTS:
@@ -330,7 +333,7 @@ static bool read_operation(struct reading *reading, uint32_t function, uint32_t 
         return error_set(reading->error, ":value is not a map");
     }
     return reading_text(reading, value, event_name_key(event->function), &event->order) &&
-           (event->type == EVENT_INVOKE ? read_asked(reading, value)
+           (event->type == EVENT_INVOKE ? read_request(reading, value)
                                         : reading_answer(reading, value));
 }
 

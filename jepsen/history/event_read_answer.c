@@ -52,7 +52,7 @@ static bool read_stocks(struct reading *reading, uint32_t value)
     if (node == EDN_NONE) {
         return error_set(reading->error, ":stocks is missing");
     }
-    if (!reading_open(reading, node, "stocks", EDN_MAP, 2 * EVENT_LINES, &node)) {
+    if (!reading_collection(reading, node, "stocks", EDN_MAP, 2 * EVENT_LINES, &node)) {
         return false;
     }
     while (node != EDN_NONE) {
@@ -73,7 +73,7 @@ static bool read_order_lines(struct reading *reading, uint32_t value)
     if (node == EDN_NONE) {
         return true; /* a tombstone has no lines */
     }
-    if (!reading_open(reading, node, "lines", EDN_MAP, 2 * EVENT_LINES, &node)) {
+    if (!reading_collection(reading, node, "lines", EDN_MAP, 2 * EVENT_LINES, &node)) {
         return false;
     }
     while (node != EDN_NONE) {
@@ -116,7 +116,7 @@ static bool read_failed(struct reading *reading, uint32_t value)
     if (node == EDN_NONE) {
         return true;
     }
-    if (!reading_open(reading, node, "failed", EDN_VECTOR, EVENT_LINES, &node)) {
+    if (!reading_collection(reading, node, "failed", EDN_VECTOR, EVENT_LINES, &node)) {
         return false;
     }
     for (; node != EDN_NONE; node = edn_at(edn, node)->next) {
@@ -124,11 +124,11 @@ static bool read_failed(struct reading *reading, uint32_t value)
         if (edn_at(edn, node)->kind != EDN_VECTOR || edn_at(edn, node)->count != 2) {
             return error_set(reading->error, "a failed line is not [stock {...}]");
         }
-        uint32_t what = edn_at(edn, edn_at(edn, node)->first)->next;
+        uint32_t details = edn_at(edn, edn_at(edn, node)->first)->next;
         if (!reading_stock_name(reading, edn_at(edn, node)->first, &line.sku, &line.warehouse) ||
-            !reading_integer(reading, what, "requested", 0, &line.requested) ||
-            !reading_integer(reading, what, "available", INT64_MIN, &line.available) ||
-            !read_verdict(reading, what, "reason", &line.reason)) {
+            !reading_integer(reading, details, "requested", 0, &line.requested) ||
+            !reading_integer(reading, details, "available", INT64_MIN, &line.available) ||
+            !read_verdict(reading, details, "reason", &line.reason)) {
             return false;
         }
         buffer_append(lines, &line, sizeof line);
@@ -146,19 +146,19 @@ static bool read_rows(struct reading *reading, uint32_t value)
     if (node == EDN_NONE) {
         return error_set(reading->error, ":rows is missing");
     }
-    if (!reading_open(reading, node, "rows", EDN_VECTOR, EVENT_ROWS, &node)) {
+    if (!reading_collection(reading, node, "rows", EDN_VECTOR, EVENT_ROWS, &node)) {
         return false;
     }
     for (; node != EDN_NONE; node = edn_at(edn, node)->next) {
         struct event_row row = {.sub = 0};
         int op = 0;
-        uint32_t word = edn_get(edn, node, "op");
+        uint32_t op_node = edn_get(edn, node, "op");
         uint32_t stock = edn_get(edn, node, "stock");
-        if (word == EDN_NONE ||
+        if (op_node == EDN_NONE ||
             (stock == EDN_NONE && reading->event->function == FUNCTION_READ_EVENTS)) {
             return error_set(reading->error, "a row has no :op, or no :stock");
         }
-        if (!reading_keyword(reading, word, "op", HF_OP_LOST + 1, op_name, &op) ||
+        if (!reading_keyword(reading, op_node, "op", HF_OP_LOST + 1, op_name, &op) ||
             (stock != EDN_NONE && !reading_stock_name(reading, stock, &row.sku, &row.warehouse)) ||
             !reading_u64(reading, node, "log-index", &row.log_index) ||
             !reading_u32(reading, node, "sub", &row.sub) ||

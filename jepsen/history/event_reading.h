@@ -33,8 +33,8 @@ bool reading_stock_name(struct reading *reading, uint32_t node, struct bytes *sk
                         uint32_t *warehouse);
 /* Checks that `node` is a collection of the given kind with at most `max_count` children, and
  * stores its first child in `first`. */
-bool reading_open(struct reading *reading, uint32_t node, const char *key, enum edn_kind kind,
-                  uint32_t max_count, uint32_t *first);
+bool reading_collection(struct reading *reading, uint32_t node, const char *key, enum edn_kind kind,
+                        uint32_t max_count, uint32_t *first);
 /* Parses a list of warehouse numbers, each at least 1. The list is valid until the next event is
  * parsed. Call this at most once per event, because all lists share one buffer. */
 bool reading_warehouses(struct reading *reading, uint32_t value, const char *key,

@@ -109,8 +109,8 @@ bool reading_stock_name(struct reading *reading, uint32_t node, struct bytes *sk
     return true;
 }
 
-bool reading_open(struct reading *reading, uint32_t node, const char *key, enum edn_kind kind,
-                  uint32_t max_count, uint32_t *first)
+bool reading_collection(struct reading *reading, uint32_t node, const char *key, enum edn_kind kind,
+                        uint32_t max_count, uint32_t *first)
 {
     const struct edn_node *at = edn_at(reading->edn, node);
     if (at->kind != kind) {
@@ -131,7 +131,7 @@ bool reading_warehouses(struct reading *reading, uint32_t value, const char *key
     if (node == EDN_NONE) {
         return true;
     }
-    if (!reading_open(reading, node, key, EDN_VECTOR, max_count, &node)) {
+    if (!reading_collection(reading, node, key, EDN_VECTOR, max_count, &node)) {
         return false;
     }
     for (; node != EDN_NONE; node = edn_at(reading->edn, node)->next) {

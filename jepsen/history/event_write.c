@@ -99,18 +99,18 @@ static void write_condition(struct buffer *out, const char *key, enum event_cond
 
 static void write_lines(struct buffer *out, const struct event *event)
 {
-    bool bare = function_names_stocks(event->function);
+    bool stocks_only = function_lines_lack_quantities(event->function);
     if (event->line_count == 0) {
         return;
     }
-    write_key(out, bare ? "stocks" : "lines");
+    write_key(out, stocks_only ? "stocks" : "lines");
     write_text(out, "[");
     for (uint32_t i = 0; i < event->line_count; i++) {
         const struct event_line *line = &event->lines[i];
         write_text(out, i > 0 ? " " : "");
-        write_text(out, bare ? "" : "[");
+        write_text(out, stocks_only ? "" : "[");
         write_stock_name(out, line->sku, line->warehouse);
-        if (!bare) {
+        if (!stocks_only) {
             buffer_printf(out, " %" PRId64 "]", line->quantity);
         }
     }
@@ -131,7 +131,7 @@ static void write_warehouses(struct buffer *out, const char *key, const uint32_t
 }
 
 /* Writes the source warehouses of an order, or the destination of a transfer or return. */
-static void write_places(struct buffer *out, const struct event *event)
+static void write_sources_and_destination(struct buffer *out, const struct event *event)
 {
     write_warehouses(out, "sources", event->sources, event->source_count);
     write_flag(out, "split", event->split);
@@ -145,7 +145,7 @@ static void write_name(struct buffer *out, const struct event *event)
     write_nonempty(out, event_name_key(event->function), event->order);
 }
 
-static void write_asked(struct buffer *out, const struct event *event)
+static void write_request(struct buffer *out, const struct event *event)
 {
     const struct event_line *line = event->lines;
     switch (event->function) {
@@ -201,7 +201,7 @@ static void write_asked(struct buffer *out, const struct event *event)
     write_nonzero(out, "at-ms", event->at_ms);
     write_condition(out, "from", event->from_condition);
     write_condition(out, "as", event->condition);
-    write_places(out, event);
+    write_sources_and_destination(out, event);
     write_nonempty(out, event->function == FUNCTION_RETURN_ORDER ? "hold-again" : "replaces",
                    event->other);
     write_nonempty(out, "request-id", event->request);
@@ -344,7 +344,7 @@ static void write_answer(struct buffer *out, const struct event *event)
     if (event->function == FUNCTION_READ_ORDER && event->verdict == HF_OK) {
         write_order_lines(out, event);
     }
-    if (function_shows_rows(event->function) && event->verdict == HF_OK) {
+    if (function_returns_rows(event->function) && event->verdict == HF_OK) {
         write_rows(out, event);
     }
 }
@@ -366,7 +366,7 @@ void event_write(struct buffer *out, const struct event *event)
     } else {
         write_text(out, "{");
         if (event->type == EVENT_INVOKE) {
-            write_asked(out, event);
+            write_request(out, event);
         } else {
             write_answer(out, event);
         }

@@ -13,7 +13,8 @@ static struct bytes strip_prefix(struct bytes text, const char *prefix)
 }
 
 /* Returns the last window with this name, or NULL if there is none. */
-static struct fault_window *last_of(struct fault_window *windows, uint32_t count, struct bytes name)
+static struct fault_window *last_window_named(struct fault_window *windows, uint32_t count,
+                                              struct bytes name)
 {
     for (uint32_t i = count; i > 0; i--) {
         if (bytes_equal(windows[i - 1].name, name)) {
@@ -29,28 +30,28 @@ struct fault_window *fault_windows(const struct history *history, uint32_t *coun
     *count = 0;
     for (uint32_t i = 0; i < history->faults.count; i++) {
         const struct fault_event *event = &history->faults.items[i];
-        struct bytes word = names_text(&history->texts, event->fault);
+        struct bytes keyword = names_text(&history->texts, event->fault);
         struct bytes value = event->value != NAME_NONE ? names_text(&history->texts, event->value)
                                                        : bytes_of(NULL, 0);
-        bool start = begins_with(word, "start-");
-        bool finish = begins_with(word, "finish-"); /* cleanup that follows the stop */
-        bool stop = begins_with(word, "stop-") || finish;
-        struct bytes name = start    ? strip_prefix(word, "start-")
-                            : finish ? strip_prefix(word, "finish-")
-                            : stop   ? strip_prefix(word, "stop-")
-                                     : word;
-        struct fault_window *known = last_of(windows, *count, name);
+        bool start = begins_with(keyword, "start-");
+        bool finish = begins_with(keyword, "finish-"); /* cleanup that follows the stop */
+        bool stop = begins_with(keyword, "stop-") || finish;
+        struct bytes name = start    ? strip_prefix(keyword, "start-")
+                            : finish ? strip_prefix(keyword, "finish-")
+                            : stop   ? strip_prefix(keyword, "stop-")
+                                     : keyword;
+        struct fault_window *previous = last_window_named(windows, *count, name);
         if (stop) {
-            if (known != NULL) {
-                known->until_ns = event->time_ns;
-                known->ended = true;
+            if (previous != NULL) {
+                previous->until_ns = event->time_ns;
+                previous->ended = true;
             }
             continue;
         }
-        if (known != NULL && !known->ended) {
+        if (previous != NULL && !previous->ended) {
             /* This is the second event of the pair, recorded after the nemesis acted. */
-            known->ended = !start;
-            known->until_ns = start ? known->until_ns : event->time_ns;
+            previous->ended = !start;
+            previous->until_ns = start ? previous->until_ns : event->time_ns;
             continue;
         }
         windows[(*count)++] = (struct fault_window){

@@ -17,8 +17,8 @@
 #include <unistd.h>
 
 /* Values in history.running for a process that has no pending operation. */
-#define PROCESS_IDLE 0
-#define PROCESS_GONE UINT32_MAX /* the process ended with an info event */
+#define PROCESS_IDLE  0
+#define PROCESS_ENDED UINT32_MAX /* the process ended with an info event */
 
 static void *list_reserve(void *items, uint32_t *capacity, uint32_t count, uint32_t more,
                           size_t size)
@@ -63,19 +63,19 @@ void history_free(struct history *history)
 
 /* ---- names ---- */
 
-static uint32_t text_of(struct history *history, struct bytes text)
+static uint32_t intern_text(struct history *history, struct bytes text)
 {
     return text.len != 0 ? names_add(&history->texts, text) : NAME_NONE;
 }
 
-static uint32_t stock_of(struct history *history, struct bytes sku, uint32_t warehouse)
+static uint32_t intern_stock(struct history *history, struct bytes sku, uint32_t warehouse)
 {
     uint8_t key[sizeof warehouse + UINT8_MAX + 1];
-    uint32_t named = warehouse == 0 ? 1 : warehouse;
+    uint32_t warehouse_number = warehouse == 0 ? 1 : warehouse;
     size_t len = sku.len < UINT8_MAX ? sku.len : UINT8_MAX; /* the API's limit on SKU length */
-    memcpy(key, &named, sizeof named);
-    memcpy(key + sizeof named, sku.data, len);
-    return names_add(&history->stock_names, bytes_of(key, sizeof named + len));
+    memcpy(key, &warehouse_number, sizeof warehouse_number);
+    memcpy(key + sizeof warehouse_number, sku.data, len);
+    return names_add(&history->stock_names, bytes_of(key, sizeof warehouse_number + len));
 }
 
 struct bytes history_sku(const struct history *history, uint32_t stock)
@@ -103,35 +103,35 @@ static uint32_t *running_of(struct history *history, uint32_t process)
 
 /* ---- invocations ---- */
 
-static uint32_t places_of(const struct event *event)
+static uint32_t count_warehouses(const struct event *event)
 {
-    bool goes = function_has_destination(event->function) && event->to_warehouse != 0;
-    return event->source_count + goes;
+    bool has_destination = function_has_destination(event->function) && event->to_warehouse != 0;
+    return event->source_count + has_destination;
 }
 
 /* Appends the request's lines, followed by one copy of them for each source or destination
  * warehouse. */
-static void add_asked_lines(struct history *history, const struct event *event)
+static void add_request_lines(struct history *history, const struct event *event)
 {
     const uint32_t *places = event->source_count > 0 ? event->sources : &event->to_warehouse;
-    uint32_t count = places_of(event);
+    uint32_t count = count_warehouses(event);
     for (uint32_t i = 0; i < event->line_count; i++) {
         const struct event_line *line = &event->lines[i];
         uint32_t warehouse = event->source_count > 0 ? event->sources[0] : line->warehouse;
-        LIST_ADD(&history->lines,
-                 (struct history_line){stock_of(history, line->sku, warehouse), line->quantity});
+        LIST_ADD(&history->lines, (struct history_line){intern_stock(history, line->sku, warehouse),
+                                                        line->quantity});
     }
-    for (uint32_t place = 0; place < count; place++) {
+    for (uint32_t position = 0; position < count; position++) {
         for (uint32_t i = 0; i < event->line_count; i++) {
             const struct event_line *line = &event->lines[i];
-            LIST_ADD(
-                &history->lines,
-                (struct history_line){stock_of(history, line->sku, places[place]), line->quantity});
+            LIST_ADD(&history->lines,
+                     (struct history_line){intern_stock(history, line->sku, places[position]),
+                                           line->quantity});
         }
     }
 }
 
-static int64_t asked_number(const struct event *event)
+static int64_t numeric_argument(const struct event *event)
 {
     switch (event->function) {
     case FUNCTION_RESERVE:
@@ -156,9 +156,9 @@ static bool add_invocation(struct history *history, const struct event *event, s
     uint32_t *running = running_of(history, event->process);
     if (*running != PROCESS_IDLE) {
         return error_set(error,
-                         *running == PROCESS_GONE ? "process %" PRIu32 " goes on after an info"
-                                                  : "process %" PRIu32
-                                                    " invokes while it waits for an answer",
+                         *running == PROCESS_ENDED ? "process %" PRIu32 " goes on after an info"
+                                                   : "process %" PRIu32
+                                                     " invokes while it waits for an answer",
                          event->process);
     }
     if (history->operations.count == HISTORY_OPERATIONS) {
@@ -168,21 +168,21 @@ static bool add_invocation(struct history *history, const struct event *event, s
     struct operation operation = {
         .invoked_ns = event->time_ns,
         .completed_ns = HISTORY_NEVER_NS,
-        .number = event->at_ms != 0 ? event->at_ms : asked_number(event),
+        .number = event->at_ms != 0 ? event->at_ms : numeric_argument(event),
         .invoked = history->events,
         .completed = HISTORY_NEVER,
         .process = event->process,
-        .order = text_of(history, event->order),
-        .other = text_of(history, event->other),
-        .request = text_of(history, event->request),
-        .batch = text_of(history, event->batch),
+        .order = intern_text(history, event->order),
+        .other = intern_text(history, event->other),
+        .request = intern_text(history, event->request),
+        .batch = intern_text(history, event->batch),
         .note = NAME_NONE,
         .asked = history->lines.count,
         .asked_count = (uint16_t)event->line_count,
         .function = (uint8_t)event->function,
         .outcome = OUTCOME_UNKNOWN,
         .attempts = 1,
-        .places = (uint8_t)places_of(event),
+        .places = (uint8_t)count_warehouses(event),
         .split = event->split,
         .from_outside = event->from_outside,
         .disabled = event->disabled,
@@ -203,7 +203,7 @@ static bool add_invocation(struct history *history, const struct event *event, s
         .from_condition = event->from_condition & 7u,
         .condition = event->condition & 7u,
     };
-    add_asked_lines(history, event);
+    add_request_lines(history, event);
     LIST_ADD(&history->event_operations, history->operations.count);
     LIST_ADD(&history->operations, operation);
     return true;
@@ -220,7 +220,7 @@ static void add_stocks(struct history *history, struct operation *operation,
         const struct event_stock *stock = &event->stocks[i];
         uint32_t name = operation_is_command(operation)
                             ? operation_stock(history, operation)
-                            : stock_of(history, stock->sku, stock->warehouse);
+                            : intern_stock(history, stock->sku, stock->warehouse);
         LIST_ADD(&history->stocks,
                  (struct history_stock){name, stock->found, stock->on_hand, stock->reserved,
                                         stock->version, stock->incoming, stock->safety_stock,
@@ -237,7 +237,7 @@ static void add_order_lines(struct history *history, struct operation *operation
     for (uint32_t i = 0; i < event->order_line_count; i++) {
         const struct event_order_line *line = &event->order_lines[i];
         LIST_ADD(&history->order_lines,
-                 (struct history_order_line){stock_of(history, line->sku, line->warehouse),
+                 (struct history_order_line){intern_stock(history, line->sku, line->warehouse),
                                              line->reserved, line->deducted, line->released,
                                              line->expired, line->returned, line->backordered});
     }
@@ -251,7 +251,7 @@ static void add_failed(struct history *history, struct operation *operation,
     for (uint32_t i = 0; i < event->failed_count; i++) {
         const struct event_failed_line *line = &event->failed[i];
         LIST_ADD(&history->failed,
-                 (struct history_failed_line){stock_of(history, line->sku, line->warehouse),
+                 (struct history_failed_line){intern_stock(history, line->sku, line->warehouse),
                                               line->reason, line->requested, line->available});
     }
 }
@@ -264,26 +264,26 @@ static void add_rows(struct history *history, struct operation *operation,
     for (uint32_t i = 0; i < event->row_count; i++) {
         const struct event_row *row = &event->rows[i];
         uint32_t stock = event->function == FUNCTION_READ_EVENTS
-                             ? stock_of(history, row->sku, row->warehouse)
+                             ? intern_stock(history, row->sku, row->warehouse)
                              : operation_stock(history, operation);
         LIST_ADD(&history->rows, (struct history_row){row->log_index, row->sub, (uint32_t)row->op,
                                                       row->on_hand_change, row->reserved_change,
                                                       row->backordered_change,
-                                                      text_of(history, row->order), stock});
+                                                      intern_text(history, row->order), stock});
     }
 }
 
 /* If the response reports the warehouse that the ledger chose for every line, updates the lines to
  * refer to those warehouses. */
-static void place_lines(struct history *history, struct operation *operation,
-                        const struct event *event)
+static void apply_chosen_sources(struct history *history, struct operation *operation,
+                                 const struct event *event)
 {
     operation->placed =
         operation_is_sourced(operation) && event->placed_count == operation->asked_count;
     for (uint32_t i = 0; operation->placed && i < event->placed_count; i++) {
         uint32_t line = operation->asked + i;
         struct bytes sku = history_sku(history, history->lines.items[line].stock);
-        uint32_t stock = stock_of(history, sku, event->placed[i]);
+        uint32_t stock = intern_stock(history, sku, event->placed[i]);
         history->lines.items[line].stock = stock;
     }
 }
@@ -315,14 +315,14 @@ static void add_answer(struct history *history, struct operation *operation,
         add_rows(history, operation, event);
         break;
     case FUNCTION_READ_DIGEST:
-        operation->note = text_of(history, event->digest);
+        operation->note = intern_text(history, event->digest);
         break;
     case FUNCTION_READ_ITEM:
-        operation->note = text_of(history, event->name);
+        operation->note = intern_text(history, event->name);
         break;
     default:
         add_failed(history, operation, event);
-        place_lines(history, operation, event);
+        apply_chosen_sources(history, operation, event);
         break;
     }
 }
@@ -338,18 +338,18 @@ static enum outcome outcome_of(const struct event *event)
 static bool add_completion(struct history *history, const struct event *event, struct error *error)
 {
     uint32_t *running = running_of(history, event->process);
-    if (*running == PROCESS_IDLE || *running == PROCESS_GONE) {
+    if (*running == PROCESS_IDLE || *running == PROCESS_ENDED) {
         return error_set(error, "process %" PRIu32 " completes what it has not invoked",
                          event->process);
     }
-    uint32_t place = *running - 1;
-    struct operation *operation = &history->operations.items[place];
+    uint32_t position = *running - 1;
+    struct operation *operation = &history->operations.items[position];
     if (operation->function != event->function) {
         return error_set(error, "process %" PRIu32 " completes :%s, but has invoked :%s",
                          event->process, event_function_name(event->function),
                          event_function_name((enum event_function)operation->function));
     }
-    *running = event->type == EVENT_INFO ? PROCESS_GONE : PROCESS_IDLE;
+    *running = event->type == EVENT_INFO ? PROCESS_ENDED : PROCESS_IDLE;
     operation->completed = history->events;
     operation->completed_ns = event->time_ns;
     operation->outcome = (uint8_t)outcome_of(event);
@@ -360,9 +360,9 @@ static bool add_completion(struct history *history, const struct event *event, s
     if (event->verdict != 0) {
         add_answer(history, operation, event);
     } else {
-        operation->note = text_of(history, event->error);
+        operation->note = intern_text(history, event->error);
     }
-    LIST_ADD(&history->event_operations, place);
+    LIST_ADD(&history->event_operations, position);
     return true;
 }
 
@@ -371,7 +371,7 @@ static bool add_completion(struct history *history, const struct event *event, s
  * - it completes an operation that was not invoked;
  * - it is an invocation by a process that has a pending operation or has ended with an info;
  * - its time is earlier than that of the previous event. */
-static bool add(struct history *history, const struct event *event, struct error *error)
+static bool add_event(struct history *history, const struct event *event, struct error *error)
 {
     if (event->time_ns < history->end_ns) {
         return error_set(error, "time runs back from %" PRId64 " to %" PRId64, history->end_ns,
@@ -380,7 +380,7 @@ static bool add(struct history *history, const struct event *event, struct error
     if (event->function == FUNCTION_FAULT) {
         LIST_ADD(&history->faults, (struct fault_event){event->time_ns, history->events,
                                                         names_add(&history->texts, event->fault),
-                                                        text_of(history, event->fault_value)});
+                                                        intern_text(history, event->fault_value)});
         LIST_ADD(&history->event_operations, NAME_NONE);
     } else if (event->type == EVENT_INVOKE ? !add_invocation(history, event, error)
                                            : !add_completion(history, event, error)) {
@@ -403,8 +403,8 @@ struct history *history_parse(struct bytes text, const char *name, struct error 
     struct history *history = history_new();
     struct event_reader reader = {.lines = {0}};
     uint64_t number = 0;
-    bool fine = true;
-    for (size_t at = 0; at < text.len && fine;) {
+    bool ok = true;
+    for (size_t at = 0; at < text.len && ok;) {
         struct event event;
         const uint8_t *end = memchr(text.data + at, '\n', text.len - at);
         if (end == NULL) {
@@ -415,13 +415,13 @@ struct history *history_parse(struct bytes text, const char *name, struct error 
         at += line.len + 1;
         number++;
         if (line.len > EVENT_TEXT) {
-            fine = error_set(error, "a line of %zu bytes is too long", line.len);
+            ok = error_set(error, "a line of %zu bytes is too long", line.len);
         } else if (!is_blank(line)) {
-            fine = event_read(&reader, line, &event, error) && add(history, &event, error);
+            ok = event_read(&reader, line, &event, error) && add_event(history, &event, error);
         }
     }
     event_reader_free(&reader);
-    if (!fine) {
+    if (!ok) {
         error_wrap(error, "%s, line %" PRIu64, name, number);
         history_free(history);
         return NULL;
@@ -464,11 +464,11 @@ uint32_t operation_stock(const struct history *history, const struct operation *
 }
 
 uint32_t operation_stock_at(const struct history *history, const struct operation *operation,
-                            uint32_t place, uint32_t line)
+                            uint32_t position, uint32_t line)
 {
-    assert(place < operation->places && line < operation->asked_count);
-    uint32_t behind = (place + 1) * operation->asked_count + line;
-    return history->lines.items[operation->asked + behind].stock;
+    assert(position < operation->places && line < operation->asked_count);
+    uint32_t line_offset = (position + 1) * operation->asked_count + line;
+    return history->lines.items[operation->asked + line_offset].stock;
 }
 
 bool operation_failed_on(const struct history *history, const struct operation *operation,

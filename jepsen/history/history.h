@@ -107,7 +107,7 @@ static inline bool operation_is_command(const struct operation *operation)
 /* Returns whether the operation is "indeterminate": a command that may have taken effect at a log
  * position that no response reports. This applies if its outcome is unknown, or if it was sent more
  * than once. */
-static inline bool operation_is_hidden(const struct operation *operation)
+static inline bool operation_is_indeterminate(const struct operation *operation)
 {
     return operation_is_command(operation) &&
            (operation->outcome == OUTCOME_UNKNOWN ||
@@ -248,7 +248,8 @@ void history_write(struct buffer *out, const struct history *history);
 void history_describe(struct buffer *out, const struct history *history, uint32_t operation);
 /* These functions describe only the request ("reserve o-1 A=2") or only the response ("ok at 9/0,
  * active"). */
-void history_describe_asked(struct buffer *out, const struct history *history, uint32_t operation);
+void history_describe_request(struct buffer *out, const struct history *history,
+                              uint32_t operation);
 void history_describe_answer(struct buffer *out, const struct history *history, uint32_t operation);
 
 #endif

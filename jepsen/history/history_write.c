@@ -40,8 +40,8 @@ static void set_number(struct event *event, const struct operation *operation)
 }
 
 /* Sets the event's destination or source warehouses. */
-static void show_places(const struct history *history, const struct operation *operation,
-                        struct event *event, uint32_t *sources)
+static void fill_warehouses(const struct history *history, const struct operation *operation,
+                            struct event *event, uint32_t *sources)
 {
     if (function_has_destination(event->function) && operation->places > 0) {
         event->to_warehouse =
@@ -99,14 +99,14 @@ void history_write_invocation(struct buffer *out, const struct history *history,
         .stale = operation->stale && operation->function != FUNCTION_READ_EVENTS,
     };
     set_number(&event, operation);
-    show_places(history, operation, &event, sources);
+    fill_warehouses(history, operation, &event, sources);
     event_write(out, &event);
     free(lines);
 }
 
 /* ---- responses: each function returns the array that it allocated, which the caller frees ---- */
 
-static void *show_stocks(const struct history *history, const struct operation *operation,
+static void *fill_stocks(const struct history *history, const struct operation *operation,
                          struct event *event)
 {
     struct event_stock *stocks = memory_zalloc((operation->answered_count + 1u) * sizeof *stocks);
@@ -131,7 +131,7 @@ static void *show_stocks(const struct history *history, const struct operation *
     return stocks;
 }
 
-static void *show_order_lines(const struct history *history, const struct operation *operation,
+static void *fill_order_lines(const struct history *history, const struct operation *operation,
                               struct event *event)
 {
     struct event_order_line *lines =
@@ -153,8 +153,8 @@ static void *show_order_lines(const struct history *history, const struct operat
     return lines;
 }
 
-static void *show_failed(const struct history *history, const struct operation *operation,
-                         struct event *event)
+static void *fill_failed_lines(const struct history *history, const struct operation *operation,
+                               struct event *event)
 {
     struct event_failed_line *lines =
         memory_zalloc((operation->answered_count + 1u) * sizeof *lines);
@@ -169,7 +169,7 @@ static void *show_failed(const struct history *history, const struct operation *
     return lines;
 }
 
-static void *show_rows(const struct history *history, const struct operation *operation,
+static void *fill_rows(const struct history *history, const struct operation *operation,
                        struct event *event)
 {
     struct event_row *rows = memory_zalloc((operation->answered_count + 1u) * sizeof *rows);
@@ -191,8 +191,8 @@ static void *show_rows(const struct history *history, const struct operation *op
 }
 
 /* Sets the warehouses that the ledger chose for the lines. */
-static uint32_t *show_placed(const struct history *history, const struct operation *operation,
-                             struct event *event)
+static uint32_t *fill_chosen_sources(const struct history *history,
+                                     const struct operation *operation, struct event *event)
 {
     uint32_t *placed = memory_alloc((operation->asked_count + 1u) * sizeof *placed);
     for (uint32_t i = 0; operation->placed && i < operation->asked_count; i++) {
@@ -203,8 +203,8 @@ static uint32_t *show_placed(const struct history *history, const struct operati
     return placed;
 }
 
-static void *show_answer(const struct history *history, const struct operation *operation,
-                         struct event *event)
+static void *fill_response(const struct history *history, const struct operation *operation,
+                           struct event *event)
 {
     switch (event->function) {
     case FUNCTION_SET_STOCK:
@@ -212,12 +212,12 @@ static void *show_answer(const struct history *history, const struct operation *
     case FUNCTION_SET_POLICY:
     case FUNCTION_RETIRE_SKU:
     case FUNCTION_READ_STOCK:
-        return show_stocks(history, operation, event);
+        return fill_stocks(history, operation, event);
     case FUNCTION_READ_ORDER:
-        return show_order_lines(history, operation, event);
+        return fill_order_lines(history, operation, event);
     case FUNCTION_READ_HISTORY:
     case FUNCTION_READ_EVENTS:
-        return show_rows(history, operation, event);
+        return fill_rows(history, operation, event);
     case FUNCTION_READ_DIGEST:
         event->node = (uint32_t)operation->number;
         event->digest = text_of(history, operation->note);
@@ -226,7 +226,7 @@ static void *show_answer(const struct history *history, const struct operation *
         event->name = text_of(history, operation->note);
         return NULL;
     default:
-        return show_failed(history, operation, event);
+        return fill_failed_lines(history, operation, event);
     }
 }
 
@@ -268,12 +268,12 @@ void history_write_completion(struct buffer *out, const struct history *history,
         .held_ms = operation_is_command(operation) ? operation->age_ms : 0,
     };
     if (operation_answered(operation)) {
-        block = show_answer(history, operation, &event);
+        block = fill_response(history, operation, &event);
     } else {
         event.error = text_of(history, operation->note);
         event.node = event.function == FUNCTION_READ_DIGEST ? (uint32_t)operation->number : 0;
     }
-    uint32_t *placed = show_placed(history, operation, &event);
+    uint32_t *placed = fill_chosen_sources(history, operation, &event);
     event_write(out, &event);
     free(placed);
     free(block);
@@ -316,8 +316,8 @@ static void describe_text(struct buffer *out, struct bytes text)
     buffer_printf(out, " %.*s", (int)text.len, (const char *)text.data);
 }
 
-static void describe_asked(struct buffer *out, const struct history *history,
-                           const struct operation *operation)
+static void describe_arguments(struct buffer *out, const struct history *history,
+                               const struct operation *operation)
 {
     if (operation->order != NAME_NONE) {
         describe_text(out, text_of(history, operation->order));
@@ -353,14 +353,14 @@ static void describe_asked(struct buffer *out, const struct history *history,
     }
 }
 
-void history_describe_asked(struct buffer *out, const struct history *history, uint32_t at)
+void history_describe_request(struct buffer *out, const struct history *history, uint32_t at)
 {
     const struct operation *operation = &history->operations.items[at];
     buffer_printf(out, "%s", event_function_name((enum event_function)operation->function));
-    describe_asked(out, history, operation);
+    describe_arguments(out, history, operation);
 }
 
-static void describe_place(struct buffer *out, const struct operation *operation)
+static void describe_outcome(struct buffer *out, const struct operation *operation)
 {
     if (!operation_answered(operation)) {
         buffer_printf(out, "%s",
@@ -379,7 +379,7 @@ void history_describe_answer(struct buffer *out, const struct history *history, 
     const struct operation *operation = &history->operations.items[at];
     bool stocks = operation->function == FUNCTION_READ_STOCK ||
                   function_is_stock_command((enum event_function)operation->function);
-    describe_place(out, operation);
+    describe_outcome(out, operation);
     if (operation->state != HF_STATE_NONE) {
         buffer_printf(out, ", %s", event_state_name((hf_order_state)operation->state));
     }
@@ -395,8 +395,8 @@ void history_describe_answer(struct buffer *out, const struct history *history, 
 
 void history_describe(struct buffer *out, const struct history *history, uint32_t at)
 {
-    history_describe_asked(out, history, at);
+    history_describe_request(out, history, at);
     buffer_printf(out, " (event %" PRIu32 ": ", history->operations.items[at].invoked);
-    describe_place(out, &history->operations.items[at]);
+    describe_outcome(out, &history->operations.items[at]);
     buffer_printf(out, ")");
 }

@@ -40,7 +40,7 @@ uint32_t *log_order(const struct history *history, uint32_t *count)
 uint64_t *log_floors(const struct history *history)
 {
     uint64_t *floors = memory_zalloc((history->operations.count + 1u) * sizeof *floors);
-    uint64_t reached = 0;
+    uint64_t highest_key = 0;
     for (uint32_t event = 0; event < history->events; event++) {
         uint32_t at = history->event_operations.items[event];
         if (at == NAME_NONE) {
@@ -48,9 +48,9 @@ uint64_t *log_floors(const struct history *history)
         }
         const struct operation *operation = &history->operations.items[at];
         if (operation->invoked == event) {
-            floors[at] = reached;
-        } else if (has_key(operation) && key_of(operation) > reached) {
-            reached = key_of(operation);
+            floors[at] = highest_key;
+        } else if (has_key(operation) && key_of(operation) > highest_key) {
+            highest_key = key_of(operation);
         }
     }
     return floors;
@@ -60,13 +60,13 @@ struct log_progress log_progress(const struct history *history)
 {
     struct log_progress progress = {
         memory_alloc((history->operations.count + 1u) * sizeof *progress.operations), 0};
-    uint64_t moved = 0;
+    uint64_t highest_index = 0;
     for (uint32_t event = 0; event < history->events; event++) {
         uint32_t at = history->event_operations.items[event];
         const struct operation *operation = at != NAME_NONE ? &history->operations.items[at] : NULL;
         if (operation != NULL && operation->completed == event && operation_is_command(operation) &&
-            operation_answered(operation) && operation->log_index > moved) {
-            moved = operation->log_index;
+            operation_answered(operation) && operation->log_index > highest_index) {
+            highest_index = operation->log_index;
             progress.operations[progress.count++] = at;
         }
     }

@@ -83,9 +83,9 @@ bool recorder_flush(struct recorder *recorder)
 {
     pthread_mutex_lock(&recorder->lock);
     write_block(recorder);
-    bool fine = !recorder->failed;
+    bool ok = !recorder->failed;
     pthread_mutex_unlock(&recorder->lock);
-    return fine;
+    return ok;
 }
 
 bool recorder_failed(struct recorder *recorder, struct error *error)
@@ -102,17 +102,17 @@ bool recorder_failed(struct recorder *recorder, struct error *error)
 bool recorder_close(struct recorder *recorder, struct error *error)
 {
     write_block(recorder);
-    bool fine = !recorder->failed;
-    if (!fine) {
+    bool ok = !recorder->failed;
+    if (!ok) {
         *error = recorder->error;
     } else if (fsync(recorder->file) != 0) {
-        fine = error_set(error, "the history can't be synced: %s", strerror(errno));
+        ok = error_set(error, "the history can't be synced: %s", strerror(errno));
     }
-    if (close(recorder->file) != 0 && fine) {
-        fine = error_set(error, "the history can't be closed: %s", strerror(errno));
+    if (close(recorder->file) != 0 && ok) {
+        ok = error_set(error, "the history can't be closed: %s", strerror(errno));
     }
     pthread_mutex_destroy(&recorder->lock);
     buffer_free(&recorder->block);
     free(recorder);
-    return fine;
+    return ok;
 }

@@ -79,14 +79,14 @@ static void leave_out_order(struct partition *partition, uint32_t order)
 {
     if (order != NAME_NONE) {
         uint32_t stock = partition->stock_of[order];
-        uint32_t alone = history_stock_count(partition->history) + order;
-        partition->parts[stock != NAME_NONE ? stock : alone].left_out = true;
+        uint32_t own_part = history_stock_count(partition->history) + order;
+        partition->parts[stock != NAME_NONE ? stock : own_part].left_out = true;
     }
 }
 
 /* Excludes the stock levels that use features that the search does not model: safety stock,
  * retirement, disabled warehouses, backorders and counts. */
-static void leave_out_policies(struct partition *partition)
+static void leave_out_unmodelled(struct partition *partition)
 {
     const struct history *history = partition->history;
     struct stock_facts *stocks = stock_table(history);
@@ -159,7 +159,8 @@ static uint32_t expiry_event(const struct partition *partition, const struct ope
     return low;
 }
 
-static void add_hidden(struct partition *partition, uint32_t at, uint32_t stock, uint32_t before)
+static void add_optional_attempt(struct partition *partition, uint32_t at, uint32_t stock,
+                                 uint32_t before)
 {
     const struct operation *command = &partition->history->operations.items[at];
     add_item(partition, stock,
@@ -175,9 +176,9 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
 {
     const struct operation *command = &partition->history->operations.items[at];
     bool by_request = command_needs_request(command);
-    bool beside = command->verdict == HF_IDEMPOTENCY_MISMATCH ||
-                  command->verdict == HF_REQUEST_EXPIRED || command->verdict == HF_LIMIT_EXCEEDED ||
-                  command->verdict == HF_OVERFLOW;
+    bool outside_model = command->verdict == HF_IDEMPOTENCY_MISMATCH ||
+                         command->verdict == HF_REQUEST_EXPIRED ||
+                         command->verdict == HF_LIMIT_EXCEEDED || command->verdict == HF_OVERFLOW;
     if (command->outcome == OUTCOME_FAILED) {
         return;
     }
@@ -195,7 +196,7 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
                                       .before = NAME_NONE});
     }
     if (command->outcome == OUTCOME_UNKNOWN) {
-        add_hidden(partition, at, stock, NAME_NONE);
+        add_optional_attempt(partition, at, stock, NAME_NONE);
         return;
     }
     if (command_replays_refusal(command)) {
@@ -203,13 +204,13 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
     }
     /* A response that replays a request id adds no required item. The effect belongs to an earlier
      * attempt that got no response. */
-    if (beside || (by_request && command->replayed)) {
-        if (command->attempts > 1 && !beside) {
-            add_hidden(partition, at, stock, NAME_NONE);
+    if (outside_model || (by_request && command->replayed)) {
+        if (command->attempts > 1 && !outside_model) {
+            add_optional_attempt(partition, at, stock, NAME_NONE);
         }
         return;
     }
-    uint32_t place = partition->parts[stock].count;
+    uint32_t item_index = partition->parts[stock].count;
     add_item(partition, stock,
              (struct search_item){.kind = SEARCH_COMMAND,
                                   .operation = at,
@@ -217,7 +218,7 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
                                   .ends = command->completed,
                                   .before = NAME_NONE});
     if (command->attempts > 1 && !by_request) {
-        add_hidden(partition, at, stock, place);
+        add_optional_attempt(partition, at, stock, item_index);
     }
 }
 
@@ -282,22 +283,22 @@ static void add_operation(struct partition *partition, uint32_t at)
         add_stock_check(partition, at);
     }
     for (uint32_t i = 0; function == FUNCTION_READ_STOCK && i < operation->answered_count; i++) {
-        uint32_t shown = operation->answered + i;
-        add_read(partition, at, history->stocks.items[shown].stock, SEARCH_READ_STOCK, shown);
+        uint32_t result = operation->answered + i;
+        add_read(partition, at, history->stocks.items[result].stock, SEARCH_READ_STOCK, result);
     }
 }
 
 /* ---- running the searches ---- */
 
-struct sized {
+struct part_size {
     uint32_t count;
     uint32_t stock;
 };
 
 static int by_count(const void *left, const void *right)
 {
-    const struct sized *a = left;
-    const struct sized *b = right;
+    const struct part_size *a = left;
+    const struct part_size *b = right;
     if (a->count != b->count) {
         return a->count < b->count ? -1 : 1;
     }
@@ -333,7 +334,7 @@ static uint64_t search_part(struct check *check, const struct partition *partiti
 static void search_all(struct check *check, const struct partition *partition)
 {
     uint32_t parts = history_stock_count(partition->history) + partition->history->texts.count;
-    struct sized *sized = memory_alloc((parts + 1u) * sizeof *sized);
+    struct part_size *part_size = memory_alloc((parts + 1u) * sizeof *part_size);
     int64_t deadline_ns = clock_cpu_ns() + partition->options->search_limit_ms * INT64_C(1000000);
     uint32_t count = 0;
     uint64_t configurations = 0;
@@ -344,20 +345,20 @@ static void search_all(struct check *check, const struct partition *partition)
         if (part->left_out) {
             left_out += part->count;
         } else if (part->count > 0) {
-            sized[count++] = (struct sized){part->count, stock};
+            part_size[count++] = (struct part_size){part->count, stock};
             operations += part->count;
         }
     }
-    qsort(sized, count, sizeof *sized, by_count);
+    qsort(part_size, count, sizeof *part_size, by_count);
     for (uint32_t i = 0; i < count; i++) {
         check_mark_examined(check);
-        configurations += search_part(check, partition, sized[i].stock, deadline_ns);
+        configurations += search_part(check, partition, part_size[i].stock, deadline_ns);
     }
     check_add_fact(check, "searches", count);
     check_add_fact(check, "operations", operations);
     check_add_fact(check, "left-out", left_out);
     check_add_fact(check, "configurations", (int64_t)configurations);
-    free(sized);
+    free(part_size);
 }
 
 void check_linearizable(struct check *check, const struct history *history,
@@ -374,7 +375,7 @@ void check_linearizable(struct check *check, const struct history *history,
     memset(partition.stock_of, 0xff, texts * sizeof *partition.stock_of);
     find_stocks(&partition);
     leave_out_tied(&partition);
-    leave_out_policies(&partition);
+    leave_out_unmodelled(&partition);
     for (uint32_t i = 0; i < history->operations.count; i++) {
         add_operation(&partition, i);
     }

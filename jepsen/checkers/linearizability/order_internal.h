@@ -18,10 +18,10 @@ struct order_request_lines {
         int64_t quantity;
     } items[ORDER_LINES];
 };
-/* Fills `requested` with the command's lines. `way` selects their sources (see order_apply_choice).
- * Returns false if there are more than ORDER_LINES stock levels. */
-bool order_take_lines(struct order_request_lines *requested, const struct history *history,
-                      const struct operation *command, uint32_t way);
+/* Fills `requested` with the command's lines. `choice` selects their sources (see
+ * order_apply_choice). Returns false if there are more than ORDER_LINES stock levels. */
+bool order_merge_request_lines(struct order_request_lines *requested, const struct history *history,
+                               const struct operation *command, uint32_t choice);
 
 /* Returns the order's line for this stock level, or NULL if it has none. */
 struct order_line_state *order_line(struct order_state *order, uint32_t stock);
@@ -44,8 +44,9 @@ bool order_hold_new_lines(struct order_state *order, const struct order_request_
 void order_add_effect(struct order_effects *effects, struct order_effect effect);
 /* Returns the verdict that refuses a command on this closed order. */
 int order_closed_verdict(const struct order_state *order);
-/* Closes the order with the state `act` (an hf_order_state) if it has no open units left. */
-void order_close_if_empty(struct order_state *order, uint8_t act);
+/* Closes the order with the state `closed_state` (an hf_order_state) if it has no open units left.
+ */
+void order_close_if_empty(struct order_state *order, uint8_t closed_state);
 void order_release_open(struct order_state *order, bool expired, struct order_effects *effects);
 /* Releases or expires all open units, like order_release_open, and then closes the order. */
 void order_release_and_close(struct order_state *order, bool expired,

@@ -61,6 +61,6 @@ bool order_apply_other(struct order_state *order, const struct history *history,
         replace(order, answer, effects);
         return true;
     }
-    return order_take_lines(&requested, history, command, 0) &&
+    return order_merge_request_lines(&requested, history, command, 0) &&
            hold_again(order, &requested, answer, effects);
 }

@@ -21,9 +21,9 @@ static uint32_t request_of(const struct history *history, const struct operation
 static bool note_request(struct order_state *order, const struct history *history,
                          const struct operation *command)
 {
-    bool comes_again =
+    bool may_be_retried =
         command->request != NAME_NONE || (operation_answered(command) && command->attempts > 1);
-    if (!comes_again || command_needs_request(command)) {
+    if (!may_be_retried || command_needs_request(command)) {
         return true;
     }
     if (order->request_count == ORDER_REQUESTS) {
@@ -40,11 +40,11 @@ static bool note_request(struct order_state *order, const struct history *histor
 static bool conflicts(struct order_state *order, const struct order_request_lines *requested,
                       bool add_lines)
 {
-    uint32_t left = 0;
+    uint32_t remaining_lines = 0;
     for (uint32_t i = 0; i < order->line_count; i++) {
-        left += order_units_left(&order->lines[i]) > 0;
+        remaining_lines += order_units_left(&order->lines[i]) > 0;
     }
-    if (!add_lines && requested->count != left) {
+    if (!add_lines && requested->count != remaining_lines) {
         return true;
     }
     for (uint32_t i = 0; i < requested->count; i++) {
@@ -93,11 +93,11 @@ static void edit_lines(struct order_state *order, const struct order_request_lin
     uint8_t kept = 0;
     for (uint32_t i = 0; i < order->line_count; i++) {
         struct order_line_state line = order->lines[i];
-        int64_t more = requested_units(requested, line.stock) - order_open_units(&line);
-        line.reserved += more;
-        if (more != 0) {
+        int64_t delta = requested_units(requested, line.stock) - order_open_units(&line);
+        line.reserved += delta;
+        if (delta != 0) {
             order_add_effect(effects,
-                             (struct order_effect){line.stock, 0, more, more > 0 ? more : 0, 0});
+                             (struct order_effect){line.stock, 0, delta, delta > 0 ? delta : 0, 0});
         }
         if (line.reserved > 0) {
             order->lines[kept++] = line;
@@ -122,19 +122,19 @@ bool order_reserve(struct order_state *order, const struct order_request_lines *
                    const struct history *history, const struct operation *command,
                    struct order_answer *answer, struct order_effects *effects)
 {
-    bool is_known = order->state != HF_STATE_NONE;
+    bool exists = order->state != HF_STATE_NONE;
     if (order_knows_request(order, request_of(history, command))) {
         answer->verdict = HF_OK;
         answer->replayed = true;
         return true;
     }
-    if (is_known && order->state != HF_STATE_ACTIVE) {
+    if (exists && order->state != HF_STATE_ACTIVE) {
         answer->verdict = order_closed_verdict(order);
         return true;
     }
-    if (is_known && command->set_lines) {
+    if (exists && command->set_lines) {
         edit_lines(order, requested, effects);
-    } else if (is_known && conflicts(order, requested, command->add_lines)) {
+    } else if (exists && conflicts(order, requested, command->add_lines)) {
         answer->verdict = HF_ORDER_CONFLICT;
         return true;
     }
@@ -145,7 +145,8 @@ bool order_reserve(struct order_state *order, const struct order_request_lines *
     answer->replayed = effects->count == 0;
     answer->on_stock = needs_stock(effects);
     /* Even if the lines are unchanged, the command may extend the hold or replace another order. */
-    answer->may_prolong = answer->replayed && (command->number != 0 || command->other != NAME_NONE);
+    answer->may_extend_hold =
+        answer->replayed && (command->number != 0 || command->other != NAME_NONE);
     answer->is_first = true;
     order->state = HF_STATE_ACTIVE;
     return note_request(order, history, command);

@@ -8,29 +8,29 @@
 
 /* ---- Deduct and Release ---- */
 
-static int64_t takeable(const struct order_line_state *line, bool reacquire)
+static int64_t eligible_units(const struct order_line_state *line, bool reacquire)
 {
     return reacquire ? line->last : order_open_units(line);
 }
 
-static bool has_all(struct order_state *order, const struct order_request_lines *requested,
-                    bool reacquire)
+static bool has_requested_units(struct order_state *order,
+                                const struct order_request_lines *requested, bool reacquire)
 {
     for (uint32_t i = 0; i < requested->count; i++) {
         const struct order_line_state *line = order_line(order, requested->items[i].stock);
-        if (line == NULL || takeable(line, reacquire) < requested->items[i].quantity) {
+        if (line == NULL || eligible_units(line, reacquire) < requested->items[i].quantity) {
             return false;
         }
     }
     return true;
 }
 
-static void want_all(struct order_state *order, struct order_request_lines *requested,
-                     bool reacquire)
+static void request_all_units(struct order_state *order, struct order_request_lines *requested,
+                              bool reacquire)
 {
     requested->count = 0;
     for (uint32_t i = 0; i < order->line_count; i++) {
-        int64_t quantity = takeable(&order->lines[i], reacquire);
+        int64_t quantity = eligible_units(&order->lines[i], reacquire);
         if (quantity > 0) {
             requested->items[requested->count].stock = order->lines[i].stock;
             requested->items[requested->count++].quantity = quantity;
@@ -63,21 +63,21 @@ static void deduct(struct order_state *order, struct order_request_lines *reques
         answer->verdict = HF_ORDER_RETURNED;
         return;
     }
-    int rest = reacquirable_verdict(order);
-    bool reacquire = rest != 0 && command->reacquire;
-    if (whole && order->state == HF_STATE_DEDUCTED && rest == 0) {
+    int late_verdict = reacquirable_verdict(order);
+    bool reacquire = late_verdict != 0 && command->reacquire;
+    if (whole && order->state == HF_STATE_DEDUCTED && late_verdict == 0) {
         answer->verdict = HF_OK;
         answer->replayed = true;
         return;
     }
     if (order->state != HF_STATE_ACTIVE && !reacquire) {
-        answer->verdict = rest != 0 ? rest : order_closed_verdict(order);
+        answer->verdict = late_verdict != 0 ? late_verdict : order_closed_verdict(order);
         return;
     }
     if (whole) {
-        want_all(order, requested, reacquire);
+        request_all_units(order, requested, reacquire);
     }
-    if (!has_all(order, requested, reacquire)) {
+    if (!has_requested_units(order, requested, reacquire)) {
         answer->verdict = HF_QUANTITY_EXCEEDS_OPEN;
         return;
     }
@@ -118,7 +118,7 @@ static void release(struct order_state *order, const struct order_request_lines 
         answer->verdict = order_closed_verdict(order);
         return;
     }
-    if (!has_all(order, requested, false)) {
+    if (!has_requested_units(order, requested, false)) {
         answer->verdict = HF_QUANTITY_EXCEEDS_OPEN;
         return;
     }
@@ -146,10 +146,10 @@ static void return_units(struct order_state *order, struct order_request_lines *
         return;
     }
     for (uint32_t i = 0; whole && i < order->line_count; i++) {
-        int64_t away = order->lines[i].deducted - order->lines[i].returned;
-        if (away > 0) {
+        int64_t returnable = order->lines[i].deducted - order->lines[i].returned;
+        if (returnable > 0) {
             requested->items[requested->count].stock = order->lines[i].stock;
-            requested->items[requested->count++].quantity = away;
+            requested->items[requested->count++].quantity = returnable;
         }
     }
     answer->verdict = requested->count > 0 || order->state == HF_STATE_ACTIVE
@@ -183,10 +183,10 @@ static void cancel(struct order_state *order, struct order_answer *answer,
     }
     for (uint32_t i = 0; i < order->line_count; i++) {
         struct order_line_state *line = &order->lines[i];
-        int64_t away = line->deducted - line->returned;
-        line->returned += away;
-        if (away > 0) {
-            order_add_effect(effects, (struct order_effect){line->stock, away, 0, 0, 0});
+        int64_t returnable = line->deducted - line->returned;
+        line->returned += returnable;
+        if (returnable > 0) {
+            order_add_effect(effects, (struct order_effect){line->stock, returnable, 0, 0, 0});
         }
     }
     if (order->state == HF_STATE_ACTIVE) {
@@ -206,20 +206,20 @@ static void extend(const struct order_state *order, struct order_answer *answer)
     } else {
         answer->verdict = HF_OK;
         answer->replayed = true;
-        answer->may_prolong = true;
+        answer->may_extend_hold = true;
         answer->is_first = true;
     }
 }
 
 bool order_apply_choice(struct order_state *order, const struct history *history,
-                        const struct operation *command, uint32_t way, struct order_answer *answer,
-                        struct order_effects *effects)
+                        const struct operation *command, uint32_t choice,
+                        struct order_answer *answer, struct order_effects *effects)
 {
     struct order_request_lines requested;
     bool fits = true;
     *answer = (struct order_answer){.verdict = 0};
     effects->count = 0;
-    if (!order_take_lines(&requested, history, command, way)) {
+    if (!order_merge_request_lines(&requested, history, command, choice)) {
         return false;
     }
     bool whole = requested.count == 0;

@@ -77,7 +77,7 @@ struct order_answer {
     /* Set for an Extend, and for a successful Reserve that holds nothing new. The ledger reports
      * such a command as replayed unless its TTL extended the hold. That depends on ledger time,
      * which the model does not know. */
-    bool may_prolong;
+    bool may_extend_hold;
     bool is_first; /* this request is granted for the first time */
     uint8_t state; /* the hf_order_state that a response would report */
 };
@@ -86,7 +86,7 @@ struct order_answer {
 static inline bool order_answer_matches_replayed(const struct order_answer *answer,
                                                  const struct operation *command)
 {
-    return answer->replayed == command->replayed || (answer->may_prolong && answer->is_first);
+    return answer->replayed == command->replayed || (answer->may_extend_hold && answer->is_first);
 }
 
 /* Returns whether the command's `existed` flag is consistent with the model's answer. Only Release
@@ -105,10 +105,10 @@ bool order_apply(struct order_state *order, const struct history *history,
                  const struct operation *command, struct order_answer *answer,
                  struct order_effects *effects);
 /* Works like order_apply, for a command whose source warehouses the ledger chose but no response
- * reported. `way` selects one possible choice, from 0 to order_source_choices() - 1. */
+ * reported. `choice` selects one possible choice, from 0 to order_source_choices() - 1. */
 bool order_apply_choice(struct order_state *order, const struct history *history,
-                        const struct operation *command, uint32_t way, struct order_answer *answer,
-                        struct order_effects *effects);
+                        const struct operation *command, uint32_t choice,
+                        struct order_answer *answer, struct order_effects *effects);
 #define ORDER_SOURCE_CHOICES 64
 /* Returns the number of possible choices of source warehouses, or 0 if it exceeds
  * ORDER_SOURCE_CHOICES. */
@@ -128,7 +128,7 @@ void order_expire(struct order_state *order, struct order_effects *effects);
 bool order_matches(const struct order_state *order, const struct history *history,
                    const struct operation *read);
 /* Returns the units of this stock level that the order holds. */
-int64_t order_holds(const struct order_state *order, uint32_t stock);
+int64_t order_held_units(const struct order_state *order, uint32_t stock);
 /* Returns the hf_order_state that responses and reads report for the order. */
 uint8_t order_reported_state(const struct order_state *order);
 bool order_states_equal(const struct order_state *a, const struct order_state *b);
@@ -148,7 +148,7 @@ static inline bool command_needs_request(const struct operation *command)
 }
 /* Returns whether the command can be reported as OK and replayed even under a new request id,
  * because there was nothing left to do. */
-static inline bool command_may_find_done(const struct operation *command)
+static inline bool command_may_be_noop(const struct operation *command)
 {
     return command->function == FUNCTION_CANCEL || command->function == FUNCTION_EXTEND ||
            command->set_lines ||

@@ -11,36 +11,36 @@ static bool has_unknown_source(const struct operation *command)
 /* Without `split`, one source supplies all lines. With it, each line can come from any source. */
 uint32_t order_source_choices(const struct operation *command)
 {
-    uint32_t ways = has_unknown_source(command) ? command->places : 1;
+    uint32_t choices = has_unknown_source(command) ? command->places : 1;
     for (uint32_t i = 1; has_unknown_source(command) && command->split && i < command->asked_count;
          i++) {
-        ways *= command->places;
-        if (ways > ORDER_SOURCE_CHOICES) {
+        choices *= command->places;
+        if (choices > ORDER_SOURCE_CHOICES) {
             return 0;
         }
     }
-    return ways;
+    return choices;
 }
 
 static uint32_t stock_of_line(const struct history *history, const struct operation *command,
-                              uint32_t line, uint32_t way)
+                              uint32_t line, uint32_t choice)
 {
     if (!has_unknown_source(command)) {
         return history->lines.items[command->asked + line].stock;
     }
     for (uint32_t i = 0; command->split && i < line; i++) {
-        way /= command->places;
+        choice /= command->places;
     }
-    return operation_stock_at(history, command, way % command->places, line);
+    return operation_stock_at(history, command, choice % command->places, line);
 }
 
-bool order_take_lines(struct order_request_lines *requested, const struct history *history,
-                      const struct operation *command, uint32_t way)
+bool order_merge_request_lines(struct order_request_lines *requested, const struct history *history,
+                               const struct operation *command, uint32_t choice)
 {
     requested->count = 0;
     for (uint32_t i = 0; i < command->asked_count; i++) {
         const struct history_line *line = &history->lines.items[command->asked + i];
-        uint32_t stock = stock_of_line(history, command, i, way);
+        uint32_t stock = stock_of_line(history, command, i, choice);
         uint32_t at = 0;
         while (at < requested->count && requested->items[at].stock != stock) {
             at++;
@@ -67,7 +67,7 @@ struct order_line_state *order_line(struct order_state *order, uint32_t stock)
     return NULL;
 }
 
-int64_t order_holds(const struct order_state *order, uint32_t stock)
+int64_t order_held_units(const struct order_state *order, uint32_t stock)
 {
     const struct order_line_state *line = order_line((struct order_state *)order, stock);
     return line != NULL ? order_open_units(line) : 0;
@@ -122,7 +122,7 @@ static void clear_reacquirable(struct order_state *order)
     }
 }
 
-void order_close_if_empty(struct order_state *order, uint8_t act)
+void order_close_if_empty(struct order_state *order, uint8_t closed_state)
 {
     for (uint32_t i = 0; i < order->line_count; i++) {
         if (order_open_units(&order->lines[i]) > 0) {
@@ -130,10 +130,10 @@ void order_close_if_empty(struct order_state *order, uint8_t act)
             return;
         }
     }
-    if (order->state == HF_STATE_ACTIVE && act == HF_STATE_DEDUCTED) {
+    if (order->state == HF_STATE_ACTIVE && closed_state == HF_STATE_DEDUCTED) {
         clear_reacquirable(order);
     }
-    order->state = act;
+    order->state = closed_state;
 }
 
 void order_release_open(struct order_state *order, bool expired, struct order_effects *effects)
@@ -241,8 +241,8 @@ static bool lines_equal(const struct history *history, const struct operation *a
     struct operation one = *a;
     struct operation other = *b;
     one.placed = other.placed = false;
-    if (!order_take_lines(&left, history, &one, 0) ||
-        !order_take_lines(&right, history, &other, 0) || left.count != right.count) {
+    if (!order_merge_request_lines(&left, history, &one, 0) ||
+        !order_merge_request_lines(&right, history, &other, 0) || left.count != right.count) {
         return false;
     }
     for (uint32_t i = 0; i < left.count; i++) {

@@ -18,13 +18,13 @@ static bool may_expire(const struct history *history, const struct operation *re
            history->end_ns;
 }
 
-static void take_command(struct order_facts *facts, const struct history *history, uint32_t at,
-                         const struct check_options *options)
+static void summarize_command(struct order_facts *facts, const struct history *history, uint32_t at,
+                              const struct check_options *options)
 {
     const struct operation *command = &history->operations.items[at];
     enum event_function function = (enum event_function)command->function;
     bool reserve = function_makes_order(function);
-    bool done = command->outcome == OUTCOME_OK;
+    bool succeeded = command->outcome == OUTCOME_OK;
     if (command->outcome == OUTCOME_FAILED) {
         if (reserve && facts->reserve == NAME_NONE) {
             facts->reserve = at;
@@ -34,47 +34,49 @@ static void take_command(struct order_facts *facts, const struct history *histor
     if (function == FUNCTION_EXTEND) {
         return; /* an Extend changes neither the state nor the lines */
     }
-    bool hidden = command->outcome == OUTCOME_UNKNOWN || command->attempts > 1;
-    uint32_t last = hidden ? HISTORY_NEVER : command->completed;
+    bool indeterminate = command->outcome == OUTCOME_UNKNOWN || command->attempts > 1;
+    uint32_t last = indeterminate ? HISTORY_NEVER : command->completed;
     facts->last = last > facts->last ? last : facts->last;
-    facts->unsure |= hidden;
+    facts->uncertain |= indeterminate;
     facts->returns |= function == FUNCTION_RETURN_ORDER || function == FUNCTION_CANCEL;
     facts->edited |= command->set_lines;
     facts->paid_late |= command->reacquire;
-    facts->waits |= command->allow_backorder;
-    facts->partial |= facts->returns || facts->edited || facts->paid_late || facts->waits;
-    facts->partial |= operation_is_sourced(command) && !command->placed && done;
+    facts->may_backorder |= command->allow_backorder;
+    facts->partial |= facts->returns || facts->edited || facts->paid_late || facts->may_backorder;
+    facts->partial |= operation_is_sourced(command) && !command->placed && succeeded;
     facts->partial |= reserve ? command->add_lines : command->asked_count > 0 || command->final;
     if (reserve) {
         facts->reserve = facts->reserve == NAME_NONE ? at : facts->reserve;
-        facts->possible |= command->outcome == OUTCOME_UNKNOWN || command->attempts > 1 || done;
-        facts->unsure |= function == FUNCTION_RESERVE && may_expire(history, command, options);
-        if (done && !command->replayed) {
+        facts->possible |=
+            command->outcome == OUTCOME_UNKNOWN || command->attempts > 1 || succeeded;
+        facts->uncertain |= function == FUNCTION_RESERVE && may_expire(history, command, options);
+        if (succeeded && !command->replayed) {
             /* Unless the order was edited, a second successful Reserve has extended the hold. */
-            facts->unsure |= facts->granted != NAME_NONE && !facts->edited;
+            facts->uncertain |= facts->granted != NAME_NONE && !facts->edited;
             facts->granted = returned_earlier(history, at, facts->granted) ? at : facts->granted;
         }
     }
-    if (done && (function == FUNCTION_DEDUCT_NOW ||
-                 (function == FUNCTION_DEDUCT && command->asked_count == 0))) {
+    if (succeeded && (function == FUNCTION_DEDUCT_NOW ||
+                      (function == FUNCTION_DEDUCT && command->asked_count == 0))) {
         facts->deducted = returned_earlier(history, at, facts->deducted) ? at : facts->deducted;
-    } else if (done && function == FUNCTION_RELEASE && command->asked_count == 0 &&
+    } else if (succeeded && function == FUNCTION_RELEASE && command->asked_count == 0 &&
                command->existed) {
         facts->released = returned_earlier(history, at, facts->released) ? at : facts->released;
-    } else if (done && function == FUNCTION_CANCEL) {
+    } else if (succeeded && function == FUNCTION_CANCEL) {
         facts->cancelled = returned_earlier(history, at, facts->cancelled) ? at : facts->cancelled;
     }
 }
 
 /* Updates the facts of a command's second order: the replaced order, or the new order that holds
  * returned units. */
-static void take_other(struct order_facts *facts, const struct history *history, uint32_t at)
+static void summarize_second_order(struct order_facts *facts, const struct history *history,
+                                   uint32_t at)
 {
     const struct operation *command = &history->operations.items[at];
     if (command->outcome == OUTCOME_FAILED) {
         return;
     }
-    facts->unsure = facts->partial = true;
+    facts->uncertain = facts->partial = true;
     facts->last = HISTORY_NEVER;
     if (command->function == FUNCTION_RETURN_ORDER) {
         facts->reserve = facts->reserve == NAME_NONE ? at : facts->reserve;
@@ -92,21 +94,21 @@ struct order_facts *order_table(const struct history *history, const struct chec
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *operation = &history->operations.items[i];
         if (function_is_order_command((enum event_function)operation->function)) {
-            take_command(&table[operation->order], history, i, options);
+            summarize_command(&table[operation->order], history, i, options);
         }
         if (operation->other != NAME_NONE) {
-            take_other(&table[operation->other], history, i);
+            summarize_second_order(&table[operation->other], history, i);
         }
         if ((function_is_transfer((enum event_function)operation->function) ||
              function_is_count((enum event_function)operation->function)) &&
             operation->order != NAME_NONE) {
-            table[operation->order].unsure |= operation_is_hidden(operation);
+            table[operation->order].uncertain |= operation_is_indeterminate(operation);
         }
     }
     return table;
 }
 
-int64_t reserve_units(const struct history *history, uint32_t reserve, uint32_t stock)
+int64_t units_requested_by(const struct history *history, uint32_t reserve, uint32_t stock)
 {
     const struct operation *operation = &history->operations.items[reserve];
     int64_t units = 0;

@@ -18,23 +18,24 @@ struct order_facts {
     uint32_t released;  /* first full Release of an existing order to return successfully */
     uint32_t cancelled; /* first Cancel to return successfully */
     uint32_t last;      /* event after which no command can change the order, or HISTORY_NEVER */
-    bool unsure; /* a command has an unknown outcome or was retried, or the hold may have expired */
+    bool uncertain; /* a command has an unknown outcome or was retried, or the hold may have expired
+                     */
     /* The order's quantities may differ from those of its first Reserve. Causes include commands on
      * some of its lines, edits, returns, late payments and backorders. */
     bool partial;
     bool edited; /* its lines may have been replaced, so a stock level may have been held twice */
-    bool paid_late; /* a Deduct with `reacquire` may have sold it after it was closed */
-    bool waits;     /* it may have backordered units */
-    bool returns;   /* units may have been returned, which reduces the units sold */
-    bool possible;  /* at least one Reserve may have been executed */
+    bool paid_late;     /* a Deduct with `reacquire` may have sold it after it was closed */
+    bool may_backorder; /* it may have backordered units */
+    bool returns;       /* units may have been returned, which reduces the units sold */
+    bool possible;      /* at least one Reserve may have been executed */
 };
 
 /* Returns an array that is indexed like history.texts. For a string that is not an order id,
- * `reserve` is NAME_NONE. For transfers and counts, only `unsure` is set. The caller frees the
+ * `reserve` is NAME_NONE. For transfers and counts, only `uncertain` is set. The caller frees the
  * array. */
 struct order_facts *order_table(const struct history *history, const struct check_options *options);
 
 /* Returns the units of this stock level that the Reserve requested. */
-int64_t reserve_units(const struct history *history, uint32_t reserve, uint32_t stock);
+int64_t units_requested_by(const struct history *history, uint32_t reserve, uint32_t stock);
 
 #endif

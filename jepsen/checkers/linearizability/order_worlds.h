@@ -16,8 +16,8 @@
 
 #define ORDER_WORLDS 128 /* maximum worlds per order */
 /* The maximum number of indeterminate operations per order, and also of request ids. */
-#define ORDER_HIDDEN 60
-#define NO_NODE      UINT32_MAX
+#define ORDER_INDETERMINATE 60
+#define NO_NODE             UINT32_MAX
 
 struct world {
     struct order_state order;
@@ -46,9 +46,9 @@ struct orders {
     uint32_t name;           /* its id; NAME_NONE for an immediate transfer */
     const uint32_t *answers; /* its operations that have a response, sorted by key */
     uint32_t answer_count;
-    const uint32_t *hidden;
-    uint32_t hidden_count;
-    uint32_t requests[ORDER_HIDDEN];
+    const uint32_t *indeterminate;
+    uint32_t indeterminate_count;
+    uint32_t requests[ORDER_INDETERMINATE];
     uint32_t request_count;
     HISTORY_LIST(struct node) nodes;
 };

@@ -33,7 +33,7 @@
 #define SEEN_BITS 26 /* the memo table has at most 2^SEEN_BITS slots, and is filled to half */
 
 /* A search that is inconclusive with the first limits is repeated with the second. */
-static const struct effort efforts[] = {{64, 20000, 2}, {1024, 2000000, CHAIN}};
+static const struct effort efforts[] = {{64, 20000, 2}, {1024, 2000000, CHAIN_MAX}};
 
 /* ---- the search ---- */
 
@@ -68,22 +68,22 @@ static bool next_call(struct search *search, struct frame *frame)
 static bool advance(struct search *search, struct frame *frame, const struct chain *chain)
 {
     uint32_t item = search->entries[frame->call].item;
-    bool right = true;
-    for (uint32_t i = 0; i < chain->count && right; i++) {
-        search_push(search, chain->items[i]);
-        search_mark(search, chain->items[i]);
-        right = search_run_optional(search, chain->items[i]);
+    bool ok = true;
+    for (uint32_t i = 0; i < chain->count && ok; i++) {
+        search_push_undo(search, chain->items[i]);
+        search_toggle_used(search, chain->items[i]);
+        ok = search_run_optional(search, chain->items[i]);
     }
-    if (right) {
-        search_push(search, item);
-        search_mark(search, item);
+    if (ok) {
+        search_push_undo(search, item);
+        search_toggle_used(search, item);
         search_unlink(search, item);
-        right = search_run_item(search, item) && search_memoize(search);
+        ok = search_run_item(search, item) && search_memoize(search);
     }
-    if (!right) {
+    if (!ok) {
         search_backtrack(search, frame->undo_count);
     }
-    return right;
+    return ok;
 }
 
 static void note_progress(struct search *search)
@@ -101,7 +101,7 @@ static void note_progress(struct search *search)
 
 static enum search_outcome walk(struct search *search, int64_t deadline_ns)
 {
-    uint64_t *looked = &search->report->configurations;
+    uint64_t *examined = &search->report->configurations;
     open_frame(search);
     note_progress(search);
     for (;;) {
@@ -115,7 +115,7 @@ static enum search_outcome walk(struct search *search, int64_t deadline_ns)
                 chain = frame->chains[frame->chain_next];
             }
             frame->chain_next++;
-            if ((++*looked & 255) == 0 && clock_cpu_ns() > deadline_ns) {
+            if ((++*examined & 255) == 0 && clock_cpu_ns() > deadline_ns) {
                 return SEARCH_GAVE_UP;
             }
             if (advance(search, frame, &chain)) {
@@ -136,7 +136,8 @@ static enum search_outcome walk(struct search *search, int64_t deadline_ns)
         free(frame->chains);
         frame->chains = NULL;
         if (search->depth == 0) {
-            return search->incomplete || search->hopeless ? SEARCH_GAVE_UP : SEARCH_IMPOSSIBLE;
+            return search->incomplete || search->retry_is_futile ? SEARCH_GAVE_UP
+                                                                 : SEARCH_IMPOSSIBLE;
         }
         search->depth--;
         search_backtrack(search, search->frames[search->depth].undo_count);
@@ -145,16 +146,16 @@ static enum search_outcome walk(struct search *search, int64_t deadline_ns)
 
 /* ---- setup and teardown ---- */
 
-struct moment {
+struct endpoint {
     uint32_t event;
     uint32_t item;
     bool call;
 };
 
-static int by_event(const void *left, const void *right)
+static int by_event(const void *left, const void *ok)
 {
-    const struct moment *a = left;
-    const struct moment *b = right;
+    const struct endpoint *a = left;
+    const struct endpoint *b = ok;
     if (a->event != b->event) {
         return a->event < b->event ? -1 : 1;
     }
@@ -166,24 +167,25 @@ static int by_event(const void *left, const void *right)
 
 static void make_list(struct search *search)
 {
-    struct moment *moments = memory_alloc((2u * search->count + 1u) * sizeof *moments);
+    struct endpoint *endpoints = memory_alloc((2u * search->count + 1u) * sizeof *endpoints);
     uint32_t count = 0;
     for (uint32_t i = 0; i < search->count; i++) {
         const struct search_item *item = &search->items[i];
         if (!item->optional) {
-            moments[count++] = (struct moment){item->begins, i, true};
-            moments[count++] = (struct moment){item->ends, i, false};
+            endpoints[count++] = (struct endpoint){item->begins, i, true};
+            endpoints[count++] = (struct endpoint){item->ends, i, false};
         }
     }
-    qsort(moments, count, sizeof *moments, by_event);
+    qsort(endpoints, count, sizeof *endpoints, by_event);
     search->entries[0] = (struct entry){NO_ENTRY, count > 0 ? 1 : NO_ENTRY, 0, NAME_NONE, false};
     for (uint32_t i = 0; i < count; i++) {
-        search->entries[i + 1] = (struct entry){i, i + 1 < count ? i + 2 : NO_ENTRY,
-                                                moments[i].event, moments[i].item, moments[i].call};
-        *(moments[i].call ? &search->calls[moments[i].item] : &search->returns[moments[i].item]) =
-            i + 1;
+        search->entries[i + 1] =
+            (struct entry){i, i + 1 < count ? i + 2 : NO_ENTRY, endpoints[i].event,
+                           endpoints[i].item, endpoints[i].call};
+        *(endpoints[i].call ? &search->calls[endpoints[i].item]
+                            : &search->returns[endpoints[i].item]) = i + 1;
     }
-    free(moments);
+    free(endpoints);
 }
 
 static void list_optional(struct search *search)
@@ -194,7 +196,7 @@ static void list_optional(struct search *search)
         if (!item->optional || item->never) {
             continue;
         }
-        search->hopeless |=
+        search->retry_is_futile |=
             search->order_of[i] == NAME_NONE &&
             (operation->function == FUNCTION_SET_STOCK || operation->has_expected_version);
         uint32_t at = search->optional_count++;
@@ -206,7 +208,7 @@ static void list_optional(struct search *search)
 }
 
 /* Up to this many items, orders are looked up by linear search. Above it, a table is used. */
-#define FEW 64
+#define LINEAR_LOOKUP_MAX 64
 
 static uint32_t find_order(const struct search *search, uint32_t item, const uint32_t *numbers)
 {
@@ -226,7 +228,7 @@ static void number_orders(struct search *search)
 {
     uint32_t texts = search->history->texts.count;
     uint32_t *numbers = NULL;
-    if (search->count > FEW) {
+    if (search->count > LINEAR_LOOKUP_MAX) {
         numbers = memory_alloc((texts + 1u) * sizeof *numbers);
         memset(numbers, 0xff, (texts + 1u) * sizeof *numbers);
     }
@@ -244,14 +246,14 @@ static void number_orders(struct search *search)
     }
     free(numbers);
     search->orders = memory_zalloc((search->order_count + 1u) * sizeof *search->orders);
-    search->others = memory_zalloc((search->order_count + 1u) * sizeof *search->others);
+    search->item_counts = memory_zalloc((search->order_count + 1u) * sizeof *search->item_counts);
     for (uint32_t i = 0; i < search->count; i++) {
         if (search->order_of[i] != NAME_NONE) {
-            search->others[search->order_of[i]]++;
+            search->item_counts[search->order_of[i]]++;
         }
     }
     for (uint32_t i = 0; i < search->order_count; i++) {
-        search_toggle(&search->orders_hash, search_hash_of_order(search, i));
+        search_xor_hash(&search->orders_hash, search_hash_of_order(search, i));
     }
 }
 
@@ -262,13 +264,13 @@ static void free_search(struct search *search)
     }
     free(search->orders);
     free(search->order_of);
-    free(search->others);
+    free(search->item_counts);
     free(search->entries);
     free(search->calls);
     free(search->returns);
     free(search->used);
     free(search->optional);
-    free(search->marks);
+    free(search->item_hashes);
     free(search->seen);
     free(search->undos);
     free(search->frames);
@@ -293,11 +295,11 @@ static enum search_outcome run_once(const struct history *history, const struct 
     search->returns = memory_alloc((count + 1u) * sizeof *search->returns);
     search->used = memory_zalloc((count + 1u) * sizeof *search->used);
     search->optional = memory_alloc((count + 1u) * sizeof *search->optional);
-    search->marks = memory_alloc((count + 1u) * sizeof *search->marks);
+    search->item_hashes = memory_alloc((count + 1u) * sizeof *search->item_hashes);
     search->frames = memory_zalloc((count + 2u) * sizeof *search->frames);
     for (uint32_t i = 0; i < count; i++) {
-        search->marks[i].low = random_next(&random);
-        search->marks[i].high = random_next(&random);
+        search->item_hashes[i].low = random_next(&random);
+        search->item_hashes[i].high = random_next(&random);
     }
     search->seen_size = 256;
     while (search->seen_size < 256ull * count && count > 8 &&
@@ -309,7 +311,7 @@ static enum search_outcome run_once(const struct history *history, const struct 
     make_list(search);
     list_optional(search);
     enum search_outcome outcome = walk(search, deadline_ns);
-    *again = outcome == SEARCH_GAVE_UP && !search->hopeless && clock_cpu_ns() < deadline_ns;
+    *again = outcome == SEARCH_GAVE_UP && !search->retry_is_futile && clock_cpu_ns() < deadline_ns;
     free_search(search);
     return outcome;
 }

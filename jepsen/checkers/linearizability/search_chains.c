@@ -23,10 +23,10 @@ static uint32_t first_return(const struct search *search)
     return at != NO_ENTRY ? search->entries[at].event : HISTORY_NEVER;
 }
 
-static bool is_alone(const struct search *search, uint32_t item)
+static bool is_only_item_of_order(const struct search *search, uint32_t item)
 {
     uint32_t number = search->order_of[item];
-    return number != NAME_NONE && search->others[number] == 1 &&
+    return number != NAME_NONE && search->item_counts[number] == 1 &&
            search->items[item].kind == SEARCH_COMMAND && search->items[item].before == NAME_NONE;
 }
 
@@ -41,12 +41,12 @@ static bool has_same_effect(const struct search *search, uint32_t a, uint32_t b)
 }
 
 /* Returns whether an unused item before search->optional[place] is interchangeable with it. */
-static bool has_equal(const struct search *search, uint32_t place)
+static bool has_interchangeable(const struct search *search, uint32_t position)
 {
-    uint32_t item = search->optional[place];
-    for (uint32_t i = 0; is_alone(search, item) && i < place; i++) {
+    uint32_t item = search->optional[position];
+    for (uint32_t i = 0; is_only_item_of_order(search, item) && i < position; i++) {
         uint32_t other = search->optional[i];
-        if (!search->used[other] && is_alone(search, other) &&
+        if (!search->used[other] && is_only_item_of_order(search, other) &&
             has_same_effect(search, item, other)) {
             return true;
         }
@@ -70,7 +70,7 @@ static uint32_t rank_of(const struct search *search, uint32_t item)
  * already reproduces the item's response, they can be postponed, unless the item is a SetStock,
  * which commutes with nothing. Optional items of the item's own order are always tried, because
  * their sequence determines how the order is closed. */
-static bool is_about_stock(struct search *search, uint32_t item)
+static bool depends_on_stock(struct search *search, uint32_t item)
 {
     const struct operation *operation = search_operation(search, item);
     return search->items[item].kind != SEARCH_ORDER &&
@@ -86,7 +86,7 @@ static void keep_chain(struct search *search, struct frame *frame)
     if (frame->chains == NULL) {
         frame->chains = memory_alloc(search->effort->chains * sizeof *frame->chains);
     }
-    frame->chains[frame->chain_count++] = search->trying;
+    frame->chains[frame->chain_count++] = search->current_chain;
 }
 
 /* Extends the current chain by `left` items in every possible way, and keeps the chains that
@@ -110,30 +110,30 @@ static void extend_chain(struct search *search, struct frame *frame, uint32_t it
         }
         if (search->used[other] || !may_help(search, other, order) ||
             (optional->before != NAME_NONE && search->used[optional->before]) ||
-            (search->trying.count > 0 &&
+            (search->current_chain.count > 0 &&
              rank_of(search, other) <
-                 rank_of(search, search->trying.items[search->trying.count - 1])) ||
-            has_equal(search, i)) {
+                 rank_of(search, search->current_chain.items[search->current_chain.count - 1])) ||
+            has_interchangeable(search, i)) {
             continue;
         }
         if (search->work++ >= search->effort->work) {
             search->incomplete = true;
             return;
         }
-        search_push(search, other);
-        search_mark(search, other);
+        search_push_undo(search, other);
+        search_toggle_used(search, other);
         if (search_run_optional(search, other)) {
-            search->trying.items[search->trying.count++] = other;
+            search->current_chain.items[search->current_chain.count++] = other;
             extend_chain(search, frame, item, before, left - 1);
-            search->trying.count--;
+            search->current_chain.count--;
         }
         search_backtrack(search, mark);
     }
 }
 
 /* Returns whether the item belongs to `order`, or to the order of an item in the chain. */
-static bool is_bound(const struct search *search, uint32_t item, uint32_t order,
-                     const struct chain *chain)
+static bool shares_order(const struct search *search, uint32_t item, uint32_t order,
+                         const struct chain *chain)
 {
     uint32_t own = search->order_of[item];
     bool bound = own != NAME_NONE && own == order;
@@ -145,14 +145,14 @@ static bool is_bound(const struct search *search, uint32_t item, uint32_t order,
 
 /* Returns whether `large` consists of `small` plus items that can be postponed. An extra item can
  * be postponed only if it shares no order with `item` or with `small`. */
-static bool is_within(const struct search *search, uint32_t item, const struct chain *small,
-                      const struct chain *large)
+static bool is_redundant_extension(const struct search *search, uint32_t item,
+                                   const struct chain *small, const struct chain *large)
 {
     uint32_t found = 0;
     for (uint32_t i = 0; i < large->count; i++) {
         if (found < small->count && large->items[i] == small->items[found]) {
             found++;
-        } else if (is_bound(search, large->items[i], search->order_of[item], small)) {
+        } else if (shares_order(search, large->items[i], search->order_of[item], small)) {
             return false;
         }
     }
@@ -184,23 +184,25 @@ static void sort_chains(const struct search *search, struct frame *frame)
     }
 }
 
-static void look_for_chains(struct search *search, struct frame *frame, uint32_t item)
+static void enumerate_chains(struct search *search, struct frame *frame, uint32_t item)
 {
     uint32_t before = first_return(search);
     search->work = 0;
-    search->trying.count = 0;
-    search->on_stock = is_about_stock(search, item);
-    for (uint32_t length = 1; length <= CHAIN && search->work < search->effort->work; length++) {
+    search->current_chain.count = 0;
+    search->on_stock = depends_on_stock(search, item);
+    for (uint32_t length = 1; length <= CHAIN_MAX && search->work < search->effort->work;
+         length++) {
         uint32_t known = frame->chain_count;
         uint32_t work = search->work;
         extend_chain(search, frame, item, before, length);
         uint32_t kept = known;
         for (uint32_t i = known; i < frame->chain_count; i++) {
-            bool more = false;
+            bool redundant = false;
             for (uint32_t k = 0; k < known; k++) {
-                more |= is_within(search, item, &frame->chains[k], &frame->chains[i]);
+                redundant |=
+                    is_redundant_extension(search, item, &frame->chains[k], &frame->chains[i]);
             }
-            if (!more) {
+            if (!redundant) {
                 frame->chains[kept++] = frame->chains[i];
             }
         }
@@ -208,7 +210,7 @@ static void look_for_chains(struct search *search, struct frame *frame, uint32_t
         if (search->work == work) {
             return; /* there are no items left to add */
         }
-        if (known > 0 && length > frame->chains[0].count + search->effort->beyond) {
+        if (known > 0 && length > frame->chains[0].count + search->effort->max_extra_length) {
             search->incomplete = true; /* longer chains are not tried */
             return;
         }
@@ -217,6 +219,6 @@ static void look_for_chains(struct search *search, struct frame *frame, uint32_t
 
 void search_find_chains(struct search *search, struct frame *frame, uint32_t item)
 {
-    look_for_chains(search, frame, item);
+    enumerate_chains(search, frame, item);
     sort_chains(search, frame);
 }

@@ -16,40 +16,42 @@
 #include "order_rules.h"
 #include "search.h"
 
-#define ITEMS 40   /* an order with more items is not narrowed */
-#define WORK  4000 /* an order that needs more configurations is not narrowed */
+#define MAX_ITEMS          40   /* an order with more items is not narrowed */
+#define MAX_CONFIGURATIONS 4000 /* an order that needs more configurations is not narrowed */
 
-struct alone {
+struct order_search {
     const struct history *history;
-    struct search_item *items; /* all items of the main search */
-    uint32_t places[ITEMS];    /* indexes into `items` of this order's items */
+    struct search_item *items;        /* all items of the main search */
+    uint32_t item_indexes[MAX_ITEMS]; /* indexes into `items` of this order's items */
     uint32_t count;
-    uint32_t must; /* number of required items */
-    uint64_t done; /* items linearized so far; bit i stands for places[i] */
+    uint32_t required_count; /* number of required items */
+    uint64_t done;           /* items linearized so far; bit i stands for places[i] */
     uint32_t work;
-    uint64_t ever;          /* items that appear in at least one linearization */
-    uint64_t always;        /* items that appear in every linearization */
-    uint64_t before[ITEMS]; /* [i]: items that precede item i in some linearization */
-    uint64_t after[ITEMS]; /* [i]: items that follow item i, or are absent, in some linearization */
+    uint64_t ever;              /* items that appear in at least one linearization */
+    uint64_t always;            /* items that appear in every linearization */
+    uint64_t before[MAX_ITEMS]; /* [i]: items that precede item i in some linearization */
+    uint64_t
+        after[MAX_ITEMS]; /* [i]: items that follow item i, or are absent, in some linearization */
     bool found;
     bool given_up;
 };
 
-static bool is_on_stock(int verdict)
+static bool is_stock_refusal(int verdict)
 {
     return verdict == HF_INSUFFICIENT_STOCK || verdict == HF_SKU_NOT_FOUND;
 }
 
 /* Applies the item to `order`, assuming that there is enough stock. Returns whether the item can be
  * linearized at this point. */
-static bool try_item(struct alone *alone, const struct search_item *item, struct order_state *order)
+static bool try_item(struct order_search *order_search, const struct search_item *item,
+                     struct order_state *order)
 {
-    const struct operation *operation = &alone->history->operations.items[item->operation];
+    const struct operation *operation = &order_search->history->operations.items[item->operation];
     struct order_state after;
     struct order_answer expected;
     struct order_effects effects;
     if (item->kind == SEARCH_ORDER) {
-        return order_matches(order, alone->history, operation);
+        return order_matches(order, order_search->history, operation);
     }
     if (item->kind == SEARCH_EXPIRE) {
         if (order->state != HF_STATE_ACTIVE) {
@@ -59,8 +61,8 @@ static bool try_item(struct alone *alone, const struct search_item *item, struct
         return true;
     }
     order_copy(&after, order);
-    if (!order_apply(&after, alone->history, operation, &expected, &effects)) {
-        alone->given_up = true;
+    if (!order_apply(&after, order_search->history, operation, &expected, &effects)) {
+        order_search->given_up = true;
         return false;
     }
     if (item->optional) {
@@ -70,7 +72,7 @@ static bool try_item(struct alone *alone, const struct search_item *item, struct
     if (!order_answer_matches_replayed(&expected, operation)) {
         return false;
     }
-    if (is_on_stock(operation->verdict)) {
+    if (is_stock_refusal(operation->verdict)) {
         return expected.on_stock;
     }
     order_copy(order, &after);
@@ -79,86 +81,88 @@ static bool try_item(struct alone *alone, const struct search_item *item, struct
            order_answer_matches_existed(&expected, operation);
 }
 
-/* Records a linearization that contains all required items. in_front[i] is the set of items that
- * precede item i. */
-static void note_found(struct alone *alone, const uint64_t *in_front)
+/* Records a linearization that contains all required items. predecessors[i] is the set of items
+ * that precede item i. */
+static void note_found(struct order_search *order_search, const uint64_t *predecessors)
 {
-    for (uint32_t i = 0; i < alone->count; i++) {
-        bool here = (alone->done >> i & 1) != 0;
-        alone->before[i] |= here ? in_front[i] : 0;
-        for (uint32_t k = 0; k < alone->count; k++) {
+    for (uint32_t i = 0; i < order_search->count; i++) {
+        bool present = (order_search->done >> i & 1) != 0;
+        order_search->before[i] |= present ? predecessors[i] : 0;
+        for (uint32_t k = 0; k < order_search->count; k++) {
             /* If item i is absent or does not precede item k, it does not always precede k. */
-            if (!here || (in_front[k] >> i & 1) == 0) {
-                alone->after[k] |= UINT64_C(1) << i;
+            if (!present || (predecessors[k] >> i & 1) == 0) {
+                order_search->after[k] |= UINT64_C(1) << i;
             }
         }
     }
-    alone->ever |= alone->done;
-    alone->always &= alone->done;
-    alone->found = true;
+    order_search->ever |= order_search->done;
+    order_search->always &= order_search->done;
+    order_search->found = true;
 }
 
-static void walk(struct alone *alone, const struct order_state *order, uint64_t *in_front,
-                 uint32_t left)
+static void walk(struct order_search *order_search, const struct order_state *order,
+                 uint64_t *predecessors, uint32_t left)
 {
     uint32_t first_end = HISTORY_NEVER;
-    if (alone->work++ >= WORK) {
-        alone->given_up = true;
+    if (order_search->work++ >= MAX_CONFIGURATIONS) {
+        order_search->given_up = true;
     }
-    if (alone->given_up) {
+    if (order_search->given_up) {
         return;
     }
     if (left == 0) {
-        note_found(alone, in_front);
+        note_found(order_search, predecessors);
     }
-    for (uint32_t i = 0; i < alone->count; i++) {
-        const struct search_item *item = &alone->items[alone->places[i]];
-        if ((alone->done >> i & 1) == 0 && !item->optional && item->ends < first_end) {
+    for (uint32_t i = 0; i < order_search->count; i++) {
+        const struct search_item *item = &order_search->items[order_search->item_indexes[i]];
+        if ((order_search->done >> i & 1) == 0 && !item->optional && item->ends < first_end) {
             first_end = item->ends;
         }
     }
-    for (uint32_t i = 0; i < alone->count; i++) {
-        const struct search_item *item = &alone->items[alone->places[i]];
+    for (uint32_t i = 0; i < order_search->count; i++) {
+        const struct search_item *item = &order_search->items[order_search->item_indexes[i]];
         struct order_state next;
         bool late = false;
-        if ((alone->done >> i & 1) != 0 || item->begins > first_end) {
+        if ((order_search->done >> i & 1) != 0 || item->begins > first_end) {
             continue;
         }
-        for (uint32_t k = 0; item->optional && item->before != NAME_NONE && k < alone->count; k++) {
-            late |= alone->places[k] == item->before && (alone->done >> k & 1) != 0;
+        for (uint32_t k = 0; item->optional && item->before != NAME_NONE && k < order_search->count;
+             k++) {
+            late |=
+                order_search->item_indexes[k] == item->before && (order_search->done >> k & 1) != 0;
         }
         order_copy(&next, order);
-        if (late || !try_item(alone, item, &next)) {
+        if (late || !try_item(order_search, item, &next)) {
             continue;
         }
-        in_front[i] = alone->done;
-        alone->done |= UINT64_C(1) << i;
-        walk(alone, &next, in_front, left - !item->optional);
-        alone->done &= ~(UINT64_C(1) << i);
-        in_front[i] = 0;
+        predecessors[i] = order_search->done;
+        order_search->done |= UINT64_C(1) << i;
+        walk(order_search, &next, predecessors, left - !item->optional);
+        order_search->done &= ~(UINT64_C(1) << i);
+        predecessors[i] = 0;
     }
 }
 
-static void narrow(struct alone *alone)
+static void narrow(struct order_search *order_search)
 {
-    for (uint32_t i = 0; i < alone->count; i++) {
-        struct search_item *item = &alone->items[alone->places[i]];
+    for (uint32_t i = 0; i < order_search->count; i++) {
+        struct search_item *item = &order_search->items[order_search->item_indexes[i]];
         if (!item->optional) {
             continue;
         }
-        if ((alone->ever >> i & 1) == 0) {
+        if ((order_search->ever >> i & 1) == 0) {
             item->never = true;
             continue;
         }
-        for (uint32_t k = 0; k < alone->count; k++) {
-            const struct search_item *other = &alone->items[alone->places[k]];
+        for (uint32_t k = 0; k < order_search->count; k++) {
+            const struct search_item *other = &order_search->items[order_search->item_indexes[k]];
             if (other->optional) {
                 continue;
             }
-            if ((alone->before[k] >> i & 1) == 0 && other->begins > item->begins) {
+            if ((order_search->before[k] >> i & 1) == 0 && other->begins > item->begins) {
                 item->begins = other->begins;
             }
-            if ((alone->always >> i & 1) != 0 && (alone->after[k] >> i & 1) == 0 &&
+            if ((order_search->always >> i & 1) != 0 && (order_search->after[k] >> i & 1) == 0 &&
                 other->ends < item->ends) {
                 item->ends = other->ends;
             }
@@ -166,68 +170,68 @@ static void narrow(struct alone *alone)
     }
 }
 
-static void refine_order(struct alone *alone)
+static void refine_order(struct order_search *order_search)
 {
     struct order_state order = {0};
-    uint64_t in_front[ITEMS] = {0};
-    alone->done = 0;
-    alone->work = 0;
-    alone->ever = 0;
-    alone->always = UINT64_MAX;
-    alone->found = false;
-    alone->given_up = false;
-    memset(alone->before, 0, sizeof alone->before);
-    memset(alone->after, 0, sizeof alone->after);
-    walk(alone, &order, in_front, alone->must);
-    if (alone->found && !alone->given_up) {
-        narrow(alone);
+    uint64_t predecessors[MAX_ITEMS] = {0};
+    order_search->done = 0;
+    order_search->work = 0;
+    order_search->ever = 0;
+    order_search->always = UINT64_MAX;
+    order_search->found = false;
+    order_search->given_up = false;
+    memset(order_search->before, 0, sizeof order_search->before);
+    memset(order_search->after, 0, sizeof order_search->after);
+    walk(order_search, &order, predecessors, order_search->required_count);
+    if (order_search->found && !order_search->given_up) {
+        narrow(order_search);
     }
 }
 
-struct of_order {
+struct order_item {
     uint32_t order;
-    uint32_t place;
+    uint32_t item_index;
 };
 
 static int by_order(const void *left, const void *right)
 {
-    const struct of_order *a = left;
-    const struct of_order *b = right;
+    const struct order_item *a = left;
+    const struct order_item *b = right;
     if (a->order != b->order) {
         return a->order < b->order ? -1 : 1;
     }
-    return a->place < b->place ? -1 : a->place > b->place;
+    return a->item_index < b->item_index ? -1 : a->item_index > b->item_index;
 }
 
 void search_refine(const struct history *history, struct search_item *items, uint32_t count)
 {
-    struct alone *alone = memory_zalloc(sizeof *alone);
-    struct of_order *sorted = memory_alloc((count + 1u) * sizeof *sorted);
+    struct order_search *order_search = memory_zalloc(sizeof *order_search);
+    struct order_item *sorted = memory_alloc((count + 1u) * sizeof *sorted);
     uint32_t found = 0;
-    alone->history = history;
-    alone->items = items;
+    order_search->history = history;
+    order_search->items = items;
     for (uint32_t i = 0; i < count; i++) {
         uint32_t order = history->operations.items[items[i].operation].order;
         if (order != NAME_NONE) {
-            sorted[found++] = (struct of_order){order, i};
+            sorted[found++] = (struct order_item){order, i};
         }
     }
     qsort(sorted, found, sizeof *sorted, by_order);
     for (uint32_t i = 0; i < found;) {
         uint32_t end = i;
-        alone->count = 0;
-        alone->must = 0;
+        order_search->count = 0;
+        order_search->required_count = 0;
         for (; end < found && sorted[end].order == sorted[i].order; end++) {
-            if (alone->count < ITEMS) {
-                alone->places[alone->count++] = sorted[end].place;
+            if (order_search->count < MAX_ITEMS) {
+                order_search->item_indexes[order_search->count++] = sorted[end].item_index;
             }
-            alone->must += !items[sorted[end].place].optional;
+            order_search->required_count += !items[sorted[end].item_index].optional;
         }
-        if (end - i <= ITEMS && alone->must < alone->count) {
-            refine_order(alone);
+        if (end - i <= MAX_ITEMS && order_search->required_count < order_search->count) {
+            refine_order(order_search);
         }
         i = end;
     }
     free(sorted);
-    free(alone);
+    free(order_search);
 }

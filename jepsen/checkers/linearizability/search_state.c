@@ -26,7 +26,7 @@ static void mix_in(struct hash_pair *hash, uint64_t value)
     *hash = mix(hash->low ^ value, hash->high + value);
 }
 
-void search_toggle(struct hash_pair *hash, struct hash_pair other)
+void search_xor_hash(struct hash_pair *hash, struct hash_pair other)
 {
     hash->low ^= other.low;
     hash->high ^= other.high;
@@ -46,24 +46,24 @@ struct hash_pair search_hash_of_order(const struct search *search, uint32_t numb
         mix_in(&hash, (uint64_t)order->lines[i].returned);
     }
     for (uint32_t i = 0; i < order->request_count; i++) { /* XOR ignores the requests' order */
-        search_toggle(&hash, mix(order->requests[i], number));
+        search_xor_hash(&hash, mix(order->requests[i], number));
     }
     return hash;
 }
 
-static struct hash_pair hash_of_all(const struct search *search)
+static struct hash_pair hash_of_configuration(const struct search *search)
 {
-    struct hash_pair hash = search->in_order;
+    struct hash_pair hash = search->linearized_hash;
     mix_in(&hash, (uint64_t)search->stock.on_hand << 1 | search->stock.found);
     mix_in(&hash, (uint64_t)search->stock.reserved);
     mix_in(&hash, search->stock.version);
-    search_toggle(&hash, search->orders_hash);
+    search_xor_hash(&hash, search->orders_hash);
     return hash;
 }
 
 bool search_memoize(struct search *search)
 {
-    struct hash_pair hash = hash_of_all(search);
+    struct hash_pair hash = hash_of_configuration(search);
     if (search->seen_count >= search->seen_size / 2) {
         return true; /* the table is full, so a configuration may be explored again */
     }
@@ -93,7 +93,7 @@ static void grow_undos(struct search *search)
     }
 }
 
-void search_push(struct search *search, uint32_t item)
+void search_push_undo(struct search *search, uint32_t item)
 {
     grow_undos(search);
     uint32_t number = search->order_of[item];
@@ -110,17 +110,17 @@ void search_push(struct search *search, uint32_t item)
     }
 }
 
-void search_mark(struct search *search, uint32_t item)
+void search_toggle_used(struct search *search, uint32_t item)
 {
     search->used[item] = !search->used[item];
-    search_toggle(&search->in_order, search->marks[item]);
+    search_xor_hash(&search->linearized_hash, search->item_hashes[item]);
 }
 
 static void set_order(struct search *search, uint32_t number, const struct order_state *order)
 {
-    search_toggle(&search->orders_hash, search_hash_of_order(search, number));
+    search_xor_hash(&search->orders_hash, search_hash_of_order(search, number));
     order_copy(&search->orders[number], order);
-    search_toggle(&search->orders_hash, search_hash_of_order(search, number));
+    search_xor_hash(&search->orders_hash, search_hash_of_order(search, number));
 }
 
 /* The removed entries keep their own links, so that relink_item can reinsert them. */
@@ -166,7 +166,7 @@ void search_backtrack(struct search *search, uint32_t to)
 {
     while (search->undo_count > to) {
         const struct undo *undo = &search->undos[--search->undo_count];
-        search_mark(search, undo->item);
+        search_toggle_used(search, undo->item);
         restore(search, undo);
         if (!search->items[undo->item].optional) {
             relink_item(search, undo->item);
@@ -185,7 +185,7 @@ static void add_effect(struct stock_state *stock, const struct order_effects *ef
     }
 }
 
-static bool is_on_stock(int verdict)
+static bool is_stock_refusal(int verdict)
 {
     return verdict == HF_INSUFFICIENT_STOCK || verdict == HF_SKU_NOT_FOUND;
 }
@@ -195,7 +195,7 @@ static bool is_on_stock(int verdict)
 static bool agrees_with_refusal(const struct search *search, const struct operation *command,
                                 const struct order_effects *effects)
 {
-    int64_t available = stock_free(&search->stock);
+    int64_t available = stock_unreserved(&search->stock);
     bool enough = search->stock.found;
     int64_t need = 0;
     for (uint32_t i = 0; i < effects->count; i++) {
@@ -230,7 +230,7 @@ static bool run_order_command(struct search *search, uint32_t item)
     if (!order_answer_matches_replayed(&expected, command)) {
         return false;
     }
-    if (is_on_stock(command->verdict)) {
+    if (is_stock_refusal(command->verdict)) {
         return expected.on_stock && agrees_with_refusal(search, command, &effects);
     }
     if (expected.verdict != command->verdict ||
@@ -242,7 +242,7 @@ static bool run_order_command(struct search *search, uint32_t item)
         return true;
     }
     for (uint32_t i = 0; i < effects.count; i++) {
-        if (!search->stock.found || effects.items[i].need > stock_free(&search->stock)) {
+        if (!search->stock.found || effects.items[i].need > stock_unreserved(&search->stock)) {
             return false;
         }
     }
@@ -255,7 +255,7 @@ bool search_run_item(struct search *search, uint32_t at)
 {
     const struct search_item *item = &search->items[at];
     const struct operation *operation = search_operation(search, at);
-    int64_t available = stock_free(&search->stock);
+    int64_t available = stock_unreserved(&search->stock);
     switch (item->kind) {
     case SEARCH_READ_STOCK:
         return stock_matches_response(&search->stock, &search->history->stocks.items[item->number]);
@@ -283,10 +283,10 @@ bool search_run_item(struct search *search, uint32_t at)
 
 bool search_item_fits(struct search *search, uint32_t item)
 {
-    search_push(search, item);
-    bool right = search_run_item(search, item);
+    search_push_undo(search, item);
+    bool ok = search_run_item(search, item);
     restore(search, &search->undos[--search->undo_count]);
-    return right;
+    return ok;
 }
 
 bool search_run_optional(struct search *search, uint32_t at)

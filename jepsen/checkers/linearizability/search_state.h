@@ -7,15 +7,15 @@
 #include "search.h"
 #include "stock_rules.h"
 
-#define CHAIN    12 /* maximum optional items in a chain */
-#define NO_ENTRY UINT32_MAX
+#define CHAIN_MAX 12 /* maximum optional items in a chain */
+#define NO_ENTRY  UINT32_MAX
 
 /* Limits on the search for chains. A chain is a sequence of optional items that is inserted before
  * a required item to explain its response. */
 struct effort {
-    uint32_t chains; /* maximum chains kept for one item */
-    uint32_t work;   /* maximum optional items tried while finding them */
-    uint32_t beyond; /* how much longer than the shortest chain a chain may be */
+    uint32_t chains;           /* maximum chains kept for one item */
+    uint32_t work;             /* maximum optional items tried while finding them */
+    uint32_t max_extra_length; /* how much longer than the shortest chain a chain may be */
 };
 
 /* A call or a return, in the linked list of required items that are not yet linearized. */
@@ -44,7 +44,7 @@ struct undo {
 
 struct chain {
     uint32_t count;
-    uint32_t items[CHAIN];
+    uint32_t items[CHAIN_MAX];
 };
 
 /* One level of the depth-first search: the current choice and the remaining alternatives. */
@@ -64,7 +64,7 @@ struct search {
     struct stock_state stock;
     struct order_state *orders; /* indexed by order number */
     uint32_t *order_of;         /* item -> order number, or NAME_NONE */
-    uint32_t *others;           /* order number -> number of items that concern the order */
+    uint32_t *item_counts;      /* order number -> number of items that concern the order */
     uint32_t order_count;
     struct entry *entries; /* entries[0] is the list head */
     uint32_t *calls;       /* item -> its call entry */
@@ -72,8 +72,8 @@ struct search {
     bool *used;
     uint32_t *optional; /* the optional items, sorted by `begins` */
     uint32_t optional_count;
-    struct hash_pair *marks; /* item -> its random value for Zobrist hashing */
-    struct hash_pair in_order;
+    struct hash_pair *item_hashes; /* item -> its random value for Zobrist hashing */
+    struct hash_pair linearized_hash;
     struct hash_pair orders_hash;
     struct hash_pair *seen;
     uint64_t seen_count;
@@ -84,10 +84,10 @@ struct search {
     struct frame *frames;
     uint32_t depth;
     const struct effort *effort;
-    bool incomplete; /* a limit kept some possibility from being tried */
-    bool hopeless;   /* higher limits would not make the search complete */
-    uint32_t work;   /* optional items tried so far for the current item */
-    struct chain trying;
+    bool incomplete;      /* a limit kept some possibility from being tried */
+    bool retry_is_futile; /* higher limits would not make the search complete */
+    uint32_t work;        /* optional items tried so far for the current item */
+    struct chain current_chain;
     bool on_stock; /* optional items of other orders can also explain the current item */
     struct search_report *report;
 };
@@ -95,14 +95,14 @@ struct search {
 /* ---- search_state.c: applying and undoing items ---- */
 
 const struct operation *search_operation(const struct search *search, uint32_t item);
-void search_toggle(struct hash_pair *hash, struct hash_pair other);
+void search_xor_hash(struct hash_pair *hash, struct hash_pair other);
 struct hash_pair search_hash_of_order(const struct search *search, uint32_t number);
 /* Memoizes the current configuration. Returns true if it was not seen before. */
 bool search_memoize(struct search *search);
 /* Saves the state that the item can change on the undo stack. */
-void search_push(struct search *search, uint32_t item);
+void search_push_undo(struct search *search, uint32_t item);
 /* Toggles whether the item is marked as linearized. */
-void search_mark(struct search *search, uint32_t item);
+void search_toggle_used(struct search *search, uint32_t item);
 /* Removes the item's call and return from the list. */
 void search_unlink(struct search *search, uint32_t item);
 /* Undoes items until the undo stack has `to` entries. */

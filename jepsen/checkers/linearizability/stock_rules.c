@@ -44,7 +44,7 @@ static int adjust(struct stock_state *stock, int64_t change)
     if (change > LIMIT_QUANTITY - stock->on_hand) {
         return HF_OVERFLOW;
     }
-    if (change < -stock_free(stock)) {
+    if (change < -stock_unreserved(stock)) {
         return HF_INSUFFICIENT_STOCK;
     }
     stock->on_hand += change;

@@ -20,14 +20,14 @@ struct stock_state {
 };
 
 /* Returns the units on hand that are not reserved. */
-static inline int64_t stock_free(const struct stock_state *stock)
+static inline int64_t stock_unreserved(const struct stock_state *stock)
 {
     return stock->on_hand - stock->reserved;
 }
 /* Returns the units available for sale: unreserved units minus the safety stock, but at least 0. */
 static inline int64_t stock_available(const struct stock_state *stock)
 {
-    int64_t available = stock_free(stock) - stock->safety_stock;
+    int64_t available = stock_unreserved(stock) - stock->safety_stock;
     return available > 0 ? available : 0;
 }
 /* Returns whether the stock level is for sale, which means that it exists and is not retired. */

@@ -3,7 +3,7 @@
 
 #include "log_order.h"
 
-static void take_reading(struct stock_facts *table, const struct history *history, uint32_t at)
+static void note_history_read(struct stock_facts *table, const struct history *history, uint32_t at)
 {
     const struct operation *read = &history->operations.items[at];
     uint32_t *reading = &table[operation_stock(history, read)].reading;
@@ -22,15 +22,15 @@ struct stock_facts *stock_table(const struct history *history)
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *operation = &history->operations.items[i];
         uint32_t lines = (operation->places + 1u) * operation->asked_count;
-        bool counts = function_is_count((enum event_function)operation->function);
+        bool is_count = function_is_count((enum event_function)operation->function);
         if (operation->function == FUNCTION_READ_HISTORY && operation->verdict == HF_OK &&
             !operation->stale) {
-            take_reading(table, history, i);
+            note_history_read(table, history, i);
         }
-        for (uint32_t k = 0; (operation->allow_backorder || counts) && k < lines; k++) {
+        for (uint32_t k = 0; (operation->allow_backorder || is_count) && k < lines; k++) {
             struct stock_facts *facts = &table[history->lines.items[operation->asked + k].stock];
-            facts->promised |= operation->allow_backorder;
-            facts->counted |= counts;
+            facts->may_be_backordered |= operation->allow_backorder;
+            facts->counted |= is_count;
         }
     }
     return table;

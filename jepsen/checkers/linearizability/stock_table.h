@@ -12,7 +12,7 @@ struct stock_facts {
     uint32_t reading;
     /* An order may backorder this stock level, so the units that one order holds depend on other
      * orders. */
-    bool promised;
+    bool may_be_backordered;
     /* It is part of a stock count, so it may have fewer units on hand than are reserved. */
     bool counted;
 };
@@ -24,7 +24,7 @@ struct stock_facts *stock_table(const struct history *history);
  * they do not, check_record.c covers it by replaying its history rows. */
 static inline bool stock_is_determined_by_commands(const struct stock_facts *facts)
 {
-    return !facts->promised && !facts->counted;
+    return !facts->may_be_backordered && !facts->counted;
 }
 
 #endif

@@ -33,12 +33,12 @@ static bool can_apply(const struct witness_effect *effect, const struct stock_st
 
 void world_add(struct world *world, const struct witness_effect *effect)
 {
-    bool makes = !world->stock.found && can_apply(effect, &world->stock);
-    world->stock.found |= makes;
+    bool creates = !world->stock.found && can_apply(effect, &world->stock);
+    world->stock.found |= creates;
     world->stock.on_hand += effect->on_hand;
     world->stock.reserved += effect->reserved;
     world->stock.incoming += effect->incoming;
-    world->stock.version += effect->on_hand != 0 || makes;
+    world->stock.version += effect->on_hand != 0 || creates;
 }
 
 bool stocks_place(const struct stocks *stocks, struct world *world, uint32_t slot)
@@ -65,7 +65,7 @@ static bool agrees_with_command(const struct stocks *stocks, struct world *world
 {
     const struct operation *command = &stocks->history->operations.items[at];
     if (command->verdict == HF_REQUEST_EXPIRED || command->verdict == HF_BATCH_REFUSED ||
-        stocks->witness->entangled[at] || may_exceed_setting(stocks, command)) {
+        stocks->witness->uncheckable[at] || may_exceed_setting(stocks, command)) {
         return true;
     }
     if (stock_run(&world->stock, stocks->history, command) != command->verdict) {
@@ -90,16 +90,16 @@ static int64_t available_to(const struct stocks *stocks, const struct stock_stat
     enum event_function function = (enum event_function)command->function;
     if (command->other != NAME_NONE || function == FUNCTION_DEDUCT ||
         function == FUNCTION_ADJUST_STOCK) {
-        return stock_free(stock);
+        return stock_unreserved(stock);
     }
     bool closed = stock->retired || (stock->disabled && !function_is_transfer(function));
     return closed ? 0 : stock_available(stock);
 }
 
-bool stocks_agree(const struct stocks *stocks, struct world *world)
+bool stocks_apply_step(const struct stocks *stocks, struct world *world)
 {
     const struct step *step = stocks->step;
-    if (step->kind == STEP_APPLY || step->kind == STEP_GIVE) {
+    if (step->kind == STEP_APPLY || step->kind == STEP_RELEASE) {
         const struct witness_effect *effect = &stocks->effects[step->place];
         if (!can_apply(effect, &world->stock) ||
             (effect->need > 0 &&
@@ -142,39 +142,39 @@ const struct witness_effect *stocks_effect_in(const struct stocks *stocks, uint3
     return &stocks->effects[stocks->open[slot] - 1];
 }
 
-static uint32_t disorder_of(const struct stocks *stocks, const struct world *world)
+static uint32_t count_inversions(const struct stocks *stocks, const struct world *world)
 {
-    uint32_t disorder = 0;
+    uint32_t inversions = 0;
     for (uint32_t slot = 0; slot < STOCK_OPEN && stocks->open_count > 0; slot++) {
         if (stocks->open[slot] == 0 || !stocks_effect_in(stocks, slot)->expiry ||
             !world_is_placed(world, slot)) {
             continue;
         }
         for (uint32_t other = 0; other < STOCK_OPEN; other++) {
-            disorder +=
+            inversions +=
                 stocks->open[other] != 0 && stocks_effect_in(stocks, other)->expiry &&
                 !world_is_placed(world, other) &&
                 stocks_effect_in(stocks, other)->due_ns < stocks_effect_in(stocks, slot)->due_ns;
         }
     }
-    return disorder;
+    return inversions;
 }
 
 /* Makes space in a full set of worlds by dropping the least likely one, which has the most expiries
  * out of order. That may be the new world itself. */
-static void keep_likely(struct stocks *stocks, const struct world *world)
+static void drop_least_likely(struct stocks *stocks, const struct world *world)
 {
     uint32_t worst = 0;
     stocks->dropped = true;
     for (uint32_t i = 1; i < STOCK_WORLDS; i++) {
-        worst = stocks->next[i].disorder > stocks->next[worst].disorder ? i : worst;
+        worst = stocks->next[i].inversions > stocks->next[worst].inversions ? i : worst;
     }
-    if (world->disorder < stocks->next[worst].disorder) {
+    if (world->inversions < stocks->next[worst].inversions) {
         stocks->next[worst] = *world;
     }
 }
 
-void stocks_keep(struct stocks *stocks, const struct world *world)
+void stocks_keep_world(struct stocks *stocks, const struct world *world)
 {
     for (uint32_t i = 0; i < stocks->next_count; i++) {
         const struct world *other = &stocks->next[i];
@@ -184,9 +184,9 @@ void stocks_keep(struct stocks *stocks, const struct world *world)
         }
     }
     struct world kept = *world;
-    kept.disorder = disorder_of(stocks, world);
+    kept.inversions = count_inversions(stocks, world);
     if (stocks->next_count == STOCK_WORLDS) {
-        keep_likely(stocks, &kept);
+        drop_least_likely(stocks, &kept);
         return;
     }
     stocks->next[stocks->next_count++] = kept;
@@ -194,18 +194,18 @@ void stocks_keep(struct stocks *stocks, const struct world *world)
 
 /* ---- explaining a response with open effects ---- */
 
-static bool comes_in_order(const struct stocks *stocks, const struct witness_effect *effect)
+static bool is_ordered_expiry(const struct stocks *stocks, const struct witness_effect *effect)
 {
     enum in_order expiries = stocks->effort->expiries;
     return effect->expiry &&
            (expiries == IN_ORDER_ALL || (expiries == IN_ORDER_SURE && effect->sure));
 }
 
-static bool act_alike(const struct stocks *stocks, const struct witness_effect *a,
-                      const struct witness_effect *b)
+static bool are_interchangeable(const struct stocks *stocks, const struct witness_effect *a,
+                                const struct witness_effect *b)
 {
-    if (comes_in_order(stocks, a) || comes_in_order(stocks, b)) {
-        return comes_in_order(stocks, a) && comes_in_order(stocks, b);
+    if (is_ordered_expiry(stocks, a) || is_ordered_expiry(stocks, b)) {
+        return is_ordered_expiry(stocks, a) && is_ordered_expiry(stocks, b);
     }
     return a->kind == EFFECT_ADD && b->kind == EFFECT_ADD && a->on_hand == b->on_hand &&
            a->reserved == b->reserved && a->incoming == b->incoming && a->sure == b->sure;
@@ -215,41 +215,43 @@ static bool act_alike(const struct stocks *stocks, const struct witness_effect *
 static bool comes_later(const struct stocks *stocks, const struct witness_effect *a,
                         const struct witness_effect *b)
 {
-    return comes_in_order(stocks, a) ? a->due_ns > b->due_ns : a->until > b->until;
+    return is_ordered_expiry(stocks, a) ? a->due_ns > b->due_ns : a->until > b->until;
 }
 
-static void add_alike(struct stocks *stocks, uint32_t slot)
+static void add_to_group(struct stocks *stocks, uint32_t slot)
 {
     const struct witness_effect *effect = stocks_effect_in(stocks, slot);
     uint32_t kind = 0;
-    while (kind < stocks->alike_count &&
-           !act_alike(stocks, stocks_effect_in(stocks, stocks->alike[kind].slots[0]), effect)) {
+    while (kind < stocks->group_count &&
+           !are_interchangeable(
+               stocks, stocks_effect_in(stocks, stocks->effect_group[kind].slots[0]), effect)) {
         kind++;
     }
-    if (kind == STOCK_KINDS) {
+    if (kind == STOCK_GROUPS) {
         stocks->dropped = true;
         return;
     }
-    if (kind == stocks->alike_count) {
-        stocks->alike[kind].count = 0;
-        stocks->alike_count++;
+    if (kind == stocks->group_count) {
+        stocks->effect_group[kind].count = 0;
+        stocks->group_count++;
     }
-    stocks->dropped |= comes_in_order(stocks, effect); /* other sequences are not tried */
-    struct alike *alike = &stocks->alike[kind];
-    uint32_t at = alike->count++;
-    for (; at > 0 && comes_later(stocks, stocks_effect_in(stocks, alike->slots[at - 1]), effect);
+    stocks->dropped |= is_ordered_expiry(stocks, effect); /* other sequences are not tried */
+    struct effect_group *effect_group = &stocks->effect_group[kind];
+    uint32_t at = effect_group->count++;
+    for (; at > 0 &&
+           comes_later(stocks, stocks_effect_in(stocks, effect_group->slots[at - 1]), effect);
          at--) {
-        alike->slots[at] = alike->slots[at - 1];
+        effect_group->slots[at] = effect_group->slots[at - 1];
     }
-    alike->slots[at] = slot;
+    effect_group->slots[at] = slot;
 }
 
-static void sort_open(struct stocks *stocks, const struct world *world)
+static void group_open_effects(struct stocks *stocks, const struct world *world)
 {
-    stocks->alike_count = 0;
+    stocks->group_count = 0;
     for (uint32_t slot = 0; slot < STOCK_OPEN; slot++) {
         if (stocks->open[slot] != 0 && !world_is_placed(world, slot)) {
-            add_alike(stocks, slot);
+            add_to_group(stocks, slot);
         }
     }
 }
@@ -258,11 +260,11 @@ static void sort_open(struct stocks *stocks, const struct world *world)
 static bool includes_known_explanation(const struct stocks *stocks)
 {
     for (uint32_t i = 0; i < stocks->found_count; i++) {
-        bool more = true;
-        for (uint32_t kind = 0; kind < stocks->alike_count; kind++) {
-            more &= stocks->chosen[kind] >= stocks->found[i][kind];
+        bool includes = true;
+        for (uint32_t kind = 0; kind < stocks->group_count; kind++) {
+            includes &= stocks->chosen[kind] >= stocks->found[i][kind];
         }
-        if (more) {
+        if (includes) {
             return true;
         }
     }
@@ -272,13 +274,13 @@ static bool includes_known_explanation(const struct stocks *stocks)
 /* Places the chosen effects of kind `wanted`. Returns false if one of them cannot take place. */
 static bool place_chosen(const struct stocks *stocks, struct world *world, enum effect_kind wanted)
 {
-    for (uint32_t kind = 0; kind < stocks->alike_count; kind++) {
-        const struct alike *alike = &stocks->alike[kind];
-        if (stocks_effect_in(stocks, alike->slots[0])->kind != wanted) {
+    for (uint32_t kind = 0; kind < stocks->group_count; kind++) {
+        const struct effect_group *effect_group = &stocks->effect_group[kind];
+        if (stocks_effect_in(stocks, effect_group->slots[0])->kind != wanted) {
             continue;
         }
         for (uint32_t i = 0; i < stocks->chosen[kind]; i++) {
-            if (!stocks_place(stocks, world, alike->slots[i])) {
+            if (!stocks_place(stocks, world, effect_group->slots[i])) {
                 return false;
             }
         }
@@ -293,15 +295,15 @@ static void try_chosen(struct stocks *stocks, const struct world *from)
     static const enum effect_kind kinds[] = {EFFECT_COMMAND, EFFECT_ADD};
     bool found = false;
     stocks->tries++;
-    stocks->altogether++;
+    stocks->total_tries++;
     if (includes_known_explanation(stocks)) {
         return;
     }
     for (int first = 0; first <= (stocks->open_commands > 0); first++) {
         struct world world = *from;
         if (place_chosen(stocks, &world, kinds[first]) &&
-            place_chosen(stocks, &world, kinds[1 - first]) && stocks_agree(stocks, &world)) {
-            stocks_keep(stocks, &world);
+            place_chosen(stocks, &world, kinds[1 - first]) && stocks_apply_step(stocks, &world)) {
+            stocks_keep_world(stocks, &world);
             found = true;
         }
     }
@@ -314,19 +316,19 @@ static void try_chosen(struct stocks *stocks, const struct world *from)
 static void choose(struct stocks *stocks, const struct world *from, uint32_t kind, uint32_t left)
 {
     if (stocks->tries >= stocks->effort->tries ||
-        stocks->altogether >= stocks->effort->altogether) {
+        stocks->total_tries >= stocks->effort->total_tries) {
         stocks->dropped = true;
         return;
     }
-    if (kind + 1 == stocks->alike_count) {
-        if (left <= stocks->alike[kind].count) {
+    if (kind + 1 == stocks->group_count) {
+        if (left <= stocks->effect_group[kind].count) {
             stocks->chosen[kind] = left;
             try_chosen(stocks, from);
             stocks->chosen[kind] = 0;
         }
         return;
     }
-    for (uint32_t count = 0; count <= left && count <= stocks->alike[kind].count; count++) {
+    for (uint32_t count = 0; count <= left && count <= stocks->effect_group[kind].count; count++) {
         stocks->chosen[kind] = count;
         choose(stocks, from, kind + 1, left - count);
     }
@@ -336,12 +338,12 @@ static void choose(struct stocks *stocks, const struct world *from, uint32_t kin
 void stocks_explain(struct stocks *stocks, const struct world *from)
 {
     uint32_t open_total = 0;
-    sort_open(stocks, from);
-    if (stocks->alike_count == 0) {
+    group_open_effects(stocks, from);
+    if (stocks->group_count == 0) {
         return;
     }
-    for (uint32_t kind = 0; kind < stocks->alike_count; kind++) {
-        open_total += stocks->alike[kind].count;
+    for (uint32_t kind = 0; kind < stocks->group_count; kind++) {
+        open_total += stocks->effect_group[kind].count;
     }
     memset(stocks->chosen, 0, sizeof stocks->chosen);
     stocks->found_count = 0;
@@ -350,8 +352,8 @@ void stocks_explain(struct stocks *stocks, const struct world *from)
     for (uint32_t total = 1; total <= last && stocks->tries < stocks->effort->tries; total++) {
         choose(stocks, from, 0, total);
         if (stocks->found_count > 0 && last == open_total &&
-            open_total - total > stocks->effort->beyond) {
-            last = total + stocks->effort->beyond;
+            open_total - total > stocks->effort->max_extra_effects) {
+            last = total + stocks->effort->max_extra_effects;
             stocks->dropped = true;
         }
     }

@@ -17,31 +17,31 @@
 
 #define STOCK_WORLDS 256 /* maximum worlds per stock level */
 #define STOCK_OPEN   256 /* maximum effects that are open at the same time */
-#define STOCK_KINDS  24  /* maximum groups of interchangeable open effects */
+#define STOCK_GROUPS 24  /* maximum groups of interchangeable open effects */
 
 /* Which expiries are assumed to occur in the order of their due times, regardless of their
  * quantities: all of them, only those that are `sure`, or none. */
 enum in_order { IN_ORDER_ALL, IN_ORDER_SURE, IN_ORDER_NONE };
 
 /* Limits on one replay of a stock level. `tries` limits the combinations of open effects that are
- * tried for one response, and `altogether` those for the whole replay. `beyond` is how many more
- * effects than the smallest explanation a combination may have. */
+ * tried for one response, and `total_tries` those for the whole replay. `max_extra_effects` is how
+ * many more effects than the smallest explanation a combination may have. */
 struct effort {
     enum in_order expiries;
     uint32_t tries;
-    uint32_t beyond;
-    uint64_t altogether;
+    uint32_t max_extra_effects;
+    uint64_t total_tries;
 };
 
 struct world {
     struct stock_state stock;
     uint64_t placed[STOCK_OPEN / 64]; /* bit set of the open effects applied, by slot */
-    uint32_t disorder; /* number of pairs of expiries that are placed out of due order */
+    uint32_t inversions; /* number of pairs of expiries that are placed out of due order */
 };
 
-/* Steps with the same key run in this order. STEP_GIVE precedes STEP_APPLY so that a command can
+/* Steps with the same key run in this order. STEP_RELEASE precedes STEP_APPLY so that a command can
  * take the units that it releases, as when one order replaces another. */
-enum step_kind { STEP_CLOSE, STEP_FACT, STEP_GIVE, STEP_APPLY, STEP_MAYBE, STEP_OPEN };
+enum step_kind { STEP_CLOSE, STEP_FACT, STEP_RELEASE, STEP_APPLY, STEP_MAYBE, STEP_OPEN };
 
 struct step {
     uint64_t key;
@@ -50,7 +50,7 @@ struct step {
     enum step_kind kind;
 };
 
-struct alike {
+struct effect_group {
     uint32_t count;
     uint32_t slots[STOCK_OPEN]; /* a group of interchangeable open effects, most urgent first */
 };
@@ -69,13 +69,13 @@ struct stocks {
     uint32_t open_commands;
     const struct step *step;
     /* Scratch space of stocks_explain. */
-    struct alike alike[STOCK_KINDS];
-    uint32_t alike_count;
-    uint32_t chosen[STOCK_KINDS];
-    uint32_t found[STOCK_WORLDS][STOCK_KINDS];
+    struct effect_group effect_group[STOCK_GROUPS];
+    uint32_t group_count;
+    uint32_t chosen[STOCK_GROUPS];
+    uint32_t found[STOCK_WORLDS][STOCK_GROUPS];
     uint32_t found_count;
     uint32_t tries;
-    uint64_t altogether;
+    uint64_t total_tries;
     const struct effort *effort;
 };
 
@@ -88,9 +88,9 @@ const struct witness_effect *stocks_effect_in(const struct stocks *stocks, uint3
 /* Applies the open effect in `slot` to the world. Returns false if it cannot take place there. */
 bool stocks_place(const struct stocks *stocks, struct world *world, uint32_t slot);
 /* Applies the current step to the world. Returns whether the world is consistent with the step. */
-bool stocks_agree(const struct stocks *stocks, struct world *world);
+bool stocks_apply_step(const struct stocks *stocks, struct world *world);
 /* Adds the world to those that remain after the current step, unless an equal one is there. */
-void stocks_keep(struct stocks *stocks, const struct world *world);
+void stocks_keep_world(struct stocks *stocks, const struct world *world);
 /* Finds the minimal sets of open effects that make `from` consistent with the current step, and
  * keeps the resulting worlds. */
 void stocks_explain(struct stocks *stocks, const struct world *from);

@@ -13,21 +13,21 @@ static void clear_transfer(struct order_state *transfer)
 }
 
 /* Adds the effect that removes the units from the source `from`, unless they come from outside. */
-static void leave(struct order_effects *effects, const struct operation *command, uint32_t from,
-                  int64_t quantity)
+static void remove_from_source(struct order_effects *effects, const struct operation *command,
+                               uint32_t from, int64_t quantity)
 {
     if (!command->from_outside) {
         order_add_effect(effects, (struct order_effect){from, -quantity, 0, quantity, 0});
     }
 }
 
-static void move(const struct history *history, const struct operation *command,
-                 struct order_answer *answer, struct order_effects *effects)
+static void transfer_immediately(const struct history *history, const struct operation *command,
+                                 struct order_answer *answer, struct order_effects *effects)
 {
     for (uint32_t i = 0; i < command->asked_count; i++) {
         const struct history_line *line = &history->lines.items[command->asked + i];
         uint32_t to = operation_stock_at(history, command, 0, i);
-        leave(effects, command, line->stock, line->quantity);
+        remove_from_source(effects, command, line->stock, line->quantity);
         order_add_effect(effects, (struct order_effect){to, line->quantity, 0, 0, 0});
     }
     answer->verdict = HF_OK;
@@ -49,7 +49,7 @@ static void ship(struct order_state *transfer, const struct history *history,
         uint32_t to = operation_stock_at(history, command, 0, i);
         transfer->lines[transfer->line_count++] =
             (struct order_line_state){.stock = line->stock, .to = to, .reserved = line->quantity};
-        leave(effects, command, line->stock, line->quantity);
+        remove_from_source(effects, command, line->stock, line->quantity);
         order_add_effect(effects, (struct order_effect){to, 0, 0, 0, line->quantity});
     }
     answer->verdict = HF_OK;
@@ -69,14 +69,14 @@ static void receive(struct order_state *transfer, const struct order_request_lin
     }
     for (uint32_t i = 0; i < transfer->line_count; i++) {
         struct order_line_state *line = &transfer->lines[i];
-        int64_t comes = requested->count == 0 ? line->reserved : 0;
+        int64_t received = requested->count == 0 ? line->reserved : 0;
         for (uint32_t k = 0; k < requested->count; k++) {
-            comes += requested->items[k].stock == line->stock ? requested->items[k].quantity : 0;
+            received += requested->items[k].stock == line->stock ? requested->items[k].quantity : 0;
         }
-        if (comes > 0) {
-            order_add_effect(effects, (struct order_effect){line->to, comes, 0, 0, -comes});
+        if (received > 0) {
+            order_add_effect(effects, (struct order_effect){line->to, received, 0, 0, -received});
         }
-        line->reserved -= comes;
+        line->reserved -= received;
         left += line->reserved;
     }
     answer->verdict = HF_OK;
@@ -109,11 +109,11 @@ bool transfer_apply(struct order_state *transfer, const struct history *history,
     struct order_request_lines requested;
     *answer = (struct order_answer){.verdict = 0};
     effects->count = 0;
-    if (!order_take_lines(&requested, history, command, 0)) {
+    if (!order_merge_request_lines(&requested, history, command, 0)) {
         return false;
     }
     if (command->function == FUNCTION_TRANSFER) {
-        move(history, command, answer, effects);
+        transfer_immediately(history, command, answer, effects);
     } else if (command->function == FUNCTION_SHIP_TRANSFER) {
         ship(transfer, history, command, answer, effects);
     } else if (!transfer->shipped) {

@@ -98,7 +98,7 @@ static uint32_t operation_with_key(const struct witness *witness, uint32_t event
     return NAME_NONE;
 }
 
-static void begin_operation(struct witness *witness, uint32_t at)
+static void check_invocation(struct witness *witness, uint32_t at)
 {
     const struct operation *operation = &witness->history->operations.items[at];
     uint64_t reached = witness->floors[at];
@@ -128,7 +128,7 @@ static void walk_real_time(struct witness *witness)
         }
         const struct operation *operation = &history->operations.items[at];
         if (operation->invoked == event) {
-            begin_operation(witness, at);
+            check_invocation(witness, at);
             continue;
         }
         if (has_key(operation) && key_of(operation) > reached) {
@@ -139,7 +139,7 @@ static void walk_real_time(struct witness *witness)
     }
 }
 
-uint64_t witness_reached(const struct witness *witness, int64_t time_ns)
+uint64_t witness_key_at_time(const struct witness *witness, int64_t time_ns)
 {
     uint32_t low = 0;
     uint32_t high = witness->reached_count;
@@ -159,7 +159,7 @@ uint64_t witness_reached(const struct witness *witness, int64_t time_ns)
 
 /* Computes a lower bound on the log timestamp of each command. Timestamps never decrease along the
  * log, and no command enters the log before it is invoked. */
-static void guess_stamps(struct witness *witness, const uint32_t *sorted, uint32_t count)
+static void bound_timestamps(struct witness *witness, const uint32_t *sorted, uint32_t count)
 {
     const struct history *history = witness->history;
     int64_t latest_ns = 0;
@@ -176,7 +176,7 @@ static void guess_stamps(struct witness *witness, const uint32_t *sorted, uint32
 }
 
 /* Checks that no two commands have the same log position. */
-static void check_places(struct witness *witness, const uint32_t *sorted, uint32_t count)
+static void check_unique_positions(struct witness *witness, const uint32_t *sorted, uint32_t count)
 {
     const struct operation *operations = witness->history->operations.items;
     for (uint32_t i = 1; i < count; i++) {
@@ -269,10 +269,10 @@ void check_witness(struct check *check, const struct history *history,
     witness.reached = memory_alloc(operations * sizeof *witness.reached);
     walk_real_time(&witness);
     uint32_t *sorted = log_order(history, &count);
-    check_places(&witness, sorted, count);
+    check_unique_positions(&witness, sorted, count);
     witness.stamps_ns = memory_alloc(operations * sizeof *witness.stamps_ns);
-    guess_stamps(&witness, sorted, count);
-    witness.entangled = memory_zalloc(operations * sizeof *witness.entangled);
+    bound_timestamps(&witness, sorted, count);
+    witness.uncheckable = memory_zalloc(operations * sizeof *witness.uncheckable);
     witness_batches(&witness, sorted, count);
     witness_groups(&witness, sorted, count);
     witness_requests(&witness, sorted, count);
@@ -282,7 +282,7 @@ void check_witness(struct check *check, const struct history *history,
     check_add_fact(check, "effects", witness.effects.count);
     check_add_fact(check, "undecided", (int64_t)witness.undecided);
     free(sorted);
-    free(witness.entangled);
+    free(witness.uncheckable);
     free(witness.stocks);
     free(witness.floors);
     free(witness.stamps_ns);

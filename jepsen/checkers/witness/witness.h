@@ -68,7 +68,7 @@ struct witness {
     /* For each operation: whether it was refused within a batch, in a state that earlier commands
      * of the batch may have changed. That state was rolled back, so the refusal cannot be checked
      * (see witness_batches.c). */
-    bool *entangled;
+    bool *uncheckable;
     uint64_t undecided; /* number of effects without an exact log position */
     /* Set once an order or request has failed its check. Mismatches in stock levels may then be
      * follow-on errors, and are not reported. */
@@ -79,7 +79,7 @@ void witness_add_effect(struct witness *witness, struct witness_effect effect);
 void witness_add_fact(struct witness *witness, struct witness_fact fact);
 /* Returns the largest key that had completed before `time_ns`, or KEY_NEVER if that time is after
  * the end of the history. */
-uint64_t witness_reached(const struct witness *witness, int64_t time_ns);
+uint64_t witness_key_at_time(const struct witness *witness, int64_t time_ns);
 /* Records the fact that a failed line shows about its stock level. `held` is the number of units
  * that the order already held, which the response counts as available. */
 void witness_add_failed_line(struct witness *witness, uint32_t operation,

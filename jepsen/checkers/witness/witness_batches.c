@@ -65,7 +65,7 @@ void witness_batches(struct witness *witness, const uint32_t *sorted, uint32_t c
             if (before->batch != command->batch || before->log_index != command->log_index) {
                 break;
             }
-            witness->entangled[sorted[i]] |= may_matter(history, before, command);
+            witness->uncheckable[sorted[i]] |= may_matter(history, before, command);
         }
     }
 }

@@ -16,9 +16,9 @@ bool orders_is_stock_refusal(int verdict)
  * disagree on that number. */
 static bool held_units(const struct orders *orders, uint32_t stock, int64_t *held)
 {
-    *held = order_holds(&orders->worlds[0].order, stock);
+    *held = order_held_units(&orders->worlds[0].order, stock);
     for (uint32_t i = 1; i < orders->count; i++) {
-        if (order_holds(&orders->worlds[i].order, stock) != *held) {
+        if (order_held_units(&orders->worlds[i].order, stock) != *held) {
             return false;
         }
     }
@@ -27,7 +27,7 @@ static bool held_units(const struct orders *orders, uint32_t stock, int64_t *hel
 
 /* Returns whether the command can reuse the units that the current order holds. This is true if it
  * edits the order or replaces it. */
-static bool counts_held(const struct orders *orders, const struct operation *command)
+static bool reuses_held_units(const struct orders *orders, const struct operation *command)
 {
     return command->set_lines || orders_is_second_order(orders, command);
 }
@@ -36,7 +36,7 @@ static void add_need(struct orders *orders, uint32_t at, const struct history_li
 {
     const struct operation *command = &orders->history->operations.items[at];
     int64_t held = 0;
-    if ((!counts_held(orders, command) || held_units(orders, line->stock, &held)) &&
+    if ((!reuses_held_units(orders, command) || held_units(orders, line->stock, &held)) &&
         line->quantity > held) {
         witness_add_fact(orders->witness,
                          (struct witness_fact){key_of(command), line->quantity - held, line->stock,
@@ -52,14 +52,14 @@ static void add_refusal(struct orders *orders, uint32_t at)
     int64_t held = 0;
     for (uint32_t i = 0; i < command->answered_count; i++) {
         const struct history_failed_line *line = &history->failed.items[command->answered + i];
-        if (!counts_held(orders, command) || held_units(orders, line->stock, &held)) {
+        if (!reuses_held_units(orders, command) || held_units(orders, line->stock, &held)) {
             witness_add_failed_line(orders->witness, at, line, held);
         }
     }
-    bool asks = function_makes_order(function) || function == FUNCTION_TRANSFER ||
-                function == FUNCTION_SHIP_TRANSFER;
+    bool needs_stock = function_makes_order(function) || function == FUNCTION_TRANSFER ||
+                       function == FUNCTION_SHIP_TRANSFER;
     bool reports_all =
-        asks && !command->add_lines && !command->split && command->answered_count > 0;
+        needs_stock && !command->add_lines && !command->split && command->answered_count > 0;
     for (uint32_t i = 0; reports_all && i < command->asked_count; i++) {
         const struct history_line *line = &history->lines.items[command->asked + i];
         if (!operation_failed_on(history, command, line->stock)) {
@@ -99,11 +99,11 @@ static void add_choice(struct orders *orders, uint32_t at)
 {
     const struct history *history = orders->history;
     const struct operation *command = &history->operations.items[at];
-    bool one_by_one = command->asked_count == 1;
+    bool chosen_per_line = command->asked_count == 1;
     for (uint32_t i = 1; i < command->asked_count; i++) {
-        one_by_one |= source_of(history, command, i) != source_of(history, command, 0);
+        chosen_per_line |= source_of(history, command, i) != source_of(history, command, 0);
     }
-    for (uint32_t i = 0; one_by_one && i < command->asked_count; i++) {
+    for (uint32_t i = 0; chosen_per_line && i < command->asked_count; i++) {
         const struct history_line *line = &history->lines.items[command->asked + i];
         for (uint32_t source = 0; source < source_of(history, command, i); source++) {
             uint32_t stock = operation_stock_at(history, command, source, i);
@@ -117,7 +117,7 @@ void orders_add_facts(struct orders *orders, uint32_t at)
 {
     const struct operation *command = &orders->history->operations.items[at];
     if (command->replayed || depends_on_other_order(orders, command) ||
-        orders->witness->entangled[at]) {
+        orders->witness->uncheckable[at]) {
         return;
     }
     if (orders_is_stock_refusal(command->verdict)) {

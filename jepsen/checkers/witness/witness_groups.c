@@ -32,8 +32,8 @@ static uint32_t group_of(const struct history *history, const struct operation *
                                          : names + operation->order;
 }
 
-static void count_in(struct groups *groups, const struct history *history, uint32_t at,
-                     uint32_t *next, bool place)
+static void add_to_groups(struct groups *groups, const struct history *history, uint32_t at,
+                          uint32_t *next, bool store)
 {
     const struct operation *operation = &history->operations.items[at];
     uint32_t own = group_of(history, operation);
@@ -42,7 +42,7 @@ static void count_in(struct groups *groups, const struct history *history, uint3
         if (both[i] == NAME_NONE) {
             continue;
         }
-        if (place) {
+        if (store) {
             groups->items[next[both[i]]] = at;
         }
         next[both[i]]++;
@@ -59,16 +59,16 @@ static struct groups group(const struct history *history, const uint32_t *operat
     uint32_t *next = memory_zalloc((group_count + 1) * sizeof *next);
     uint32_t at = 0;
     for (uint32_t i = 0; i < count; i++) {
-        count_in(&groups, history, operations[i], next, false);
+        add_to_groups(&groups, history, operations[i], next, false);
     }
     for (size_t i = 0; i < group_count; i++) {
-        uint32_t here = next[i];
+        uint32_t size = next[i];
         groups.firsts[i] = next[i] = at;
-        at += here;
+        at += size;
     }
     groups.firsts[group_count] = at;
     for (uint32_t i = 0; i < count; i++) {
-        count_in(&groups, history, operations[i], next, true);
+        add_to_groups(&groups, history, operations[i], next, true);
     }
     free(next);
     return groups;
@@ -80,17 +80,18 @@ static void free_groups(struct groups *groups)
     free(groups->items);
 }
 
-static struct groups group_hidden(const struct history *history)
+static struct groups group_indeterminate(const struct history *history)
 {
-    uint32_t *hidden = memory_alloc((history->operations.count + 1u) * sizeof *hidden);
+    uint32_t *indeterminate =
+        memory_alloc((history->operations.count + 1u) * sizeof *indeterminate);
     uint32_t count = 0;
     for (uint32_t i = 0; i < history->operations.count; i++) {
-        if (operation_is_hidden(&history->operations.items[i])) {
-            hidden[count++] = i;
+        if (operation_is_indeterminate(&history->operations.items[i])) {
+            indeterminate[count++] = i;
         }
     }
-    struct groups groups = group(history, hidden, count);
-    free(hidden);
+    struct groups groups = group(history, indeterminate, count);
+    free(indeterminate);
     return groups;
 }
 
@@ -100,8 +101,8 @@ void witness_groups(struct witness *witness, const uint32_t *sorted, uint32_t co
     uint32_t names = history->texts.count;
     struct orders *orders = memory_zalloc(sizeof *orders);
     struct groups answers = group(history, sorted, count);
-    struct groups hidden = group_hidden(history);
-    int64_t seen[2] = {0, 0};
+    struct groups indeterminate = group_indeterminate(history);
+    int64_t replayed_groups[2] = {0, 0};
     orders->witness = witness;
     orders->history = history;
     for (uint32_t kind = 0; kind < GROUP_KINDS; kind++) {
@@ -110,18 +111,19 @@ void witness_groups(struct witness *witness, const uint32_t *sorted, uint32_t co
             orders->name = kind < GROUP_KINDS - 1 ? name : NAME_NONE;
             orders->answers = answers.items + answers.firsts[group_index];
             orders->answer_count = answers.firsts[group_index + 1] - answers.firsts[group_index];
-            orders->hidden = hidden.items + hidden.firsts[group_index];
-            orders->hidden_count = hidden.firsts[group_index + 1] - hidden.firsts[group_index];
-            if (orders->answer_count + orders->hidden_count > 0) {
-                seen[kind > 0]++;
+            orders->indeterminate = indeterminate.items + indeterminate.firsts[group_index];
+            orders->indeterminate_count =
+                indeterminate.firsts[group_index + 1] - indeterminate.firsts[group_index];
+            if (orders->answer_count + orders->indeterminate_count > 0) {
+                replayed_groups[kind > 0]++;
                 orders_replay(orders);
             }
         }
     }
-    check_add_fact(witness->check, "orders", seen[0]);
-    check_add_fact(witness->check, "transfers", seen[1]);
+    check_add_fact(witness->check, "orders", replayed_groups[0]);
+    check_add_fact(witness->check, "transfers", replayed_groups[1]);
     free_groups(&answers);
-    free_groups(&hidden);
+    free_groups(&indeterminate);
     free(orders->nodes.items);
     free(orders);
 }

@@ -24,7 +24,7 @@ static const struct operation *operation_at(const struct orders *orders, uint32_
 /* Returns an arbitrary operation of the order, for use in a report. */
 static uint32_t any_operation(const struct orders *orders)
 {
-    return orders->hidden_count > 0 ? orders->hidden[0] : orders->answers[0];
+    return orders->indeterminate_count > 0 ? orders->indeterminate[0] : orders->answers[0];
 }
 
 /* Returns the bit that stands for the command's request id in world.done and world.refused. Returns
@@ -39,7 +39,7 @@ static uint64_t request_bit(struct orders *orders, const struct operation *comma
             return UINT64_C(1) << i;
         }
     }
-    if (orders->request_count == ORDER_HIDDEN) {
+    if (orders->request_count == ORDER_INDETERMINATE) {
         orders->dropped = true;
         return 0;
     }
@@ -70,7 +70,7 @@ static void set_expiry(const struct orders *orders, struct world *world,
 /* ---- applying a command to the current order ---- */
 
 /* Returns whether units of the order may be missing from stock because of backorders or counts. */
-static bool may_lack(const struct orders *orders, const struct order_state *order)
+static bool may_lack_stock(const struct orders *orders, const struct order_state *order)
 {
     for (uint32_t i = 0; i < order->line_count; i++) {
         if (!stock_is_determined_by_commands(&orders->witness->stocks[order->lines[i].stock])) {
@@ -81,7 +81,7 @@ static bool may_lack(const struct orders *orders, const struct order_state *orde
 }
 
 static bool apply(const struct orders *orders, struct order_state *order,
-                  const struct operation *command, uint32_t way, struct order_answer *answer,
+                  const struct operation *command, uint32_t choice, struct order_answer *answer,
                   struct order_effects *effects)
 {
     if (orders_is_second_order(orders, command)) {
@@ -90,8 +90,8 @@ static bool apply(const struct orders *orders, struct order_state *order,
     if (function_is_transfer((enum event_function)command->function)) {
         return transfer_apply(order, orders->history, command, answer, effects);
     }
-    bool fits = order_apply_choice(order, orders->history, command, way, answer, effects);
-    answer->on_stock |= command->function == FUNCTION_DEDUCT && may_lack(orders, order);
+    bool fits = order_apply_choice(order, orders->history, command, choice, answer, effects);
+    answer->on_stock |= command->function == FUNCTION_DEDUCT && may_lack_stock(orders, order);
     return fits;
 }
 
@@ -132,21 +132,21 @@ static bool refusal_matches(const struct operation *command, const struct order_
 
 /* ---- indeterminate operations and expiries ---- */
 
-/* Adds the worlds in which the indeterminate operation `which` was executed between the keys
- * `before` and `key`. `way` selects its source warehouses. */
-static void try_way(struct orders *orders, const struct world *world, uint32_t which, uint32_t way,
-                    uint64_t before, uint64_t key)
+/* Adds the worlds in which the indeterminate operation `candidate` was executed between the keys
+ * `before` and `key`. `choice` selects its source warehouses. */
+static void try_choice(struct orders *orders, const struct world *world, uint32_t candidate,
+                       uint32_t choice, uint64_t before, uint64_t key)
 {
     struct world tried;
     struct order_answer answer;
     struct order_effects effects;
-    uint32_t at = orders->hidden[which];
+    uint32_t at = orders->indeterminate[candidate];
     const struct operation *command = operation_at(orders, at);
     uint64_t floor = orders->witness->floors[at];
     uint64_t request = request_bit(orders, command);
     order_world_copy(&tried, world);
-    tried.used |= UINT64_C(1) << which;
-    if (!apply(orders, &tried.order, command, way, &answer, &effects)) {
+    tried.used |= UINT64_C(1) << candidate;
+    if (!apply(orders, &tried.order, command, choice, &answer, &effects)) {
         orders->dropped = true;
         return;
     }
@@ -162,18 +162,18 @@ static void try_way(struct orders *orders, const struct world *world, uint32_t w
     if (request != 0 && (answer.verdict != HF_OK || answer.on_stock ||
                          command->batch != NAME_NONE || command->other != NAME_NONE)) {
         order_world_copy(&tried, world);
-        tried.used |= UINT64_C(1) << which;
+        tried.used |= UINT64_C(1) << candidate;
         tried.refused |= request;
         orders_add_world(orders, &tried);
     }
 }
 
-static void try_hidden(struct orders *orders, const struct world *world, uint32_t which,
-                       uint64_t before, uint64_t key)
+static void try_indeterminate(struct orders *orders, const struct world *world, uint32_t candidate,
+                              uint64_t before, uint64_t key)
 {
-    uint32_t at = orders->hidden[which];
+    uint32_t at = orders->indeterminate[candidate];
     const struct operation *command = operation_at(orders, at);
-    if (((world->used | world->kept) >> which & 1) != 0 ||
+    if (((world->used | world->kept) >> candidate & 1) != 0 ||
         (key != KEY_NEVER && orders->witness->floors[at] >= key) ||
         ((world->done | world->refused) & request_bit(orders, command)) != 0 ||
         (operation_answered(command) &&
@@ -181,25 +181,25 @@ static void try_hidden(struct orders *orders, const struct world *world, uint32_
           (command->verdict != HF_OK && orders_is_second_order(orders, command))))) {
         return;
     }
-    uint32_t ways = order_source_choices(command);
-    orders->dropped |= ways == 0;
-    for (uint32_t way = 0; way < ways; way++) {
-        try_way(orders, world, which, way, before, key);
+    uint32_t choices = order_source_choices(command);
+    orders->dropped |= choices == 0;
+    for (uint32_t choice = 0; choice < choices; choice++) {
+        try_choice(orders, world, candidate, choice, before, key);
     }
 }
 
 /* Adds a world in which an earlier attempt of the call was refused and its response was lost. The
  * final attempt replays that refusal, so no attempt in between can be granted. */
-static void try_refusal(struct orders *orders, const struct world *world, uint32_t which,
+static void try_refusal(struct orders *orders, const struct world *world, uint32_t candidate,
                         uint64_t key)
 {
     struct world tried;
     struct order_answer answer;
     struct order_effects effects;
-    uint32_t at = orders->hidden[which];
+    uint32_t at = orders->indeterminate[candidate];
     const struct operation *command = operation_at(orders, at);
     if (!command_replays_refusal(command) || orders_is_second_order(orders, command) ||
-        (world->kept >> which & 1) != 0 || orders->witness->floors[at] >= key ||
+        (world->kept >> candidate & 1) != 0 || orders->witness->floors[at] >= key ||
         key > key_of(command)) {
         return;
     }
@@ -210,7 +210,7 @@ static void try_refusal(struct orders *orders, const struct world *world, uint32
     }
     if (refusal_matches(command, &answer, order_reported_state(&world->order))) {
         order_world_copy(&tried, world);
-        tried.kept |= UINT64_C(1) << which;
+        tried.kept |= UINT64_C(1) << candidate;
         orders_add_world(orders, &tried);
     }
 }
@@ -223,7 +223,7 @@ static void try_expiry(struct orders *orders, const struct world *world, uint64_
     if (world->order.state != HF_STATE_ACTIVE) {
         return;
     }
-    uint64_t floor = witness_reached(orders->witness, world->expires_ns);
+    uint64_t floor = witness_key_at_time(orders->witness, world->expires_ns);
     if (floor == KEY_NEVER || floor >= key) {
         return;
     }
@@ -236,14 +236,14 @@ static void try_expiry(struct orders *orders, const struct world *world, uint64_
 
 /* Adds a world for everything that may have happened between the keys `before` and `key`. The loop
  * also expands the worlds that it adds. */
-static void grow(struct orders *orders, uint64_t before, uint64_t key)
+static void expand_worlds(struct orders *orders, uint64_t before, uint64_t key)
 {
     for (uint32_t i = 0; i < orders->count; i++) {
         struct world world;
         order_world_copy(&world, &orders->worlds[i]);
-        for (uint32_t which = 0; which < orders->hidden_count; which++) {
-            try_hidden(orders, &world, which, before, key);
-            try_refusal(orders, &world, which, key);
+        for (uint32_t candidate = 0; candidate < orders->indeterminate_count; candidate++) {
+            try_indeterminate(orders, &world, candidate, before, key);
+            try_refusal(orders, &world, candidate, key);
         }
         try_expiry(orders, &world, before, key);
     }
@@ -251,21 +251,21 @@ static void grow(struct orders *orders, uint64_t before, uint64_t key)
 
 /* ---- responses ---- */
 
-/* Returns whether the operation `at` is in `these`, which has one bit for each of the order's
+/* Returns whether the operation `at` is in `bits`, which has one bit for each of the order's
  * indeterminate operations. */
-static bool is_among(const struct orders *orders, uint64_t these, uint32_t at)
+static bool is_among(const struct orders *orders, uint64_t bits, uint32_t at)
 {
-    for (uint32_t which = 0; which < orders->hidden_count; which++) {
-        if (orders->hidden[which] == at) {
-            return (these >> which & 1) != 0;
+    for (uint32_t candidate = 0; candidate < orders->indeterminate_count; candidate++) {
+        if (orders->indeterminate[candidate] == at) {
+            return (bits >> candidate & 1) != 0;
         }
     }
     return false;
 }
 
 /* Stores the new order state and the effects of a newly granted command in the world. */
-static void take_granted(struct orders *orders, struct world *world, uint32_t at,
-                         const struct order_state *order, const struct order_effects *effects)
+static void record_granted(struct orders *orders, struct world *world, uint32_t at,
+                           const struct order_state *order, const struct order_effects *effects)
 {
     uint64_t key = key_of(operation_at(orders, at));
     order_copy(&world->order, order);
@@ -282,7 +282,7 @@ static bool accepts_as_second_order(struct orders *orders, struct world *world, 
     struct order_effects effects;
     struct order_state order;
     *expected = (struct order_answer){.verdict = 0};
-    if (command->replayed || orders->witness->entangled[at] ||
+    if (command->replayed || orders->witness->uncheckable[at] ||
         (command->verdict != HF_OK && command->verdict != HF_ALREADY_EXISTS)) {
         return true;
     }
@@ -296,7 +296,7 @@ static bool accepts_as_second_order(struct orders *orders, struct world *world, 
         return false;
     }
     if (expected->verdict == HF_OK) {
-        take_granted(orders, world, at, &order, &effects);
+        record_granted(orders, world, at, &order, &effects);
     }
     return true;
 }
@@ -322,7 +322,7 @@ static bool accepts_command(struct orders *orders, struct world *world, uint32_t
         expected->replayed = true;
         return command->replayed && (command->verdict == HF_OK) == ((world->done & request) != 0);
     }
-    if (command->verdict == HF_BATCH_REFUSED || orders->witness->entangled[at]) {
+    if (command->verdict == HF_BATCH_REFUSED || orders->witness->uncheckable[at]) {
         world->refused |= request;
         return !command->replayed;
     }
@@ -346,7 +346,7 @@ static bool accepts_command(struct orders *orders, struct world *world, uint32_t
     }
     world->done |= request;
     if (!expected->replayed || expected->is_first) {
-        take_granted(orders, world, at, &order, &effects);
+        record_granted(orders, world, at, &order, &effects);
     }
     return true;
 }
@@ -365,12 +365,12 @@ static bool accepts(struct orders *orders, struct world *world, uint32_t at,
 
 /* Reports that no world agrees with the response orders->answers[place]. `expected` is the answer
  * that the first world expected. */
-static void report_mismatch(struct orders *orders, uint32_t place,
+static void report_mismatch(struct orders *orders, uint32_t position,
                             const struct order_answer *expected)
 {
     struct check *check = orders->witness->check;
-    uint32_t at = orders->answers[place];
-    uint32_t before = place > 0 ? orders->answers[place - 1] : NAME_NONE;
+    uint32_t at = orders->answers[position];
+    uint32_t before = position > 0 ? orders->answers[position - 1] : NAME_NONE;
     const struct operation *operation = operation_at(orders, at);
     if (orders->dropped) {
         check_unknown(check, CHECK_NAMES(at), "an order with too much that nobody knows");
@@ -394,8 +394,8 @@ static void report_mismatch(struct orders *orders, uint32_t place,
 }
 
 /* Returns whether `expired` is the world `active` plus an expiry just before `key`. */
-static bool is_expired_of(const struct orders *orders, const struct world *expired,
-                          const struct world *active, uint64_t key)
+static bool is_expired_version_of(const struct orders *orders, const struct world *expired,
+                                  const struct world *active, uint64_t key)
 {
     uint32_t at = expired->effects;
     while (at != NO_NODE && at != active->effects && orders->nodes.items[at].effect.expiry &&
@@ -414,19 +414,19 @@ static bool is_expired_of(const struct orders *orders, const struct world *expir
  * redundant. Keeping both would make each of their deductions optional, so the replay of the stock
  * levels would accept a history with no deduction at all.
  */
-static bool is_redundant_world(const struct orders *orders, const uint32_t *befores, uint32_t kept,
-                               uint32_t which, uint32_t at)
+static bool is_redundant_world(const struct orders *orders, const uint32_t *origins, uint32_t kept,
+                               uint32_t candidate, uint32_t at)
 {
     const struct operation *command = operation_at(orders, at);
-    const struct world *world = &orders->next[which];
+    const struct world *world = &orders->next[candidate];
     if (command->function != FUNCTION_DEDUCT || !command->reacquire || command->replayed ||
         command->verdict != HF_OK) {
         return false;
     }
     for (uint32_t i = 0; i < kept; i++) {
         const struct world *other = &orders->next[i];
-        if (is_expired_of(orders, &orders->worlds[befores[i]], &orders->worlds[befores[which]],
-                          key_of(command)) &&
+        if (is_expired_version_of(orders, &orders->worlds[origins[i]],
+                                  &orders->worlds[origins[candidate]], key_of(command)) &&
             other->used == world->used && other->kept == world->kept &&
             other->done == world->done && other->refused == world->refused &&
             order_states_equal(&other->order, &world->order)) {
@@ -438,31 +438,31 @@ static bool is_redundant_world(const struct orders *orders, const uint32_t *befo
 
 static bool replay_answers(struct orders *orders)
 {
-    uint32_t befores[ORDER_WORLDS]; /* index in orders->worlds of each entry of orders->next */
+    uint32_t origins[ORDER_WORLDS]; /* index in orders->worlds of each entry of orders->next */
     bool redundant[ORDER_WORLDS];
     uint64_t before = 0;
-    for (uint32_t place = 0; place < orders->answer_count; place++) {
-        uint32_t at = orders->answers[place];
+    for (uint32_t position = 0; position < orders->answer_count; position++) {
+        uint32_t at = orders->answers[position];
         uint64_t key = key_of(operation_at(orders, at));
         struct order_answer expected;
         struct order_answer first = {0};
         uint32_t kept = 0;
         if (key != before) {
-            grow(orders, before, key);
+            expand_worlds(orders, before, key);
         }
         for (uint32_t i = 0; i < orders->count; i++) {
             order_world_copy(&orders->next[kept], &orders->worlds[i]);
             if (accepts(orders, &orders->next[kept], at, &expected)) {
-                befores[kept++] = i;
+                origins[kept++] = i;
             }
             first = i == 0 ? expected : first;
         }
         if (kept == 0) {
-            report_mismatch(orders, place, &first);
+            report_mismatch(orders, position, &first);
             return false;
         }
         for (uint32_t i = 0; i < kept; i++) {
-            redundant[i] = is_redundant_world(orders, befores, kept, i, at);
+            redundant[i] = is_redundant_world(orders, origins, kept, i, at);
         }
         orders->count = 0;
         for (uint32_t i = 0; i < kept; i++) {
@@ -473,7 +473,7 @@ static bool replay_answers(struct orders *orders)
         orders_add_facts(orders, at);
         before = key;
     }
-    grow(orders, before, KEY_NEVER);
+    expand_worlds(orders, before, KEY_NEVER);
     return true;
 }
 
@@ -484,9 +484,10 @@ void orders_replay(struct orders *orders)
     orders->nodes.count = 0;
     orders->request_count = 0;
     orders->dropped = false;
-    if (orders->hidden_count > ORDER_HIDDEN) {
-        check_unknown(orders->witness->check, CHECK_NAMES(orders->hidden[0]),
-                      "an order with %u operations of unknown outcome", orders->hidden_count);
+    if (orders->indeterminate_count > ORDER_INDETERMINATE) {
+        check_unknown(orders->witness->check, CHECK_NAMES(orders->indeterminate[0]),
+                      "an order with %u operations of unknown outcome",
+                      orders->indeterminate_count);
         orders->witness->broken = true;
         return;
     }

@@ -3,9 +3,9 @@
  *
  * The first command in the log with a given request id is the original. Each later one must replay
  * the original's verdict, or be refused because its content differs. If the first response is
- * itself a replay, the original must be an indeterminate attempt (see operation_is_hidden). An
- * edit, an Extend or a Cancel is an exception, because it is also reported as replayed if there was
- * nothing left to do. witness_orders.c checks that case.
+ * itself a replay, the original must be an indeterminate attempt (see operation_is_indeterminate).
+ * An edit, an Extend or a Cancel is an exception, because it is also reported as replayed if there
+ * was nothing left to do. witness_orders.c checks that case.
  *
  * This file also records the effects of stock and warehouse commands. The effects of order commands
  * come from witness_orders.c.
@@ -16,7 +16,7 @@
 
 struct attempt {
     uint32_t request;
-    bool hidden; /* indeterminate attempts sort after those with a response */
+    bool indeterminate; /* indeterminate attempts sort after those with a response */
     uint64_t key;
     uint32_t operation;
 };
@@ -26,8 +26,8 @@ struct requests {
     const struct history *history;
     const struct attempt *answered; /* attempts of one request id with a response, sorted by key */
     uint32_t answered_count;
-    const struct attempt *hidden;
-    uint32_t hidden_count;
+    const struct attempt *indeterminate;
+    uint32_t indeterminate_count;
 };
 
 static const struct operation *operation_at(const struct requests *requests, uint32_t at)
@@ -42,13 +42,13 @@ static int by_request(const void *left, const void *right)
     if (a->request != b->request) {
         return a->request < b->request ? -1 : 1;
     }
-    if (a->hidden != b->hidden) {
-        return a->hidden - b->hidden;
+    if (a->indeterminate != b->indeterminate) {
+        return a->indeterminate - b->indeterminate;
     }
     return a->key < b->key ? -1 : a->key > b->key;
 }
 
-static bool is_on_stock(const struct operation *command)
+static bool is_stock_or_warehouse_command(const struct operation *command)
 {
     return function_is_stock_command((enum event_function)command->function) ||
            command->function == FUNCTION_PUT_WAREHOUSE;
@@ -115,8 +115,8 @@ static uint32_t find_original(const struct requests *requests, const struct oper
                               bool equal, uint64_t before, uint64_t *floor)
 {
     uint32_t found = NAME_NONE;
-    for (uint32_t i = 0; i < requests->hidden_count; i++) {
-        uint32_t at = requests->hidden[i].operation;
+    for (uint32_t i = 0; i < requests->indeterminate_count; i++) {
+        uint32_t at = requests->indeterminate[i].operation;
         uint64_t from = requests->witness->floors[at];
         if (from < before && operation_at(requests, at)->verdict != HF_IDEMPOTENCY_MISMATCH &&
             commands_equal(requests->history, operation_at(requests, at), retry) == equal &&
@@ -161,30 +161,30 @@ static void check_retries(const struct requests *requests, uint32_t original, ui
     }
 }
 
-static void add_hidden(const struct requests *requests)
+static void add_indeterminate_effects(const struct requests *requests)
 {
     struct witness *witness = requests->witness;
-    for (uint32_t i = 0; i < requests->hidden_count; i++) {
-        uint32_t at = requests->hidden[i].operation;
+    for (uint32_t i = 0; i < requests->indeterminate_count; i++) {
+        uint32_t at = requests->indeterminate[i].operation;
         bool first = true;
         uint64_t from = witness->floors[at];
-        for (uint32_t k = 0; k < requests->hidden_count; k++) {
-            uint32_t other = requests->hidden[k].operation;
+        for (uint32_t k = 0; k < requests->indeterminate_count; k++) {
+            uint32_t other = requests->indeterminate[k].operation;
             bool equal = commands_equal(requests->history, operation_at(requests, at),
                                         operation_at(requests, other));
             first &= !equal || k >= i;
             from = equal && witness->floors[other] < from ? witness->floors[other] : from;
         }
-        if (first && is_on_stock(operation_at(requests, at))) {
+        if (first && is_stock_or_warehouse_command(operation_at(requests, at))) {
             add_effect(requests, at, from, KEY_NEVER, false);
         }
     }
 }
 
-static void place_id(const struct requests *requests)
+static void check_request_id(const struct requests *requests)
 {
     if (requests->answered_count == 0) {
-        add_hidden(requests);
+        add_indeterminate_effects(requests);
         return;
     }
     uint32_t at = requests->answered[0].operation;
@@ -192,9 +192,9 @@ static void place_id(const struct requests *requests)
     uint64_t key = key_of(first);
     uint64_t floor = 0;
     bool mismatch = first->verdict == HF_IDEMPOTENCY_MISMATCH;
-    bool found_done = first->verdict == HF_OK && command_may_find_done(first);
-    if ((!first->replayed || found_done) && !mismatch) {
-        if (is_on_stock(first)) {
+    bool may_be_noop = first->verdict == HF_OK && command_may_be_noop(first);
+    if ((!first->replayed || may_be_noop) && !mismatch) {
+        if (is_stock_or_warehouse_command(first)) {
             add_fact(requests, at);
         }
         check_retries(requests, at, 1, true);
@@ -206,10 +206,10 @@ static void place_id(const struct requests *requests)
                          mismatch ? "refused for a request id in use, but nothing else used it"
                                   : "called a repetition, but nothing before it did this");
     } else if (mismatch) {
-        add_hidden(requests);
+        add_indeterminate_effects(requests);
         check_retries(requests, original, 1, false);
     } else {
-        if (first->verdict == HF_OK && is_on_stock(first)) {
+        if (first->verdict == HF_OK && is_stock_or_warehouse_command(first)) {
             add_effect(requests, original, floor, key, true);
         }
         check_retries(requests, at, 1, true);
@@ -217,7 +217,8 @@ static void place_id(const struct requests *requests)
 }
 
 /* Checks each request id in turn. `attempts` must be sorted by request id. */
-static void place_all(struct requests *requests, const struct attempt *attempts, uint32_t count)
+static void check_request_ids(struct requests *requests, const struct attempt *attempts,
+                              uint32_t count)
 {
     for (uint32_t i = 0; i < count;) {
         uint32_t end = i;
@@ -225,13 +226,13 @@ static void place_all(struct requests *requests, const struct attempt *attempts,
         for (; end < count && (end == i || (attempts[end].request == attempts[i].request &&
                                             attempts[i].request != NAME_NONE));
              end++) {
-            answered += !attempts[end].hidden;
+            answered += !attempts[end].indeterminate;
         }
         requests->answered = attempts + i;
         requests->answered_count = answered;
-        requests->hidden = attempts + i + answered;
-        requests->hidden_count = end - i - answered;
-        place_id(requests);
+        requests->indeterminate = attempts + i + answered;
+        requests->indeterminate_count = end - i - answered;
+        check_request_id(requests);
         i = end;
     }
 }
@@ -253,11 +254,11 @@ void witness_requests(struct witness *witness, const uint32_t *sorted, uint32_t 
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *operation = &history->operations.items[i];
         if (operation_is_command(operation) && command_needs_request(operation) &&
-            operation_is_hidden(operation)) {
+            operation_is_indeterminate(operation)) {
             attempts[found++] = (struct attempt){operation->request, true, i, i};
         }
     }
     qsort(attempts, found, sizeof *attempts, by_request);
-    place_all(&requests, attempts, found);
+    check_request_ids(&requests, attempts, found);
     free(attempts);
 }

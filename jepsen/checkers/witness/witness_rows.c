@@ -18,25 +18,25 @@
 
 #include "witness.h"
 
-struct shown {
+struct recorded {
     uint32_t order;
     uint32_t stock;
     const struct history_row *row;
-    bool taken; /* the row has been matched with an effect */
+    bool matched; /* the row has been matched with an effect */
 };
 
-struct shown_rows {
-    struct shown *items;
+struct recorded_rows {
+    struct recorded *items;
     uint32_t count;
-    uint64_t *ends; /* stock level -> key up to which its history was read */
+    uint64_t *read_up_to; /* stock level -> key up to which its history was read */
 };
 
 /* ---- rows ---- */
 
 static int by_order(const void *left, const void *right)
 {
-    const struct shown *a = left;
-    const struct shown *b = right;
+    const struct recorded *a = left;
+    const struct recorded *b = right;
     if (a->order != b->order) {
         return a->order < b->order ? -1 : 1;
     }
@@ -46,44 +46,44 @@ static int by_order(const void *left, const void *right)
     return a->row < b->row ? -1 : a->row > b->row;
 }
 
-static void add_reading(struct shown_rows *shown, const struct history *history,
-                        const struct operation *read, uint32_t stock)
+static void add_rows_of_read(struct recorded_rows *recorded, const struct history *history,
+                             const struct operation *read, uint32_t stock)
 {
-    shown->ends[stock] = key_of(read);
+    recorded->read_up_to[stock] = key_of(read);
     for (uint32_t i = 0; i < read->answered_count; i++) {
         const struct history_row *row = &history->rows.items[read->answered + i];
         if (row->order != NAME_NONE && row->log_index > 0 && row->log_index <= read->log_index) {
-            shown->items[shown->count++] =
-                (struct shown){.order = row->order, .stock = stock, .row = row};
+            recorded->items[recorded->count++] =
+                (struct recorded){.order = row->order, .stock = stock, .row = row};
         }
     }
 }
 
-static void collect_rows(struct shown_rows *shown, const struct witness *witness)
+static void collect_rows(struct recorded_rows *recorded, const struct witness *witness)
 {
     const struct history *history = witness->history;
     uint32_t stocks = history_stock_count(history);
-    shown->items = memory_alloc((history->rows.count + 1u) * sizeof *shown->items);
-    shown->ends = memory_zalloc((stocks + 1u) * sizeof *shown->ends);
-    shown->count = 0;
+    recorded->items = memory_alloc((history->rows.count + 1u) * sizeof *recorded->items);
+    recorded->read_up_to = memory_zalloc((stocks + 1u) * sizeof *recorded->read_up_to);
+    recorded->count = 0;
     for (uint32_t stock = 0; stock < stocks; stock++) {
         uint32_t reading = witness->stocks[stock].reading;
         if (reading != NAME_NONE) {
-            add_reading(shown, history, &history->operations.items[reading], stock);
+            add_rows_of_read(recorded, history, &history->operations.items[reading], stock);
         }
     }
-    qsort(shown->items, shown->count, sizeof *shown->items, by_order);
+    qsort(recorded->items, recorded->count, sizeof *recorded->items, by_order);
 }
 
 /* Returns the index of the first row for this order and stock level. If there is none, returns the
  * index at which it would be. */
-static uint32_t first_of(const struct shown_rows *shown, uint32_t order, uint32_t stock)
+static uint32_t first_of(const struct recorded_rows *recorded, uint32_t order, uint32_t stock)
 {
     uint32_t low = 0;
-    uint32_t high = shown->count;
+    uint32_t high = recorded->count;
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
-        const struct shown *one = &shown->items[middle];
+        const struct recorded *one = &recorded->items[middle];
         if (one->order < order || (one->order == order && one->stock < stock)) {
             low = middle + 1;
         } else {
@@ -123,16 +123,17 @@ static bool move_to(struct witness_effect *effect, const struct history_row *row
 
 /* Moves the effect to a matching row, if there is one. Returns false if the rows show that the
  * effect never took place. */
-static bool place_as_shown(struct shown_rows *shown, struct witness_effect *effect, uint32_t order)
+static bool place_at_matching_row(struct recorded_rows *recorded, struct witness_effect *effect,
+                                  uint32_t order)
 {
-    uint64_t end = shown->ends[effect->stock];
-    for (uint32_t i = first_of(shown, order, effect->stock);
-         i < shown->count && shown->items[i].order == order &&
-         shown->items[i].stock == effect->stock;
+    uint64_t end = recorded->read_up_to[effect->stock];
+    for (uint32_t i = first_of(recorded, order, effect->stock);
+         i < recorded->count && recorded->items[i].order == order &&
+         recorded->items[i].stock == effect->stock;
          i++) {
         struct witness_effect moved = *effect;
-        if (!shown->items[i].taken && move_to(&moved, shown->items[i].row)) {
-            shown->items[i].taken = true;
+        if (!recorded->items[i].matched && move_to(&moved, recorded->items[i].row)) {
+            recorded->items[i].matched = true;
             *effect = moved;
             effect->sure = true;
             return true;
@@ -156,18 +157,18 @@ static bool is_undecided(const struct witness_effect *effect)
 
 struct witness_effect *witness_effects_from_rows(const struct witness *witness, uint32_t *count)
 {
-    struct shown_rows shown;
+    struct recorded_rows recorded;
     struct witness_effect *effects = memory_alloc((witness->effects.count + 1u) * sizeof *effects);
-    collect_rows(&shown, witness);
+    collect_rows(&recorded, witness);
     *count = 0;
     for (uint32_t i = 0; i < witness->effects.count; i++) {
         struct witness_effect effect = witness->effects.items[i];
         if (effect.order == NAME_NONE || !is_undecided(&effect) ||
-            place_as_shown(&shown, &effect, effect.order)) {
+            place_at_matching_row(&recorded, &effect, effect.order)) {
             effects[(*count)++] = effect;
         }
     }
-    free(shown.items);
-    free(shown.ends);
+    free(recorded.items);
+    free(recorded.read_up_to);
     return effects;
 }

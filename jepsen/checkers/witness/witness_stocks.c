@@ -27,7 +27,7 @@ static const struct effort efforts[] = {
 #define EFFORTS (sizeof efforts / sizeof *efforts)
 /* Limits for the replay that uses the positions from history rows. It has little left to explain,
  * and if it fails, the replays with `efforts` decide. */
-static const struct effort as_shown_effort = {IN_ORDER_NONE, 2000, 2, 500000};
+static const struct effort with_rows_effort = {IN_ORDER_NONE, 2000, 2, 500000};
 
 /* ---- steps ---- */
 
@@ -73,7 +73,7 @@ static void free_decided(struct stocks *stocks)
     }
 }
 
-static void take_next(struct stocks *stocks)
+static void adopt_next_worlds(struct stocks *stocks)
 {
     memcpy(stocks->worlds, stocks->next, stocks->next_count * sizeof *stocks->next);
     stocks->count = stocks->next_count;
@@ -83,13 +83,13 @@ static void take_next(struct stocks *stocks)
 }
 
 /* Merges worlds that have become equal. */
-static void take_distinct(struct stocks *stocks)
+static void merge_equal_worlds(struct stocks *stocks)
 {
     stocks->next_count = 0;
     for (uint32_t i = 0; i < stocks->count; i++) {
-        stocks_keep(stocks, &stocks->worlds[i]);
+        stocks_keep_world(stocks, &stocks->worlds[i]);
     }
-    take_next(stocks);
+    adopt_next_worlds(stocks);
 }
 
 static uint32_t slot_of(const struct stocks *stocks, uint32_t effect)
@@ -102,7 +102,7 @@ static uint32_t slot_of(const struct stocks *stocks, uint32_t effect)
 }
 
 /* Returns whether the current step is a SetStock, which hides earlier changes to the quantity. */
-static bool is_set(const struct stocks *stocks)
+static bool is_set_stock_step(const struct stocks *stocks)
 {
     if (stocks->step->kind != STEP_FACT) {
         return false;
@@ -117,15 +117,15 @@ static bool is_set(const struct stocks *stocks)
  * unobserved, so they are tried there too. */
 static void step_all(struct stocks *stocks)
 {
-    bool hides = stocks->open_count > 0 && is_set(stocks);
+    bool overwrites = stocks->open_count > 0 && is_set_stock_step(stocks);
     stocks->next_count = 0;
     for (uint32_t i = 0; i < stocks->count; i++) {
         struct world world = stocks->worlds[i];
-        bool agrees = stocks_agree(stocks, &world);
+        bool agrees = stocks_apply_step(stocks, &world);
         if (agrees) {
-            stocks_keep(stocks, &world);
+            stocks_keep_world(stocks, &world);
         }
-        if (hides || (!agrees && stocks->open_count > 0)) {
+        if (overwrites || (!agrees && stocks->open_count > 0)) {
             stocks_explain(stocks, &stocks->worlds[i]);
         }
     }
@@ -163,15 +163,15 @@ static bool close_effect(struct stocks *stocks)
     for (uint32_t i = 0; i < stocks->count; i++) {
         struct world world = stocks->worlds[i];
         if (!sure || world_is_placed(&world, slot)) {
-            stocks_keep(stocks, &world);
+            stocks_keep_world(stocks, &world);
         }
         if (world_is_placed(&world, slot)) {
             continue;
         }
-        bool fine = stocks_place(stocks, &world, slot);
-        if (fine && stock_is_sound(&world.stock)) {
-            stocks_keep(stocks, &world);
-        } else if (fine && sure) {
+        bool ok = stocks_place(stocks, &world, slot);
+        if (ok && stock_is_sound(&world.stock)) {
+            stocks_keep_world(stocks, &world);
+        } else if (ok && sure) {
             stocks_explain(stocks, &world);
         }
     }
@@ -181,21 +181,21 @@ static bool close_effect(struct stocks *stocks)
     memcpy(stocks->worlds, stocks->next, stocks->next_count * sizeof *stocks->next);
     stocks->count = stocks->next_count;
     free_slot(stocks, slot);
-    take_distinct(stocks);
+    merge_equal_worlds(stocks);
     return true;
 }
 
-static void maybe_effect(struct stocks *stocks)
+static void apply_optional_effect(struct stocks *stocks)
 {
     const struct witness_effect *effect = &stocks->effects[stocks->step->place];
     stocks->next_count = 0;
     for (uint32_t i = 0; i < stocks->count; i++) {
         struct world world = stocks->worlds[i];
-        stocks_keep(stocks, &world);
+        stocks_keep_world(stocks, &world);
         world_add(&world, effect);
-        stocks_keep(stocks, &world);
+        stocks_keep_world(stocks, &world);
     }
-    take_next(stocks);
+    adopt_next_worlds(stocks);
 }
 
 static void describe(char *text, size_t size, bool found, int64_t on_hand, int64_t reserved,
@@ -215,7 +215,7 @@ static void describe(char *text, size_t size, bool found, int64_t on_hand, int64
 
 /* Describes the fact that the current step contradicts. Writes an empty string for other steps,
  * such as a command that could not be applied. */
-static void describe_seen(const struct stocks *stocks, char *text, size_t size)
+static void describe_fact(const struct stocks *stocks, char *text, size_t size)
 {
     const struct witness *witness = stocks->witness;
     const struct step *step = stocks->step;
@@ -256,7 +256,7 @@ static void report_mismatch(const struct stocks *stocks)
     }
     describe(before, sizeof before, stock->found, stock->on_hand, stock->reserved, stock->version,
              stock->incoming);
-    describe_seen(stocks, seen, sizeof seen);
+    describe_fact(stocks, seen, sizeof seen);
     if (stocks->dropped) {
         check_unknown(witness->check, CHECK_NAMES(at),
                       "stock %.*s%s: too much of which nobody knows the place", (int)sku.len,
@@ -280,10 +280,10 @@ static bool take_step(struct stocks *stocks)
     case STEP_CLOSE:
         return close_effect(stocks);
     case STEP_MAYBE:
-        maybe_effect(stocks);
+        apply_optional_effect(stocks);
         return true;
     case STEP_FACT:
-    case STEP_GIVE:
+    case STEP_RELEASE:
     case STEP_APPLY:
         break;
     }
@@ -291,7 +291,7 @@ static bool take_step(struct stocks *stocks)
     if (stocks->next_count == 0) {
         return false;
     }
-    take_next(stocks);
+    adopt_next_worlds(stocks);
     return true;
 }
 
@@ -315,8 +315,8 @@ static int by_stock(const void *left, const void *right)
 
 static enum step_kind kind_of(const struct witness_effect *effect)
 {
-    bool gives = effect->need == 0 && effect->reserved <= 0 && effect->on_hand >= 0;
-    return !effect->sure ? STEP_MAYBE : gives ? STEP_GIVE : STEP_APPLY;
+    bool only_frees_units = effect->need == 0 && effect->reserved <= 0 && effect->on_hand >= 0;
+    return !effect->sure ? STEP_MAYBE : only_frees_units ? STEP_RELEASE : STEP_APPLY;
 }
 
 static struct step *make_steps(const struct witness *witness, const struct witness_effect *effects,
@@ -351,7 +351,7 @@ static void begin_stock(struct stocks *stocks)
     stocks->dropped = false;
     stocks->open_count = 0;
     stocks->open_commands = 0;
-    stocks->altogether = 0;
+    stocks->total_tries = 0;
     memset(stocks->open, 0, sizeof stocks->open);
 }
 
@@ -420,30 +420,32 @@ static void replay_without_rows(struct stocks *stocks, const struct script *scri
 void witness_stocks(struct witness *witness)
 {
     struct stocks *stocks = memory_zalloc(sizeof *stocks);
-    uint32_t shown_count;
-    struct witness_effect *shown = witness_effects_from_rows(witness, &shown_count);
-    struct script as_shown = make_script(witness, shown, shown_count);
-    struct script alone = make_script(witness, witness->effects.items, witness->effects.count);
+    uint32_t row_effect_count;
+    struct witness_effect *row_effects = witness_effects_from_rows(witness, &row_effect_count);
+    struct script with_rows = make_script(witness, row_effects, row_effect_count);
+    struct script without_rows =
+        make_script(witness, witness->effects.items, witness->effects.count);
     uint64_t seen = 0;
-    uint64_t unshown = 0;
+    uint64_t fallbacks = 0;
     stocks->witness = witness;
     stocks->history = witness->history;
     for (uint32_t stock = 0; stock < history_stock_count(witness->history); stock++) {
-        seek(&as_shown, stock);
-        seek(&alone, stock);
-        if (alone.first == alone.end || !stock_is_determined_by_commands(&witness->stocks[stock])) {
+        seek(&with_rows, stock);
+        seek(&without_rows, stock);
+        if (without_rows.first == without_rows.end ||
+            !stock_is_determined_by_commands(&witness->stocks[stock])) {
             continue;
         }
         seen++;
-        if (!replay(stocks, &as_shown, &as_shown_effort)) {
-            unshown++;
-            replay_without_rows(stocks, &alone);
+        if (!replay(stocks, &with_rows, &with_rows_effort)) {
+            fallbacks++;
+            replay_without_rows(stocks, &without_rows);
         }
     }
     check_add_fact(witness->check, "stocks", (int64_t)seen);
-    check_add_fact(witness->check, "stocks-not-as-shown", (int64_t)unshown);
-    free(as_shown.steps);
-    free(alone.steps);
-    free(shown);
+    check_add_fact(witness->check, "stocks-not-as-shown", (int64_t)fallbacks);
+    free(with_rows.steps);
+    free(without_rows.steps);
+    free(row_effects);
     free(stocks);
 }
