@@ -81,9 +81,9 @@ static bool read_arguments(int argc, char **argv, struct arguments *arguments)
         {"resends", no_argument, NULL, 'R'},
         {NULL, 0, NULL, 0},
     };
-    bool fine = true;
+    bool ok = true;
     int at = 0;
-    for (int c; fine && (c = getopt_long(argc, argv, "", options, &at)) != -1;) {
+    for (int c; ok && (c = getopt_long(argc, argv, "", options, &at)) != -1;) {
         const char *name = options[at].name;
         switch (c) {
         case 'e':
@@ -96,32 +96,32 @@ static bool read_arguments(int argc, char **argv, struct arguments *arguments)
             arguments->store = optarg;
             break;
         case 't':
-            fine = read_number(name, optarg, 86400, &arguments->time_s);
+            ok = read_number(name, optarg, 86400, &arguments->time_s);
             break;
         case 'c':
-            fine = read_number(name, optarg, LOAD_CLIENTS, &arguments->clients);
+            ok = read_number(name, optarg, LOAD_CLIENTS, &arguments->clients);
             break;
         case 'r':
-            fine = read_number(name, optarg, 1000000, &arguments->rate);
+            ok = read_number(name, optarg, 1000000, &arguments->rate);
             break;
         case 'k':
-            fine = read_number(name, optarg, WORKLOAD_STOCKS, &arguments->stocks);
+            ok = read_number(name, optarg, WORKLOAD_STOCKS, &arguments->stocks);
             break;
         case 'm':
-            fine = read_number(name, optarg, 600000, &arguments->timeout_ms);
+            ok = read_number(name, optarg, 600000, &arguments->timeout_ms);
             break;
         case 's':
-            fine = read_number(name, optarg, UINT32_MAX, &arguments->seed);
+            ok = read_number(name, optarg, UINT32_MAX, &arguments->seed);
             break;
         case 'R':
             arguments->resends = true;
             break;
         default:
-            fine = false;
+            ok = false;
             break;
         }
     }
-    return fine && optind == argc && arguments->endpoints != NULL && arguments->workload != NULL &&
+    return ok && optind == argc && arguments->endpoints != NULL && arguments->workload != NULL &&
            arguments->store != NULL;
 }
 
@@ -129,7 +129,7 @@ static bool read_arguments(int argc, char **argv, struct arguments *arguments)
 
 /* Returns false if the cluster's ledger version is older than the checkers require. An unreachable
  * cluster passes this check, because the load reports it later. */
-static bool knows_rules(const struct arguments *arguments, struct error *error)
+static bool check_ledger_version(const struct arguments *arguments, struct error *error)
 {
     hf_options options;
     hf_status *status = NULL;
@@ -159,12 +159,12 @@ static const char *endpoints_of(void *context, uint32_t client_number)
 
 /* Waits for `time_s` seconds, or until SIGINT or SIGTERM arrives. All threads block these
  * signals. */
-static void wait_for_the_end(uint64_t time_s)
+static void wait_for_timeout_or_signal(uint64_t time_s)
 {
-    sigset_t ends;
-    sigemptyset(&ends);
-    sigaddset(&ends, SIGINT);
-    sigaddset(&ends, SIGTERM);
+    sigset_t stop_signals;
+    sigemptyset(&stop_signals);
+    sigaddset(&stop_signals, SIGINT);
+    sigaddset(&stop_signals, SIGTERM);
     int64_t until_ns = clock_now_ns() + (int64_t)time_s * 1000000000;
     for (;;) {
         int64_t left_ns = until_ns - clock_now_ns();
@@ -172,7 +172,7 @@ static void wait_for_the_end(uint64_t time_s)
             return;
         }
         struct timespec left = {left_ns / 1000000000, left_ns % 1000000000};
-        if (sigtimedwait(&ends, NULL, &left) > 0) {
+        if (sigtimedwait(&stop_signals, NULL, &left) > 0) {
             return;
         }
     }
@@ -180,11 +180,11 @@ static void wait_for_the_end(uint64_t time_s)
 
 static void block_signals(void)
 {
-    sigset_t ends;
-    sigemptyset(&ends);
-    sigaddset(&ends, SIGINT);
-    sigaddset(&ends, SIGTERM);
-    pthread_sigmask(SIG_BLOCK, &ends, NULL);
+    sigset_t stop_signals;
+    sigemptyset(&stop_signals);
+    sigaddset(&stop_signals, SIGINT);
+    sigaddset(&stop_signals, SIGTERM);
+    pthread_sigmask(SIG_BLOCK, &stop_signals, NULL);
 }
 
 static bool write_test(const struct arguments *arguments, const struct workload *workload,
@@ -217,7 +217,7 @@ static bool run_load(struct load *load, uint64_t time_s, struct error *error)
     if (!load_start(load, error)) {
         return false;
     }
-    wait_for_the_end(time_s);
+    wait_for_timeout_or_signal(time_s);
     bool stopped = load_stop(load, error);
     fprintf(stderr, "%" PRIu64 " operations; reading everything\n", load_operations(load));
     return stopped && (load_end(load, error) || error_wrap(error, "end"));
@@ -225,7 +225,7 @@ static bool run_load(struct load *load, uint64_t time_s, struct error *error)
 
 static bool run(struct arguments *arguments, const struct workload *workload, struct error *error)
 {
-    if (!knows_rules(arguments, error)) {
+    if (!check_ledger_version(arguments, error)) {
         return false;
     }
     if (mkdir(arguments->store, 0755) != 0 && errno != EEXIST) {
@@ -251,15 +251,15 @@ static bool run(struct arguments *arguments, const struct workload *workload, st
         .seed = arguments->seed,
     };
     struct load *load = load_open(&options, error);
-    bool fine = load != NULL && write_test(arguments, workload, error) &&
-                run_load(load, arguments->time_s, error);
+    bool ok = load != NULL && write_test(arguments, workload, error) &&
+              run_load(load, arguments->time_s, error);
     load_close(load);
     struct error close_error;
-    if (!recorder_close(recorder, &close_error) && fine) {
+    if (!recorder_close(recorder, &close_error) && ok) {
         *error = close_error;
-        fine = false;
+        ok = false;
     }
-    return fine;
+    return ok;
 }
 
 int main(int argc, char **argv)
@@ -281,8 +281,8 @@ int main(int argc, char **argv)
     }
     block_signals();
     struct error error;
-    bool fine = run(&arguments, workload, &error);
-    if (!fine) {
+    bool ok = run(&arguments, workload, &error);
+    if (!ok) {
         fprintf(stderr, "against: %s\n", error.text);
         return REPORT_UNREADABLE;
     }

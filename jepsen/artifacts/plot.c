@@ -4,16 +4,16 @@
 #include <math.h>
 #include <stdlib.h>
 
-#define WIDTH        1000
-#define LEFT         120
-#define RIGHT        24
-#define TOP          64
-#define HEIGHT       360 /* height of the plot area */
-#define AXIS         52  /* space below the plot area for the x axis labels */
-#define LANE         18
-#define LETTER       5.2 /* approximate width of a character in a lane's label */
-#define FIELD        (WIDTH - LEFT - RIGHT)
-#define LEGEND_WIDTH 150
+#define WIDTH           1000
+#define LEFT            120
+#define RIGHT           24
+#define TOP             64
+#define HEIGHT          360 /* height of the plot area */
+#define AXIS_HEIGHT     52  /* space below the plot area for the x axis labels */
+#define LANE_HEIGHT     18
+#define CHAR_WIDTH      5.2 /* approximate width of a character in a lane's label */
+#define PLOT_AREA_WIDTH (WIDTH - LEFT - RIGHT)
+#define LEGEND_WIDTH    150
 
 const char *plot_outcome_colour(enum outcome outcome)
 {
@@ -72,21 +72,21 @@ void plot_escape(struct buffer *out, struct bytes text)
 
 double plot_x(const struct plot *plot, double seconds)
 {
-    return LEFT + FIELD * (seconds / plot->seconds);
+    return LEFT + PLOT_AREA_WIDTH * (seconds / plot->seconds);
 }
 
 double plot_y(const struct plot *plot, double value)
 {
-    double share = plot->log
-                       ? (log10(value < plot->y_min ? plot->y_min : value) - log10(plot->y_min)) /
-                             (log10(plot->y_max) - log10(plot->y_min))
-                       : (value - plot->y_min) / (plot->y_max - plot->y_min);
-    return TOP + HEIGHT * (1 - (share > 1 ? 1 : share));
+    double fraction =
+        plot->log ? (log10(value < plot->y_min ? plot->y_min : value) - log10(plot->y_min)) /
+                        (log10(plot->y_max) - log10(plot->y_min))
+                  : (value - plot->y_min) / (plot->y_max - plot->y_min);
+    return TOP + HEIGHT * (1 - (fraction > 1 ? 1 : fraction));
 }
 
 /* Returns a tick step that divides `y_max` into about `parts` intervals. The step is 1, 2 or 5
  * times a power of ten. */
-static double step_of(double y_max, int parts)
+static double tick_step(double y_max, int parts)
 {
     double rough = y_max / parts;
     double power = pow(10, floor(log10(rough)));
@@ -119,17 +119,17 @@ static void make_lanes(struct plot *plot)
 
 /* Labels a fault's bar with its name, if the label fits. The kind prefix is omitted because the
  * lane already shows it. */
-static void name_window(struct plot *plot, const struct fault_window *window, double from,
-                        double width, int top)
+static void label_window(struct plot *plot, const struct fault_window *window, double from,
+                         double width, int top)
 {
     size_t kind = fault_kind(window).len;
     if (kind < window->name.len) {
         struct bytes rest = bytes_of(window->name.data + kind + 1, window->name.len - kind - 1);
-        if (width > LETTER * (double)rest.len + 4) {
+        if (width > CHAR_WIDTH * (double)rest.len + 4) {
             buffer_printf(plot->out,
                           "<text x=\"%.1f\" y=\"%d\" text-anchor=\"middle\" font-size=\"9\" "
                           "fill=\"#fff\">",
-                          from + width / 2, top + LANE - 6);
+                          from + width / 2, top + LANE_HEIGHT - 6);
             plot_escape(plot->out, rest);
             buffer_printf(plot->out, "</text>");
         }
@@ -144,7 +144,7 @@ static void draw_faults(struct plot *plot)
         double from = plot_x(plot, (double)window->from_ns / 1e9);
         double width = plot_x(plot, (double)window->until_ns / 1e9) - from;
         const char *colour = lane_colour(lane);
-        int top = TOP + HEIGHT + AXIS + (int)lane * LANE;
+        int top = TOP + HEIGHT + AXIS_HEIGHT + (int)lane * LANE_HEIGHT;
         width = width < 1.5 ? 1.5 : width;
         buffer_printf(plot->out, "<g><title>");
         plot_escape(plot->out, window->name);
@@ -157,20 +157,22 @@ static void draw_faults(struct plot *plot)
                       "fill-opacity=\"0.12\"/>"
                       "<rect x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"%d\" rx=\"2\" "
                       "fill=\"%s\"/>",
-                      from, TOP, width, HEIGHT, colour, from, top + 2, width, LANE - 4, colour);
-        name_window(plot, window, from, width, top);
+                      from, TOP, width, HEIGHT, colour, from, top + 2, width, LANE_HEIGHT - 4,
+                      colour);
+        label_window(plot, window, from, width, top);
         buffer_printf(plot->out, "</g>\n");
     }
 }
 
-static void name_lanes(struct plot *plot)
+static void label_lanes(struct plot *plot)
 {
     for (uint32_t lane = 0; lane < plot->lanes; lane++) {
         struct bytes kind = plot->kinds[lane];
         buffer_printf(plot->out,
                       "<text x=\"%d\" y=\"%d\" text-anchor=\"end\" font-size=\"11\" "
                       "fill=\"%s\">",
-                      LEFT - 6, TOP + HEIGHT + AXIS + (int)lane * LANE + 13, lane_colour(lane));
+                      LEFT - 6, TOP + HEIGHT + AXIS_HEIGHT + (int)lane * LANE_HEIGHT + 13,
+                      lane_colour(lane));
         plot_escape(plot->out, bytes_of(kind.data, kind.len > 16 ? 16 : kind.len));
         buffer_printf(plot->out, "</text>\n");
     }
@@ -180,7 +182,7 @@ static void name_lanes(struct plot *plot)
 
 static void draw_x_axis(struct plot *plot)
 {
-    double step = step_of(plot->seconds, 10);
+    double step = tick_step(plot->seconds, 10);
     for (int i = 0; i * step <= plot->seconds * 1.0001; i++) {
         double at = i * step;
         double x = plot_x(plot, at);
@@ -192,15 +194,15 @@ static void draw_x_axis(struct plot *plot)
     buffer_printf(plot->out,
                   "<text x=\"%d\" y=\"%d\" text-anchor=\"middle\">seconds since the run "
                   "began</text>\n",
-                  LEFT + FIELD / 2, TOP + HEIGHT + 38);
+                  LEFT + PLOT_AREA_WIDTH / 2, TOP + HEIGHT + 38);
 }
 
-static void draw_y_mark(struct plot *plot, double value, bool named)
+static void draw_y_tick(struct plot *plot, double value, bool is_labelled)
 {
     double y = plot_y(plot, value);
     buffer_printf(plot->out, "<path d=\"M%d %.1fh%d\" stroke=\"#ddd\" stroke-width=\"%s\"/>", LEFT,
-                  y, FIELD, named ? "1" : "0.5");
-    if (named) {
+                  y, PLOT_AREA_WIDTH, is_labelled ? "1" : "0.5");
+    if (is_labelled) {
         buffer_printf(plot->out, "<text x=\"%d\" y=\"%.1f\" text-anchor=\"end\">%g</text>",
                       LEFT - 8, y + 4, value);
     }
@@ -215,15 +217,15 @@ static void draw_y_axis(struct plot *plot, const char *unit)
             if (power > plot->y_max * 1.0001) {
                 break;
             }
-            draw_y_mark(plot, power, true);
+            draw_y_tick(plot, power, true);
             for (int i = 2; i < 10 && power * i < plot->y_max; i++) {
-                draw_y_mark(plot, power * i, false);
+                draw_y_tick(plot, power * i, false);
             }
         }
     } else {
-        double step = step_of(plot->y_max, 6);
+        double step = tick_step(plot->y_max, 6);
         for (int i = 0; i * step <= plot->y_max * 1.0001; i++) {
-            draw_y_mark(plot, i * step, true);
+            draw_y_tick(plot, i * step, true);
         }
     }
     buffer_printf(plot->out,
@@ -240,7 +242,7 @@ void plot_begin(struct plot *plot, struct buffer *out, const struct history *his
     plot->windows = fault_windows(history, &plot->window_count);
     plot->seconds = history->end_ns > 0 ? (double)history->end_ns / 1e9 : 1;
     make_lanes(plot);
-    int height = TOP + HEIGHT + AXIS + (int)plot->lanes * LANE + 12;
+    int height = TOP + HEIGHT + AXIS_HEIGHT + (int)plot->lanes * LANE_HEIGHT + 12;
     buffer_printf(out,
                   "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" width=\"%d\" "
                   "height=\"%d\" font-family=\"DejaVu Sans, Helvetica, Arial, sans-serif\" "
@@ -251,7 +253,7 @@ void plot_begin(struct plot *plot, struct buffer *out, const struct history *his
     draw_faults(plot);
     draw_y_axis(plot, unit);
     draw_x_axis(plot);
-    name_lanes(plot);
+    label_lanes(plot);
 }
 
 void plot_legend(struct plot *plot, const char *colour, const char *text)
@@ -266,6 +268,6 @@ void plot_legend(struct plot *plot, const char *colour, const char *text)
 void plot_end(struct plot *plot)
 {
     buffer_printf(plot->out, "<path d=\"M%d %dv%dh%d\" fill=\"none\" stroke=\"#333\"/>\n</svg>\n",
-                  LEFT, TOP, HEIGHT, FIELD);
+                  LEFT, TOP, HEIGHT, PLOT_AREA_WIDTH);
     free(plot->windows);
 }

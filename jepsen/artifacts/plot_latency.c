@@ -27,10 +27,10 @@ static double latency_ceiling_ms(const struct history *history)
     return y_max;
 }
 
-static uint32_t place_in(double share, uint32_t count)
+static uint32_t bucket_index(double fraction, uint32_t count)
 {
-    double place = share * count;
-    return place < 0 ? 0 : place >= count ? count - 1 : (uint32_t)place;
+    double bucket = fraction * count;
+    return bucket < 0 ? 0 : bucket >= count ? count - 1 : (uint32_t)bucket;
 }
 
 /* Draws the operations with this outcome, with at most one point per grid cell. */
@@ -48,10 +48,10 @@ static void draw_points(struct plot *plot, enum outcome outcome)
         double latency = latency_ms(operation);
         double x = plot_x(plot, seconds);
         double y = plot_y(plot, latency);
-        uint32_t column = place_in(seconds / plot->seconds, COLUMNS);
-        uint32_t row = place_in((y - plot_y(plot, plot->y_max)) /
-                                    (plot_y(plot, plot->y_min) - plot_y(plot, plot->y_max)),
-                                ROWS);
+        uint32_t column = bucket_index(seconds / plot->seconds, COLUMNS);
+        uint32_t row = bucket_index((y - plot_y(plot, plot->y_max)) /
+                                        (plot_y(plot, plot->y_min) - plot_y(plot, plot->y_max)),
+                                    ROWS);
         if (drawn[(size_t)row * COLUMNS + column]) {
             continue;
         }
@@ -112,7 +112,7 @@ static struct sample *take_samples(const struct plot *plot, uint32_t slices, uin
         const struct operation *operation = &history->operations.items[i];
         if (operation_answered(operation)) {
             double seconds = (double)operation->invoked_ns / 1e9;
-            samples[(*count)++] = (struct sample){place_in(seconds / plot->seconds, slices),
+            samples[(*count)++] = (struct sample){bucket_index(seconds / plot->seconds, slices),
                                                   (float)latency_ms(operation)};
         }
     }

@@ -33,7 +33,7 @@ static void draw_rate(struct plot *plot, const uint32_t *counts, uint32_t slices
     buffer_printf(plot->out, "\"/>\n");
 }
 
-static int by_size(const void *left, const void *right)
+static int compare_counts(const void *left, const void *right)
 {
     const uint32_t *a = left;
     const uint32_t *b = right;
@@ -42,7 +42,7 @@ static int by_size(const void *left, const void *right)
 
 /* Returns the upper end of the y axis, in operations per time slice. Stores the peak in
  * *highest. */
-static double top_of(const uint32_t *counts, uint32_t slices, uint32_t *highest)
+static double y_axis_max(const uint32_t *counts, uint32_t slices, uint32_t *highest)
 {
     uint32_t *sorted = memory_alloc(slices * sizeof *sorted);
     for (uint32_t i = 0; i < slices; i++) {
@@ -52,11 +52,11 @@ static double top_of(const uint32_t *counts, uint32_t slices, uint32_t *highest)
             sorted[i] = count > sorted[i] ? count : sorted[i];
         }
     }
-    qsort(sorted, slices, sizeof *sorted, by_size);
+    qsort(sorted, slices, sizeof *sorted, compare_counts);
     *highest = sorted[slices - 1];
-    double usual = sorted[slices * 9 / 10] > 0 ? sorted[slices * 9 / 10] : 1;
+    double p90 = sorted[slices * 9 / 10] > 0 ? sorted[slices * 9 / 10] : 1;
     free(sorted);
-    return *highest > 3 * usual ? 2 * usual : (*highest > 0 ? *highest : 1) * 1.05;
+    return *highest > 3 * p90 ? 2 * p90 : (*highest > 0 ? *highest : 1) * 1.05;
 }
 
 void plot_rate(struct buffer *out, const struct history *history)
@@ -74,7 +74,7 @@ void plot_rate(struct buffer *out, const struct history *history)
     }
     char title[128] = "Completions a second, by outcome";
     uint32_t highest;
-    double y_max = top_of(counts, slices, &highest);
+    double y_max = y_axis_max(counts, slices, &highest);
     if (y_max < highest) {
         snprintf(title, sizeof title, "Completions a second, by outcome; the highest peak is %.0f",
                  highest / slice_seconds);

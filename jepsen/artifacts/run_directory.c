@@ -46,13 +46,13 @@ static bool write_file(const char *directory, const char *name, struct bytes tex
     if (file < 0) {
         return error_set(error, "%s: can't be made: %s", temporary, strerror(errno));
     }
-    bool fine = write_all(file, text) && fsync(file) == 0;
-    int why = errno;
-    fine = close(file) == 0 && fine;
-    if (!fine || rename(temporary, path) != 0) {
-        why = fine ? errno : why;
+    bool ok = write_all(file, text) && fsync(file) == 0;
+    int saved_errno = errno;
+    ok = close(file) == 0 && ok;
+    if (!ok || rename(temporary, path) != 0) {
+        saved_errno = ok ? errno : saved_errno;
         (void)unlink(temporary);
-        return error_set(error, "%s: can't be written: %s", path, strerror(why));
+        return error_set(error, "%s: can't be written: %s", path, strerror(saved_errno));
     }
     return true;
 }
@@ -114,9 +114,9 @@ bool store_write_test(const char *directory, const struct store_note *notes, uin
         }
     }
     buffer_printf(&out, "]}}\n");
-    bool fine = write_file(directory, "test.edn", buffer_bytes(&out), error);
+    bool ok = write_file(directory, "test.edn", buffer_bytes(&out), error);
     buffer_free(&out);
-    return fine;
+    return ok;
 }
 
 static bool read_file(const char *path, struct buffer *out, struct error *error)
@@ -131,9 +131,9 @@ static bool read_file(const char *path, struct buffer *out, struct error *error)
             break;
         }
         if ((got < 0 && errno != EINTR) || out->len > TEST_FILE_MAX_BYTES) {
-            int why = got < 0 ? errno : EFBIG;
+            int saved_errno = got < 0 ? errno : EFBIG;
             close(file);
-            return error_set(error, "%s: can't be read: %s", path, strerror(why));
+            return error_set(error, "%s: can't be read: %s", path, strerror(saved_errno));
         }
         out->len += got > 0 ? (size_t)got : 0;
     }
@@ -180,7 +180,7 @@ bool store_read_test(const char *directory, struct check_options *options, char 
     char path[PATH_MAX];
     struct buffer text = {0};
     struct edn edn = {.nodes = NULL};
-    bool fine = true;
+    bool ok = true;
     *options = check_options_default();
     *name = NULL;
     int len = snprintf(path, sizeof path, "%s/test.edn", directory);
@@ -192,10 +192,10 @@ bool store_read_test(const char *directory, struct check_options *options, char 
         return true;
     }
     if (!read_file(path, &text, error)) {
-        fine = false;
+        ok = false;
     } else if (!edn_parse(&edn, buffer_bytes(&text), error) ||
                !read_options(&edn, options, error)) {
-        fine = error_wrap(error, "%s", path);
+        ok = error_wrap(error, "%s", path);
     } else {
         uint32_t at = edn_get(&edn, 0, "name");
         if (at != EDN_NONE && edn_at(&edn, at)->kind == EDN_STRING) {
@@ -205,18 +205,18 @@ bool store_read_test(const char *directory, struct check_options *options, char 
             memcpy(*name, found.data, found.len);
         }
     }
-    if (!fine) {
+    if (!ok) {
         free(*name);
         *name = NULL;
     }
     edn_free(&edn);
     buffer_free(&text);
-    return fine;
+    return ok;
 }
 
 /* ---- results.edn ---- */
 
-static const char *valid_word(enum check_verdict verdict)
+static const char *verdict_to_edn(enum check_verdict verdict)
 {
     return verdict == CHECK_INVALID ? "false" : verdict == CHECK_UNKNOWN ? ":unknown" : "true";
 }
@@ -237,7 +237,7 @@ static void format_reason(struct buffer *out, const struct history *history,
 static void format_check(struct buffer *out, const struct history *history,
                          const struct check *check)
 {
-    buffer_printf(out, " :%s {:valid? %s", check->name, valid_word(check->verdict));
+    buffer_printf(out, " :%s {:valid? %s", check->name, verdict_to_edn(check->verdict));
     if (check->verdict == CHECK_SKIPPED) {
         buffer_printf(out, ", :skipped? true");
     }
@@ -257,7 +257,7 @@ static void format_check(struct buffer *out, const struct history *history,
 static void format_results(struct buffer *out, const struct history *history,
                            const struct analysis *analysis)
 {
-    buffer_printf(out, "{:valid? %s\n", valid_word(analysis->verdict));
+    buffer_printf(out, "{:valid? %s\n", verdict_to_edn(analysis->verdict));
     for (uint32_t i = 0; i < analysis->count; i++) {
         format_check(out, history, &analysis->checks[i]);
     }
@@ -267,9 +267,9 @@ static void format_results(struct buffer *out, const struct history *history,
 static bool write_and_clear(const char *directory, const char *name, struct buffer *out,
                             struct error *error)
 {
-    bool fine = write_file(directory, name, buffer_bytes(out), error);
+    bool ok = write_file(directory, name, buffer_bytes(out), error);
     buffer_clear(out);
-    return fine;
+    return ok;
 }
 
 bool store_write_results(const char *directory, const char *name, const struct history *history,
@@ -277,23 +277,23 @@ bool store_write_results(const char *directory, const char *name, const struct h
 {
     struct buffer out = {0};
     format_results(&out, history, analysis);
-    bool fine = write_and_clear(directory, "results.edn", &out, error);
-    if (fine) {
+    bool ok = write_and_clear(directory, "results.edn", &out, error);
+    if (ok) {
         timeline_write(&out, history, analysis, name);
-        fine = write_and_clear(directory, "timeline.html", &out, error);
+        ok = write_and_clear(directory, "timeline.html", &out, error);
     }
-    if (fine) {
+    if (ok) {
         plot_latency_raw(&out, history);
-        fine = write_and_clear(directory, "latency-raw.svg", &out, error);
+        ok = write_and_clear(directory, "latency-raw.svg", &out, error);
     }
-    if (fine) {
+    if (ok) {
         plot_latency_quantiles(&out, history);
-        fine = write_and_clear(directory, "latency-quantiles.svg", &out, error);
+        ok = write_and_clear(directory, "latency-quantiles.svg", &out, error);
     }
-    if (fine) {
+    if (ok) {
         plot_rate(&out, history);
-        fine = write_and_clear(directory, "rate.svg", &out, error);
+        ok = write_and_clear(directory, "rate.svg", &out, error);
     }
     buffer_free(&out);
-    return fine;
+    return ok;
 }

@@ -12,10 +12,10 @@
 #include "faults.h"
 #include "plot.h"
 
-#define ROW     19 /* this size and the next two are in pixels */
-#define COLUMN  190
-#define NEMESIS 150
-#define LINKS   200 /* maximum number of links to faults */
+#define ROW_HEIGHT      19 /* this size and the next two are in pixels */
+#define COLUMN_WIDTH    190
+#define NEMESIS_WIDTH   150
+#define MAX_FAULT_LINKS 200 /* maximum number of links to faults */
 
 struct row {
     uint32_t event;
@@ -27,7 +27,7 @@ struct timeline {
     const struct history *history;
     const struct analysis *analysis;
     bool *shown;      /* per operation: true if it is drawn */
-    bool *named;      /* per operation: true if a checker's finding refers to it */
+    bool *in_finding; /* per operation: true if a checker's finding refers to it */
     uint32_t *row_of; /* row of each event that is shown */
     uint32_t row_count;
     uint32_t *column_of; /* column of each operation that is shown */
@@ -36,54 +36,55 @@ struct timeline {
 
 /* ---- selection and layout ---- */
 
-static void show_around(struct timeline *timeline, uint32_t operation, uint32_t *left)
+static void show_around(struct timeline *timeline, uint32_t operation, uint32_t *remaining)
 {
     uint32_t count = timeline->history->operations.count;
     uint32_t from = operation > TIMELINE_AROUND ? operation - TIMELINE_AROUND : 0;
     uint32_t until = operation + TIMELINE_AROUND < count ? operation + TIMELINE_AROUND : count - 1;
-    for (uint32_t i = from; i <= until && *left > 0; i++) {
-        *left -= !timeline->shown[i];
+    for (uint32_t i = from; i <= until && *remaining > 0; i++) {
+        *remaining -= !timeline->shown[i];
         timeline->shown[i] = true;
     }
 }
 
-/* Selects the operations around each fault event. `left` points to the number of operations that
- * may still be selected. */
-static void show_faults(struct timeline *timeline, uint32_t *left)
+/* Selects the operations around each fault event. `remaining` points to the number of operations
+ * that may still be selected. */
+static void show_faults(struct timeline *timeline, uint32_t *remaining)
 {
     const struct history *history = timeline->history;
-    for (uint32_t i = 0; *left > 0 && i < history->faults.count; i++) {
+    for (uint32_t i = 0; *remaining > 0 && i < history->faults.count; i++) {
         uint32_t event = history->faults.items[i].event;
         while (event < history->events && history->event_operations.items[event] == NAME_NONE) {
             event++;
         }
         if (event < history->events) {
-            show_around(timeline, history->event_operations.items[event], left);
+            show_around(timeline, history->event_operations.items[event], remaining);
         }
     }
 }
 
-static void choose(struct timeline *timeline)
+static void select_operations(struct timeline *timeline)
 {
     const struct history *history = timeline->history;
-    uint32_t left = TIMELINE_MAX;
+    uint32_t remaining = TIMELINE_MAX;
     for (uint32_t i = 0; i < timeline->analysis->count; i++) {
         const struct check *check = &timeline->analysis->checks[i];
         for (uint32_t k = 0; k < check->reason_count; k++) {
             for (uint32_t n = 0; n < check->reasons[k].count; n++) {
-                timeline->named[check->reasons[k].operations[n]] = true;
-                show_around(timeline, check->reasons[k].operations[n], &left);
+                timeline->in_finding[check->reasons[k].operations[n]] = true;
+                show_around(timeline, check->reasons[k].operations[n], &remaining);
             }
         }
     }
-    show_faults(timeline, &left);
-    for (uint32_t i = 0; i < history->operations.count && i < TIMELINE_FIRST && left > 0; i++) {
-        left -= !timeline->shown[i];
+    show_faults(timeline, &remaining);
+    for (uint32_t i = 0; i < history->operations.count && i < TIMELINE_FIRST && remaining > 0;
+         i++) {
+        remaining -= !timeline->shown[i];
         timeline->shown[i] = true;
     }
 }
 
-static void number_rows(struct timeline *timeline)
+static void assign_rows(struct timeline *timeline)
 {
     const struct history *history = timeline->history;
     for (uint32_t event = 0; event < history->events; event++) {
@@ -95,7 +96,7 @@ static void number_rows(struct timeline *timeline)
 
 /* Assigns a column to each process. The column is reused after the last shown operation of that
  * process has completed. */
-static void number_columns(struct timeline *timeline)
+static void assign_columns(struct timeline *timeline)
 {
     const struct history *history = timeline->history;
     uint32_t *columns = memory_alloc((history->processes.count + 1u) * sizeof *columns);
@@ -210,7 +211,7 @@ static void write_fault_links(struct timeline *timeline)
     struct fault_window *windows = fault_windows(timeline->history, &count);
     uint32_t at = 0;
     buffer_printf(out, count > 0 ? "<p>" : "");
-    for (uint32_t i = 0; i < count && i < LINKS; i++) {
+    for (uint32_t i = 0; i < count && i < MAX_FAULT_LINKS; i++) {
         while (timeline->history->faults.items[at].time_ns < windows[i].from_ns) {
             at++;
         }
@@ -219,8 +220,8 @@ static void write_fault_links(struct timeline *timeline)
         plot_escape(out, windows[i].name);
         buffer_printf(out, "</a> &nbsp; ");
     }
-    if (count > LINKS) {
-        buffer_printf(out, "and %" PRIu32 " more", count - LINKS);
+    if (count > MAX_FAULT_LINKS) {
+        buffer_printf(out, "and %" PRIu32 " more", count - MAX_FAULT_LINKS);
     }
     buffer_printf(out, count > 0 ? "</p>\n" : "");
     free(windows);
@@ -248,9 +249,9 @@ static void write_operation(struct timeline *timeline, uint32_t at)
     buffer_printf(timeline->out,
                   "<div id=\"o%" PRIu32 "\" class=\"%s%s\" style=\"top:%" PRIu32 "px;left:%" PRIu32
                   "px;width:%dpx;height:%" PRIu32 "px\" title=\"",
-                  at, class_of(operation), timeline->named[at] ? " named" : "", top * ROW,
-                  NEMESIS + timeline->column_of[at] * COLUMN, COLUMN - 4,
-                  (end > top ? end - top + 1 : 1) * ROW - 3);
+                  at, class_of(operation), timeline->in_finding[at] ? " named" : "",
+                  top * ROW_HEIGHT, NEMESIS_WIDTH + timeline->column_of[at] * COLUMN_WIDTH,
+                  COLUMN_WIDTH - 4, (end > top ? end - top + 1 : 1) * ROW_HEIGHT - 3);
     history_write_invocation(&text, history, at);
     history_write_completion(&text, history, at);
     size_t tooltip_len = text.len < 1500 ? text.len : 1500;
@@ -280,8 +281,8 @@ static void write_faults(struct timeline *timeline)
         buffer_printf(timeline->out,
                       "<div id=\"f%" PRIu32 "\" class=\"fault\" style=\"top:%" PRIu32
                       "px;left:0;width:%dpx;height:%dpx\" title=\"%.3f s ",
-                      i, timeline->row_of[fault->event] * ROW, NEMESIS - 6, ROW - 1,
-                      (double)fault->time_ns / 1e9);
+                      i, timeline->row_of[fault->event] * ROW_HEIGHT, NEMESIS_WIDTH - 6,
+                      ROW_HEIGHT - 1, (double)fault->time_ns / 1e9);
         if (fault->value != NAME_NONE) {
             plot_escape(timeline->out, names_text(&history->texts, fault->value));
         }
@@ -308,7 +309,8 @@ static void write_gaps(struct timeline *timeline)
             buffer_printf(timeline->out,
                           "<div class=\"gap\" style=\"top:%" PRIu32 "px;left:%dpx;width:%" PRIu32
                           "px\">%" PRIu32 " operations are not shown</div>\n",
-                          row * ROW, NEMESIS, timeline->column_count * COLUMN + 260, missing);
+                          row * ROW_HEIGHT, NEMESIS_WIDTH,
+                          timeline->column_count * COLUMN_WIDTH + 260, missing);
         }
         missing = 0;
     }
@@ -323,18 +325,19 @@ void timeline_write(struct buffer *out, const struct history *history,
         .history = history,
         .analysis = analysis,
         .shown = memory_zalloc(operations * sizeof(bool)),
-        .named = memory_zalloc(operations * sizeof(bool)),
+        .in_finding = memory_zalloc(operations * sizeof(bool)),
         .row_of = memory_zalloc((history->events + 1u) * sizeof(uint32_t)),
         .column_of = memory_zalloc(operations * sizeof(uint32_t)),
     };
-    choose(&timeline);
-    number_rows(&timeline);
-    number_columns(&timeline);
+    select_operations(&timeline);
+    assign_rows(&timeline);
+    assign_columns(&timeline);
     write_head(&timeline, title);
     write_reasons(&timeline);
     write_fault_links(&timeline);
     buffer_printf(out, "<div id=\"t\" style=\"height:%" PRIu32 "px;width:%" PRIu32 "px\">\n",
-                  (timeline.row_count + 2) * ROW, NEMESIS + timeline.column_count * COLUMN);
+                  (timeline.row_count + 2) * ROW_HEIGHT,
+                  NEMESIS_WIDTH + timeline.column_count * COLUMN_WIDTH);
     write_faults(&timeline);
     write_gaps(&timeline);
     for (uint32_t i = 0; i < history->operations.count; i++) {
@@ -344,7 +347,7 @@ void timeline_write(struct buffer *out, const struct history *history,
     }
     buffer_printf(out, "</div></body></html>\n");
     free(timeline.shown);
-    free(timeline.named);
+    free(timeline.in_finding);
     free(timeline.row_of);
     free(timeline.column_of);
 }

@@ -18,7 +18,7 @@
 
 #define CALL_TIMEOUT_MS 1000
 
-static struct host_list a_minority(struct nemesis_context *context)
+static struct host_list pick_minority(struct nemesis_context *context)
 {
     struct host_list nodes = nemesis_members(context);
     nemesis_shuffle(context, &nodes);
@@ -47,10 +47,10 @@ static bool set_clock(struct nemesis_context *context, uint32_t id, const char *
 static bool start(struct nemesis_context *context, bool rate, void **state, struct buffer *value,
                   struct error *error)
 {
-    struct host_list nodes = a_minority(context);
-    bool fine = true;
+    struct host_list nodes = pick_minority(context);
+    bool ok = true;
     buffer_printf(value, "{:clocks {");
-    for (uint32_t i = 0; fine && i < nodes.count; i++) {
+    for (uint32_t i = 0; ok && i < nodes.count; i++) {
         char offset[64];
         if (rate) {
             snprintf(offset, sizeof offset, "+0 x%.3f",
@@ -60,11 +60,11 @@ static bool start(struct nemesis_context *context, bool rate, void **state, stru
         }
         nemesis_write_host(value, context, nodes.ids[i]);
         buffer_printf(value, " \"%s\" ", offset);
-        fine = set_clock(context, nodes.ids[i], offset, error);
+        ok = set_clock(context, nodes.ids[i], offset, error);
     }
     buffer_printf(value, "}}");
     *state = memory_copy(&nodes, sizeof nodes);
-    return fine;
+    return ok;
 }
 
 static bool start_jump(struct nemesis_context *context, void **state, struct buffer *value,
@@ -91,15 +91,15 @@ static const hf_member *find_member(const hf_status *status, uint32_t id)
 }
 
 /* Returns a running node whose clock is correct, or 0 if there is none. */
-static uint32_t find_unaffected(struct nemesis_context *context, const struct host_list *wrong)
+static uint32_t find_unaffected(struct nemesis_context *context, const struct host_list *affected)
 {
     struct host_list running = nemesis_nodes_in_state(context, NODE_RUNNING);
     for (uint32_t i = 0; i < running.count; i++) {
         uint32_t k = 0;
-        while (k < wrong->count && wrong->ids[k] != running.ids[i]) {
+        while (k < affected->count && affected->ids[k] != running.ids[i]) {
             k++;
         }
-        if (k == wrong->count) {
+        if (k == affected->count) {
             return running.ids[i];
         }
     }
@@ -114,10 +114,11 @@ static void write_measured_offsets(struct nemesis_context *context, const struct
     static const hf_call_options options = {.timeout_ms = CALL_TIMEOUT_MS};
     struct error error;
     hf_status *status = NULL;
-    uint32_t asked = find_unaffected(context, nodes);
-    hf_client *client = asked != 0 ? nodes_operator(context->nodes, &error) : NULL;
-    bool has_status = client != NULL && hf_get_status(client, nodes_endpoint(context->nodes, asked),
-                                                      &options, &status) == HF_OK;
+    uint32_t observer_id = find_unaffected(context, nodes);
+    hf_client *client = observer_id != 0 ? nodes_operator(context->nodes, &error) : NULL;
+    bool has_status =
+        client != NULL && hf_get_status(client, nodes_endpoint(context->nodes, observer_id),
+                                        &options, &status) == HF_OK;
     buffer_printf(value, "{:seen {");
     for (uint32_t i = 0; i < nodes->count; i++) {
         const hf_member *member = has_status ? find_member(status, nodes->ids[i]) : NULL;
@@ -137,13 +138,13 @@ static bool stop(struct nemesis_context *context, void *state, struct buffer *va
                  struct error *error)
 {
     struct host_list *nodes = state;
-    bool fine = true;
+    bool ok = true;
     write_measured_offsets(context, nodes, value);
-    for (uint32_t i = 0; fine && i < nodes->count; i++) {
-        fine = set_clock(context, nodes->ids[i], NULL, error);
+    for (uint32_t i = 0; ok && i < nodes->count; i++) {
+        ok = set_clock(context, nodes->ids[i], NULL, error);
     }
     free(nodes);
-    return fine;
+    return ok;
 }
 
 /* Ticks between two changes of the clocks. Nodes reread their clock file once per second (nodes.h),
@@ -153,30 +154,32 @@ static bool stop(struct nemesis_context *context, void *state, struct buffer *va
 struct strobe {
     struct host_list nodes;
     char offset[64];
-    bool off; /* true if the clocks are correct now, so that the next change applies the offset */
+    bool is_reset; /* true if the clocks are correct now, so that the next change applies the offset
+                    */
     uint32_t ticks;
 };
 
 static bool tick_strobe(struct nemesis_context *context, void *state, struct error *error)
 {
     struct strobe *strobe = state;
-    bool fine = true;
+    bool ok = true;
     if (strobe->ticks++ % STROBE_TICKS != 0) {
         return true;
     }
-    for (uint32_t i = 0; fine && i < strobe->nodes.count; i++) {
-        fine = set_clock(context, strobe->nodes.ids[i], strobe->off ? strobe->offset : NULL, error);
+    for (uint32_t i = 0; ok && i < strobe->nodes.count; i++) {
+        ok = set_clock(context, strobe->nodes.ids[i], strobe->is_reset ? strobe->offset : NULL,
+                       error);
     }
-    strobe->off = !strobe->off;
-    return fine;
+    strobe->is_reset = !strobe->is_reset;
+    return ok;
 }
 
 static bool start_strobe(struct nemesis_context *context, void **state, struct buffer *value,
                          struct error *error)
 {
     struct strobe *strobe = memory_zalloc(sizeof *strobe);
-    strobe->nodes = a_minority(context);
-    strobe->off = true;
+    strobe->nodes = pick_minority(context);
+    strobe->is_reset = true;
     snprintf(strobe->offset, sizeof strobe->offset, "%+.3f", draw_offset_s(context));
     buffer_printf(value, "{:nodes ");
     nemesis_write_hosts(value, context, &strobe->nodes);

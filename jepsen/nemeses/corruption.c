@@ -36,7 +36,7 @@ struct corruption {
 
 /* Picks a state file: usually a table, but one time in four RocksDB's MANIFEST or CURRENT. Returns
  * its path, which the caller frees, or NULL if there is no such file. */
-static char *draw_file(struct nemesis_context *context, uint32_t id)
+static char *pick_file(struct nemesis_context *context, uint32_t id)
 {
     static const char *const names[] = {"MANIFEST-*", "CURRENT", "[0-9]*.sst"};
     uint32_t drawn = nemesis_draw(context, 8);
@@ -56,7 +56,7 @@ static bool corrupt_file(struct nemesis_context *context, struct corruption *cor
                          uint32_t id, struct buffer *value, struct error *error)
 {
     struct stat status;
-    char *path = draw_file(context, id);
+    char *path = pick_file(context, id);
     bool is_usable = path != NULL && stat(path, &status) == 0 && status.st_size > 0;
     for (uint32_t i = 0; is_usable && i < corruption->path_count; i++) {
         /* A second flip in the same file could undo the first. */

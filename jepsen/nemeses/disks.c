@@ -35,68 +35,68 @@ static bool node_exists(struct nemesis_context *context, uint32_t id)
 }
 
 /* Picks one node, a minority, a majority or all nodes, with equal probability. */
-static struct host_list some_members(struct nemesis_context *context)
+static struct host_list pick_victims(struct nemesis_context *context)
 {
-    struct host_list hits = nemesis_members_leader_first(context);
-    const uint32_t counts[] = {1, (hits.count - 1) / 2, hits.count / 2 + 1, hits.count};
+    struct host_list victims = nemesis_members_leader_first(context);
+    const uint32_t counts[] = {1, (victims.count - 1) / 2, victims.count / 2 + 1, victims.count};
     uint32_t count = counts[nemesis_draw(context, 4)];
     /* Half of the time the leader stays first in the list, and so is certain to be hit. */
     if (nemesis_draw(context, 2) == 0) {
-        nemesis_shuffle(context, &hits);
+        nemesis_shuffle(context, &victims);
     }
-    hits.count = count > 0 ? count : 1;
-    return hits;
+    victims.count = count > 0 ? count : 1;
+    return victims;
 }
 
-static void keep_hits(struct nemesis_context *context, const struct host_list *hits, void **state,
-                      struct buffer *value)
+static void record_victims(struct nemesis_context *context, const struct host_list *victims,
+                           void **state, struct buffer *value)
 {
     buffer_printf(value, ":nodes ");
-    nemesis_write_hosts(value, context, hits);
-    *state = memory_copy(hits, sizeof *hits);
+    nemesis_write_hosts(value, context, victims);
+    *state = memory_copy(victims, sizeof *victims);
 }
 
-/* Starts the nodes in `hits` that are down. Records in `value` which nodes were started, and which
- * of them had exited on their own. */
-static bool start_ended(struct nemesis_context *context, const struct host_list *hits,
-                        struct buffer *value, struct error *error)
+/* Starts the nodes in `victims` that are down. Records in `value` which nodes were started, and
+ * which of them had exited on their own. */
+static bool restart_down_nodes(struct nemesis_context *context, const struct host_list *victims,
+                               struct buffer *value, struct error *error)
 {
     struct host_list started = {.count = 0};
-    struct host_list ended = {.count = 0};
-    bool fine = true;
-    for (uint32_t i = 0; fine && i < hits->count; i++) {
-        if (nodes_state(context->nodes, hits->ids[i]) == NODE_DOWN) {
-            if (nodes_exited_on_its_own(context->nodes, hits->ids[i])) {
-                ended.ids[ended.count++] = hits->ids[i];
+    struct host_list exited = {.count = 0};
+    bool ok = true;
+    for (uint32_t i = 0; ok && i < victims->count; i++) {
+        if (nodes_state(context->nodes, victims->ids[i]) == NODE_DOWN) {
+            if (nodes_exited_on_its_own(context->nodes, victims->ids[i])) {
+                exited.ids[exited.count++] = victims->ids[i];
             }
-            fine = nodes_start(context->nodes, hits->ids[i], error);
-            started.ids[started.count++] = hits->ids[i];
+            ok = nodes_start(context->nodes, victims->ids[i], error);
+            started.ids[started.count++] = victims->ids[i];
         }
     }
     buffer_printf(value, "{:ended ");
-    nemesis_write_hosts(value, context, &ended);
+    nemesis_write_hosts(value, context, &exited);
     buffer_printf(value, " :started ");
     nemesis_write_hosts(value, context, &started);
     buffer_printf(value, "}");
-    return fine;
+    return ok;
 }
 
 /* ---- errors and delays, injected by the preloaded library ---- */
 
 struct rule {
     const char *call;
-    const char *where; /* path prefix, relative to the data directory */
+    const char *path_prefix; /* path prefix, relative to the data directory */
     const char *fault;
 };
 
-static bool set_rule(struct nemesis_context *context, const struct host_list *hits,
+static bool set_rule(struct nemesis_context *context, const struct host_list *victims,
                      const struct rule *rule, struct error *error)
 {
-    for (uint32_t i = 0; i < hits->count; i++) {
-        uint32_t id = hits->ids[i];
+    for (uint32_t i = 0; i < victims->count; i++) {
+        uint32_t id = victims->ids[i];
         char line[128] = "";
         if (rule != NULL) {
-            snprintf(line, sizeof line, "%s /n%u/data/%s %s\n", rule->call, id, rule->where,
+            snprintf(line, sizeof line, "%s /n%u/data/%s %s\n", rule->call, id, rule->path_prefix,
                      rule->fault);
         }
         if (node_exists(context, id) && !nodes_set_disk_faults(context->nodes, id, line, error)) {
@@ -109,12 +109,12 @@ static bool set_rule(struct nemesis_context *context, const struct host_list *hi
 static bool start_rule(struct nemesis_context *context, const struct rule *rule, void **state,
                        struct buffer *value, struct error *error)
 {
-    struct host_list hits = some_members(context);
-    buffer_printf(value, "{:call :%s :below \"%s\" :fault \"%s\" ", rule->call, rule->where,
+    struct host_list victims = pick_victims(context);
+    buffer_printf(value, "{:call :%s :below \"%s\" :fault \"%s\" ", rule->call, rule->path_prefix,
                   rule->fault);
-    keep_hits(context, &hits, state, value);
+    record_victims(context, &victims, state, value);
     buffer_printf(value, "}");
-    return set_rule(context, &hits, rule, error);
+    return set_rule(context, &victims, rule, error);
 }
 
 static bool start_error(struct nemesis_context *context, void **state, struct buffer *value,
@@ -143,37 +143,37 @@ static bool start_slow(struct nemesis_context *context, void **state, struct buf
 static bool stop_slow(struct nemesis_context *context, void *state, struct buffer *value,
                       struct error *error)
 {
-    struct host_list *hits = state;
-    bool fine = set_rule(context, hits, NULL, error);
+    struct host_list *victims = state;
+    bool ok = set_rule(context, victims, NULL, error);
     (void)value;
-    free(hits);
-    return fine;
+    free(victims);
+    return ok;
 }
 
 static bool stop_error(struct nemesis_context *context, void *state, struct buffer *value,
                        struct error *error)
 {
-    struct host_list *hits = state;
-    bool fine = set_rule(context, hits, NULL, error);
-    for (uint32_t i = 0; fine && i < hits->count; i++) {
-        fine = !node_exists(context, hits->ids[i]) ||
-               nodes_terminate(context->nodes, hits->ids[i], error);
+    struct host_list *victims = state;
+    bool ok = set_rule(context, victims, NULL, error);
+    for (uint32_t i = 0; ok && i < victims->count; i++) {
+        ok = !node_exists(context, victims->ids[i]) ||
+             nodes_terminate(context->nodes, victims->ids[i], error);
     }
-    fine = fine && start_ended(context, hits, value, error);
-    free(hits);
-    return fine;
+    ok = ok && restart_down_nodes(context, victims, value, error);
+    free(victims);
+    return ok;
 }
 
 /* ---- full disks ---- */
 
-struct filled {
-    struct host_list hits;
+struct full_disks {
+    struct host_list victims;
     uint64_t left_bytes;
 };
 
 /* Returns the path of the file that fills the node's disk, or NULL if the path is too long. The
  * file is next to the data directory, which does not exist until the node first starts. */
-static char *filler_of(struct nemesis_context *context, uint32_t id, char path[PATH_MAX])
+static char *filler_path(struct nemesis_context *context, uint32_t id, char path[PATH_MAX])
 {
     const char *data = nodes_data(context->nodes, id);
     int disk_len = (int)(strrchr(data, '/') - data);
@@ -188,39 +188,39 @@ static bool fill(struct nemesis_context *context, uint32_t id, uint64_t left, st
     char path[PATH_MAX];
     struct statvfs disk;
     struct stat filler;
-    if (filler_of(context, id, path) == NULL) {
+    if (filler_path(context, id, path) == NULL) {
         return error_set(error, "the path of node %u's disk is too long", id);
     }
     int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-    bool fine = fd >= 0 && fstatvfs(fd, &disk) == 0 && fstat(fd, &filler) == 0;
-    uint64_t free_bytes = fine ? (uint64_t)disk.f_bfree * disk.f_frsize : 0;
+    bool ok = fd >= 0 && fstatvfs(fd, &disk) == 0 && fstat(fd, &filler) == 0;
+    uint64_t free_bytes = ok ? (uint64_t)disk.f_bfree * disk.f_frsize : 0;
     if (free_bytes > left && fallocate(fd, 0, filler.st_size, (off_t)(free_bytes - left)) != 0) {
-        fine = errno == ENOSPC; /* the disk is as full as it can get */
+        ok = errno == ENOSPC; /* the disk is as full as it can get */
     }
-    if (!fine) {
+    if (!ok) {
         error_set(error, "can't fill the disk of node %u: %s: %s", id, path, strerror(errno));
     }
     if (fd >= 0) {
         (void)close(fd);
     }
-    return fine;
+    return ok;
 }
 
 static bool start_filled(struct nemesis_context *context, uint64_t left_bytes, void **state,
                          struct buffer *value, struct error *error)
 {
-    struct filled *filled = memory_zalloc(sizeof *filled);
-    bool fine = true;
-    filled->hits = some_members(context);
-    filled->left_bytes = left_bytes;
-    *state = filled;
+    struct full_disks *full_disks = memory_zalloc(sizeof *full_disks);
+    bool ok = true;
+    full_disks->victims = pick_victims(context);
+    full_disks->left_bytes = left_bytes;
+    *state = full_disks;
     buffer_printf(value, "{:left-bytes %llu :nodes ", (unsigned long long)left_bytes);
-    nemesis_write_hosts(value, context, &filled->hits);
+    nemesis_write_hosts(value, context, &full_disks->victims);
     buffer_printf(value, "}");
-    for (uint32_t i = 0; fine && i < filled->hits.count; i++) {
-        fine = fill(context, filled->hits.ids[i], left_bytes, error);
+    for (uint32_t i = 0; ok && i < full_disks->victims.count; i++) {
+        ok = fill(context, full_disks->victims.ids[i], left_bytes, error);
     }
-    return fine;
+    return ok;
 }
 
 /* Leaves no free space, or so little that a node runs out in the middle of an operation. */
@@ -240,41 +240,42 @@ static bool start_low(struct nemesis_context *context, void **state, struct buff
 /* Refills the disks, because trimming the log and committing the journal free some space. */
 static bool tick_filled(struct nemesis_context *context, void *state, struct error *error)
 {
-    struct filled *filled = state;
-    bool fine = true;
-    for (uint32_t i = 0; fine && i < filled->hits.count; i++) {
-        fine = !node_exists(context, filled->hits.ids[i]) ||
-               fill(context, filled->hits.ids[i], filled->left_bytes, error);
+    struct full_disks *full_disks = state;
+    bool ok = true;
+    for (uint32_t i = 0; ok && i < full_disks->victims.count; i++) {
+        ok = !node_exists(context, full_disks->victims.ids[i]) ||
+             fill(context, full_disks->victims.ids[i], full_disks->left_bytes, error);
     }
-    return fine;
+    return ok;
 }
 
 static bool stop_filled(struct nemesis_context *context, void *state, struct buffer *value,
                         struct error *error)
 {
-    struct filled *filled = state;
-    bool fine = true;
-    for (uint32_t i = 0; fine && i < filled->hits.count; i++) {
+    struct full_disks *full_disks = state;
+    bool ok = true;
+    for (uint32_t i = 0; ok && i < full_disks->victims.count; i++) {
         char path[PATH_MAX];
-        uint32_t id = filled->hits.ids[i];
-        if (node_exists(context, id) && filler_of(context, id, path) != NULL && unlink(path) != 0 &&
-            errno != ENOENT) {
-            fine = error_set(error, "can't make room on the disk of node %u: %s: %s", id, path,
-                             strerror(errno));
+        uint32_t id = full_disks->victims.ids[i];
+        if (node_exists(context, id) && filler_path(context, id, path) != NULL &&
+            unlink(path) != 0 && errno != ENOENT) {
+            ok = error_set(error, "can't make room on the disk of node %u: %s: %s", id, path,
+                           strerror(errno));
         }
     }
-    struct error runs_on;
-    for (uint32_t i = 0; fine && i < filled->hits.count; i++) {
-        uint32_t id = filled->hits.ids[i];
+    struct error ignored_error;
+    for (uint32_t i = 0; ok && i < full_disks->victims.count; i++) {
+        uint32_t id = full_disks->victims.ids[i];
         if (nodes_state(context->nodes, id) == NODE_PAUSED) {
-            fine = nodes_kill(context->nodes, id, error); /* it might exit as soon as it resumes */
+            ok = nodes_kill(context->nodes, id, error); /* it might exit as soon as it resumes */
         } else if (node_exists(context, id)) {
-            (void)nodes_wait_exit(context->nodes, id, EXIT_GRACE_MS / filled->hits.count, &runs_on);
+            (void)nodes_wait_exit(context->nodes, id, EXIT_GRACE_MS / full_disks->victims.count,
+                                  &ignored_error);
         }
     }
-    fine = fine && start_ended(context, &filled->hits, value, error);
-    free(filled);
-    return fine;
+    ok = ok && restart_down_nodes(context, &full_disks->victims, value, error);
+    free(full_disks);
+    return ok;
 }
 
 /* ---- power cuts ---- */
@@ -282,13 +283,13 @@ static bool stop_filled(struct nemesis_context *context, void *state, struct buf
 static bool start_cut(struct nemesis_context *context, uint32_t count, void **state,
                       struct buffer *value, struct error *error)
 {
-    struct host_list hits = nemesis_members(context);
-    nemesis_shuffle(context, &hits);
-    hits.count = hits.count < count ? hits.count : count;
+    struct host_list victims = nemesis_members(context);
+    nemesis_shuffle(context, &victims);
+    victims.count = victims.count < count ? victims.count : count;
     buffer_printf(value, "{");
-    keep_hits(context, &hits, state, value);
+    record_victims(context, &victims, state, value);
     buffer_printf(value, "}");
-    return nodes_cut_power_of(context->nodes, hits.ids, hits.count, error);
+    return nodes_cut_power_of(context->nodes, victims.ids, victims.count, error);
 }
 
 static bool start_cut_one(struct nemesis_context *context, void **state, struct buffer *value,
@@ -312,10 +313,10 @@ static bool start_cut_all(struct nemesis_context *context, void **state, struct 
 static bool stop_cut(struct nemesis_context *context, void *state, struct buffer *value,
                      struct error *error)
 {
-    struct host_list *hits = state;
-    bool fine = start_ended(context, hits, value, error);
-    free(hits);
-    return fine;
+    struct host_list *victims = state;
+    bool ok = restart_down_nodes(context, victims, value, error);
+    free(victims);
+    return ok;
 }
 
 #define KIND "disk"

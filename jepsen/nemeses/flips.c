@@ -34,9 +34,9 @@
 
 #define FILES_MAX        512
 #define FLIPS_MAX        8
-#define LEADER_MS        20000 /* time allowed for the other nodes to elect a leader */
+#define ELECTION_WAIT_MS 20000 /* time allowed for the other nodes to elect a leader */
 #define POLL_INTERVAL_MS 100
-#define END_MS           10000
+#define EXIT_TIMEOUT_MS  10000
 #define VERIFY_MS        10000
 #define SNAPSHOT_MS      3000
 #define WALK_DEPTH       16
@@ -44,17 +44,17 @@
 /* The files found by nftw. This is global because nftw has no context argument. Only the nemesis
  * thread uses it. */
 static struct {
-    const char *part;
+    const char *path_part;
     char *paths[FILES_MAX];
     uint64_t bytes[FILES_MAX];
     uint32_t count;
 } found;
 
-static int note_file(const char *path, const struct stat *stat, int type, struct FTW *walk)
+static int collect_file(const char *path, const struct stat *stat, int type, struct FTW *walk)
 {
     (void)walk;
     if (type == FTW_F && stat->st_size > 0 && found.count < FILES_MAX &&
-        strstr(path, found.part) != NULL) {
+        strstr(path, found.path_part) != NULL) {
         found.paths[found.count] = memory_strdup(path);
         found.bytes[found.count++] = (uint64_t)stat->st_size;
     }
@@ -64,7 +64,7 @@ static int note_file(const char *path, const struct stat *stat, int type, struct
 /* Returns the index of a random file in `found`. Half of the time the choice is weighted by size,
  * because large files hold most of the data. Otherwise it is uniform, because small files hold the
  * metadata. */
-static uint32_t draw_found(struct nemesis_context *context)
+static uint32_t pick_found_file(struct nemesis_context *context)
 {
     uint64_t all_bytes = 0;
     uint32_t drawn = 0;
@@ -74,7 +74,7 @@ static uint32_t draw_found(struct nemesis_context *context)
     for (uint32_t i = 0; i < found.count; i++) {
         all_bytes += found.bytes[i];
     }
-    assert(all_bytes > 0); /* note_file skips empty files */
+    assert(all_bytes > 0); /* collect_file skips empty files */
     uint64_t byte = random_next(&context->random) % all_bytes;
     while (byte >= found.bytes[drawn]) {
         byte -= found.bytes[drawn++];
@@ -82,17 +82,17 @@ static uint32_t draw_found(struct nemesis_context *context)
     return drawn;
 }
 
-/* Picks a file under `data` whose path contains `part`, and stores its size in *bytes. Returns its
- * path, which the caller frees, or NULL if there is no such file. */
-static char *draw_file(struct nemesis_context *context, const char *data, const char *part,
+/* Picks a file under `data` whose path contains `path_part`, and stores its size in *bytes. Returns
+ * its path, which the caller frees, or NULL if there is no such file. */
+static char *pick_file(struct nemesis_context *context, const char *data, const char *path_part,
                        uint64_t *bytes)
 {
     char *path = NULL;
-    found.part = part;
+    found.path_part = path_part;
     found.count = 0;
-    (void)nftw(data, note_file, WALK_DEPTH, FTW_PHYS);
+    (void)nftw(data, collect_file, WALK_DEPTH, FTW_PHYS);
     if (found.count > 0) {
-        uint32_t drawn = draw_found(context);
+        uint32_t drawn = pick_found_file(context);
         path = memory_strdup(found.paths[drawn]);
         *bytes = found.bytes[drawn];
     }
@@ -109,42 +109,42 @@ bool flip_bits(const char *path, uint64_t at, uint8_t mask, struct error *error)
     if (fd < 0 && errno == ENOENT) {
         return true; /* a running node has deleted the file */
     }
-    bool fine = fd >= 0 && pread(fd, &byte, 1, (off_t)at) == 1;
-    byte = (uint8_t)(fine ? byte ^ mask : 0);
-    fine = fine && pwrite(fd, &byte, 1, (off_t)at) == 1 && fsync(fd) == 0;
-    if (!fine) {
+    bool ok = fd >= 0 && pread(fd, &byte, 1, (off_t)at) == 1;
+    byte = (uint8_t)(ok ? byte ^ mask : 0);
+    ok = ok && pwrite(fd, &byte, 1, (off_t)at) == 1 && fsync(fd) == 0;
+    if (!ok) {
         error_set(error, "can't flip a bit in %s: %s", path, strerror(errno));
     }
     if (fd >= 0) {
         (void)close(fd);
     }
-    return fine;
+    return ok;
 }
 
-static bool flip(struct nemesis_context *context, uint32_t id, const char *part,
+static bool flip(struct nemesis_context *context, uint32_t id, const char *path_part,
                  struct buffer *value, struct error *error)
 {
     const char *data = nodes_data(context->nodes, id);
     uint64_t bytes = 0;
-    char *path = draw_file(context, data, part, &bytes);
+    char *path = pick_file(context, data, path_part, &bytes);
     if (path == NULL) {
         /* A new node may not have a matching file yet. */
         buffer_printf(value, "{:node \"n%u\" :file nil}", id);
         return true;
     }
     uint32_t count = 1 + nemesis_draw(context, FLIPS_MAX);
-    bool fine = true;
+    bool ok = true;
     buffer_printf(value, "{:node \"n%u\" :file \"%s\" :bytes %" PRIu64 " :bits [", id,
                   path + strlen(data) + 1, bytes);
-    for (uint32_t i = 0; fine && i < count; i++) {
+    for (uint32_t i = 0; ok && i < count; i++) {
         uint64_t at = random_next(&context->random) % bytes;
         uint32_t bit = nemesis_draw(context, 8);
         buffer_printf(value, "%s[%" PRIu64 " %u]", i > 0 ? " " : "", at, bit);
-        fine = flip_bits(path, at, (uint8_t)(1U << bit), error);
+        ok = flip_bits(path, at, (uint8_t)(1U << bit), error);
     }
     buffer_printf(value, "]}");
     free(path);
-    return fine;
+    return ok;
 }
 
 struct flipped {
@@ -152,7 +152,7 @@ struct flipped {
     uint32_t id; /* the victim, or 0 if there is no host for a replacement */
 };
 
-static struct flipped *draw_node(struct nemesis_context *context, struct buffer *value)
+static struct flipped *pick_victim(struct nemesis_context *context, struct buffer *value)
 {
     struct host_list nodes = nemesis_members(context);
     struct flipped *flipped = memory_zalloc(sizeof *flipped);
@@ -168,21 +168,21 @@ static struct flipped *draw_node(struct nemesis_context *context, struct buffer 
 /* Stops a node, flips bits in one of its files, and restarts it. Before the flip, waits for the
  * other nodes to have a leader. Those nodes hold all committed entries and will bring the victim up
  * to date. */
-static bool start_down(struct nemesis_context *context, const char *part, void **state,
-                       struct buffer *value, struct error *error)
+static bool flip_while_down(struct nemesis_context *context, const char *path_part, void **state,
+                            struct buffer *value, struct error *error)
 {
-    struct flipped *flipped = draw_node(context, value);
+    struct flipped *flipped = pick_victim(context, value);
     *state = flipped;
     if (flipped->id == 0) {
         return true;
     }
-    bool fine = nemesis_draw(context, 2) == 0 ? nodes_kill(context->nodes, flipped->id, error)
-                                              : nodes_terminate(context->nodes, flipped->id, error);
-    for (int left = LEADER_MS / POLL_INTERVAL_MS;
-         fine && left > 0 && nodes_leader(context->nodes) == 0; left--) {
+    bool ok = nemesis_draw(context, 2) == 0 ? nodes_kill(context->nodes, flipped->id, error)
+                                            : nodes_terminate(context->nodes, flipped->id, error);
+    for (int left = ELECTION_WAIT_MS / POLL_INTERVAL_MS;
+         ok && left > 0 && nodes_leader(context->nodes) == 0; left--) {
         (void)poll(NULL, 0, POLL_INTERVAL_MS);
     }
-    return fine && flip(context, flipped->id, part, value, error) &&
+    return ok && flip(context, flipped->id, path_part, value, error) &&
            nodes_start(context->nodes, flipped->id, error);
 }
 
@@ -192,7 +192,7 @@ static bool start_tables(struct nemesis_context *context, void **state, struct b
                          struct error *error)
 {
     const hf_call_options options = {.timeout_ms = SNAPSHOT_MS};
-    struct flipped *flipped = draw_node(context, value);
+    struct flipped *flipped = pick_victim(context, value);
     *state = flipped;
     if (flipped->id == 0) {
         return true;
@@ -219,7 +219,7 @@ static void write_verification(struct nemesis_context *context, uint32_t id, str
         buffer_printf(value, ":sound %s", answer->sound ? "true" : "false");
     } else {
         /* The node has presumably read the damaged data and is about to exit. */
-        (void)nodes_wait_exit(context->nodes, id, END_MS, &error);
+        (void)nodes_wait_exit(context->nodes, id, EXIT_TIMEOUT_MS, &error);
     }
     hf_free(answer);
 }
@@ -248,28 +248,28 @@ static bool finish(struct nemesis_context *context, void *state, struct buffer *
                    struct error *error)
 {
     struct flipped *flipped = state;
-    bool fine = member_plan_finish(context, &flipped->plan, error);
+    bool ok = member_plan_finish(context, &flipped->plan, error);
     member_plan_write(value, context, &flipped->plan);
     free(flipped);
-    return fine;
+    return ok;
 }
 
 static bool start_log(struct nemesis_context *context, void **state, struct buffer *value,
                       struct error *error)
 {
-    return start_down(context, "/data/log/", state, value, error);
+    return flip_while_down(context, "/data/log/", state, value, error);
 }
 
 static bool start_state(struct nemesis_context *context, void **state, struct buffer *value,
                         struct error *error)
 {
-    return start_down(context, "/data/state.", state, value, error);
+    return flip_while_down(context, "/data/state.", state, value, error);
 }
 
 static bool start_any(struct nemesis_context *context, void **state, struct buffer *value,
                       struct error *error)
 {
-    return start_down(context, "/data/", state, value, error);
+    return flip_while_down(context, "/data/", state, value, error);
 }
 
 #define KIND "disk"

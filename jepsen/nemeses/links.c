@@ -30,7 +30,7 @@ static void set_link(struct nemesis_context *context, uint32_t from, uint32_t to
     network_set_fault(context->network, from, to, fault);
 }
 
-static bool is_bad(const struct bad_links *links, uint32_t from, uint32_t to, bool is_client)
+static bool is_affected(const struct bad_links *links, uint32_t from, uint32_t to, bool is_client)
 {
     if (links->is_from_clients) {
         return is_client && links->affected[to];
@@ -50,15 +50,16 @@ static void set_links(struct nemesis_context *context, const struct bad_links *l
         for (uint32_t k = 0; k < hosts.count; k++) {
             uint32_t from = hosts.ids[i];
             uint32_t to = hosts.ids[k];
-            if (is_bad(links, from, to, i < client_count)) {
+            if (is_affected(links, from, to, i < client_count)) {
                 set_link(context, from, to, fault);
             }
         }
     }
 }
 
-static bool begin(struct nemesis_context *context, struct host_list nodes, bool is_from_clients,
-                  struct network_fault fault, void **state, struct buffer *value)
+static bool apply_fault(struct nemesis_context *context, struct host_list nodes,
+                        bool is_from_clients, struct network_fault fault, void **state,
+                        struct buffer *value)
 {
     struct bad_links *links = memory_zalloc(sizeof *links);
     links->is_from_clients = is_from_clients;
@@ -87,7 +88,7 @@ static bool start(struct nemesis_context *context, struct network_fault fault, v
     if (nemesis_draw(context, 2) == 0) {
         nodes.count = 1 + nemesis_draw(context, nodes.count);
     }
-    return begin(context, nodes, false, fault, state, value);
+    return apply_fault(context, nodes, false, fault, state, value);
 }
 
 static bool stop(struct nemesis_context *context, void *state, struct buffer *value,
@@ -124,8 +125,8 @@ static bool start_lossy(struct nemesis_context *context, void **state, struct bu
                  state, value);
 }
 
-static bool start_untidy(struct nemesis_context *context, void **state, struct buffer *value,
-                         struct error *error)
+static bool start_reordering(struct nemesis_context *context, void **state, struct buffer *value,
+                             struct error *error)
 {
     (void)error;
     return start(context,
@@ -134,8 +135,8 @@ static bool start_untidy(struct nemesis_context *context, void **state, struct b
                  state, value);
 }
 
-static bool start_narrow(struct nemesis_context *context, void **state, struct buffer *value,
-                         struct error *error)
+static bool start_rate_limited(struct nemesis_context *context, void **state, struct buffer *value,
+                               struct error *error)
 {
     (void)error;
     return start(
@@ -161,9 +162,9 @@ static bool start_late(struct nemesis_context *context, void **state, struct buf
     (void)error;
     struct host_list nodes = nemesis_members_leader_first(context);
     nodes.count = 1 + nemesis_draw(context, (nodes.count + 1) / 2);
-    return begin(context, nodes, true,
-                 (struct network_fault){.delay_ms = 1000 + nemesis_draw(context, 2000)}, state,
-                 value);
+    return apply_fault(context, nodes, true,
+                       (struct network_fault){.delay_ms = 1000 + nemesis_draw(context, 2000)},
+                       state, value);
 }
 
 static bool tick_late(struct nemesis_context *context, void *state, struct error *error)
@@ -197,7 +198,7 @@ const struct nemesis nemesis_links_untidy = {
     .name = "links-untidy",
     .kind = KIND,
     .help = "packets overtake each other, and up to a third arrives twice",
-    .start = start_untidy,
+    .start = start_reordering,
     .stop = stop,
 };
 const struct nemesis nemesis_links_late = {
@@ -212,6 +213,6 @@ const struct nemesis nemesis_links_narrow = {
     .name = "links-narrow",
     .kind = KIND,
     .help = "20 to 200 kB a second pass, no more",
-    .start = start_narrow,
+    .start = start_rate_limited,
     .stop = stop,
 };

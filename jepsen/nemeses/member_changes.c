@@ -49,10 +49,10 @@ static bool finish(struct nemesis_context *context, void *state, struct buffer *
                    struct error *error)
 {
     struct members *members = state;
-    bool fine = member_plan_finish(context, &members->plan, error);
+    bool ok = member_plan_finish(context, &members->plan, error);
     member_plan_write(value, context, &members->plan);
     free(members);
-    return fine;
+    return ok;
 }
 
 /* ---- replacing a node ---- */
@@ -132,8 +132,8 @@ static bool start_grow(struct nemesis_context *context, void **state, struct buf
 /* The state of a nemesis that repeats one request. A refused request is not an error. */
 struct periodic {
     uint32_t ticks;
-    uint32_t asked;
-    uint32_t taken;
+    uint32_t requested;
+    uint32_t accepted;
 };
 
 #define CALL_TIMEOUT_MS 1000
@@ -155,7 +155,7 @@ static bool stop_periodic(struct nemesis_context *context, void *state, struct b
     struct periodic *periodic = state;
     (void)context;
     (void)error;
-    buffer_printf(value, "{:asked %u :taken %u}", periodic->asked, periodic->taken);
+    buffer_printf(value, "{:asked %u :taken %u}", periodic->requested, periodic->accepted);
     free(periodic);
     return true;
 }
@@ -178,9 +178,9 @@ static bool tick_leader(struct nemesis_context *context, void *state, struct err
     if (client == NULL) {
         return false;
     }
-    periodic->asked++;
-    periodic->taken += hf_transfer_leadership(client, drawn > 0 ? nodes.ids[drawn - 1] : 0,
-                                              &options, NULL) == HF_OK;
+    periodic->requested++;
+    periodic->accepted += hf_transfer_leadership(client, drawn > 0 ? nodes.ids[drawn - 1] : 0,
+                                                 &options, NULL) == HF_OK;
     return true;
 }
 
@@ -197,8 +197,8 @@ static bool tick_snapshot(struct nemesis_context *context, void *state, struct e
     if (client == NULL) {
         return false;
     }
-    periodic->asked++;
-    periodic->taken +=
+    periodic->requested++;
+    periodic->accepted +=
         hf_take_snapshot(client, nodes_endpoint(context->nodes, id), &options, NULL) == HF_OK;
     return true;
 }

@@ -18,8 +18,8 @@
 
 #include "clock.h"
 
-#define CALL_MS  1000
-#define PAUSE_MS 50
+#define CALL_TIMEOUT_MS 1000
+#define RETRY_DELAY_MS  50
 
 bool member_plan_has_hosts(struct nemesis_context *context, uint32_t joins, struct buffer *value)
 {
@@ -30,7 +30,7 @@ bool member_plan_has_hosts(struct nemesis_context *context, uint32_t joins, stru
     return has_hosts;
 }
 
-static void plan_step(struct member_plan *plan, bool joins, uint32_t id)
+static void add_step(struct member_plan *plan, bool joins, uint32_t id)
 {
     assert(plan->count < MEMBER_PLAN_STEPS);
     plan->steps[plan->count].joins = joins;
@@ -39,12 +39,12 @@ static void plan_step(struct member_plan *plan, bool joins, uint32_t id)
 
 void member_plan_join(struct member_plan *plan)
 {
-    plan_step(plan, true, 0);
+    add_step(plan, true, 0);
 }
 
 void member_plan_leave(struct member_plan *plan, uint32_t id)
 {
-    plan_step(plan, false, id);
+    add_step(plan, false, id);
 }
 
 /* Returns true if the cluster accepted the call. Otherwise saves the error message in the plan.
@@ -58,7 +58,7 @@ static bool was_accepted(struct member_plan *plan, hf_verdict verdict, hf_member
     return verdict == HF_OK;
 }
 
-static const hf_call_options call_options = {.timeout_ms = CALL_MS};
+static const hf_call_options call_options = {.timeout_ms = CALL_TIMEOUT_MS};
 
 /* Attempts a join, and sets *done if it is complete. Returns false on a testbed error. */
 static bool try_join(struct nemesis_context *context, struct member_plan *plan, uint32_t *id,
@@ -118,9 +118,9 @@ bool member_plan_advance(struct nemesis_context *context, struct member_plan *pl
     while (plan->done < until) {
         bool done = false;
         uint32_t *id = &plan->steps[plan->done].id;
-        bool fine = plan->steps[plan->done].joins ? try_join(context, plan, id, &done, error)
-                                                  : try_leave(context, plan, *id, &done, error);
-        if (!fine) {
+        bool ok = plan->steps[plan->done].joins ? try_join(context, plan, id, &done, error)
+                                                : try_leave(context, plan, *id, &done, error);
+        if (!ok) {
             return false;
         }
         if (done) {
@@ -128,10 +128,10 @@ bool member_plan_advance(struct nemesis_context *context, struct member_plan *pl
             plan->added = false;
             continue;
         }
-        if (clock_now_ms() + PAUSE_MS >= deadline_ms) {
+        if (clock_now_ms() + RETRY_DELAY_MS >= deadline_ms) {
             return true;
         }
-        (void)poll(NULL, 0, PAUSE_MS);
+        (void)poll(NULL, 0, RETRY_DELAY_MS);
     }
     return true;
 }

@@ -21,19 +21,19 @@ struct partition {
     uint32_t count;
     /* The switch's count of cut packets when the partition began. Only partitions cut links, and
      * only one is active at a time, so any increase is due to this one. */
-    uint64_t packets;
+    uint64_t cut_packets_at_start;
 };
 
 static struct partition *partition_new(struct nemesis_context *context)
 {
     struct partition *partition = memory_zalloc(sizeof *partition);
-    partition->packets = network_count(context->network).cut;
+    partition->cut_packets_at_start = network_count(context->network).cut;
     return partition;
 }
 
 static uint64_t packets_cut(struct nemesis_context *context, const struct partition *partition)
 {
-    return network_count(context->network).cut - partition->packets;
+    return network_count(context->network).cut - partition->cut_packets_at_start;
 }
 
 static void set_cut(struct nemesis_context *context, uint32_t from, uint32_t to, bool cut)
@@ -43,8 +43,8 @@ static void set_cut(struct nemesis_context *context, uint32_t from, uint32_t to,
     network_set_fault(context->network, from, to, fault);
 }
 
-static void cut_way(struct nemesis_context *context, struct partition *partition, uint32_t from,
-                    uint32_t to)
+static void cut_link(struct nemesis_context *context, struct partition *partition, uint32_t from,
+                     uint32_t to)
 {
     if (!partition->cut[from][to]) {
         partition->cut[from][to] = true;
@@ -73,16 +73,16 @@ static void heal_all(struct nemesis_context *context, struct partition *partitio
 #define SIDE_BOTH 3u
 
 struct sides {
-    uint8_t of[NETWORK_HOSTS + 1]; /* each host's SIDE_ bits; 0 if it is unaffected */
+    uint8_t of_host[NETWORK_HOSTS + 1]; /* each host's SIDE_ bits; 0 if it is unaffected */
 };
 
-static void put_clients(struct nemesis_context *context, struct sides *sides)
+static void assign_client_sides(struct nemesis_context *context, struct sides *sides)
 {
     struct host_list clients = nemesis_client_hosts(context);
     uint32_t first = nemesis_draw(context, 2);
     nemesis_shuffle(context, &clients);
     for (uint32_t i = 0; i < clients.count; i++) {
-        sides->of[clients.ids[i]] = (i + first) % 2 == 0 ? SIDE_ONE : SIDE_TWO;
+        sides->of_host[clients.ids[i]] = (i + first) % 2 == 0 ? SIDE_ONE : SIDE_TWO;
     }
 }
 
@@ -91,43 +91,43 @@ static void write_side(struct buffer *value, struct nemesis_context *context,
 {
     struct host_list hosts = {.count = 0};
     for (uint32_t host = 1; host <= NETWORK_HOSTS; host++) {
-        if ((sides->of[host] & side) != 0) {
+        if ((sides->of_host[host] & side) != 0) {
             hosts.ids[hosts.count++] = host;
         }
     }
     nemesis_write_hosts(value, context, &hosts);
 }
 
-/* Cuts the links from side one to side two, and also the reverse links if `both` is true. Returns
- * the new partition. */
-static void *cut_sides(struct nemesis_context *context, const struct sides *sides, bool both,
-                       struct buffer *value)
+/* Cuts the links from side one to side two, and also the reverse links if `both_directions` is
+ * true. Returns the new partition. */
+static void *cut_sides(struct nemesis_context *context, const struct sides *sides,
+                       bool both_directions, struct buffer *value)
 {
     struct partition *partition = partition_new(context);
     for (uint32_t from = 1; from <= NETWORK_HOSTS; from++) {
         for (uint32_t to = 1; to <= NETWORK_HOSTS; to++) {
             bool clients = from >= context->first_client_host && to >= context->first_client_host;
-            bool apart = sides->of[from] != 0 && sides->of[to] != 0 &&
-                         (sides->of[from] & sides->of[to]) == 0;
-            if (apart && !clients && (both || sides->of[from] == SIDE_ONE)) {
-                cut_way(context, partition, from, to);
+            bool apart = sides->of_host[from] != 0 && sides->of_host[to] != 0 &&
+                         (sides->of_host[from] & sides->of_host[to]) == 0;
+            if (apart && !clients && (both_directions || sides->of_host[from] == SIDE_ONE)) {
+                cut_link(context, partition, from, to);
             }
         }
     }
-    buffer_printf(value, both ? "{:sides [" : "{:from ");
+    buffer_printf(value, both_directions ? "{:sides [" : "{:from ");
     write_side(value, context, sides, SIDE_ONE);
-    buffer_printf(value, both ? " " : " :no-word-to ");
+    buffer_printf(value, both_directions ? " " : " :no-word-to ");
     write_side(value, context, sides, SIDE_TWO);
-    buffer_printf(value, both ? "]}" : "}");
+    buffer_printf(value, both_directions ? "]}" : "}");
     return partition;
 }
 
-/* Assigns the first `few` nodes to side one and the rest to side two. */
-static struct sides split(const struct host_list *nodes, uint32_t few)
+/* Assigns the first `side_one_count` nodes to side one and the rest to side two. */
+static struct sides split(const struct host_list *nodes, uint32_t side_one_count)
 {
     struct sides sides = {{0}};
     for (uint32_t i = 0; i < nodes->count; i++) {
-        sides.of[nodes->ids[i]] = i < few ? SIDE_ONE : SIDE_TWO;
+        sides.of_host[nodes->ids[i]] = i < side_one_count ? SIDE_ONE : SIDE_TWO;
     }
     return sides;
 }
@@ -145,7 +145,7 @@ static bool start_one(struct nemesis_context *context, void **state, struct buff
     struct host_list nodes = shuffled_members(context);
     struct sides sides = split(&nodes, 1);
     (void)error;
-    put_clients(context, &sides);
+    assign_client_sides(context, &sides);
     *state = cut_sides(context, &sides, true, value);
     return true;
 }
@@ -156,7 +156,7 @@ static bool start_leader(struct nemesis_context *context, void **state, struct b
     struct host_list nodes = nemesis_members_leader_first(context);
     struct sides sides = split(&nodes, 1);
     (void)error;
-    put_clients(context, &sides);
+    assign_client_sides(context, &sides);
     *state = cut_sides(context, &sides, true, value);
     return true;
 }
@@ -167,7 +167,7 @@ static bool start_halves(struct nemesis_context *context, void **state, struct b
     struct host_list nodes = shuffled_members(context);
     struct sides sides = split(&nodes, nodes.count / 2);
     (void)error;
-    put_clients(context, &sides);
+    assign_client_sides(context, &sides);
     *state = cut_sides(context, &sides, true, value);
     return true;
 }
@@ -179,8 +179,8 @@ static bool start_bridge(struct nemesis_context *context, void **state, struct b
     struct host_list nodes = shuffled_members(context);
     struct sides sides = split(&nodes, nodes.count / 2);
     (void)error;
-    sides.of[nodes.ids[nodes.count - 1]] = SIDE_BOTH;
-    put_clients(context, &sides);
+    sides.of_host[nodes.ids[nodes.count - 1]] = SIDE_BOTH;
+    assign_client_sides(context, &sides);
     *state = cut_sides(context, &sides, true, value);
     return true;
 }
@@ -192,13 +192,13 @@ static bool start_one_way(struct nemesis_context *context, void **state, struct 
 {
     struct host_list nodes = nemesis_draw(context, 2) == 0 ? nemesis_members_leader_first(context)
                                                            : shuffled_members(context);
-    uint32_t few = 1 + (nodes.count > 2 ? nemesis_draw(context, nodes.count / 2) : 0);
-    struct sides sides = split(&nodes, few);
+    uint32_t side_one_count = 1 + (nodes.count > 2 ? nemesis_draw(context, nodes.count / 2) : 0);
+    struct sides sides = split(&nodes, side_one_count);
     (void)error;
-    put_clients(context, &sides);
+    assign_client_sides(context, &sides);
     if (nemesis_draw(context, 2) == 0) {
         for (uint32_t host = 1; host <= NETWORK_HOSTS; host++) {
-            sides.of[host] = sides.of[host] == 0 ? 0 : SIDE_BOTH - sides.of[host];
+            sides.of_host[host] = sides.of_host[host] == 0 ? 0 : SIDE_BOTH - sides.of_host[host];
         }
     }
     *state = cut_sides(context, &sides, false, value);
@@ -215,12 +215,12 @@ static bool start_ring(struct nemesis_context *context, void **state, struct buf
     uint32_t reach = (nodes.count / 2 + 1) / 2; /* neighbours reachable in each direction */
     (void)error;
     if (2 * reach + 1 >= nodes.count && nodes.count > 1) {
-        cut_way(context, partition, nodes.ids[0], nodes.ids[1]);
-        cut_way(context, partition, nodes.ids[1], nodes.ids[0]);
+        cut_link(context, partition, nodes.ids[0], nodes.ids[1]);
+        cut_link(context, partition, nodes.ids[1], nodes.ids[0]);
     }
     for (uint32_t i = 0; i < nodes.count; i++) {
         for (uint32_t k = reach + 1; k + reach < nodes.count; k++) {
-            cut_way(context, partition, nodes.ids[i], nodes.ids[(i + k) % nodes.count]);
+            cut_link(context, partition, nodes.ids[i], nodes.ids[(i + k) % nodes.count]);
         }
     }
     buffer_printf(value, "{:ring ");
@@ -258,9 +258,9 @@ static bool flap(struct nemesis_context *context, void *state, struct error *err
     if (nodes.count > 1 && nemesis_draw(context, 3) != 0) {
         uint32_t links = 1 + nemesis_draw(context, nodes.count - 1);
         for (uint32_t i = 0; i < links; i++) {
-            cut_way(context, &flapping->partition, nodes.ids[0], nodes.ids[i + 1]);
+            cut_link(context, &flapping->partition, nodes.ids[0], nodes.ids[i + 1]);
             if (nemesis_draw(context, 2) == 0) {
-                cut_way(context, &flapping->partition, nodes.ids[i + 1], nodes.ids[0]);
+                cut_link(context, &flapping->partition, nodes.ids[i + 1], nodes.ids[0]);
             }
         }
         flapping->flaps++;
@@ -272,7 +272,7 @@ static bool start_flapping(struct nemesis_context *context, void **state, struct
                            struct error *error)
 {
     struct flapping *flapping = memory_zalloc(sizeof *flapping);
-    flapping->partition.packets = network_count(context->network).cut;
+    flapping->partition.cut_packets_at_start = network_count(context->network).cut;
     buffer_printf(value, "{:every-ms %u}", NEMESIS_TICK_MS);
     *state = flapping;
     return flap(context, flapping, error);

@@ -13,24 +13,25 @@
 
 typedef bool (*node_action)(struct nodes *nodes, uint32_t id, struct error *error);
 
-static bool hit(struct nemesis_context *context, struct host_list hits, node_action action,
-                void **state, struct buffer *value, struct error *error)
+static bool apply_to_nodes(struct nemesis_context *context, struct host_list victims,
+                           node_action action, void **state, struct buffer *value,
+                           struct error *error)
 {
     buffer_printf(value, "{:nodes ");
-    nemesis_write_hosts(value, context, &hits);
+    nemesis_write_hosts(value, context, &victims);
     buffer_printf(value, "}");
-    for (uint32_t i = 0; i < hits.count; i++) {
-        if (!action(context->nodes, hits.ids[i], error)) {
+    for (uint32_t i = 0; i < victims.count; i++) {
+        if (!action(context->nodes, victims.ids[i], error)) {
             return false;
         }
     }
-    *state = memory_copy(&hits, sizeof hits);
+    *state = memory_copy(&victims, sizeof victims);
     return true;
 }
 
 /* Picks up to `max_count` random running nodes. Nodes that another nemesis has stopped are not
  * eligible. */
-static struct host_list some_running(struct nemesis_context *context, uint32_t max_count)
+static struct host_list pick_running(struct nemesis_context *context, uint32_t max_count)
 {
     struct host_list running = nemesis_nodes_in_state(context, NODE_RUNNING);
     nemesis_shuffle(context, &running);
@@ -38,19 +39,19 @@ static struct host_list some_running(struct nemesis_context *context, uint32_t m
     return running;
 }
 
-static struct host_list the_leader(struct nemesis_context *context)
+static struct host_list pick_leader(struct nemesis_context *context)
 {
     struct host_list found = {.count = 1};
     found.ids[0] = nodes_leader(context->nodes);
     if (found.ids[0] == 0 || nodes_state(context->nodes, found.ids[0]) != NODE_RUNNING) {
-        found = some_running(context, 1);
+        found = pick_running(context, 1);
     }
     return found;
 }
 
-static struct host_list a_majority(struct nemesis_context *context)
+static struct host_list pick_majority(struct nemesis_context *context)
 {
-    return some_running(context, nemesis_members(context).count / 2 + 1);
+    return pick_running(context, nemesis_members(context).count / 2 + 1);
 }
 
 /* ---- kill -9 ---- */
@@ -58,44 +59,45 @@ static struct host_list a_majority(struct nemesis_context *context)
 static bool kill_one(struct nemesis_context *context, void **state, struct buffer *value,
                      struct error *error)
 {
-    return hit(context, some_running(context, 1), nodes_kill, state, value, error);
+    return apply_to_nodes(context, pick_running(context, 1), nodes_kill, state, value, error);
 }
 
 static bool kill_leader(struct nemesis_context *context, void **state, struct buffer *value,
                         struct error *error)
 {
-    return hit(context, the_leader(context), nodes_kill, state, value, error);
+    return apply_to_nodes(context, pick_leader(context), nodes_kill, state, value, error);
 }
 
 static bool kill_majority(struct nemesis_context *context, void **state, struct buffer *value,
                           struct error *error)
 {
-    return hit(context, a_majority(context), nodes_kill, state, value, error);
+    return apply_to_nodes(context, pick_majority(context), nodes_kill, state, value, error);
 }
 
 static bool kill_all(struct nemesis_context *context, void **state, struct buffer *value,
                      struct error *error)
 {
-    return hit(context, some_running(context, NODES_MAX), nodes_kill, state, value, error);
+    return apply_to_nodes(context, pick_running(context, NODES_MAX), nodes_kill, state, value,
+                          error);
 }
 
-static bool start_again(struct nemesis_context *context, void *state, struct buffer *value,
-                        struct error *error)
+static bool restart_victims(struct nemesis_context *context, void *state, struct buffer *value,
+                            struct error *error)
 {
-    struct host_list *hits = state;
+    struct host_list *victims = state;
     struct host_list started = {.count = 0};
-    bool fine = true;
-    for (uint32_t i = 0; fine && i < hits->count; i++) {
-        if (nodes_state(context->nodes, hits->ids[i]) == NODE_DOWN) {
-            fine = nodes_start(context->nodes, hits->ids[i], error);
-            started.ids[started.count++] = hits->ids[i];
+    bool ok = true;
+    for (uint32_t i = 0; ok && i < victims->count; i++) {
+        if (nodes_state(context->nodes, victims->ids[i]) == NODE_DOWN) {
+            ok = nodes_start(context->nodes, victims->ids[i], error);
+            started.ids[started.count++] = victims->ids[i];
         }
     }
     buffer_printf(value, "{:started ");
     nemesis_write_hosts(value, context, &started);
     buffer_printf(value, "}");
-    free(hits);
-    return fine;
+    free(victims);
+    return ok;
 }
 
 /* ---- SIGTERM ---- */
@@ -103,7 +105,8 @@ static bool start_again(struct nemesis_context *context, void *state, struct buf
 static bool restart_all(struct nemesis_context *context, void **state, struct buffer *value,
                         struct error *error)
 {
-    return hit(context, some_running(context, NODES_MAX), nodes_terminate, state, value, error);
+    return apply_to_nodes(context, pick_running(context, NODES_MAX), nodes_terminate, state, value,
+                          error);
 }
 
 /* A rolling restart restarts one node at a time, as an operator would. It moves on to the next node
@@ -118,13 +121,13 @@ struct rolling {
     uint32_t restarted;
 };
 
-static bool roll(struct nemesis_context *context, void *state, struct error *error)
+static bool restart_next_node(struct nemesis_context *context, void *state, struct error *error)
 {
     struct rolling *rolling = state;
-    struct error why;
-    bool patient = rolling->restarted > 0 && ++rolling->ticks < ROLL_TICKS;
+    struct error health_error;
+    bool should_wait = rolling->restarted > 0 && ++rolling->ticks < ROLL_TICKS;
     if (rolling->left.count == 0 ||
-        (patient && !nodes_wait_healthy(context->nodes, ROLL_HEALTH_WAIT_MS, &why))) {
+        (should_wait && !nodes_wait_healthy(context->nodes, ROLL_HEALTH_WAIT_MS, &health_error))) {
         return true;
     }
     uint32_t id = rolling->left.ids[--rolling->left.count];
@@ -138,12 +141,12 @@ static bool start_rolling(struct nemesis_context *context, void **state, struct 
                           struct error *error)
 {
     struct rolling *rolling = memory_zalloc(sizeof *rolling);
-    rolling->left = some_running(context, NODES_MAX);
+    rolling->left = pick_running(context, NODES_MAX);
     buffer_printf(value, "{:nodes ");
     nemesis_write_hosts(value, context, &rolling->left);
     buffer_printf(value, "}");
     *state = rolling;
-    return roll(context, rolling, error);
+    return restart_next_node(context, rolling, error);
 }
 
 static bool stop_rolling(struct nemesis_context *context, void *state, struct buffer *value,
@@ -162,38 +165,38 @@ static bool stop_rolling(struct nemesis_context *context, void *state, struct bu
 static bool pause_one(struct nemesis_context *context, void **state, struct buffer *value,
                       struct error *error)
 {
-    return hit(context, some_running(context, 1), nodes_pause, state, value, error);
+    return apply_to_nodes(context, pick_running(context, 1), nodes_pause, state, value, error);
 }
 
 static bool pause_leader(struct nemesis_context *context, void **state, struct buffer *value,
                          struct error *error)
 {
-    return hit(context, the_leader(context), nodes_pause, state, value, error);
+    return apply_to_nodes(context, pick_leader(context), nodes_pause, state, value, error);
 }
 
 static bool pause_majority(struct nemesis_context *context, void **state, struct buffer *value,
                            struct error *error)
 {
-    return hit(context, a_majority(context), nodes_pause, state, value, error);
+    return apply_to_nodes(context, pick_majority(context), nodes_pause, state, value, error);
 }
 
 static bool resume_paused(struct nemesis_context *context, void *state, struct buffer *value,
                           struct error *error)
 {
-    struct host_list *hits = state;
+    struct host_list *victims = state;
     struct host_list resumed = {.count = 0};
-    bool fine = true;
-    for (uint32_t i = 0; fine && i < hits->count; i++) {
-        if (nodes_state(context->nodes, hits->ids[i]) == NODE_PAUSED) {
-            fine = nodes_resume(context->nodes, hits->ids[i], error);
-            resumed.ids[resumed.count++] = hits->ids[i];
+    bool ok = true;
+    for (uint32_t i = 0; ok && i < victims->count; i++) {
+        if (nodes_state(context->nodes, victims->ids[i]) == NODE_PAUSED) {
+            ok = nodes_resume(context->nodes, victims->ids[i], error);
+            resumed.ids[resumed.count++] = victims->ids[i];
         }
     }
     buffer_printf(value, "{:resumed ");
     nemesis_write_hosts(value, context, &resumed);
     buffer_printf(value, "}");
-    free(hits);
-    return fine;
+    free(victims);
+    return ok;
 }
 
 #define KIND "process"
@@ -203,35 +206,35 @@ const struct nemesis nemesis_kill_one = {
     .kind = KIND,
     .help = "kill -9 of a node",
     .start = kill_one,
-    .stop = start_again,
+    .stop = restart_victims,
 };
 const struct nemesis nemesis_kill_leader = {
     .name = "kill-leader",
     .kind = KIND,
     .help = "kill -9 of the leader",
     .start = kill_leader,
-    .stop = start_again,
+    .stop = restart_victims,
 };
 const struct nemesis nemesis_kill_majority = {
     .name = "kill-majority",
     .kind = KIND,
     .help = "kill -9 of a majority",
     .start = kill_majority,
-    .stop = start_again,
+    .stop = restart_victims,
 };
 const struct nemesis nemesis_kill_all = {
     .name = "kill-all",
     .kind = KIND,
     .help = "kill -9 of all nodes",
     .start = kill_all,
-    .stop = start_again,
+    .stop = restart_victims,
 };
 const struct nemesis nemesis_restart_all = {
     .name = "restart-all",
     .kind = KIND,
     .help = "SIGTERM of all nodes, and a start of all",
     .start = restart_all,
-    .stop = start_again,
+    .stop = restart_victims,
 };
 const struct nemesis nemesis_restart_rolling = {
     .name = "restart-rolling",
@@ -239,7 +242,7 @@ const struct nemesis nemesis_restart_rolling = {
     .help = "SIGTERM and start of one node after the other",
     .start = start_rolling,
     .stop = stop_rolling,
-    .tick = roll,
+    .tick = restart_next_node,
 };
 const struct nemesis nemesis_pause_one = {
     .name = "pause-one",

@@ -22,7 +22,7 @@
 #include "directory.h"
 #include "schedule.h"
 
-struct sum {
+struct totals {
     uint32_t runs;
     uint32_t
         fault_counts[CHAOS_CHOSEN_MAX]; /* how often each nemesis ran, as in struct run_result */
@@ -34,13 +34,13 @@ struct sum {
     uint64_t resumptions;
 };
 
-struct kept {
+struct retained {
     char *directories[CAMPAIGN_KEPT];
     uint32_t count;
 };
 
 static volatile sig_atomic_t interrupted;
-static volatile sig_atomic_t running; /* pid of the current run, or 0 */
+static volatile sig_atomic_t child_pid; /* pid of the current run, or 0 */
 
 /* Forwards the signal to the current run. A signal from the terminal also reaches the run directly,
  * and the run treats the two as one (interrupt.h). */
@@ -48,8 +48,8 @@ static void on_signal(int number)
 {
     int saved = errno;
     interrupted = 1;
-    if (running > 0) {
-        kill(running, number);
+    if (child_pid > 0) {
+        kill(child_pid, number);
     }
     errno = saved;
 }
@@ -57,13 +57,13 @@ static void on_signal(int number)
 /* Executes one run in a child process. Signals are blocked during the fork so that none is lost. */
 static enum run_status run_child(const struct run_options *options, struct run_result *result)
 {
-    sigset_t ends;
+    sigset_t stop_signals;
     sigset_t before;
     int status;
-    sigemptyset(&ends);
-    sigaddset(&ends, SIGINT);
-    sigaddset(&ends, SIGTERM);
-    sigprocmask(SIG_BLOCK, &ends, &before);
+    sigemptyset(&stop_signals);
+    sigaddset(&stop_signals, SIGINT);
+    sigaddset(&stop_signals, SIGTERM);
+    sigprocmask(SIG_BLOCK, &stop_signals, &before);
     fflush(NULL);
     pid_t parent = getpid();
     pid_t child = fork();
@@ -77,7 +77,7 @@ static enum run_status run_child(const struct run_options *options, struct run_r
         sigprocmask(SIG_SETMASK, &before, NULL);
         exit((int)run_execute(options, result));
     }
-    running = child;
+    child_pid = child;
     sigprocmask(SIG_SETMASK, &before, NULL);
     if (child < 0) {
         fprintf(stderr, "chaos: no process for a run: %s\n", strerror(errno));
@@ -89,7 +89,7 @@ static enum run_status run_child(const struct run_options *options, struct run_r
             return RUN_FAILED;
         }
     }
-    running = 0;
+    child_pid = 0;
     if (!WIFEXITED(status) || WEXITSTATUS(status) > (int)RUN_UNKNOWN) {
         fprintf(stderr, "chaos: the run ended by signal %d\n",
                 WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status) - 128);
@@ -99,47 +99,48 @@ static enum run_status run_child(const struct run_options *options, struct run_r
 }
 
 /* Remembers the directory of a valid run, and deletes the oldest if there are too many. */
-static void keep(struct kept *kept, const char *directory)
+static void retain_directory(struct retained *retained, const char *directory)
 {
     struct error error;
-    if (kept->count == CAMPAIGN_KEPT) {
-        if (!directory_remove(kept->directories[0], &error)) {
+    if (retained->count == CAMPAIGN_KEPT) {
+        if (!directory_remove(retained->directories[0], &error)) {
             fprintf(stderr, "chaos: %s\n", error.text);
         }
-        free(kept->directories[0]);
-        kept->count--;
-        memmove(kept->directories, kept->directories + 1, kept->count * sizeof *kept->directories);
+        free(retained->directories[0]);
+        retained->count--;
+        memmove(retained->directories, retained->directories + 1,
+                retained->count * sizeof *retained->directories);
     }
-    kept->directories[kept->count++] = memory_strdup(directory);
+    retained->directories[retained->count++] = memory_strdup(directory);
 }
 
-static void add(struct sum *sum, const struct run_result *result)
+static void add_result(struct totals *totals, const struct run_result *result)
 {
-    sum->runs++;
-    sum->operations += result->operations;
-    sum->answered += result->answered;
-    sum->unknown += result->unknown;
-    sum->faults += result->faults;
-    sum->resumptions += result->resumptions;
-    if (result->longest_ms > sum->longest_ms) {
-        sum->longest_ms = result->longest_ms;
+    totals->runs++;
+    totals->operations += result->operations;
+    totals->answered += result->answered;
+    totals->unknown += result->unknown;
+    totals->faults += result->faults;
+    totals->resumptions += result->resumptions;
+    if (result->longest_ms > totals->longest_ms) {
+        totals->longest_ms = result->longest_ms;
     }
     for (uint32_t i = 0; i < CHAOS_CHOSEN_MAX; i++) {
-        sum->fault_counts[i] += result->fault_counts[i];
+        totals->fault_counts[i] += result->fault_counts[i];
     }
 }
 
 /* Prints how many of the selected nemeses have run, and names those that have not. */
-static void print_nemesis_coverage(const struct sum *sum, const struct chaos_options *options)
+static void print_nemesis_coverage(const struct totals *totals, const struct chaos_options *options)
 {
-    uint32_t met = 0;
+    uint32_t covered = 0;
     const char *before = "; not: ";
     for (uint32_t i = 0; i < options->nemesis_count; i++) {
-        met += sum->fault_counts[i] > 0;
+        covered += totals->fault_counts[i] > 0;
     }
-    printf("nemeses: %u of %u", met, options->nemesis_count);
+    printf("nemeses: %u of %u", covered, options->nemesis_count);
     for (uint32_t i = 0; i < options->nemesis_count; i++) {
-        if (sum->fault_counts[i] == 0) {
+        if (totals->fault_counts[i] == 0) {
             printf("%s%s", before, options->nemeses[i]->name);
             before = ", ";
         }
@@ -147,23 +148,23 @@ static void print_nemesis_coverage(const struct sum *sum, const struct chaos_opt
     printf("\n");
 }
 
-static void print_sum(const struct sum *sum, const struct chaos_options *options, int64_t took_ms,
-                      enum run_status status)
+static void print_totals(const struct totals *totals, const struct chaos_options *options,
+                         int64_t took_ms, enum run_status status)
 {
     static const char *const summaries[] = {"all valid", "the last one invalid",
                                             "the last one could not run", "the last one unknown"};
     printf("\n%u runs in %" PRId64 " s: %" PRIu64 " operations, %" PRIu64 " answered, %" PRIu64
            " of unknown outcome, %" PRIu64 " faults, longest recovery %" PRId64 " ms; %s\n",
-           sum->runs, took_ms / 1000, sum->operations, sum->answered, sum->unknown, sum->faults,
-           sum->longest_ms, summaries[status]);
+           totals->runs, took_ms / 1000, totals->operations, totals->answered, totals->unknown,
+           totals->faults, totals->longest_ms, summaries[status]);
     printf("workloads: %u of %u\n",
-           sum->runs < options->workload_count ? sum->runs : options->workload_count,
+           totals->runs < options->workload_count ? totals->runs : options->workload_count,
            options->workload_count);
-    if (sum->resumptions > 0) {
-        printf("consumers of events: ended and resumed %" PRIu64 " times\n", sum->resumptions);
+    if (totals->resumptions > 0) {
+        printf("consumers of events: ended and resumed %" PRIu64 " times\n", totals->resumptions);
     }
     if (options->nemesis_count > 0) {
-        print_nemesis_coverage(sum, options);
+        print_nemesis_coverage(totals, options);
     }
 }
 
@@ -180,7 +181,7 @@ static bool fresh_seed(uint64_t *seed)
 
 /* Executes the run with the zero-based index `number`. */
 static enum run_status run_one(const struct chaos_options *options, uint32_t number,
-                               struct run_result *result, struct kept *kept)
+                               struct run_result *result, struct retained *retained)
 {
     struct run_options run = {
         .chaos = options,
@@ -190,7 +191,7 @@ static enum run_status run_one(const struct chaos_options *options, uint32_t num
     *result = (struct run_result){.operations = 0}; /* in case the child dies before setting it */
     enum run_status status = run_child(&run, result);
     if (status == RUN_VALID && options->soak_ms > 0) {
-        keep(kept, result->directory);
+        retain_directory(retained, result->directory);
     }
     return status;
 }
@@ -198,8 +199,8 @@ static enum run_status run_one(const struct chaos_options *options, uint32_t num
 enum run_status campaign_execute(const struct chaos_options *given)
 {
     struct chaos_options options = *given;
-    struct sum sum = {0};
-    struct kept kept = {.count = 0};
+    struct totals totals = {0};
+    struct retained retained = {.count = 0};
     struct sigaction action = {.sa_handler = on_signal};
     int64_t began_ms = clock_now_ms();
     enum run_status status = RUN_VALID;
@@ -215,19 +216,19 @@ enum run_status campaign_execute(const struct chaos_options *given)
     }
     bool more = true;
     for (uint32_t number = 0; more; number++) {
-        status = run_one(&options, number, result, &kept);
-        add(&sum, result);
-        options.first_count =
-            schedule_owed(options.nemeses, sum.fault_counts, options.nemesis_count, options.first);
+        status = run_one(&options, number, result, &retained);
+        add_result(&totals, result);
+        options.first_count = schedule_least_run(options.nemeses, totals.fault_counts,
+                                                 options.nemesis_count, options.first);
         more = status == RUN_VALID && interrupted == 0 &&
                (options.soak_ms > 0 ? clock_now_ms() - began_ms < options.soak_ms
                                     : number + 1 < options.workload_count);
     }
     if (options.soak_ms > 0 || options.workload_count > 1) {
-        print_sum(&sum, &options, clock_now_ms() - began_ms, status);
+        print_totals(&totals, &options, clock_now_ms() - began_ms, status);
     }
-    for (uint32_t i = 0; i < kept.count; i++) {
-        free(kept.directories[i]);
+    for (uint32_t i = 0; i < retained.count; i++) {
+        free(retained.directories[i]);
     }
     munmap(result, sizeof *result);
     return status;

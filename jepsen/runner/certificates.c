@@ -17,9 +17,9 @@
 static bool write_file(const char *directory, const char *name, const struct buffer *text,
                        char path[PATH_MAX], struct error *error)
 {
-    char given[PATH_MAX];
-    if (realpath(directory, given) == NULL ||
-        snprintf(path, PATH_MAX, "%.*s/%s", PATH_MAX - 32, given, name) < 0) {
+    char absolute_directory[PATH_MAX];
+    if (realpath(directory, absolute_directory) == NULL ||
+        snprintf(path, PATH_MAX, "%.*s/%s", PATH_MAX - 32, absolute_directory, name) < 0) {
         return error_set(error, "%s: %s", directory, strerror(errno));
     }
     int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);

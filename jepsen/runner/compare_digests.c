@@ -16,7 +16,7 @@
 
 /* Distance from the highest applied index to the target index, in log entries. A leader appends up
  * to 1,024 empty entries to reach the target. */
-#define AHEAD 200
+#define TARGET_INDEX_DISTANCE 200
 
 struct query {
     const struct digests_options *options;
@@ -83,12 +83,12 @@ static void *query_node(void *context)
 static uint64_t find_applied(struct nodes *nodes, struct error *error)
 {
     uint64_t applied = 0;
-    hf_client *asker = nodes_operator(nodes, error);
+    hf_client *operator_client = nodes_operator(nodes, error);
     hf_call_options call = {.timeout_ms = 1000};
-    for (uint32_t id = 1; asker != NULL && id <= nodes_last(nodes); id++) {
+    for (uint32_t id = 1; operator_client != NULL && id <= nodes_last(nodes); id++) {
         hf_status *status = NULL;
         if (nodes_state(nodes, id) == NODE_RUNNING &&
-            hf_get_status(asker, nodes_endpoint(nodes, id), &call, &status) == HF_OK &&
+            hf_get_status(operator_client, nodes_endpoint(nodes, id), &call, &status) == HF_OK &&
             status->applied_index > applied) {
             applied = status->applied_index;
         }
@@ -101,20 +101,21 @@ bool digests_read(const struct digests_options *options, uint32_t *responded, st
 {
     struct query *queries = memory_zalloc((NODES_MAX + 1) * sizeof *queries);
     uint32_t count = 0;
-    bool fine = true;
+    bool ok = true;
     error->text[0] = '\0';
     uint64_t applied = find_applied(options->nodes, error);
     *responded = 0;
-    for (uint32_t id = 1; fine && applied > 0 && id <= nodes_last(options->nodes); id++) {
+    for (uint32_t id = 1; ok && applied > 0 && id <= nodes_last(options->nodes); id++) {
         struct query *query = &queries[count];
         if (nodes_state(options->nodes, id) != NODE_RUNNING) {
             continue;
         }
-        *query = (struct query){.options = options, .node = id, .at_index = applied + AHEAD};
+        *query = (struct query){
+            .options = options, .node = id, .at_index = applied + TARGET_INDEX_DISTANCE};
         snprintf(query->endpoint, sizeof query->endpoint, "%s", nodes_endpoint(options->nodes, id));
         int status = pthread_create(&query->thread, NULL, query_node, query);
         if (status != 0) {
-            fine = error_set(error, "no thread to ask node %u: %s", id, strerror(status));
+            ok = error_set(error, "no thread to ask node %u: %s", id, strerror(status));
         } else {
             count++;
         }
@@ -122,11 +123,11 @@ bool digests_read(const struct digests_options *options, uint32_t *responded, st
     for (uint32_t i = 0; i < count; i++) {
         pthread_join(queries[i].thread, NULL);
         *responded += queries[i].responded;
-        if (queries[i].failed && fine) {
+        if (queries[i].failed && ok) {
             *error = queries[i].error;
-            fine = false;
+            ok = false;
         }
     }
     free(queries);
-    return fine && (error->text[0] == '\0');
+    return ok && (error->text[0] == '\0');
 }

@@ -16,13 +16,14 @@
 
 #define TRIES 1000
 
-static bool make(const char *path, struct error *error)
+static bool ensure_directory(const char *path, struct error *error)
 {
     return mkdir(path, 0755) == 0 || errno == EEXIST ||
            error_set(error, "%s: can't be made: %s", path, strerror(errno));
 }
 
-static bool join(char out[PATH_MAX], const char *directory, const char *name, struct error *error)
+static bool join_path(char out[PATH_MAX], const char *directory, const char *name,
+                      struct error *error)
 {
     int len = snprintf(out, PATH_MAX, "%s/%s", directory, name);
     return (len >= 0 && len < PATH_MAX) || error_set(error, "%s: the path is too long", directory);
@@ -36,14 +37,16 @@ static bool link_latest(const char *directory, const char *target, struct error 
     char temporary[PATH_MAX];
     char name[64];
     snprintf(name, sizeof name, ".latest.%ld", (long)getpid());
-    if (!join(path, directory, "latest", error) || !join(temporary, directory, name, error)) {
+    if (!join_path(path, directory, "latest", error) ||
+        !join_path(temporary, directory, name, error)) {
         return false;
     }
     (void)unlink(temporary); /* may be left over from a run that crashed */
     if (symlink(target, temporary) != 0 || rename(temporary, path) != 0) {
-        int why = errno;
+        int saved_errno = errno;
         (void)unlink(temporary);
-        return error_set(error, "%s: can't be linked to %s: %s", path, target, strerror(why));
+        return error_set(error, "%s: can't be linked to %s: %s", path, target,
+                         strerror(saved_errno));
     }
     return true;
 }
@@ -67,19 +70,19 @@ bool directory_make(const char *store, const char *name, char path[PATH_MAX], st
     char root[PATH_MAX];
     char kind[PATH_MAX];
     char at[64];
-    if (!make(store, error)) {
+    if (!ensure_directory(store, error)) {
         return false;
     }
     if (realpath(store, root) == NULL) {
         return error_set(error, "%s: %s", store, strerror(errno));
     }
-    if (!join(kind, root, name, error) || !make(kind, error)) {
+    if (!join_path(kind, root, name, error) || !ensure_directory(kind, error)) {
         return false;
     }
     bool made = false;
     for (int tries = 0; !made && tries < TRIES; tries++) {
         format_time(at, tries);
-        if (!join(path, kind, at, error)) {
+        if (!join_path(path, kind, at, error)) {
             return false;
         }
         made = mkdir(path, 0755) == 0;
@@ -91,7 +94,7 @@ bool directory_make(const char *store, const char *name, char path[PATH_MAX], st
     if (!made) {
         return error_set(error, "%s: can't be made: %s", path, strerror(errno));
     }
-    return link_latest(kind, at, error) && join(target, name, at, error) &&
+    return link_latest(kind, at, error) && join_path(target, name, at, error) &&
            link_latest(root, target, error);
 }
 

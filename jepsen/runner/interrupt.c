@@ -14,22 +14,23 @@
 
 #include "clock.h"
 
-#define SAME_NS INT64_C(250000000)
+#define DUPLICATE_SIGNAL_NS INT64_C(250000000)
 
-static int event = -1;
+static int wakeup_fd = -1;
 static atomic_llong first_ns;
 
 static void on_signal(int number)
 {
     int saved = errno;
-    long long none = 0;
-    if (!atomic_compare_exchange_strong(&first_ns, &none, clock_now_ns())) {
-        if (clock_now_ns() - none > SAME_NS) {
+    long long previous_ns = 0;
+    if (!atomic_compare_exchange_strong(&first_ns, &previous_ns, clock_now_ns())) {
+        if (clock_now_ns() - previous_ns > DUPLICATE_SIGNAL_NS) {
             _exit(128 + number);
         }
     } else {
         uint64_t one = 1;
-        ssize_t written = write(event, &one, sizeof one); /* fails only if the counter is full */
+        ssize_t written =
+            write(wakeup_fd, &one, sizeof one); /* fails only if the counter is full */
         (void)written;
     }
     errno = saved;
@@ -38,12 +39,12 @@ static void on_signal(int number)
 bool interrupt_watch(struct error *error)
 {
     struct sigaction action = {.sa_handler = on_signal, .sa_flags = SA_RESTART};
-    if (event >= 0) {
-        close(event);
+    if (wakeup_fd >= 0) {
+        close(wakeup_fd);
     }
     atomic_store(&first_ns, 0);
-    event = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    if (event < 0 || sigaction(SIGINT, &action, NULL) != 0 ||
+    wakeup_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    if (wakeup_fd < 0 || sigaction(SIGINT, &action, NULL) != 0 ||
         sigaction(SIGTERM, &action, NULL) != 0) {
         return error_set(error, "signals can't be watched: %s", strerror(errno));
     }
@@ -59,7 +60,7 @@ bool interrupt_wait(int64_t time_ms)
 {
     int64_t until_ns = clock_now_ns() + time_ms * 1000000;
     while (!interrupt_received()) {
-        struct pollfd watched = {.fd = event, .events = POLLIN};
+        struct pollfd watched = {.fd = wakeup_fd, .events = POLLIN};
         int64_t left_ms = (until_ns - clock_now_ns() + 999999) / 1000000;
         if (left_ms <= 0) {
             return false;

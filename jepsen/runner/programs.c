@@ -12,25 +12,27 @@
 
 /* Resolves `path` into `out`, which must hold PATH_MAX bytes. Returns false if the file is missing
  * or unreadable. */
-static bool find(char *out, const char *path)
+static bool resolve_readable(char *out, const char *path)
 {
     return realpath(path, out) != NULL && access(out, R_OK) == 0;
 }
 
-static bool find_named(char *out, const char *option, const char *path, struct error *error)
+static bool resolve_option_path(char *out, const char *option, const char *path,
+                                struct error *error)
 {
-    return find(out, path) || error_set(error, "--%s %s: %s", option, path, strerror(errno));
+    return resolve_readable(out, path) ||
+           error_set(error, "--%s %s: %s", option, path, strerror(errno));
 }
 
 /* Resolves a path relative to this program's directory. Stores "" if the file is missing. */
-static void find_built(char *out, const char *relative)
+static void resolve_in_build(char *out, const char *relative)
 {
     char self[PATH_MAX];
     char path[2 * PATH_MAX];
     ssize_t len = readlink("/proc/self/exe", self, sizeof self - 1);
     self[len > 0 ? len : 0] = '\0';
     snprintf(path, sizeof path, "%s/%s", dirname(self), relative);
-    if (!find(out, path)) {
+    if (!resolve_readable(out, path)) {
         out[0] = '\0';
     }
 }
@@ -45,7 +47,7 @@ static void find_faketime(char *out)
     for (size_t i = 0; out[0] == '\0' && i < sizeof places / sizeof *places; i++) {
         glob_t found;
         if (glob(places[i], 0, NULL, &found) == 0) {
-            if (!find(out, found.gl_pathv[0])) {
+            if (!resolve_readable(out, found.gl_pathv[0])) {
                 out[0] = '\0';
             }
             globfree(&found);
@@ -74,7 +76,7 @@ bool programs_find(struct programs *programs, const struct chaos_options *option
                    struct error *error)
 {
     if (options->program != NULL) {
-        if (!find_named(programs->node, "program", options->program, error)) {
+        if (!resolve_option_path(programs->node, "program", options->program, error)) {
             return false;
         }
     } else if (options->planted != NULL && !is_planted(options->planted)) {
@@ -83,21 +85,22 @@ bool programs_find(struct programs *programs, const struct chaos_options *option
             "--planted: there is no bug '%s': support/base/include/base/planted.h lists them",
             options->planted);
     } else {
-        find_built(programs->node,
-                   options->planted == NULL ? "../node/holdfastd" : "planted/holdfastd-planted");
+        resolve_in_build(programs->node, options->planted == NULL ? "../node/holdfastd"
+                                                                  : "planted/holdfastd-planted");
     }
     if (programs->node[0] == '\0' || access(programs->node, X_OK) != 0) {
         return error_set(error, "there is no holdfastd to test: build it, or name it by --program");
     }
     if (options->disk_faults != NULL) {
-        if (!find_named(programs->disk_faults, "disk-faults", options->disk_faults, error)) {
+        if (!resolve_option_path(programs->disk_faults, "disk-faults", options->disk_faults,
+                                 error)) {
             return false;
         }
     } else {
-        find_built(programs->disk_faults, "../tests/lib/libdisk_faults.so");
+        resolve_in_build(programs->disk_faults, "../tests/lib/libdisk_faults.so");
     }
     if (options->faketime != NULL) {
-        return find_named(programs->faketime, "faketime", options->faketime, error);
+        return resolve_option_path(programs->faketime, "faketime", options->faketime, error);
     }
     find_faketime(programs->faketime);
     return true;
@@ -122,13 +125,13 @@ bool programs_check_nemeses(struct chaos_options *options, const struct programs
     uint32_t kept = 0;
     for (uint32_t i = 0; i < options->nemesis_count; i++) {
         const struct nemesis *nemesis = options->nemeses[i];
-        const char *lacks = missing_requirement(nemesis, options, programs);
-        if (lacks == NULL) {
+        const char *missing = missing_requirement(nemesis, options, programs);
+        if (missing == NULL) {
             options->nemeses[kept++] = nemesis;
         } else if (!options->all_nemeses) {
-            return error_set(error, "%s needs %s", nemesis->name, lacks);
+            return error_set(error, "%s needs %s", nemesis->name, missing);
         } else {
-            fprintf(stderr, "chaos: without %s, which needs %s\n", nemesis->name, lacks);
+            fprintf(stderr, "chaos: without %s, which needs %s\n", nemesis->name, missing);
         }
     }
     options->nemesis_count = kept;

@@ -20,40 +20,40 @@
  * cannot be run or fails. */
 static void read_first_line(char *out, size_t size, const char *const *arguments)
 {
-    int ends[2];
+    int pipe_fds[2];
     pid_t child;
     posix_spawn_file_actions_t actions;
     size_t len = 0;
     int status = -1;
     snprintf(out, size, "unknown");
-    if (pipe(ends) != 0) {
+    if (pipe(pipe_fds) != 0) {
         return;
     }
     posix_spawn_file_actions_init(&actions);
-    posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
-    posix_spawn_file_actions_addclose(&actions, ends[0]);
-    posix_spawn_file_actions_addclose(&actions, ends[1]);
+    posix_spawn_file_actions_adddup2(&actions, pipe_fds[1], STDOUT_FILENO);
+    posix_spawn_file_actions_addclose(&actions, pipe_fds[0]);
+    posix_spawn_file_actions_addclose(&actions, pipe_fds[1]);
     /* posix_spawn does not modify the arguments, although its parameter is not const. */
     char *const *argv = (char *const *)(uintptr_t)arguments;
     bool spawned = posix_spawnp(&child, arguments[0], &actions, NULL, argv, environ) == 0;
     posix_spawn_file_actions_destroy(&actions);
-    close(ends[1]);
+    close(pipe_fds[1]);
     if (spawned) {
         char text[512];
         ssize_t got;
         while (len < sizeof text - 1 &&
-               (got = read(ends[0], text + len, sizeof text - 1 - len)) > 0) {
+               (got = read(pipe_fds[0], text + len, sizeof text - 1 - len)) > 0) {
             len += (size_t)got;
         }
         text[len] = '\0';
         text[strcspn(text, "\n")] = '\0';
-        close(ends[0]);
+        close(pipe_fds[0]);
         if (waitpid(child, &status, 0) == child && status == 0 && text[0] != '\0') {
             snprintf(out, size, "%.*s", (int)size - 1, text);
         }
         return;
     }
-    close(ends[0]);
+    close(pipe_fds[0]);
 }
 
 static void find_commit(char *out, size_t size)

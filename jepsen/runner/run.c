@@ -38,10 +38,10 @@
 #define HEALTHY_LIMIT_MS  90000
 #define DIGEST_TIMEOUT_MS 30000
 /* First process number of the digest clients, far above the numbers that the load uses. */
-#define DIGEST_PROCESSES 1000000000u
-#define DIGEST_TRIES     5
-#define POLL_INTERVAL_MS 20
-#define ROUND_MS         10000 /* length of an extension round; enough for at least one storm */
+#define FIRST_DIGEST_PROCESS 1000000000u
+#define DIGEST_TRIES         5
+#define POLL_INTERVAL_MS     20
+#define ROUND_MS             10000 /* length of an extension round; enough for at least one storm */
 
 struct run {
     const struct run_options *options;
@@ -74,12 +74,13 @@ static bool write_test(struct run *run, struct error *error)
 {
     const struct chaos_options *chaos = &run->chaos;
     struct provenance provenance;
-    struct buffer again = {0};
+    struct buffer command_line = {0};
     struct buffer faults = {0};
     char seed[32];
     provenance_find(&provenance, run->programs.node, chaos->planted);
-    chaos_options_write(&again, run->options->chaos, run->options->workload, run->options->seed);
-    buffer_append(&again, "", 1);
+    chaos_options_write(&command_line, run->options->chaos, run->options->workload,
+                        run->options->seed);
+    buffer_append(&command_line, "", 1);
     for (uint32_t i = 0; i < chaos->nemesis_count; i++) {
         buffer_printf(&faults, "%s%s", i > 0 ? "," : "", chaos->nemeses[i]->name);
     }
@@ -88,7 +89,7 @@ static bool write_test(struct run *run, struct error *error)
     snprintf(seed, sizeof seed, "%" PRIu64, run->options->seed);
     const struct store_note notes[] = {
         {"name", (const char *)run->name.data, 0},
-        {"command", (const char *)again.data, 0},
+        {"command", (const char *)command_line.data, 0},
         {"workload", run->options->workload->name, 0},
         {"nemeses", (const char *)faults.data, 0},
         {"seed", seed, 0},
@@ -106,11 +107,11 @@ static bool write_test(struct run *run, struct error *error)
         {"kernel", provenance.kernel, 0},
         {"cpus", NULL, sysconf(_SC_NPROCESSORS_ONLN)},
     };
-    bool fine = store_write_test(run->result->directory, notes, sizeof notes / sizeof *notes,
-                                 &run->check, error);
-    buffer_free(&again);
+    bool ok = store_write_test(run->result->directory, notes, sizeof notes / sizeof *notes,
+                               &run->check, error);
+    buffer_free(&command_line);
     buffer_free(&faults);
-    return fine;
+    return ok;
 }
 
 /* Sets the checker options. A conclusive run needs at least 100 operations plus a fifth of the
@@ -216,7 +217,7 @@ static bool read_digests(struct run *run, struct error *error)
 
 /* Waits for the cluster to become healthy after all faults have stopped. Then lets the load run for
  * two more operations per client, so that the recovery from the last storm can be measured too. */
-static enum storm_end heal(struct run *run, struct error *error)
+static enum storm_end wait_for_recovery(struct run *run, struct error *error)
 {
     enum storm_end end = storm_wait_healthy(&run->storm, true, error);
     uint64_t enough = load_operations(run->stage.load) + 2 * (uint64_t)run->chaos.client_count;
@@ -237,7 +238,7 @@ static enum storm_end run_round(struct run *run, const struct schedule_choice *c
     enum storm_end end = storm_run(&run->storm, &schedule, time_ms, error);
     schedule_free(&schedule);
     run->result->interrupted = interrupt_received();
-    return end == STORM_OVER || end == STORM_INTERRUPTED ? heal(run, error) : end;
+    return end == STORM_OVER || end == STORM_INTERRUPTED ? wait_for_recovery(run, error) : end;
 }
 
 /* Adds rounds until the history is large enough for a verdict, or the --extend time has passed. A
@@ -276,7 +277,7 @@ static bool finish(struct run *run, struct error *error)
            storm_end_nodes(&run->storm, error);
 }
 
-static bool work(struct run *run, struct error *error)
+static bool run_phases(struct run *run, struct error *error)
 {
     struct error stop_error;
     if (storm_wait_healthy(&run->storm, true, error) != STORM_OVER) {
@@ -300,7 +301,7 @@ static bool work(struct run *run, struct error *error)
     return end == STORM_NOT_HEALTHY || (end == STORM_OVER && finish(run, error));
 }
 
-static void announce(const struct run *run)
+static void print_run_header(const struct run *run)
 {
     printf("%s: seed %" PRIu64 ", %u nodes, %u clients, %" PRId64 " s, %u nemeses\n%s\n",
            (const char *)run->name.data, run->options->seed, run->chaos.node_count,
@@ -310,10 +311,10 @@ static void announce(const struct run *run)
 }
 
 /* Runs the test and records its history. Stops the nodes at the end, even after an error. */
-static void make_history(struct run *run)
+static void record_history(struct run *run)
 {
     struct error error;
-    if (!open_recorder(run, &error) || !open_stage(run, &error) || !work(run, &error)) {
+    if (!open_recorder(run, &error) || !open_stage(run, &error) || !run_phases(run, &error)) {
         fail(run, &error);
     }
     if (run->stage.nodes != NULL && !stage_end_nodes(&run->stage, &error)) {
@@ -339,7 +340,7 @@ static void count_faults(struct run *run, const struct history *history)
     free(windows);
 }
 
-static void note_result(struct run *run, const struct history *history,
+static void fill_result(struct run *run, const struct history *history,
                         const struct analysis *analysis)
 {
     struct run_result *result = run->result;
@@ -379,7 +380,7 @@ static enum run_status analyse(struct run *run)
     printf("analysing %u events\n", history->events);
     fflush(stdout);
     analysis_run(&analysis, history, run->result->directory, &run->check);
-    note_result(run, history, &analysis);
+    fill_result(run, history, &analysis);
     if (!store_write_results(run->result->directory, (const char *)run->name.data, history,
                              &analysis, &error)) {
         fail(run, &error);
@@ -391,14 +392,14 @@ static enum run_status analyse(struct run *run)
     return run->failed && status != RUN_INVALID ? RUN_FAILED : status;
 }
 
-static enum run_status run_inside(struct run *run)
+static enum run_status run_in_sandbox(struct run *run)
 {
     struct error error;
     enum run_status status = RUN_FAILED;
     if (!interrupt_watch(&error)) {
         fail(run, &error);
     } else {
-        make_history(run);
+        record_history(run);
         if (run->recorder != NULL && !recorder_close(run->recorder, &error)) {
             fail(run, &error);
         }
@@ -422,15 +423,15 @@ enum run_status run_execute(const struct run_options *options, struct run_result
     *result = (struct run_result){.operations = 0};
     run->options = options;
     run->result = result;
-    atomic_init(&run->processes, DIGEST_PROCESSES);
+    atomic_init(&run->processes, FIRST_DIGEST_PROCESS);
     if (!prepare(run, &error)) {
         fail(run, &error);
     } else {
-        announce(run);
+        print_run_header(run);
         if (!sandbox_enter(&error)) {
             fail(run, &error);
         } else {
-            status = run_inside(run);
+            status = run_in_sandbox(run);
         }
     }
     if (run->failed) {

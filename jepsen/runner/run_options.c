@@ -203,11 +203,11 @@ static bool parse_count(const struct option *option, const char *text, uint32_t 
     return true;
 }
 
-static bool take_value(struct chaos_options *options, const struct option *option, char *text,
-                       const struct chaos_catalogue *catalogue, struct error *error)
+static bool parse_value(struct chaos_options *options, const struct option *option, char *text,
+                        const struct chaos_catalogue *catalogue, struct error *error)
 {
     void *target = (char *)options + option->offset;
-    bool fine = true;
+    bool ok = true;
     switch (option->kind) {
     case KIND_FLAG:
         *(bool *)target = true;
@@ -216,30 +216,30 @@ static bool take_value(struct chaos_options *options, const struct option *optio
         options->task = (enum chaos_task)option->offset;
         break;
     case KIND_WORKLOAD:
-        fine = parse_workloads(options, text, catalogue, error);
+        ok = parse_workloads(options, text, catalogue, error);
         break;
     case KIND_NEMESIS:
-        fine = parse_nemeses(options, text, catalogue, error);
+        ok = parse_nemeses(options, text, catalogue, error);
         break;
     case KIND_FIRST:
-        fine = parse_names(options->first, &options->first_count, text, catalogue, error);
+        ok = parse_names(options->first, &options->first_count, text, catalogue, error);
         break;
     case KIND_COUNT:
-        fine = parse_count(option, text, target, error);
+        ok = parse_count(option, text, target, error);
         break;
     case KIND_TIME:
-        fine = chaos_parse_duration(text, option->min, option->max, target, error);
+        ok = chaos_parse_duration(text, option->min, option->max, target, error);
         break;
     case KIND_SEED:
-        fine = parse_seed(text, target, error);
+        ok = parse_seed(text, target, error);
         options->seed_given = true;
         break;
     case KIND_TEXT:
-        fine = *text != '\0' || error_set(error, "it is empty");
+        ok = *text != '\0' || error_set(error, "it is empty");
         *(const char **)target = text;
         break;
     }
-    return fine || error_wrap(error, "--%s", option->name);
+    return ok || error_wrap(error, "--%s", option->name);
 }
 
 static const struct option *find_option(struct bytes name)
@@ -258,19 +258,19 @@ static bool parse_argument(struct chaos_options *options, int argc, char **argv,
                            uint64_t *seen, const struct chaos_catalogue *catalogue,
                            struct error *error)
 {
-    char *word = argv[*at];
-    if (strcmp(word, "-h") == 0) {
+    char *argument = argv[*at];
+    if (strcmp(argument, "-h") == 0) {
         options->task = CHAOS_HELP;
         return true;
     }
-    if (strncmp(word, "--", 2) != 0) {
-        return error_set(error, "'%s': options begin with --, see --help", word);
+    if (strncmp(argument, "--", 2) != 0) {
+        return error_set(error, "'%s': options begin with --, see --help", argument);
     }
-    size_t len = strcspn(word + 2, "=");
-    const struct option *option = find_option(bytes_of(word + 2, len));
-    char *value = word[2 + len] == '=' ? word + 2 + len + 1 : NULL;
+    size_t len = strcspn(argument + 2, "=");
+    const struct option *option = find_option(bytes_of(argument + 2, len));
+    char *value = argument[2 + len] == '=' ? argument + 2 + len + 1 : NULL;
     if (option == NULL) {
-        return error_set(error, "there is no option '%.*s': see --help", (int)len + 2, word);
+        return error_set(error, "there is no option '%.*s': see --help", (int)len + 2, argument);
     }
     uint64_t bit = UINT64_C(1) << (option - option_table);
     if ((*seen & bit) != 0) {
@@ -287,10 +287,10 @@ static bool parse_argument(struct chaos_options *options, int argc, char **argv,
         }
         value = argv[++*at];
     }
-    return take_value(options, option, value, catalogue, error);
+    return parse_value(options, option, value, catalogue, error);
 }
 
-static int64_t time_of_soak(const struct chaos_options *options)
+static int64_t soak_run_time_ms(const struct chaos_options *options)
 {
     int64_t time_ms = options->soak_ms / options->workload_count - RUN_OVERHEAD_MS;
     return time_ms < TIME_MIN_MS ? TIME_MIN_MS : time_ms < TIME_MS ? time_ms : TIME_MS;
@@ -301,7 +301,7 @@ static uint64_t bit_of(const char *name)
     return UINT64_C(1) << (find_option(bytes_of_string(name)) - option_table);
 }
 
-static bool check_together(const struct chaos_options *options, struct error *error)
+static bool validate_combination(const struct chaos_options *options, struct error *error)
 {
     if (options->time_ms / 1000 * options->rate > CHAOS_OPERATIONS_MAX) {
         return error_set(error,
@@ -348,9 +348,9 @@ bool chaos_options_parse(struct chaos_options *options, int argc, char **argv,
         return false;
     }
     if (options->soak_ms > 0 && (seen & bit_of("time")) == 0) {
-        options->time_ms = time_of_soak(options);
+        options->time_ms = soak_run_time_ms(options);
     }
-    return check_together(options, error);
+    return validate_combination(options, error);
 }
 
 void chaos_options_help(struct buffer *out)
@@ -385,20 +385,20 @@ void chaos_options_list(struct buffer *out, const struct chaos_catalogue *catalo
 }
 
 static void write_names(struct buffer *out, const struct nemesis *const *list, uint32_t count,
-                        const char *between)
+                        const char *separator)
 {
     for (uint32_t i = 0; i < count; i++) {
-        buffer_printf(out, "%s%s", i > 0 ? between : "", list[i]->name);
+        buffer_printf(out, "%s%s", i > 0 ? separator : "", list[i]->name);
     }
 }
 
 static void write_nemeses(struct buffer *out, const struct chaos_options *options,
-                          const char *between)
+                          const char *separator)
 {
     if (options->all_nemeses || options->nemesis_count == 0) {
         buffer_printf(out, "%s", options->all_nemeses ? "all" : "none");
     } else {
-        write_names(out, options->nemeses, options->nemesis_count, between);
+        write_names(out, options->nemeses, options->nemesis_count, separator);
     }
 }
 

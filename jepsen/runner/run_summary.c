@@ -35,7 +35,7 @@ static void print_operations(const struct check *enough)
     printf("\n");
 }
 
-static bool is_same(const struct fault_window *one, const struct fault_window *other)
+static bool has_same_name(const struct fault_window *one, const struct fault_window *other)
 {
     return bytes_equal(one->name, other->name);
 }
@@ -47,7 +47,7 @@ static void print_faults(const struct history *history)
     uint32_t count;
     struct fault_window *windows = fault_windows(history, &count);
     uint32_t faults = 0;
-    const char *before = ": ";
+    const char *separator = ": ";
     for (uint32_t i = 0; i < count; i++) {
         faults += !windows[i].moment;
     }
@@ -55,17 +55,17 @@ static void print_faults(const struct history *history)
     for (uint32_t i = 0; i < count; i++) {
         const struct bytes name = windows[i].name;
         uint32_t times = 0;
-        bool known = false;
+        bool already_printed = false;
         for (uint32_t k = 0; k < count; k++) {
-            times += is_same(&windows[i], &windows[k]);
-            known = known || (k < i && is_same(&windows[i], &windows[k]));
+            times += has_same_name(&windows[i], &windows[k]);
+            already_printed = already_printed || (k < i && has_same_name(&windows[i], &windows[k]));
         }
-        if (!known) {
-            printf("%s%.*s", before, (int)name.len, (const char *)name.data);
+        if (!already_printed) {
+            printf("%s%.*s", separator, (int)name.len, (const char *)name.data);
             if (times > 1) {
                 printf(" x%u", times);
             }
-            before = ", ";
+            separator = ", ";
         }
     }
     printf("\n");
@@ -74,15 +74,15 @@ static void print_faults(const struct history *history)
 
 static void print_recovery(const struct check *recovery)
 {
-    int64_t unjudged = check_fact(recovery, "unjudged");
+    int64_t unevaluated = check_fact(recovery, "unjudged");
     if (check_fact(recovery, "faults") == 0) {
         return;
     }
     printf("recovery     %" PRId64 " times, median %" PRId64 " ms, longest %" PRId64 " ms",
            check_fact(recovery, "recoveries"), check_fact(recovery, "median-ms"),
            check_fact(recovery, "longest-ms"));
-    if (unjudged > 0) {
-        printf("; faults not judged: %" PRId64, unjudged);
+    if (unevaluated > 0) {
+        printf("; faults not judged: %" PRId64, unevaluated);
     }
     printf("\n");
 }
@@ -90,8 +90,8 @@ static void print_recovery(const struct check *recovery)
 void summary_print(const struct run_options *options, const struct run_result *result,
                    const struct history *history, const struct analysis *analysis)
 {
-    struct buffer again = {0};
-    chaos_options_write(&again, options->chaos, options->workload, options->seed);
+    struct buffer command_line = {0};
+    chaos_options_write(&command_line, options->chaos, options->workload, options->seed);
     printf("\n");
     print_operations(find_check(analysis, "enough"));
     print_faults(history);
@@ -100,9 +100,10 @@ void summary_print(const struct run_options *options, const struct run_result *r
     report_print_checks(analysis);
     printf("\n");
     printf("store        %s\n", result->directory);
-    printf("again        ./dev chaos %.*s\n", (int)again.len, (const char *)again.data);
+    printf("again        ./dev chaos %.*s\n", (int)command_line.len,
+           (const char *)command_line.data);
     printf("recheck      ./dev recheck %s\n", result->directory);
     printf("%s%s\n", check_verdict_name(analysis->verdict),
            result->interrupted ? ", as far as it went: it was interrupted" : "");
-    buffer_free(&again);
+    buffer_free(&command_line);
 }

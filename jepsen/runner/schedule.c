@@ -31,8 +31,8 @@ static int64_t draw(struct random *random, int64_t minimum, int64_t maximum)
     return minimum + (int64_t)(random_next(random) % (uint64_t)(maximum - minimum + 1));
 }
 
-static void add(struct schedule *schedule, int64_t at_ms, enum act_kind kind,
-                const struct nemesis *nemesis)
+static void add_act(struct schedule *schedule, int64_t at_ms, enum act_kind kind,
+                    const struct nemesis *nemesis)
 {
     if (schedule->count == schedule->capacity) {
         schedule->capacity = schedule->capacity == 0 ? 64 : schedule->capacity * 2;
@@ -73,8 +73,8 @@ static bool is_compatible(const struct nemesis *nemesis, const struct nemesis *c
 
 /* Takes up to `maximum` compatible nemeses from the bag, and returns their number. Incompatible
  * ones stay in the bag. */
-static uint32_t choose(struct bag *bag, struct random *random, uint32_t maximum,
-                       const struct nemesis **chosen)
+static uint32_t take_from_bag(struct bag *bag, struct random *random, uint32_t maximum,
+                              const struct nemesis **chosen)
 {
     uint32_t count = 0;
     uint32_t kept = 0;
@@ -111,17 +111,17 @@ static void add_storm(struct schedule *schedule, struct random *random,
                       int64_t length_ms)
 {
     if (chosen[0]->destroys) {
-        add(schedule, at_ms, ACT_HEALTH, NULL);
+        add_act(schedule, at_ms, ACT_HEALTH, NULL);
     }
     uint32_t first = schedule->count;
     for (uint32_t i = 0; i < count; i++) {
         int64_t from_ms = i == 0 ? 0 : draw(random, 0, length_ms / 2);
         int64_t until_ms = i == count - 1 ? length_ms : draw(random, from_ms + 500, length_ms);
-        add(schedule, at_ms + from_ms, ACT_START, chosen[i]);
-        add(schedule, at_ms + until_ms, ACT_STOP, chosen[i]);
+        add_act(schedule, at_ms + from_ms, ACT_START, chosen[i]);
+        add_act(schedule, at_ms + until_ms, ACT_STOP, chosen[i]);
     }
     qsort(&schedule->acts[first], schedule->count - first, sizeof *schedule->acts, by_time);
-    add(schedule, at_ms + length_ms, ACT_HEALTH, NULL);
+    add_act(schedule, at_ms + length_ms, ACT_HEALTH, NULL);
 }
 
 /* Draws the parameters of a chapter. Storms and chapters scale with the length of the run, so that
@@ -141,7 +141,7 @@ static struct chapter draw_chapter(struct random *random, int64_t at_ms, int64_t
 
 /* Gives each fault its own random sequence. A fault's choices then do not depend on how many
  * numbers earlier faults consumed, which varies with timing. */
-static void give_sequences(struct schedule *schedule, uint64_t seed)
+static void assign_random_sequences(struct schedule *schedule, uint64_t seed)
 {
     uint64_t number = 0;
     for (uint32_t i = 0; i < schedule->count; i++) {
@@ -161,7 +161,7 @@ void schedule_make(struct schedule *schedule, const struct schedule_choice *choi
     struct chapter chapter = draw_chapter(&random, 0, time_ms);
     *schedule = (struct schedule){.acts = NULL};
     int64_t at_ms = FIRST_QUIET_MS;
-    add(schedule, at_ms, ACT_DIGESTS, NULL);
+    add_act(schedule, at_ms, ACT_DIGESTS, NULL);
     fill_bag(&bag, choice->first, choice->first_count, &random);
     while (choice->count > 0) {
         int64_t length_ms = draw(&random, chapter.storm_ms / 2, chapter.storm_ms);
@@ -169,11 +169,11 @@ void schedule_make(struct schedule *schedule, const struct schedule_choice *choi
             break;
         }
         uint32_t maximum = (uint32_t)draw(&random, 1, chapter.maximum);
-        uint32_t together = choose(&bag, &random, maximum, chosen);
-        add_storm(schedule, &random, chosen, together, at_ms, length_ms);
+        uint32_t chosen_count = take_from_bag(&bag, &random, maximum, chosen);
+        add_storm(schedule, &random, chosen, chosen_count, at_ms, length_ms);
         at_ms += length_ms;
         if (draw(&random, 0, 2) == 0) {
-            add(schedule, at_ms, ACT_DIGESTS, NULL);
+            add_act(schedule, at_ms, ACT_DIGESTS, NULL);
         }
         at_ms += draw(&random, chapter.quiet_ms / 2, chapter.quiet_ms);
         if (at_ms >= chapter.until_ms) {
@@ -181,24 +181,24 @@ void schedule_make(struct schedule *schedule, const struct schedule_choice *choi
         }
     }
     free(bag.left);
-    give_sequences(schedule, seed);
+    assign_random_sequences(schedule, seed);
     assert(schedule_violation(schedule, time_ms) == NULL);
 }
 
-uint32_t schedule_owed(const struct nemesis *const *among, const uint32_t *fault_counts,
-                       uint32_t count, const struct nemesis **owed)
+uint32_t schedule_least_run(const struct nemesis *const *among, const uint32_t *fault_counts,
+                            uint32_t count, const struct nemesis **least_run)
 {
     uint32_t maximum = 0;
-    uint32_t owed_count = 0;
+    uint32_t least_run_count = 0;
     for (uint32_t i = 0; i < count; i++) {
         maximum = fault_counts[i] > maximum ? fault_counts[i] : maximum;
     }
     for (uint32_t i = 0; i < count; i++) {
         if (fault_counts[i] < maximum) {
-            owed[owed_count++] = among[i];
+            least_run[least_run_count++] = among[i];
         }
     }
-    return owed_count;
+    return least_run_count;
 }
 
 void schedule_free(struct schedule *schedule)
@@ -207,18 +207,19 @@ void schedule_free(struct schedule *schedule)
     *schedule = (struct schedule){.acts = NULL};
 }
 
-/* Stores in `on` the faults that are active just before act `at`, and returns their number. */
-static uint32_t find_active(const struct schedule *schedule, uint32_t at, const struct nemesis **on)
+/* Stores in `active` the faults that are active just before act `at`, and returns their number. */
+static uint32_t find_active(const struct schedule *schedule, uint32_t at,
+                            const struct nemesis **active)
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < at; i++) {
         const struct act *act = &schedule->acts[i];
         if (act->kind == ACT_START && count < CONCURRENT_FAULTS_MAX) {
-            on[count++] = act->nemesis;
+            active[count++] = act->nemesis;
         } else if (act->kind == ACT_STOP) {
             for (uint32_t k = 0; k < count; k++) {
-                if (on[k] == act->nemesis) {
-                    on[k] = on[--count];
+                if (active[k] == act->nemesis) {
+                    active[k] = active[--count];
                     break;
                 }
             }
@@ -229,9 +230,9 @@ static uint32_t find_active(const struct schedule *schedule, uint32_t at, const 
 
 static const char *act_violation(const struct schedule *schedule, uint32_t at)
 {
-    const struct nemesis *on[CONCURRENT_FAULTS_MAX];
+    const struct nemesis *active[CONCURRENT_FAULTS_MAX];
     const struct act *act = &schedule->acts[at];
-    uint32_t count = find_active(schedule, at, on);
+    uint32_t count = find_active(schedule, at, active);
     switch (act->kind) {
     case ACT_HEALTH:
     case ACT_DIGESTS:
@@ -243,10 +244,11 @@ static const char *act_violation(const struct schedule *schedule, uint32_t at)
         if (act->nemesis->destroys && (at == 0 || schedule->acts[at - 1].kind != ACT_HEALTH)) {
             return "something is destroyed without a check of the health before";
         }
-        return is_compatible(act->nemesis, on, count) ? NULL : "two faults that don't go together";
+        return is_compatible(act->nemesis, active, count) ? NULL
+                                                          : "two faults that don't go together";
     case ACT_STOP:
         for (uint32_t i = 0; i < count; i++) {
-            if (on[i] == act->nemesis) {
+            if (active[i] == act->nemesis) {
                 return NULL;
             }
         }
@@ -257,7 +259,7 @@ static const char *act_violation(const struct schedule *schedule, uint32_t at)
 
 const char *schedule_violation(const struct schedule *schedule, int64_t time_ms)
 {
-    const struct nemesis *on[CONCURRENT_FAULTS_MAX];
+    const struct nemesis *active[CONCURRENT_FAULTS_MAX];
     int64_t before_ms = 0;
     for (uint32_t i = 0; i < schedule->count; i++) {
         const struct act *act = &schedule->acts[i];
@@ -270,5 +272,5 @@ const char *schedule_violation(const struct schedule *schedule, int64_t time_ms)
         }
         before_ms = act->at_ms;
     }
-    return find_active(schedule, schedule->count, on) > 0 ? "a fault is never stopped" : NULL;
+    return find_active(schedule, schedule->count, active) > 0 ? "a fault is never stopped" : NULL;
 }

@@ -55,10 +55,10 @@ void schedule_make(struct schedule *schedule, const struct schedule_choice *choi
                    int64_t time_ms);
 void schedule_free(struct schedule *schedule);
 /* Finds the nemeses in `among` that have run less often than some other, according to
- * `fault_counts`. Stores them in `owed`, which must have space for `count` entries, and returns
- * their number. */
-uint32_t schedule_owed(const struct nemesis *const *among, const uint32_t *fault_counts,
-                       uint32_t count, const struct nemesis **owed);
+ * `fault_counts`. Stores them in `least_run`, which must have space for `count` entries, and
+ * returns their number. */
+uint32_t schedule_least_run(const struct nemesis *const *among, const uint32_t *fault_counts,
+                            uint32_t count, const struct nemesis **least_run);
 /* Returns a description of the first violated invariant, or NULL if the schedule is valid. */
 const char *schedule_violation(const struct schedule *schedule, int64_t time_ms);
 

@@ -19,7 +19,7 @@
     1000 /* interval between checks for an interrupt while waiting for health */
 /* How long the run continues after a node exits unexpectedly, so that clients observe the
  * effects. */
-#define ENDED_MS 5000
+#define RUN_AFTER_EXIT_MS 5000
 
 static void record(struct storm *storm, const char *prefix, const char *name, struct bytes value)
 {
@@ -39,62 +39,62 @@ static bool start(struct storm *storm, const struct act *act, struct error *erro
 {
     const struct nemesis *nemesis = act->nemesis;
     struct buffer value = {0};
-    assert(storm->on_count < sizeof storm->on / sizeof *storm->on);
-    struct on *on = &storm->on[storm->on_count];
-    *on = (struct on){.nemesis = nemesis, .random = act->random};
-    storm->context.random = on->random;
+    assert(storm->active_count < sizeof storm->active_fault / sizeof *storm->active_fault);
+    struct active_fault *active_fault = &storm->active_fault[storm->active_count];
+    *active_fault = (struct active_fault){.nemesis = nemesis, .random = act->random};
+    storm->context.random = active_fault->random;
     record(storm, "start-", nemesis->name, bytes_of(NULL, 0));
-    bool fine = nemesis->start(&storm->context, &on->state, &value, error);
-    on->random = storm->context.random;
-    if (fine) {
-        storm->on_count++;
+    bool ok = nemesis->start(&storm->context, &active_fault->state, &value, error);
+    active_fault->random = storm->context.random;
+    if (ok) {
+        storm->active_count++;
         record(storm, "start-", nemesis->name, buffer_bytes(&value));
     }
     buffer_free(&value);
-    return fine || error_wrap(error, "%s can't be started", nemesis->name);
+    return ok || error_wrap(error, "%s can't be started", nemesis->name);
 }
 
 static bool stop(struct storm *storm, const struct nemesis *nemesis, struct error *error)
 {
     struct buffer value = {0};
     uint32_t at = 0;
-    while (at < storm->on_count && storm->on[at].nemesis != nemesis) {
+    while (at < storm->active_count && storm->active_fault[at].nemesis != nemesis) {
         at++;
     }
-    assert(at < storm->on_count);
-    struct on on = storm->on[at];
-    storm->on[at] = storm->on[--storm->on_count];
-    storm->context.random = on.random;
+    assert(at < storm->active_count);
+    struct active_fault active_fault = storm->active_fault[at];
+    storm->active_fault[at] = storm->active_fault[--storm->active_count];
+    storm->context.random = active_fault.random;
     record(storm, "stop-", nemesis->name, bytes_of(NULL, 0));
-    bool fine = nemesis->stop(&storm->context, on.state, &value, error);
+    bool ok = nemesis->stop(&storm->context, active_fault.state, &value, error);
     record(storm, "stop-", nemesis->name, buffer_bytes(&value));
     buffer_free(&value);
-    if (fine && nemesis->finish != NULL) {
+    if (ok && nemesis->finish != NULL) {
         assert(storm->unfinished_count < sizeof storm->unfinished / sizeof *storm->unfinished);
-        storm->unfinished[storm->unfinished_count++] = on;
+        storm->unfinished[storm->unfinished_count++] = active_fault;
     }
-    return fine || error_wrap(error, "%s can't be stopped", nemesis->name);
+    return ok || error_wrap(error, "%s can't be stopped", nemesis->name);
 }
 
 /* Calls `finish` for each stopped fault that has one, in the order in which the faults were
  * stopped. */
 static bool finish_all(struct storm *storm, struct error *error)
 {
-    bool fine = true;
-    for (uint32_t i = 0; i < storm->unfinished_count && fine; i++) {
-        struct on *on = &storm->unfinished[i];
+    bool ok = true;
+    for (uint32_t i = 0; i < storm->unfinished_count && ok; i++) {
+        struct active_fault *active_fault = &storm->unfinished[i];
         struct buffer value = {0};
-        storm->context.random = on->random;
-        record(storm, "finish-", on->nemesis->name, bytes_of(NULL, 0));
-        fine = on->nemesis->finish(&storm->context, on->state, &value, error);
-        record(storm, "finish-", on->nemesis->name, buffer_bytes(&value));
+        storm->context.random = active_fault->random;
+        record(storm, "finish-", active_fault->nemesis->name, bytes_of(NULL, 0));
+        ok = active_fault->nemesis->finish(&storm->context, active_fault->state, &value, error);
+        record(storm, "finish-", active_fault->nemesis->name, buffer_bytes(&value));
         buffer_free(&value);
     }
     storm->unfinished_count = 0;
-    return fine;
+    return ok;
 }
 
-static enum storm_end not_healthy(struct storm *storm, const struct error *error)
+static enum storm_end record_not_healthy(struct storm *storm, const struct error *error)
 {
     struct buffer value = {0};
     buffer_printf(&value, "{:why ");
@@ -109,38 +109,39 @@ static enum storm_end not_healthy(struct storm *storm, const struct error *error
  * active or not yet finished. */
 static bool is_exit_allowed(const struct storm *storm)
 {
-    bool may = false;
-    for (uint32_t i = 0; i < storm->on_count; i++) {
-        may = may || storm->on[i].nemesis->nodes_may_exit;
+    bool allowed = false;
+    for (uint32_t i = 0; i < storm->active_count; i++) {
+        allowed = allowed || storm->active_fault[i].nemesis->nodes_may_exit;
     }
     for (uint32_t i = 0; i < storm->unfinished_count; i++) {
-        may = may || storm->unfinished[i].nemesis->nodes_may_exit;
+        allowed = allowed || storm->unfinished[i].nemesis->nodes_may_exit;
     }
-    return may;
+    return allowed;
 }
 
 static enum storm_end report_exited(struct storm *storm, struct error *error)
 {
     error_set(error, "node %u has ended by itself, with status %d: its log tells more",
-              storm->ended_id, storm->ended_status);
-    return not_healthy(storm, error);
+              storm->exited_id, storm->exited_status);
+    return record_not_healthy(storm, error);
 }
 
-/* Checks for a node that has exited unexpectedly, and returns STORM_NOT_HEALTHY once ENDED_MS has
- * passed since then. The node's id is saved because a later fault may restart the node. */
+/* Checks for a node that has exited unexpectedly, and returns STORM_NOT_HEALTHY once
+ * RUN_AFTER_EXIT_MS has passed since then. The node's id is saved because a later fault may restart
+ * the node. */
 static enum storm_end check_for_exited(struct storm *storm, struct error *error)
 {
     struct nodes *nodes = storm->context.nodes;
-    uint32_t id = storm->ended_id != 0 || is_exit_allowed(storm) ? 0 : nodes_last(nodes);
+    uint32_t id = storm->exited_id != 0 || is_exit_allowed(storm) ? 0 : nodes_last(nodes);
     while (id > 0 && !nodes_exited_on_its_own(nodes, id)) {
         id--;
     }
     if (id != 0) {
-        storm->ended_id = id;
-        storm->ended_status = nodes_exit_status(nodes, id);
-        storm->ended_ms = clock_now_ms();
+        storm->exited_id = id;
+        storm->exited_status = nodes_exit_status(nodes, id);
+        storm->exited_at_ms = clock_now_ms();
     }
-    return storm->ended_id == 0 || clock_now_ms() - storm->ended_ms < ENDED_MS
+    return storm->exited_id == 0 || clock_now_ms() - storm->exited_at_ms < RUN_AFTER_EXIT_MS
                ? STORM_OVER
                : report_exited(storm, error);
 }
@@ -157,11 +158,11 @@ bool storm_end_nodes(struct storm *storm, struct error *error)
             return false;
         }
         if (process_state == NODE_DOWN || nodes_exit_status(nodes, id) != 0) {
-            struct error why;
-            error_set(&why, "node %u has ended %s, with status %d: its log tells more", id,
+            struct error reason;
+            error_set(&reason, "node %u has ended %s, with status %d: its log tells more", id,
                       process_state == NODE_DOWN ? "by itself" : "as it was told to",
                       nodes_exit_status(nodes, id));
-            (void)not_healthy(storm, &why);
+            (void)record_not_healthy(storm, &reason);
         }
     }
     return true;
@@ -170,53 +171,53 @@ bool storm_end_nodes(struct storm *storm, struct error *error)
 /* Stops all active faults, even if some fail to stop. Reports the first error. */
 static bool stop_all(struct storm *storm, struct error *error)
 {
-    bool fine = true;
-    while (storm->on_count > 0) {
+    bool ok = true;
+    while (storm->active_count > 0) {
         struct error this_error;
-        if (!stop(storm, storm->on[storm->on_count - 1].nemesis, &this_error) && fine) {
+        if (!stop(storm, storm->active_fault[storm->active_count - 1].nemesis, &this_error) && ok) {
             *error = this_error;
-            fine = false;
+            ok = false;
         }
     }
-    return fine;
+    return ok;
 }
 
 static bool tick_faults(struct storm *storm, struct error *error)
 {
-    for (uint32_t i = 0; i < storm->on_count; i++) {
-        struct on *on = &storm->on[i];
-        if (on->nemesis->tick != NULL) {
-            storm->context.random = on->random;
-            if (!on->nemesis->tick(&storm->context, on->state, error)) {
-                return error_wrap(error, "%s can't go on", on->nemesis->name);
+    for (uint32_t i = 0; i < storm->active_count; i++) {
+        struct active_fault *active_fault = &storm->active_fault[i];
+        if (active_fault->nemesis->tick != NULL) {
+            storm->context.random = active_fault->random;
+            if (!active_fault->nemesis->tick(&storm->context, active_fault->state, error)) {
+                return error_wrap(error, "%s can't go on", active_fault->nemesis->name);
             }
-            on->random = storm->context.random;
+            active_fault->random = storm->context.random;
         }
     }
     return true;
 }
 
-enum storm_end storm_wait_healthy(struct storm *storm, bool patient, struct error *error)
+enum storm_end storm_wait_healthy(struct storm *storm, bool ignore_interrupt, struct error *error)
 {
-    assert(storm->on_count == 0);
+    assert(storm->active_count == 0);
     if (!finish_all(storm, error)) {
-        return not_healthy(storm, error);
+        return record_not_healthy(storm, error);
     }
     int64_t until_ms = clock_now_ms() + storm->healthy_limit_ms;
     while (!nodes_wait_healthy(storm->context.nodes, POLL_INTERVAL_MS, error)) {
-        if (!patient && interrupt_received()) {
+        if (!ignore_interrupt && interrupt_received()) {
             return STORM_INTERRUPTED;
         }
         if (clock_now_ms() > until_ms) {
-            struct error why;
-            error_set(&why, "for %u s: %.400s", storm->healthy_limit_ms / 1000, error->text);
-            return not_healthy(storm, &why);
+            struct error reason;
+            error_set(&reason, "for %u s: %.400s", storm->healthy_limit_ms / 1000, error->text);
+            return record_not_healthy(storm, &reason);
         }
         if (check_for_exited(storm, error) != STORM_OVER) {
             return STORM_NOT_HEALTHY;
         }
     }
-    return storm->ended_id == 0 ? STORM_OVER : report_exited(storm, error);
+    return storm->exited_id == 0 ? STORM_OVER : report_exited(storm, error);
 }
 
 static enum storm_end perform(struct storm *storm, const struct act *act, struct error *error)
@@ -240,11 +241,12 @@ static enum storm_end wait_until(struct storm *storm, int64_t until_ms, struct e
 {
     while (clock_now_ms() < until_ms) {
         int64_t left_ms = until_ms - clock_now_ms();
-        bool ticks = storm->on_count > 0 && left_ms > NEMESIS_TICK_MS;
-        if (interrupt_wait(ticks ? NEMESIS_TICK_MS : left_ms > 1000 ? 1000 : left_ms)) {
+        bool should_tick = storm->active_count > 0 && left_ms > NEMESIS_TICK_MS;
+        if (interrupt_wait(should_tick ? NEMESIS_TICK_MS : left_ms > 1000 ? 1000 : left_ms)) {
             return STORM_INTERRUPTED;
         }
-        if ((ticks && !tick_faults(storm, error)) || recorder_failed(storm->recorder, error)) {
+        if ((should_tick && !tick_faults(storm, error)) ||
+            recorder_failed(storm->recorder, error)) {
             return STORM_BROKEN;
         }
         if (check_for_exited(storm, error) != STORM_OVER) {
@@ -258,21 +260,21 @@ enum storm_end storm_run(struct storm *storm, const struct schedule *schedule, i
                          struct error *error)
 {
     int64_t began_ms = clock_now_ms();
-    int64_t late_ms = 0;
+    int64_t total_delay_ms = 0;
     struct error stop_error;
     enum storm_end end = STORM_OVER;
     for (uint32_t i = 0; end == STORM_OVER && i < schedule->count; i++) {
         const struct act *act = &schedule->acts[i];
-        int64_t due_ms = act->at_ms + late_ms;
-        if (due_ms > time_ms && storm->on_count == 0) {
+        int64_t due_ms = act->at_ms + total_delay_ms;
+        if (due_ms > time_ms && storm->active_count == 0) {
             break;
         }
         end = wait_until(storm, began_ms + due_ms, error);
         if (end == STORM_OVER) {
             end = perform(storm, act, error);
         }
-        int64_t behind_ms = clock_now_ms() - began_ms - due_ms;
-        late_ms += behind_ms > 0 ? behind_ms : 0;
+        int64_t overrun_ms = clock_now_ms() - began_ms - due_ms;
+        total_delay_ms += overrun_ms > 0 ? overrun_ms : 0;
     }
     if (end == STORM_OVER) {
         end = wait_until(storm, began_ms + time_ms, error);

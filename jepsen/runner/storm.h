@@ -31,26 +31,26 @@ struct storm {
     struct recorder *recorder;
     struct digests_options digests;
     uint32_t healthy_limit_ms; /* time allowed for recovery after all faults have stopped */
-    struct on {
+    struct active_fault {
         const struct nemesis *nemesis;
         void *state;
         struct random random; /* the fault's own random sequence */
-    } on[8];
-    uint32_t on_count;
+    } active_fault[8];
+    uint32_t active_count;
     /* Stopped faults whose `finish` must run before the next health check. */
-    struct on unfinished[8];
+    struct active_fault unfinished[8];
     uint32_t unfinished_count;
-    uint32_t ended_id; /* a node that exited without cause, or 0 */
-    int ended_status;
-    int64_t ended_ms; /* time at which that exit was noticed */
+    uint32_t exited_id; /* a node that exited without cause, or 0 */
+    int exited_status;
+    int64_t exited_at_ms; /* time at which that exit was noticed */
 };
 
 /* Executes `schedule`, starting now, and returns after at least `time_ms` unless it ends early. */
 enum storm_end storm_run(struct storm *storm, const struct schedule *schedule, int64_t time_ms,
                          struct error *error);
-/* Waits until the cluster is healthy. No fault may be active. If `patient` is true, an interrupt
- * does not end the wait. */
-enum storm_end storm_wait_healthy(struct storm *storm, bool patient, struct error *error);
+/* Waits until the cluster is healthy. No fault may be active. If `ignore_interrupt` is true, an
+ * interrupt does not end the wait. */
+enum storm_end storm_wait_healthy(struct storm *storm, bool ignore_interrupt, struct error *error);
 /* Terminates all nodes at the end of a run. Records :not-healthy for each node that had already
  * exited or that does not exit cleanly. */
 bool storm_end_nodes(struct storm *storm, struct error *error);

@@ -60,9 +60,9 @@ bool disk_run_program(const char *const *arguments, struct error *error)
         return error_set(error, "can't run %s: %s", arguments[0], strerror(code));
     }
     /* Read all output, so that the program does not block on a full pipe. Keep only the start. */
-    char piece[256];
+    char chunk[256];
     for (;;) {
-        ssize_t got = read(output[0], piece, sizeof piece);
+        ssize_t got = read(output[0], chunk, sizeof chunk);
         if (got < 0 && errno == EINTR) {
             continue;
         }
@@ -71,7 +71,7 @@ bool disk_run_program(const char *const *arguments, struct error *error)
         }
         size_t available = sizeof message - 1 - len;
         size_t kept = (size_t)got < available ? (size_t)got : available;
-        memcpy(message + len, piece, kept);
+        memcpy(message + len, chunk, kept);
         len += kept;
     }
     message[len] = '\0';

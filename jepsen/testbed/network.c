@@ -45,8 +45,8 @@
 #define BATCH_PACKETS 64
 /* Memory limits for delayed packets. The limit per link is the most that ten connections can have
  * in flight. The total is what a test machine can spare. */
-#define LINK_HELD_BYTES    ((size_t)16 << 20)
-#define NETWORK_HELD_BYTES ((size_t)256 << 20)
+#define LINK_DELAYED_BYTES_MAX    ((size_t)16 << 20)
+#define NETWORK_DELAYED_BYTES_MAX ((size_t)256 << 20)
 /* Maximum queuing delay on a rate-limited link. A real router would not queue packets for longer,
  * because the sender retransmits them by then. */
 #define RATE_QUEUE_NS NS_PER_SECOND
@@ -54,10 +54,10 @@
 struct link {
     struct network_fault fault;
     uint64_t free_at_ns; /* a rate-limited link is busy until this time */
-    size_t held_bytes;
+    size_t delayed_bytes;
 };
 
-struct held {
+struct delayed_packet {
     uint64_t due_ns;
     uint64_t number; /* sequence number, which orders packets with equal due_ns */
     uint32_t from;   /* zero-based host index, as is `to` */
@@ -71,27 +71,27 @@ struct network {
     struct network_host hosts[NETWORK_HOSTS];
     pthread_t thread;
     int epoll_fd;
-    int end_fd;
+    int stop_fd;
     pthread_mutex_t mutex; /* protects all members below */
     struct link links[NETWORK_HOSTS][NETWORK_HOSTS];
     struct network_counts counts;
     struct random random;
     /* Binary heap of delayed packets, earliest first. Only the switch thread uses it. */
-    struct held *heap;
+    struct delayed_packet *heap;
     size_t heap_count;
     size_t heap_capacity;
-    size_t held_bytes;
-    uint64_t held_number;
+    size_t delayed_bytes;
+    uint64_t next_sequence;
 };
 
 /* ---- delayed packets ---- */
 
-static bool is_before(const struct held *a, const struct held *b)
+static bool is_before(const struct delayed_packet *a, const struct delayed_packet *b)
 {
     return a->due_ns != b->due_ns ? a->due_ns < b->due_ns : a->number < b->number;
 }
 
-static void heap_push(struct network *network, struct held held)
+static void heap_push(struct network *network, struct delayed_packet delayed_packet)
 {
     if (network->heap_count == network->heap_capacity) {
         network->heap_capacity = network->heap_capacity == 0 ? 256 : 2 * network->heap_capacity;
@@ -99,16 +99,16 @@ static void heap_push(struct network *network, struct held held)
             memory_realloc(network->heap, network->heap_capacity * sizeof *network->heap);
     }
     size_t at = network->heap_count++;
-    for (; at > 0 && is_before(&held, &network->heap[(at - 1) / 2]); at = (at - 1) / 2) {
+    for (; at > 0 && is_before(&delayed_packet, &network->heap[(at - 1) / 2]); at = (at - 1) / 2) {
         network->heap[at] = network->heap[(at - 1) / 2];
     }
-    network->heap[at] = held;
+    network->heap[at] = delayed_packet;
 }
 
-static struct held heap_pop(struct network *network)
+static struct delayed_packet heap_pop(struct network *network)
 {
-    struct held first = network->heap[0];
-    struct held last = network->heap[--network->heap_count];
+    struct delayed_packet first = network->heap[0];
+    struct delayed_packet last = network->heap[--network->heap_count];
     size_t at = 0;
     for (;;) {
         size_t child = 2 * at + 1;
@@ -126,20 +126,20 @@ static struct held heap_pop(struct network *network)
     return first;
 }
 
-static void hold(struct network *network, uint32_t from, uint32_t to, const void *data, size_t len,
-                 uint64_t due_ns)
+static void delay_packet(struct network *network, uint32_t from, uint32_t to, const void *data,
+                         size_t len, uint64_t due_ns)
 {
     struct link *link = &network->links[from][to];
-    if (link->held_bytes + len > LINK_HELD_BYTES ||
-        network->held_bytes + len > NETWORK_HELD_BYTES) {
+    if (link->delayed_bytes + len > LINK_DELAYED_BYTES_MAX ||
+        network->delayed_bytes + len > NETWORK_DELAYED_BYTES_MAX) {
         network->counts.overflowed++;
         return;
     }
-    link->held_bytes += len;
-    network->held_bytes += len;
+    link->delayed_bytes += len;
+    network->delayed_bytes += len;
     network->counts.delayed++;
-    heap_push(network,
-              (struct held){due_ns, network->held_number++, from, to, len, memory_copy(data, len)});
+    heap_push(network, (struct delayed_packet){due_ns, network->next_sequence++, from, to, len,
+                                               memory_copy(data, len)});
 }
 
 /* ---- forwarding ---- */
@@ -160,17 +160,18 @@ static void deliver_due(struct network *network)
 {
     uint64_t now = network->heap_count > 0 ? (uint64_t)clock_now_ns() : 0;
     while (network->heap_count > 0 && network->heap[0].due_ns <= now) {
-        struct held held = heap_pop(network);
-        network->links[held.from][held.to].held_bytes -= held.len;
-        network->held_bytes -= held.len;
+        struct delayed_packet delayed_packet = heap_pop(network);
+        network->links[delayed_packet.from][delayed_packet.to].delayed_bytes -= delayed_packet.len;
+        network->delayed_bytes -= delayed_packet.len;
         /* The analyzer does not see that the heap holds each packet only once.
          * NOLINTNEXTLINE(clang-analyzer-unix.Malloc) */
-        deliver(network, held.from, held.to, held.data, held.len);
-        free(held.data);
+        deliver(network, delayed_packet.from, delayed_packet.to, delayed_packet.data,
+                delayed_packet.len);
+        free(delayed_packet.data);
     }
 }
 
-static bool draw(struct network *network, uint32_t permille)
+static bool random_chance(struct network *network, uint32_t permille)
 {
     return permille > 0 && random_next(&network->random) % 1000 < permille;
 }
@@ -209,7 +210,7 @@ static void send_once(struct network *network, uint32_t from, uint32_t to, const
     if (fault->jitter_ms > 0) {
         due_ns += random_next(&network->random) % (fault->jitter_ms * NS_PER_MS + 1);
     }
-    hold(network, from, to, data, len, due_ns);
+    delay_packet(network, from, to, data, len, due_ns);
 }
 
 /* Returns the zero-based index of the packet's destination host, or host_count if there is none. */
@@ -237,12 +238,12 @@ static void forward_packet(struct network *network, uint32_t from, const uint8_t
         network->counts.cut++;
         return;
     }
-    if (draw(network, fault->loss_permille)) {
+    if (random_chance(network, fault->loss_permille)) {
         network->counts.lost++;
         return;
     }
     send_once(network, from, to, data, len);
-    if (draw(network, fault->duplicate_permille)) {
+    if (random_chance(network, fault->duplicate_permille)) {
         network->counts.duplicated++;
         send_once(network, from, to, data, len);
     }
@@ -250,7 +251,7 @@ static void forward_packet(struct network *network, uint32_t from, const uint8_t
 
 /* ---- the switch thread ---- */
 
-static void take_from(struct network *network, uint32_t from)
+static void forward_from_host(struct network *network, uint32_t from)
 {
     uint8_t packet[PACKET_BYTES];
     for (int i = 0; i < BATCH_PACKETS; i++) {
@@ -286,7 +287,7 @@ static void *run_switch(void *argument)
                 pthread_mutex_unlock(&network->mutex);
                 return NULL;
             }
-            take_from(network, events[i].data.u32);
+            forward_from_host(network, events[i].data.u32);
         }
         pthread_mutex_unlock(&network->mutex);
     }
@@ -294,7 +295,7 @@ static void *run_switch(void *argument)
 
 /* ---- opening ---- */
 
-struct hosts_work {
+struct host_setup {
     struct network *network;
     struct error error;
     bool ok;
@@ -304,7 +305,7 @@ struct hosts_work {
  * into that host's namespace. */
 static void *make_hosts(void *argument)
 {
-    struct hosts_work *work = argument;
+    struct host_setup *work = argument;
     struct network *network = work->network;
     work->ok = true;
     for (uint32_t i = 0; i < network->host_count && work->ok; i++) {
@@ -322,9 +323,9 @@ static bool watch(struct network *network, int fd, uint32_t number)
 static bool open_descriptors(struct network *network, struct error *error)
 {
     network->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
-    network->end_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    bool ok = network->epoll_fd >= 0 && network->end_fd >= 0 &&
-              watch(network, network->end_fd, NETWORK_HOSTS);
+    network->stop_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    bool ok = network->epoll_fd >= 0 && network->stop_fd >= 0 &&
+              watch(network, network->stop_fd, NETWORK_HOSTS);
     for (uint32_t i = 0; ok && i < network->host_count; i++) {
         ok = watch(network, network->hosts[i].device_fd, i);
     }
@@ -332,7 +333,7 @@ static bool open_descriptors(struct network *network, struct error *error)
 }
 
 /* Starts a thread with all signals blocked, so that no signal handler runs on it. */
-static int start_quiet_thread(pthread_t *thread, void *(*run)(void *), void *argument)
+static int start_thread_without_signals(pthread_t *thread, void *(*run)(void *), void *argument)
 {
     sigset_t all;
     sigset_t before;
@@ -351,8 +352,8 @@ static void network_free(struct network *network)
     if (network->epoll_fd >= 0) {
         (void)close(network->epoll_fd);
     }
-    if (network->end_fd >= 0) {
-        (void)close(network->end_fd);
+    if (network->stop_fd >= 0) {
+        (void)close(network->stop_fd);
     }
     for (size_t i = 0; i < network->heap_count; i++) {
         free(network->heap[i].data);
@@ -368,14 +369,14 @@ struct network *network_open(uint32_t host_count, uint64_t seed, struct error *e
     struct network *network = memory_zalloc(sizeof *network);
     network->host_count = host_count;
     network->random.state = seed;
-    network->epoll_fd = network->end_fd = -1;
+    network->epoll_fd = network->stop_fd = -1;
     pthread_mutex_init(&network->mutex, NULL);
     for (uint32_t i = 0; i < host_count; i++) {
         network->hosts[i] = (struct network_host){.namespace_fd = -1, .device_fd = -1};
     }
-    struct hosts_work work = {.network = network, .ok = false};
+    struct host_setup work = {.network = network, .ok = false};
     pthread_t maker;
-    int code = start_quiet_thread(&maker, make_hosts, &work);
+    int code = start_thread_without_signals(&maker, make_hosts, &work);
     if (code == 0) {
         pthread_join(maker, NULL);
         *error = work.error;
@@ -386,7 +387,7 @@ struct network *network_open(uint32_t host_count, uint64_t seed, struct error *e
         network_free(network);
         return NULL;
     }
-    code = start_quiet_thread(&network->thread, run_switch, network);
+    code = start_thread_without_signals(&network->thread, run_switch, network);
     if (code != 0) {
         error_set(error, "can't start a thread: %s", strerror(code));
         network_free(network);
@@ -401,7 +402,7 @@ void network_close(struct network *network)
         return;
     }
     uint64_t one = 1;
-    ssize_t written = write(network->end_fd, &one, sizeof one);
+    ssize_t written = write(network->stop_fd, &one, sizeof one);
     assert(written == (ssize_t)sizeof one);
     pthread_join(network->thread, NULL);
     network_free(network);

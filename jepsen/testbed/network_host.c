@@ -50,7 +50,7 @@ static struct ifreq request_for(const char *device)
     return request;
 }
 
-static bool set_up(int control, const char *device)
+static bool bring_interface_up(int control, const char *device)
 {
     struct ifreq request = request_for(device);
     if (ioctl(control, SIOCGIFFLAGS, &request) != 0) {
@@ -60,7 +60,8 @@ static bool set_up(int control, const char *device)
     return ioctl(control, SIOCSIFFLAGS, &request) == 0;
 }
 
-static bool set_address(int control, unsigned long what, const char *device, const char *address)
+static bool set_address(int control, unsigned long ioctl_number, const char *device,
+                        const char *address)
 {
     struct ifreq request = request_for(device);
     struct sockaddr_in in = {.sin_family = AF_INET};
@@ -69,7 +70,7 @@ static bool set_address(int control, unsigned long what, const char *device, con
         return false;
     }
     memcpy(&request.ifr_addr, &in, sizeof in);
-    return ioctl(control, what, &request) == 0;
+    return ioctl(control, ioctl_number, &request) == 0;
 }
 
 /* Creates the TUN device in the calling thread's network namespace. */
@@ -101,8 +102,8 @@ static bool configure(const struct network_host *host, const char *device, uint3
     request.ifr_qlen = QUEUE_PACKETS;
     ok = ok && ioctl(control, SIOCSIFTXQLEN, &request) == 0 &&
          set_address(control, SIOCSIFADDR, device, host->address) &&
-         set_address(control, SIOCSIFNETMASK, device, "255.255.255.0") && set_up(control, device) &&
-         set_up(control, "lo");
+         set_address(control, SIOCSIFNETMASK, device, "255.255.255.0") &&
+         bring_interface_up(control, device) && bring_interface_up(control, "lo");
     if (!ok) {
         error_set(error, "can't give the device %s the address %s: %s", device, host->address,
                   strerror(errno));

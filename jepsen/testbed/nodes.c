@@ -36,8 +36,9 @@
 
 #define CLIENT_PORT 7070
 #define PEER_PORT   7071
-#define END_MS      60000 /* time allowed for an exit, enough for sanitizers on a busy machine */
-#define ABORT_MS    20000 /* time allowed for writing a core dump */
+#define EXIT_TIMEOUT_MS                                                                            \
+    60000              /* time allowed for an exit, enough for sanitizers on a busy machine */
+#define ABORT_MS 20000 /* time allowed for writing a core dump */
 
 struct node *nodes_of(struct nodes *nodes, uint32_t id)
 {
@@ -177,8 +178,9 @@ static bool signal_and_wait(struct nodes *nodes, struct node *node, int signal, 
 
 static bool kill_running(struct nodes *nodes, uint32_t id, int expected_signal, struct error *error)
 {
-    return signal_and_wait(nodes, nodes_of(nodes, id), SIGKILL, expected_signal, END_MS) ||
-           error_set(error, "node %u has not ended within %d s of SIGKILL", id, END_MS / 1000);
+    return signal_and_wait(nodes, nodes_of(nodes, id), SIGKILL, expected_signal, EXIT_TIMEOUT_MS) ||
+           error_set(error, "node %u has not ended within %d s of SIGKILL", id,
+                     EXIT_TIMEOUT_MS / 1000);
 }
 
 bool nodes_kill(struct nodes *nodes, uint32_t id, struct error *error)
@@ -408,7 +410,8 @@ struct nodes *nodes_open(const struct nodes_options *options, struct error *erro
     nodes->network = options->network;
     nodes->initial_members = options->count;
     nodes->election_timeout_ms = options->election_timeout_ms;
-    nodes->end_timeout_ms = options->end_timeout_ms != 0 ? options->end_timeout_ms : END_MS;
+    nodes->end_timeout_ms =
+        options->end_timeout_ms != 0 ? options->end_timeout_ms : EXIT_TIMEOUT_MS;
     nodes->disk_bytes = options->disk_bytes;
     nodes->tls = options->tls;
     nodes->operator_host = host_count;
@@ -431,9 +434,9 @@ struct nodes *nodes_open(const struct nodes_options *options, struct error *erro
         ok = nodes_add(nodes, error) != 0;
     }
     if (ok) {
-        nodes->watcher = nodes_open_client(nodes, nodes_endpoints(nodes), error);
+        nodes->status_client = nodes_open_client(nodes, nodes_endpoints(nodes), error);
     }
-    if (nodes->watcher == NULL) {
+    if (nodes->status_client == NULL) {
         nodes_close(nodes, false);
         return NULL;
     }
@@ -441,7 +444,7 @@ struct nodes *nodes_open(const struct nodes_options *options, struct error *erro
 }
 
 /* Replaces the node's mounted disk with a plain directory that holds a copy of its contents. */
-static bool keep_contents(struct node *node, struct error *error)
+static bool save_disk_contents(struct node *node, struct error *error)
 {
     char *kept = nodes_format("%s.kept", node->directory);
     const char *const copy[] = {"cp", "-a", "--sparse=always", "--", node->directory, kept, NULL};
@@ -459,7 +462,7 @@ static void close_node(struct nodes *nodes, uint32_t id, bool keep_data)
     struct node *node = nodes_of(nodes, id);
     struct error error;
     if (!nodes_kill(nodes, id, &error) ||
-        (keep_data && node->disk.path != NULL && !keep_contents(node, &error))) {
+        (keep_data && node->disk.path != NULL && !save_disk_contents(node, &error))) {
         fprintf(stderr, "nodes: %s\n", error.text);
     }
     disk_close(&node->disk);
@@ -482,14 +485,14 @@ void nodes_close(struct nodes *nodes, bool keep_data)
         return;
     }
     hf_client_close(nodes->operator_client);
-    hf_client_close(nodes->watcher);
+    hf_client_close(nodes->status_client);
     for (uint32_t id = 1; id <= nodes->last; id++) {
         close_node(nodes, id, keep_data);
     }
-    for (size_t i = 0; i < nodes->endpoints_given_count; i++) {
-        free(nodes->endpoints_given[i]);
+    for (size_t i = 0; i < nodes->endpoint_list_count; i++) {
+        free(nodes->endpoint_lists[i]);
     }
-    free(nodes->endpoints_given);
+    free(nodes->endpoint_lists);
     free(nodes->operator_endpoints);
     for (char **flag = nodes->flags; *flag != NULL; flag++) {
         free(*flag);

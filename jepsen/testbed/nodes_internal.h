@@ -49,10 +49,10 @@ struct nodes {
     atomic_uint last;
     struct node nodes[NODES_MAX + 1]; /* indexed by id */
     char *endpoints;                  /* cached endpoint list; NULL if it must be rebuilt */
-    char **endpoints_given;           /* all lists ever returned, kept until nodes_close */
-    size_t endpoints_given_count;
+    char **endpoint_lists;            /* all lists ever returned, kept until nodes_close */
+    size_t endpoint_list_count;
 
-    hf_client *watcher;         /* client for status queries to single nodes; used by any thread */
+    hf_client *status_client;   /* client for status queries to single nodes; used by any thread */
     hf_client *operator_client; /* client with the current endpoints; nemesis thread only */
     char *operator_endpoints;
 };

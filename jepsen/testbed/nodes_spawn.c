@@ -42,7 +42,7 @@ static void strings_free(struct strings *strings)
     }
 }
 
-static void flags_of(struct nodes *nodes, uint32_t id, struct strings *strings)
+static void build_arguments(struct nodes *nodes, uint32_t id, struct strings *strings)
 {
     const struct node *node = nodes_of(nodes, id);
     strings_add(strings, memory_strdup(nodes->program));
@@ -72,7 +72,7 @@ static void flags_of(struct nodes *nodes, uint32_t id, struct strings *strings)
     buffer_free(&initial_members);
 }
 
-static bool is_set_here(const char *variable)
+static bool is_overridden_variable(const char *variable)
 {
     static const char *const ours[] = {
         "LD_PRELOAD=",   "DISK_FAULTS=",         "ASAN_OPTIONS=", "FAKETIME",
@@ -85,15 +85,15 @@ static bool is_set_here(const char *variable)
     return false;
 }
 
-static void environment_of(const struct nodes *nodes, const struct node *node,
-                           struct strings *strings)
+static void build_environment(const struct nodes *nodes, const struct node *node,
+                              struct strings *strings)
 {
     const char *disk_faults = nodes->disk_faults_library;
     const char *faketime = nodes->faketime_library;
     const char *sanitizer = getenv("ASAN_OPTIONS");
     for (char **variable = environ; *variable != NULL && strings->count < STRINGS_MAX - 16;
          variable++) {
-        if (!is_set_here(*variable)) {
+        if (!is_overridden_variable(*variable)) {
             strings_add(strings, memory_strdup(*variable));
         }
     }
@@ -155,8 +155,8 @@ pid_t nodes_spawn(struct nodes *nodes, uint32_t id, struct error *error)
     const struct node *node = nodes_of(nodes, id);
     struct strings arguments = {0};
     struct strings environment = {0};
-    flags_of(nodes, id, &arguments);
-    environment_of(nodes, node, &environment);
+    build_arguments(nodes, id, &arguments);
+    build_environment(nodes, node, &environment);
     int log = open(node->log, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
     int null_fd = open("/dev/null", O_RDONLY | O_CLOEXEC);
     pid_t pid = -1;

@@ -46,10 +46,10 @@ const char *nodes_endpoints(struct nodes *nodes)
     pthread_mutex_lock(&nodes->mutex);
     if (nodes->endpoints == NULL) {
         nodes->endpoints = format_endpoints(nodes);
-        nodes->endpoints_given =
-            memory_realloc(nodes->endpoints_given,
-                           (nodes->endpoints_given_count + 1) * sizeof *nodes->endpoints_given);
-        nodes->endpoints_given[nodes->endpoints_given_count++] = nodes->endpoints;
+        nodes->endpoint_lists =
+            memory_realloc(nodes->endpoint_lists,
+                           (nodes->endpoint_list_count + 1) * sizeof *nodes->endpoint_lists);
+        nodes->endpoint_lists[nodes->endpoint_list_count++] = nodes->endpoints;
     }
     const char *endpoints = nodes->endpoints;
     pthread_mutex_unlock(&nodes->mutex);
@@ -74,7 +74,7 @@ uint32_t nodes_nth_member(struct nodes *nodes, uint32_t n)
 
 /* ---- clients ---- */
 
-struct opening {
+struct open_request {
     struct nodes *nodes;
     const char *endpoints;
     hf_client *client;
@@ -83,14 +83,15 @@ struct opening {
 
 static void *open_on_operator_host(void *argument)
 {
-    struct opening *opening = argument;
+    struct open_request *open_request = argument;
     hf_options options;
     hf_options_init(&options);
-    options.endpoints = opening->endpoints;
-    if (network_enter(opening->nodes->network, opening->nodes->operator_host, opening->error)) {
-        opening->client = hf_client_open_tls(&options, opening->nodes->tls);
-        if (opening->client == NULL) {
-            error_set(opening->error, "can't open a client: %s", hf_last_error());
+    options.endpoints = open_request->endpoints;
+    if (network_enter(open_request->nodes->network, open_request->nodes->operator_host,
+                      open_request->error)) {
+        open_request->client = hf_client_open_tls(&options, open_request->nodes->tls);
+        if (open_request->client == NULL) {
+            error_set(open_request->error, "can't open a client: %s", hf_last_error());
         }
     }
     return NULL;
@@ -98,15 +99,15 @@ static void *open_on_operator_host(void *argument)
 
 hf_client *nodes_open_client(struct nodes *nodes, const char *endpoints, struct error *error)
 {
-    struct opening opening = {nodes, endpoints, NULL, error};
+    struct open_request open_request = {nodes, endpoints, NULL, error};
     pthread_t thread;
-    int code = pthread_create(&thread, NULL, open_on_operator_host, &opening);
+    int code = pthread_create(&thread, NULL, open_on_operator_host, &open_request);
     if (code != 0) {
         error_set(error, "can't start a thread: %s", strerror(code));
         return NULL;
     }
     pthread_join(thread, NULL);
-    return opening.client;
+    return open_request.client;
 }
 
 hf_client *nodes_operator(struct nodes *nodes, struct error *error)
@@ -129,7 +130,8 @@ static hf_status *get_status(struct nodes *nodes, uint32_t id)
     const hf_call_options options = {.timeout_ms = CALL_TIMEOUT_MS,
                                      .attempt_timeout_ms = CALL_TIMEOUT_MS};
     hf_status *status;
-    if (hf_get_status(nodes->watcher, nodes_of(nodes, id)->endpoint, &options, &status) == HF_OK) {
+    if (hf_get_status(nodes->status_client, nodes_of(nodes, id)->endpoint, &options, &status) ==
+        HF_OK) {
         return status;
     }
     hf_free(status);
@@ -152,7 +154,7 @@ static uint32_t running_ids(struct nodes *nodes, uint32_t *ids)
 }
 
 /* Caches the cluster id, because a joining node needs it even while no other node responds. */
-static void keep_cluster_id(struct nodes *nodes, const hf_status *status)
+static void cache_cluster_id(struct nodes *nodes, const hf_status *status)
 {
     if (nodes->cluster_id[0] == '\0') {
         snprintf(nodes->cluster_id, sizeof nodes->cluster_id, "%s", status->cluster_id);
@@ -166,7 +168,7 @@ bool nodes_learn_cluster_id(struct nodes *nodes, struct error *error)
     for (uint32_t i = 0; i < count && nodes->cluster_id[0] == '\0'; i++) {
         hf_status *status = get_status(nodes, ids[i]);
         if (status != NULL) {
-            keep_cluster_id(nodes, status);
+            cache_cluster_id(nodes, status);
         }
         hf_free(status);
     }
@@ -250,7 +252,7 @@ static bool is_healthy(struct nodes *nodes, struct error *error)
     if (leader == NULL) {
         return error_set(error, "nobody leads");
     }
-    keep_cluster_id(nodes, leader);
+    cache_cluster_id(nodes, leader);
     bool ok = true;
     for (uint32_t id = 1; id <= nodes->last && ok; id++) {
         if (nodes_state(nodes, id) != NODE_GONE) {

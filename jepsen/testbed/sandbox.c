@@ -62,13 +62,13 @@ static int wait_for(pid_t child)
     const sigset_t set = waited_signals();
     for (;;) {
         int status;
-        pid_t ended;
-        while ((ended = waitpid(-1, &status, WNOHANG)) > 0) {
-            if (ended == child) {
+        pid_t reaped;
+        while ((reaped = waitpid(-1, &status, WNOHANG)) > 0) {
+            if (reaped == child) {
                 return exit_code(status);
             }
         }
-        if (ended < 0 && errno != EINTR) {
+        if (reaped < 0 && errno != EINTR) {
             fprintf(stderr, "sandbox: can't wait for process %d: %s\n", (int)child,
                     strerror(errno));
             return EXIT_FAILURE;

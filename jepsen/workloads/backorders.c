@@ -141,7 +141,7 @@ static void backorders_step(void *shared, struct client *client, uint32_t client
 {
     struct shop *shop = shared;
     struct random *random = client_random(client);
-    if (shop_settle(shop, client, client_number)) {
+    if (shop_resolve_in_doubt(shop, client, client_number)) {
         return;
     }
     uint32_t draw = draw_below(random, 100);

@@ -29,53 +29,54 @@ static void *batches_open(const struct workload_options *options)
 
 /* ---- sending a batch ---- */
 
-enum act { HOLD, SELL, RELEASE, CANCEL };
+enum batch_action { HOLD, SELL, RELEASE, CANCEL };
 
-static void name_part(char *name, const struct shop_order *order, uint32_t part)
+static void format_part_id(char *name, const struct shop_order *order, uint32_t part)
 {
     snprintf(name, SHOP_NAME, "%.40s-%c", order->id, (char)('0' + part));
 }
 
-static enum client_outcome act_on(struct shop *shop, struct client *client, uint32_t client_number,
-                                  const struct shop_order *order, enum act act)
+static enum client_outcome send_batch(struct shop *shop, struct client *client,
+                                      uint32_t client_number, const struct shop_order *order,
+                                      enum batch_action batch_action)
 {
     static const hf_command_kind kinds[] = {HF_RESERVE, HF_DEDUCT, HF_RELEASE, HF_CANCEL};
     hf_request requests[GROUP];
     char names[GROUP][SHOP_NAME];
     char id[SHOP_NAME];
     for (uint32_t i = 0; i < order->line_count; i++) {
-        requests[i] = (hf_request)HF_REQUEST(kinds[act]);
-        name_part(names[i], order, i);
+        requests[i] = (hf_request)HF_REQUEST(kinds[batch_action]);
+        format_part_id(names[i], order, i);
         requests[i].command.order_id = names[i];
-        if (act == HOLD) {
+        if (batch_action == HOLD) {
             requests[i].command.lines = &order->lines[i];
             requests[i].command.line_count = 1;
         }
     }
-    snprintf(id, sizeof id, "b%.40s-%c", order->id, (char)('0' + (int)act));
+    snprintf(id, sizeof id, "b%.40s-%c", order->id, (char)('0' + (int)batch_action));
     return shop_send_requests(shop, client, client_number, requests, order->line_count, id);
 }
 
 /* ---- workload steps ---- */
 
-static void make(struct shop *shop, struct client *client, uint32_t client_number)
+static void reserve_batch(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct shop_order order;
     shop_new_order(shop, &order);
-    if (act_on(shop, client, client_number, &order, HOLD) == CLIENT_OK &&
+    if (send_batch(shop, client, client_number, &order, HOLD) == CLIENT_OK &&
         !shop_keep_open(shop, client_number, &order, 0)) {
-        act_on(shop, client, client_number, &order, RELEASE);
+        send_batch(shop, client, client_number, &order, RELEASE);
     }
 }
 
-static void finish(struct shop *shop, struct client *client, uint32_t client_number)
+static void finish_batch(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct shop_order order;
     uint32_t draw = draw_below(client_random(client), 100);
     if (shop_take_open(shop, client_number, &order, 0) &&
-        act_on(shop, client, client_number, &order, draw < 65 ? SELL : RELEASE) == CLIENT_OK &&
+        send_batch(shop, client, client_number, &order, draw < 65 ? SELL : RELEASE) == CLIENT_OK &&
         draw < 15) {
-        act_on(shop, client, client_number, &order, CANCEL);
+        send_batch(shop, client, client_number, &order, CANCEL);
     }
 }
 
@@ -87,7 +88,10 @@ static void send_duplicate(struct shop *shop, struct client *client, uint32_t cl
     struct shop_order order;
     if (shop_recent_order(shop, random, &order)) {
         uint32_t draw = draw_below(random, 100);
-        act_on(shop, client, client_number, &order, draw < 60 ? HOLD : draw < 80 ? SELL : RELEASE);
+        send_batch(shop, client, client_number, &order,
+                   draw < 60   ? HOLD
+                   : draw < 80 ? SELL
+                               : RELEASE);
     }
 }
 
@@ -97,7 +101,7 @@ static void read_random(struct shop *shop, struct client *client)
     struct shop_order order;
     if (draw_permille(random, 300) && shop_recent_order(shop, random, &order)) {
         char name[SHOP_NAME];
-        name_part(name, &order, draw_below(random, order.line_count));
+        format_part_id(name, &order, draw_below(random, order.line_count));
         client_read_order(client, name, NULL, NULL);
         return;
     }
@@ -114,14 +118,14 @@ static void batches_step(void *shared, struct client *client, uint32_t client_nu
 {
     struct shop *shop = shared;
     struct random *random = client_random(client);
-    if (shop_settle(shop, client, client_number)) {
+    if (shop_resolve_in_doubt(shop, client, client_number)) {
         return;
     }
     uint32_t draw = draw_below(random, 100);
     if (draw < 32) {
-        make(shop, client, client_number);
+        reserve_batch(shop, client, client_number);
     } else if (draw < 58) {
-        finish(shop, client, client_number);
+        finish_batch(shop, client, client_number);
     } else if (draw < 68) {
         send_duplicate(shop, client, client_number);
     } else if (draw < 76) {
@@ -141,12 +145,12 @@ static bool batches_end(void *shared, struct client *client, uint32_t client_num
         struct shop_order order;
         char name[SHOP_NAME];
         shop_order(shop, i / GROUP + 1, &order);
-        name_part(name, &order, (uint32_t)(i % GROUP));
-        if (!shop_end_order(client, name, error)) {
+        format_part_id(name, &order, (uint32_t)(i % GROUP));
+        if (!shop_read_final_order(client, name, error)) {
             return false;
         }
     }
-    return shop_end_stocks(shop, client, client_number, error);
+    return shop_read_final_stocks(shop, client, client_number, error);
 }
 
 const struct workload workload_batches = {

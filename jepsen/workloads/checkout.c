@@ -13,8 +13,8 @@
 #include "clock.h"
 #include "shop.h"
 
-#define TTL_MS INT64_C(3000)
-#define MS_NS  INT64_C(1000000)
+#define TTL_MS    INT64_C(3000)
+#define NS_PER_MS INT64_C(1000000)
 
 static void *checkout_open(const struct workload_options *options)
 {
@@ -30,13 +30,13 @@ static void *checkout_open(const struct workload_options *options)
 
 /* Schedules the client's next step for the cart. For some carts it is due just before or after the
  * hold expires. Releases the cart if the client has too many open orders. */
-static void come_back_to(struct shop *shop, struct client *client, uint32_t client_number,
-                         const struct shop_order *cart)
+static void schedule_next_step(struct shop *shop, struct client *client, uint32_t client_number,
+                               const struct shop_order *cart)
 {
     struct random *random = client_random(client);
     int64_t wait_ms = draw_permille(random, 300) ? TTL_MS * 9 / 10 + draw_below(random, 600)
                                                  : draw_below(random, (uint32_t)TTL_MS / 3);
-    if (!shop_keep_open(shop, client_number, cart, clock_now_ns() + wait_ms * MS_NS)) {
+    if (!shop_keep_open(shop, client_number, cart, clock_now_ns() + wait_ms * NS_PER_MS)) {
         shop_release(shop, client, client_number, cart);
     }
 }
@@ -50,7 +50,7 @@ static enum client_outcome pay(struct shop *shop, struct client *client, uint32_
     return shop_command(shop, client, client_number, cart, deduct);
 }
 
-static enum client_outcome hold_longer(struct shop *shop, struct client *client,
+static enum client_outcome extend_hold(struct shop *shop, struct client *client,
                                        uint32_t client_number, const struct shop_order *cart)
 {
     hf_command extend = {.kind = HF_EXTEND, .ttl_ms = TTL_MS};
@@ -75,7 +75,7 @@ static enum client_outcome edit(struct shop *shop, struct client *client, uint32
                      draw_permille(random, 300) ? TTL_MS : 0);
 }
 
-static void sell_at_once(struct shop *shop, struct client *client, uint32_t client_number)
+static void sell_without_hold(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct shop_order order;
     shop_new_order(shop, &order);
@@ -92,7 +92,7 @@ static void fill_cart(struct shop *shop, struct client *client, uint32_t client_
     struct shop_order cart;
     shop_new_order(shop, &cart);
     if (shop_reserve(shop, client, client_number, &cart) == CLIENT_OK) {
-        come_back_to(shop, client, client_number, &cart);
+        schedule_next_step(shop, client, client_number, &cart);
     }
 }
 
@@ -101,8 +101,8 @@ static void continue_cart(struct shop *shop, struct client *client, uint32_t cli
 {
     uint32_t draw = draw_below(client_random(client), 100);
     if (draw < 50) {
-        if ((draw < 30 ? edit : hold_longer)(shop, client, client_number, cart) == CLIENT_OK) {
-            come_back_to(shop, client, client_number, cart);
+        if ((draw < 30 ? edit : extend_hold)(shop, client, client_number, cart) == CLIENT_OK) {
+            schedule_next_step(shop, client, client_number, cart);
         }
     } else if (draw < 80) {
         pay(shop, client, client_number, cart);
@@ -117,15 +117,16 @@ static void continue_cart(struct shop *shop, struct client *client, uint32_t cli
 
 /* Sends a command for any client's recent cart. This models a second shopper, the payment service
  * or the warehouse acting on the cart concurrently. */
-static void interfere(struct shop *shop, struct client *client, uint32_t client_number)
+static void race(struct shop *shop, struct client *client, uint32_t client_number)
 {
-    static enum client_outcome (*const deeds[])(struct shop *, struct client *, uint32_t,
-                                                const struct shop_order *) = {
-        pay, shop_cancel, hold_longer, edit, shop_reserve};
+    static enum client_outcome (*const actions[])(struct shop *, struct client *, uint32_t,
+                                                  const struct shop_order *) = {
+        pay, shop_cancel, extend_hold, edit, shop_reserve};
     struct random *random = client_random(client);
     struct shop_order cart;
     if (shop_recent_order(shop, random, &cart)) {
-        deeds[draw_below(random, sizeof deeds / sizeof *deeds)](shop, client, client_number, &cart);
+        actions[draw_below(random, sizeof actions / sizeof *actions)](shop, client, client_number,
+                                                                      &cart);
     }
 }
 
@@ -146,7 +147,7 @@ static void checkout_step(void *shared, struct client *client, uint32_t client_n
     struct shop *shop = shared;
     struct random *random = client_random(client);
     struct shop_order cart;
-    if (shop_settle(shop, client, client_number)) {
+    if (shop_resolve_in_doubt(shop, client, client_number)) {
         return;
     }
     if (shop_take_open(shop, client_number, &cart, clock_now_ns())) {
@@ -157,9 +158,9 @@ static void checkout_step(void *shared, struct client *client, uint32_t client_n
     if (draw < 45) {
         fill_cart(shop, client, client_number);
     } else if (draw < 60) {
-        sell_at_once(shop, client, client_number);
+        sell_without_hold(shop, client, client_number);
     } else if (draw < 75) {
-        interfere(shop, client, client_number);
+        race(shop, client, client_number);
     } else if (draw < 82) {
         shop_adjust(shop, client, client_number, shop_draw_sku(shop, random),
                     1 + draw_below(random, 12), NULL);

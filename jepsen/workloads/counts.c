@@ -13,12 +13,12 @@
 
 #include "trade.h"
 
-#define SHELVES 2 /* number of SKUs in a count */
+#define SKUS_PER_COUNT 2 /* number of SKUs in a count */
 
 enum stage { STAGE_NONE, STAGE_OPEN, STAGE_SUBMITTED };
 
 /* The count that one client is working on. */
-struct stocktaking {
+struct stock_count_task {
     enum stage stage;
     uint32_t number;
     char name[SHOP_NAME];
@@ -27,7 +27,7 @@ struct stocktaking {
 
 struct counts {
     struct shop *shop;
-    struct stocktaking *stocktakings;
+    struct stock_count_task *tasks;
     uint64_t seed;
 };
 
@@ -41,7 +41,7 @@ static void *counts_open(const struct workload_options *options)
                                             .max_open = 8};
     struct counts *counts = memory_zalloc(sizeof *counts);
     counts->shop = shop_open(&shape, options);
-    counts->stocktakings = memory_zalloc(options->client_count * sizeof *counts->stocktakings);
+    counts->tasks = memory_zalloc(options->client_count * sizeof *counts->tasks);
     counts->seed = options->seed;
     return counts;
 }
@@ -50,7 +50,7 @@ static void counts_close(void *shared)
 {
     struct counts *counts = shared;
     shop_close(counts->shop);
-    free(counts->stocktakings);
+    free(counts->tasks);
     free(counts);
 }
 
@@ -63,10 +63,11 @@ static bool counts_begin(void *shared, struct client *client, struct error *erro
 /* ---- counting ---- */
 
 /* Fills `lines` with the SKUs of the count, with quantities of 0. */
-static void name_shelves(const struct counts *counts, const struct stocktaking *own, hf_line *lines)
+static void fill_count_lines(const struct counts *counts, const struct stock_count_task *task,
+                             hf_line *lines)
 {
-    for (uint32_t i = 0; i < SHELVES; i++) {
-        uint32_t sku = (own->first + i) % shop_stock_count(counts->shop);
+    for (uint32_t i = 0; i < SKUS_PER_COUNT; i++) {
+        uint32_t sku = (task->first + i) % shop_stock_count(counts->shop);
         lines[i] = (hf_line){.sku = shop_sku(counts->shop, sku)};
     }
 }
@@ -75,30 +76,30 @@ static enum client_outcome send_count_command(struct counts *counts, struct clie
                                               uint32_t client_number, hf_request request,
                                               const hf_line *lines)
 {
-    request.count_id = counts->stocktakings[client_number].name;
+    request.count_id = counts->tasks[client_number].name;
     request.command.lines = lines;
-    request.command.line_count = lines != NULL ? SHELVES : 0;
+    request.command.line_count = lines != NULL ? SKUS_PER_COUNT : 0;
     return shop_send_requests(counts->shop, client, client_number, &request, 1, NULL);
 }
 
 static void open_count(struct counts *counts, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);
-    struct stocktaking *own = &counts->stocktakings[client_number];
+    struct stock_count_task *task = &counts->tasks[client_number];
     hf_request open = HF_REQUEST(HF_OPEN_COUNT);
-    hf_line lines[SHELVES];
-    snprintf(own->name, sizeof own->name, "c%" PRIx64 "-%" PRIu32 "-%" PRIu32, counts->seed,
-             client_number, ++own->number);
-    own->first = shop_draw_sku(counts->shop, random);
+    hf_line lines[SKUS_PER_COUNT];
+    snprintf(task->name, sizeof task->name, "c%" PRIx64 "-%" PRIu32 "-%" PRIu32, counts->seed,
+             client_number, ++task->number);
+    task->first = shop_draw_sku(counts->shop, random);
     open.strict = draw_permille(random, 300);
-    name_shelves(counts, own, lines);
+    fill_count_lines(counts, task, lines);
     if (send_count_command(counts, client, client_number, open, lines) == CLIENT_OK) {
-        own->stage = STAGE_OPEN;
+        task->stage = STAGE_OPEN;
     }
 }
 
 /* Returns a counted quantity, which usually equals `on_hand`. */
-static int64_t draw_found(struct random *random, int64_t on_hand)
+static int64_t draw_counted_quantity(struct random *random, int64_t on_hand)
 {
     uint32_t draw = draw_below(random, 100);
     int64_t found = draw < 60   ? on_hand
@@ -109,19 +110,20 @@ static int64_t draw_found(struct random *random, int64_t on_hand)
 
 static void submit(struct counts *counts, struct client *client, uint32_t client_number)
 {
-    struct stocktaking *own = &counts->stocktakings[client_number];
-    const hf_stock_list *shelves = NULL;
-    hf_line lines[SHELVES];
-    name_shelves(counts, own, lines);
-    if (client_read_stock(client, lines, SHELVES, NULL, &shelves) != CLIENT_OK) {
+    struct stock_count_task *task = &counts->tasks[client_number];
+    const hf_stock_list *levels = NULL;
+    hf_line lines[SKUS_PER_COUNT];
+    fill_count_lines(counts, task, lines);
+    if (client_read_stock(client, lines, SKUS_PER_COUNT, NULL, &levels) != CLIENT_OK) {
         return;
     }
-    for (uint32_t i = 0; i < SHELVES; i++) {
-        lines[i].quantity = draw_found(client_random(client), shelves->items[i].stock.on_hand);
+    for (uint32_t i = 0; i < SKUS_PER_COUNT; i++) {
+        lines[i].quantity =
+            draw_counted_quantity(client_random(client), levels->items[i].stock.on_hand);
     }
     enum client_outcome outcome = send_count_command(
         counts, client, client_number, (hf_request)HF_REQUEST(HF_SUBMIT_COUNT), lines);
-    own->stage = outcome == CLIENT_OK ? STAGE_SUBMITTED : STAGE_NONE;
+    task->stage = outcome == CLIENT_OK ? STAGE_SUBMITTED : STAGE_NONE;
 }
 
 /* Posts the count. If that is refused, for example as stale, the client recounts or cancels the
@@ -129,15 +131,15 @@ static void submit(struct counts *counts, struct client *client, uint32_t client
 static void post(struct counts *counts, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);
-    struct stocktaking *own = &counts->stocktakings[client_number];
-    hf_line lines[SHELVES];
-    name_shelves(counts, own, lines);
+    struct stock_count_task *task = &counts->tasks[client_number];
+    hf_line lines[SKUS_PER_COUNT];
+    fill_count_lines(counts, task, lines);
     enum client_outcome outcome =
         send_count_command(counts, client, client_number, (hf_request)HF_REQUEST(HF_POST_COUNT),
                            draw_permille(random, 500) ? lines : NULL);
-    own->stage = STAGE_NONE;
+    task->stage = STAGE_NONE;
     if (outcome == CLIENT_REFUSED && draw_permille(random, 700)) {
-        own->stage = STAGE_OPEN;
+        task->stage = STAGE_OPEN;
     } else if (outcome == CLIENT_REFUSED) {
         send_count_command(counts, client, client_number, (hf_request)HF_REQUEST(HF_CANCEL_COUNT),
                            NULL);
@@ -146,7 +148,7 @@ static void post(struct counts *counts, struct client *client, uint32_t client_n
 
 static void count(struct counts *counts, struct client *client, uint32_t client_number)
 {
-    switch (counts->stocktakings[client_number].stage) {
+    switch (counts->tasks[client_number].stage) {
     case STAGE_NONE:
         open_count(counts, client, client_number);
         break;
@@ -178,7 +180,7 @@ static void counts_step(void *shared, struct client *client, uint32_t client_num
     struct counts *counts = shared;
     struct shop *shop = counts->shop;
     struct random *random = client_random(client);
-    if (shop_settle(shop, client, client_number)) {
+    if (shop_resolve_in_doubt(shop, client, client_number)) {
         return;
     }
     uint32_t draw = draw_below(random, 100);

@@ -10,8 +10,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define WAIT_MS 150   /* maximum time that one step waits for events */
-#define LATE_MS 60000 /* time allowed for catching up at the end of the run */
+#define WAIT_MS             150   /* maximum time that one step waits for events */
+#define CATCH_UP_TIMEOUT_MS 60000 /* time allowed for catching up at the end of the run */
 
 static void *events_open(const struct workload_options *options)
 {
@@ -31,8 +31,8 @@ static bool is_consumer(uint32_t client_number)
     return client_number / 2 % 2 == 1;
 }
 
-static enum client_outcome follow(const struct shop *shop, struct client *client,
-                                  uint32_t client_number, bool killed, int64_t *age_ms)
+static enum client_outcome consume_events(const struct shop *shop, struct client *client,
+                                          uint32_t client_number, bool killed, int64_t *age_ms)
 {
     char consumer[SHOP_NAME];
     snprintf(consumer, sizeof consumer, "consumer-%" PRIu32, client_number);
@@ -55,7 +55,7 @@ static void events_step(void *shared, struct client *client, uint32_t client_num
         return;
     }
     bool killed = draw_permille(random, 100);
-    follow(shared, client, client_number, killed, &age_ms);
+    consume_events(shared, client, client_number, killed, &age_ms);
     if (killed || draw_permille(random, 300)) {
         client_reopen(client, &unused); /* on failure, the old connection stays in use */
     }
@@ -68,15 +68,15 @@ static bool catch_up(const struct shop *shop, struct client *client, uint32_t cl
 {
     int64_t began_ms = clock_now_ms();
     int64_t age_ms = -1;
-    for (int64_t asked_ms = began_ms; age_ms < 0 || asked_ms - age_ms < began_ms;) {
+    for (int64_t requested_ms = began_ms; age_ms < 0 || requested_ms - age_ms < began_ms;) {
         if (!client_reopen(client, error)) {
             return false;
         }
-        asked_ms = clock_now_ms();
-        if (asked_ms > began_ms + LATE_MS) {
+        requested_ms = clock_now_ms();
+        if (requested_ms > began_ms + CATCH_UP_TIMEOUT_MS) {
             return error_set(error, "a consumer of events does not come to their end");
         }
-        follow(shop, client, client_number, false, &age_ms);
+        consume_events(shop, client, client_number, false, &age_ms);
     }
     return true;
 }

@@ -9,8 +9,8 @@
 #include "clock.h"
 #include "shop.h"
 
-#define TTL_MS INT64_C(3000)
-#define MS_NS  INT64_C(1000000)
+#define TTL_MS    INT64_C(3000)
+#define NS_PER_MS INT64_C(1000000)
 
 static void *expiry_open(const struct workload_options *options)
 {
@@ -32,7 +32,7 @@ static int64_t draw_due_ns(struct random *random)
     int64_t wait_ms = draw_permille(random, 800)
                           ? TTL_MS - span_ms + draw_below(random, (uint32_t)(3 * span_ms))
                           : draw_below(random, (uint32_t)TTL_MS);
-    return clock_now_ns() + wait_ms * MS_NS;
+    return clock_now_ns() + wait_ms * NS_PER_MS;
 }
 
 static void make_order(struct shop *shop, struct client *client, uint32_t client_number)
@@ -48,11 +48,11 @@ static void make_order(struct shop *shop, struct client *client, uint32_t client
 static void read_and_reschedule(struct shop *shop, struct client *client, uint32_t client_number,
                                 const struct shop_order *order)
 {
-    const hf_order *shown = NULL;
-    enum client_outcome outcome = client_read_order(client, order->id, NULL, &shown);
-    bool is_over =
-        outcome == CLIENT_OK && shown->verdict == HF_OK && shown->state != HF_STATE_ACTIVE;
-    if (!is_over &&
+    const hf_order *response = NULL;
+    enum client_outcome outcome = client_read_order(client, order->id, NULL, &response);
+    bool is_finished =
+        outcome == CLIENT_OK && response->verdict == HF_OK && response->state != HF_STATE_ACTIVE;
+    if (!is_finished &&
         !shop_keep_open(shop, client_number, order, draw_due_ns(client_random(client)))) {
         shop_release(shop, client, client_number, order);
     }
@@ -89,7 +89,7 @@ static void expiry_step(void *shared, struct client *client, uint32_t client_num
 {
     struct shop *shop = shared;
     struct shop_order order;
-    if (shop_settle(shop, client, client_number)) {
+    if (shop_resolve_in_doubt(shop, client, client_number)) {
         return;
     }
     if (shop_take_open(shop, client_number, &order, clock_now_ns())) {

@@ -19,7 +19,7 @@ static void *flash_open(const struct workload_options *options)
 static void flash_step(void *shared, struct client *client, uint32_t client_number)
 {
     struct shop *shop = shared;
-    if (shop_settle(shop, client, client_number)) {
+    if (shop_resolve_in_doubt(shop, client, client_number)) {
         return;
     }
     uint32_t draw = draw_below(client_random(client), 100);

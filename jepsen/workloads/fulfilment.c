@@ -41,8 +41,9 @@ static void use_sources(struct client *client, hf_request *request, struct shop_
 }
 
 /* Places a new order. If `cart` is not NULL, the order replaces that cart. */
-static enum client_outcome make(struct shop *shop, struct client *client, uint32_t client_number,
-                                struct shop_order *order, const struct shop_order *cart)
+static enum client_outcome place_order(struct shop *shop, struct client *client,
+                                       uint32_t client_number, struct shop_order *order,
+                                       const struct shop_order *cart)
 {
     struct random *random = client_random(client);
     uint32_t sources[WAREHOUSES];
@@ -69,7 +70,7 @@ static enum client_outcome make(struct shop *shop, struct client *client, uint32
 static void fill_cart(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct shop_order order;
-    if (make(shop, client, client_number, &order, NULL) == CLIENT_OK &&
+    if (place_order(shop, client, client_number, &order, NULL) == CLIENT_OK &&
         !shop_keep_open(shop, client_number, &order, 0)) {
         shop_release(shop, client, client_number, &order);
     }
@@ -116,7 +117,7 @@ static void continue_order(struct shop *shop, struct client *client, uint32_t cl
     uint32_t draw = draw_below(random, 100);
     if (draw < 40) {
         struct shop_order bought;
-        if (make(shop, client, client_number, &bought, &order) == CLIENT_OK) {
+        if (place_order(shop, client, client_number, &bought, &order) == CLIENT_OK) {
             shop_keep_open(shop, client_number, &bought, 0);
         }
     } else if (draw < 85) {
@@ -129,7 +130,7 @@ static void continue_order(struct shop *shop, struct client *client, uint32_t cl
 }
 
 /* Pays for, releases or replaces any client's recent cart, to race with that client. */
-static void interfere(struct shop *shop, struct client *client, uint32_t client_number)
+static void race(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);
     struct shop_order cart;
@@ -143,7 +144,7 @@ static void interfere(struct shop *shop, struct client *client, uint32_t client_
     } else if (draw < 60) {
         shop_release(shop, client, client_number, &cart);
     } else {
-        make(shop, client, client_number, &bought, &cart);
+        place_order(shop, client, client_number, &bought, &cart);
     }
 }
 
@@ -151,7 +152,7 @@ static void fulfilment_step(void *shared, struct client *client, uint32_t client
 {
     struct shop *shop = shared;
     struct random *random = client_random(client);
-    if (shop_settle(shop, client, client_number)) {
+    if (shop_resolve_in_doubt(shop, client, client_number)) {
         return;
     }
     uint32_t draw = draw_below(random, 100);
@@ -160,7 +161,7 @@ static void fulfilment_step(void *shared, struct client *client, uint32_t client
     } else if (draw < 65) {
         continue_order(shop, client, client_number);
     } else if (draw < 75) {
-        interfere(shop, client, client_number);
+        race(shop, client, client_number);
     } else if (draw < 85) {
         hf_request adjust = HF_REQUEST(HF_ADJUST_STOCK);
         adjust.command.sku = shop_sku(shop, shop_draw_sku(shop, random));

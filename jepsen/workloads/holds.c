@@ -4,13 +4,13 @@
  * hold must appear exactly once in each later read.
  *
  * The histories keep growing, so the reads become less frequent. A client reads at most about
- * `ROWS` history rows per operation, averaged over the run.
+ * `ROWS_PER_OPERATION` history rows per operation, averaged over the run.
  */
 #include "shop.h"
 
 #include <stdlib.h>
 
-#define ROWS 8
+#define ROWS_PER_OPERATION 8
 
 struct holds {
     struct shop *shop;
@@ -65,11 +65,11 @@ static void read_set(struct holds *holds, struct client *client, uint32_t client
 static void holds_step(void *shared, struct client *client, uint32_t client_number)
 {
     struct holds *holds = shared;
-    if (shop_settle(holds->shop, client, client_number)) {
+    if (shop_resolve_in_doubt(holds->shop, client, client_number)) {
         return;
     }
     if (draw_permille(client_random(client), 20) &&
-        holds->rows[client_number] < ROWS * client_operations(client)) {
+        holds->rows[client_number] < ROWS_PER_OPERATION * client_operations(client)) {
         read_set(holds, client, client_number);
     } else {
         make_hold(holds->shop, client, client_number);

@@ -155,7 +155,7 @@ static void idempotency_step(void *shared, struct client *client, uint32_t clien
     if (draw_permille(random, 5)) {
         reopen_client(client);
     }
-    if (shop_settle(shop, client, client_number)) {
+    if (shop_resolve_in_doubt(shop, client, client_number)) {
         return;
     }
     uint32_t draw = draw_below(random, 100);

@@ -91,8 +91,10 @@ static void wait_until(struct load *load, int64_t time_ns)
 /* Returns the lower of the requested rate and the workload's rate limit, or 0 if neither is set. */
 static uint32_t rate_of(const struct load_options *options)
 {
-    uint32_t own = options->workload->rate;
-    return options->rate == 0 || (own != 0 && own < options->rate) ? own : options->rate;
+    uint32_t workload_rate = options->workload->rate;
+    return options->rate == 0 || (workload_rate != 0 && workload_rate < options->rate)
+               ? workload_rate
+               : options->rate;
 }
 
 static bool run_steps(struct worker *worker)
@@ -129,7 +131,7 @@ static bool run_steps(struct worker *worker)
     return true;
 }
 
-static bool do_part(struct worker *worker)
+static bool run_phase(struct worker *worker)
 {
     struct load *load = worker->load;
     const struct load_options *options = &load->options;
@@ -153,7 +155,7 @@ static bool do_part(struct worker *worker)
 static void *run_worker(void *context)
 {
     struct worker *worker = context;
-    worker->failed = !do_part(worker);
+    worker->failed = !run_phase(worker);
     return NULL;
 }
 
@@ -161,18 +163,18 @@ static void *run_worker(void *context)
 
 static bool join_phase(struct load *load, struct error *error)
 {
-    bool fine = true;
+    bool ok = true;
     for (uint32_t i = 0; i < load->running; i++) {
         struct worker *worker = &load->workers[i];
         int status = pthread_join(worker->thread, NULL);
         assert(status == 0);
         (void)status;
-        if (worker->failed && fine) {
-            fine = error_set(error, "client %u: %s", worker->number, worker->error.text);
+        if (worker->failed && ok) {
+            ok = error_set(error, "client %u: %s", worker->number, worker->error.text);
         }
     }
     load->running = 0;
-    return fine;
+    return ok;
 }
 
 static void request_stop(struct load *load)

@@ -36,7 +36,8 @@ static void set_safety_stock(struct shop *shop, struct client *client, uint32_t 
 }
 
 /* Enables or disables a warehouse. Warehouse 1 is rarely chosen. */
-static void open_or_close(struct shop *shop, struct client *client, uint32_t client_number)
+static void enable_or_disable_warehouse(struct shop *shop, struct client *client,
+                                        uint32_t client_number)
 {
     struct random *random = client_random(client);
     hf_request warehouse = HF_REQUEST(HF_PUT_WAREHOUSE);
@@ -96,14 +97,14 @@ static void policies_step(void *shared, struct client *client, uint32_t client_n
 {
     static const struct trade_mix mix = {.make = 50, .finish = 38, .race = 5, .restock = 7};
     struct shop *shop = shared;
-    if (shop_settle(shop, client, client_number)) {
+    if (shop_resolve_in_doubt(shop, client, client_number)) {
         return;
     }
     uint32_t draw = draw_below(client_random(client), 1000);
     if (draw < 80) {
         set_safety_stock(shop, client, client_number);
     } else if (draw < 86) {
-        open_or_close(shop, client, client_number);
+        enable_or_disable_warehouse(shop, client, client_number);
     } else if (draw < 130) {
         retire_or_reactivate(shop, client, client_number);
     } else if (draw < 300) {

@@ -17,7 +17,7 @@
 
 struct batch {
     uint32_t count;
-    struct event asked[CLIENT_BATCH];
+    struct event invocation[CLIENT_BATCH];
     char requests[CLIENT_BATCH][ID_BYTES];
 };
 
@@ -25,15 +25,15 @@ static void invoke(struct client *client, struct batch *batch, const hf_request 
                    const char *request_id)
 {
     for (uint32_t i = 0; i < batch->count; i++) {
-        struct event *asked = &batch->asked[i];
+        struct event *invocation = &batch->invocation[i];
         snprintf(batch->requests[i], ID_BYTES, "%s/%" PRIu32, request_id, i);
-        *asked = recording_invocation(client, &requests[i]);
-        asked->request = bytes_of_string(batch->requests[i]);
-        asked->batch = bytes_of_string(request_id);
+        *invocation = recording_invocation(client, &requests[i]);
+        invocation->request = bytes_of_string(batch->requests[i]);
+        invocation->batch = bytes_of_string(request_id);
         if (i == 0) {
-            recording_invoke(client, asked);
+            recording_invoke(client, invocation);
         } else {
-            recording_invoke_concurrent(client, asked);
+            recording_invoke_concurrent(client, invocation);
         }
     }
 }
@@ -46,9 +46,9 @@ static enum client_outcome complete(struct client *client, const struct batch *b
     enum client_outcome outcome = CLIENT_UNKNOWN;
     for (uint32_t i = batch->count; i-- > 0;) {
         const hf_result *result = &results->items[i];
-        const struct event *asked = &batch->asked[i];
+        const struct event *invocation = &batch->invocation[i];
         if (result->verdict < 0) {
-            outcome = recording_no_response(client, asked, result->verdict, result->message,
+            outcome = recording_no_response(client, invocation, result->verdict, result->message,
                                             result->may_have_executed);
             continue;
         }
@@ -58,7 +58,7 @@ static enum client_outcome complete(struct client *client, const struct batch *b
         const hf_line *placed = hf_placed_lines_at(results, i, &placed_count);
         struct event answer =
             recording_answer(client, &with_lines, result, placed, placed_count, &storage);
-        outcome = recording_complete(client, asked, &answer);
+        outcome = recording_complete(client, invocation, &answer);
     }
     return results->verdict > HF_OK ? CLIENT_REFUSED : outcome;
 }

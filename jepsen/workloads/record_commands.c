@@ -91,7 +91,7 @@ static const char *name_of(const hf_request *request)
                                          : request->command.order_id;
 }
 
-static bool needs_request(const hf_request *request)
+static bool needs_request_id(const hf_request *request)
 {
     switch (request->command.kind) {
     case HF_RESERVE:
@@ -115,8 +115,9 @@ static uint32_t target_of(const hf_request *request)
     if (request->has_destination) {
         return request->destination;
     }
-    bool goes = request->command.kind == HF_TRANSFER || request->command.kind == HF_SHIP_TRANSFER;
-    return goes && request->to_warehouse == 0 ? 1 : request->to_warehouse;
+    bool needs_target =
+        request->command.kind == HF_TRANSFER || request->command.kind == HF_SHIP_TRANSFER;
+    return needs_target && request->to_warehouse == 0 ? 1 : request->to_warehouse;
 }
 
 static enum event_condition condition_of(hf_v1_condition condition)
@@ -131,7 +132,7 @@ struct event recording_invocation(struct client *client, const hf_request *reque
 {
     const hf_command *command = &request->command;
     bool returns = command->kind == HF_RETURN_ORDER;
-    struct event asked = {
+    struct event invocation = {
         .function = function_of(command->kind),
         .order = bytes_of_string(name_of(request)),
         .other = bytes_of_string(returns ? request->hold_again : request->replaces),
@@ -162,16 +163,17 @@ struct event recording_invocation(struct client *client, const hf_request *reque
         .condition = request->discard || request->lost ? CONDITION_DISCARDED
                                                        : condition_of(request->condition),
     };
-    if (!function_is_stock_command(asked.function) && asked.function != FUNCTION_MARK_STOCK) {
-        asked.lines = recording_lines(client, command->lines, command->line_count);
+    if (!function_is_stock_command(invocation.function) &&
+        invocation.function != FUNCTION_MARK_STOCK) {
+        invocation.lines = recording_lines(client, command->lines, command->line_count);
     } else {
         bool policy = command->kind == HF_SET_POLICY;
         hf_line stock = {command->sku, command->warehouse,
                          policy ? request->safety_stock : command->quantity};
-        asked.lines = recording_lines(client, &stock, 1);
-        asked.line_count = 1;
+        invocation.lines = recording_lines(client, &stock, 1);
+        invocation.line_count = 1;
     }
-    return asked;
+    return invocation;
 }
 
 /* Returns the hold's remaining duration, measured from the time of the request on the client's
@@ -184,22 +186,22 @@ static int64_t held_ms(const hf_result *result)
 
 /* Stores the warehouse that the ledger chose for each requested line. Returns the number of lines,
  * or 0 if any line is missing from `placed`. */
-static uint32_t find_placed(const struct event *asked, const hf_line *placed, size_t count,
+static uint32_t find_placed(const struct event *invocation, const hf_line *placed, size_t count,
                             uint32_t *warehouses)
 {
     uint32_t found = 0;
-    for (uint32_t i = 0; i < asked->line_count; i++) {
+    for (uint32_t i = 0; i < invocation->line_count; i++) {
         for (size_t k = 0; k < count; k++) {
-            if (bytes_equal(bytes_of_string(placed[k].sku), asked->lines[i].sku)) {
+            if (bytes_equal(bytes_of_string(placed[k].sku), invocation->lines[i].sku)) {
                 warehouses[found++] = placed[k].warehouse;
                 break;
             }
         }
     }
-    return found == asked->line_count ? found : 0;
+    return found == invocation->line_count ? found : 0;
 }
 
-struct event recording_answer(struct client *client, const struct event *asked,
+struct event recording_answer(struct client *client, const struct event *invocation,
                               const hf_result *result, const hf_line *placed, size_t placed_count,
                               struct recording_storage *storage)
 {
@@ -218,9 +220,9 @@ struct event recording_answer(struct client *client, const struct event *asked,
         .placed = storage->placed,
     };
     if (placed_count > 0) {
-        answer.placed_count = find_placed(asked, placed, placed_count, storage->placed);
+        answer.placed_count = find_placed(invocation, placed, placed_count, storage->placed);
     }
-    if (result->stock != NULL && function_is_stock_command(asked->function)) {
+    if (result->stock != NULL && function_is_stock_command(invocation->function)) {
         storage->stock = recording_stock(result->stock, hf_result_details(result));
         answer.stocks = &storage->stock;
         answer.stock_count = 1;
@@ -228,14 +230,15 @@ struct event recording_answer(struct client *client, const struct event *asked,
     return answer;
 }
 
-static enum client_outcome record_result(struct client *client, const struct event *asked,
+static enum client_outcome record_result(struct client *client, const struct event *invocation,
                                          const hf_result *result)
 {
     struct recording_storage storage;
     size_t placed_count;
     const hf_line *placed = hf_placed_lines(result, &placed_count);
-    struct event answer = recording_answer(client, asked, result, placed, placed_count, &storage);
-    return recording_complete(client, asked, &answer);
+    struct event answer =
+        recording_answer(client, invocation, result, placed, placed_count, &storage);
+    return recording_complete(client, invocation, &answer);
 }
 
 enum client_outcome client_request(struct client *client, const hf_request *given,
@@ -245,12 +248,12 @@ enum client_outcome client_request(struct client *client, const hf_request *give
     assert(given->source_count <= EVENT_PLACES && given->setting_count <= 1);
     char id[64];
     hf_request request = *given;
-    if (needs_request(&request) && request.command.request_id == NULL) {
+    if (needs_request_id(&request) && request.command.request_id == NULL) {
         snprintf(id, sizeof id, "r%" PRIx64 "-%" PRIu32, client->seed, ++client->requests);
         request.command.request_id = id;
     }
-    struct event asked = recording_invocation(client, &request);
-    recording_invoke(client, &asked);
+    struct event invocation = recording_invocation(client, &request);
+    recording_invoke(client, &invocation);
 
     hf_result *result = NULL;
     hf_verdict verdict = hf_call_request(client->library, &request, NULL, &result);
@@ -259,9 +262,9 @@ enum client_outcome client_request(struct client *client, const hf_request *give
         *answer = verdict > 0 ? result : NULL;
     }
     if (verdict > 0) {
-        return record_result(client, &asked, result);
+        return record_result(client, &invocation, result);
     }
-    return recording_no_response(client, &asked, verdict, result->message,
+    return recording_no_response(client, &invocation, verdict, result->message,
                                  result->may_have_executed);
 }
 

@@ -25,7 +25,7 @@ struct received {
     hf_verdict verdict;
 };
 
-static bool begin(struct client *client, const char *sku_prefix)
+static bool open_stream(struct client *client, const char *sku_prefix)
 {
     hf_watch_options options = HF_WATCH_OPTIONS;
     options.position = client->position;
@@ -36,21 +36,21 @@ static bool begin(struct client *client, const char *sku_prefix)
 }
 
 /* Appends the event as a row. The row holds only the lengths of its strings, because the string
- * buffer may move as it grows. settle_rows sets the pointers afterwards. */
+ * buffer may move as it grows. set_row_pointers sets the pointers afterwards. */
 static void add_row(struct client *client, const hf_event *event)
 {
     struct event_row row = recording_row(event->change, &event->details);
     row.warehouse = event->warehouse;
     row.sku = bytes_of(NULL, strlen(event->sku));
     row.order = bytes_of(NULL, strlen(event->change->order_id));
-    buffer_append(&client->answered, &row, sizeof row);
+    buffer_append(&client->response_items, &row, sizeof row);
     buffer_append(&client->row_texts, event->sku, row.sku.len);
     buffer_append(&client->row_texts, event->change->order_id, row.order.len);
 }
 
-static const struct event_row *settle_rows(struct client *client, uint32_t count)
+static const struct event_row *set_row_pointers(struct client *client, uint32_t count)
 {
-    struct event_row *rows = (struct event_row *)client->answered.data;
+    struct event_row *rows = (struct event_row *)client->response_items.data;
     const uint8_t *text = client->row_texts.data;
     for (uint32_t i = 0; i < count; i++) {
         rows[i].sku.data = text;
@@ -61,12 +61,12 @@ static const struct event_row *settle_rows(struct client *client, uint32_t count
 }
 
 /* Reads events until the stream has no more, `wait_ms` has passed, or EVENTS_MAX is reached. */
-static struct received take(struct client *client, uint32_t wait_ms)
+static struct received receive_events(struct client *client, uint32_t wait_ms)
 {
     struct received received = {.age_ms = -1, .verdict = HF_OK};
     int64_t until_ms = clock_now_ms() + wait_ms;
     bool more = true;
-    buffer_clear(&client->answered);
+    buffer_clear(&client->response_items);
     buffer_clear(&client->row_texts);
     while (more && received.verdict == HF_OK && received.count < EVENTS_MAX) {
         hf_event *event;
@@ -92,7 +92,7 @@ static struct received take(struct client *client, uint32_t wait_ms)
     return received;
 }
 
-static void keep_position(struct client *client, struct received *received)
+static void store_position(struct client *client, struct received *received)
 {
     if (received->position != NULL && received->position[0] != '\0') {
         free(client->position);
@@ -109,30 +109,31 @@ bool client_follows_events(const struct client *client)
 enum client_outcome client_read_events(struct client *client, const struct client_feed *feed,
                                        int64_t *age_ms)
 {
-    bool begins = client->watch == NULL;
-    struct event asked = {.function = FUNCTION_READ_EVENTS,
-                          .order = bytes_of_string(feed->consumer),
-                          .resumed = begins && client->position != NULL};
+    bool opens_stream = client->watch == NULL;
+    struct event invocation = {.function = FUNCTION_READ_EVENTS,
+                               .order = bytes_of_string(feed->consumer),
+                               .resumed = opens_stream && client->position != NULL};
     *age_ms = -1;
-    recording_invoke(client, &asked);
-    if (begins && !begin(client, feed->sku_prefix)) {
-        return recording_no_response(client, &asked, HF_CLOSED, hf_last_error(), false);
+    recording_invoke(client, &invocation);
+    if (opens_stream && !open_stream(client, feed->sku_prefix)) {
+        return recording_no_response(client, &invocation, HF_CLOSED, hf_last_error(), false);
     }
-    struct received received = take(client, feed->wait_ms);
+    struct received received = receive_events(client, feed->wait_ms);
     struct event completion = {.type = EVENT_OK, .verdict = HF_OK};
     enum client_outcome outcome;
     if (feed->killed || (received.count == 0 && received.verdict != HF_OK)) {
-        outcome = recording_no_response(client, &asked, feed->killed ? HF_CLOSED : received.verdict,
-                                        hf_verdict_text(received.verdict), false);
+        outcome =
+            recording_no_response(client, &invocation, feed->killed ? HF_CLOSED : received.verdict,
+                                  hf_verdict_text(received.verdict), false);
     } else {
-        keep_position(client, &received);
-        completion.rows = settle_rows(client, received.count);
+        store_position(client, &received);
+        completion.rows = set_row_pointers(client, received.count);
         completion.row_count = received.count;
         completion.log_index =
             received.count > 0 ? completion.rows[received.count - 1].log_index : 0;
-        *age_ms = begins ? received.age_ms : -1;
+        *age_ms = opens_stream ? received.age_ms : -1;
         completion.age_ms = *age_ms + 1; /* 0 means that no age was reported */
-        outcome = recording_complete(client, &asked, &completion);
+        outcome = recording_complete(client, &invocation, &completion);
     }
     bool has_ended = received.verdict != HF_OK && received.verdict != HF_UNREACHABLE;
     if (feed->killed || has_ended) {

@@ -24,26 +24,26 @@ struct client {
     uint64_t seed;
     uint64_t log_index; /* highest log index in any response */
     atomic_uint_fast64_t operations;
-    hf_watch *watch;         /* open change feed stream, or NULL */
-    char *position;          /* position of the last stored event, or NULL */
-    void *answer;            /* the library's last response, owned by the client */
-    struct buffer lines;     /* the current operation's lines, as struct event_line */
-    struct buffer answered;  /* the response's stock levels, lines, failed lines or rows */
-    struct buffer row_texts; /* storage for the strings in those rows */
+    hf_watch *watch;              /* open change feed stream, or NULL */
+    char *position;               /* position of the last stored event, or NULL */
+    void *answer;                 /* the library's last response, owned by the client */
+    struct buffer lines;          /* the current operation's lines, as struct event_line */
+    struct buffer response_items; /* the response's stock levels, lines, failed lines or rows */
+    struct buffer row_texts;      /* storage for the strings in those rows */
 };
 
-/* Frees the previous response, and records the invocation of `asked`. */
-void recording_invoke(struct client *client, struct event *asked);
+/* Frees the previous response, and records the invocation of `invocation`. */
+void recording_invoke(struct client *client, struct event *invocation);
 /* Records an invocation under a new single-use process, for an operation that overlaps the client's
  * own. */
-void recording_invoke_concurrent(struct client *client, struct event *asked);
-/* Records the completion of `asked`, and returns its outcome. The caller sets the type and the
- * response fields of `answer`. The function, process and order are copied from `asked`. */
-enum client_outcome recording_complete(struct client *client, const struct event *asked,
+void recording_invoke_concurrent(struct client *client, struct event *invocation);
+/* Records the completion of `invocation`, and returns its outcome. The caller sets the type and the
+ * response fields of `answer`. The function, process and order are copied from `invocation`. */
+enum client_outcome recording_complete(struct client *client, const struct event *invocation,
                                        struct event *answer);
 /* Records that there was no response: as :info if `may_have_executed` is true, otherwise as
  * :fail. */
-enum client_outcome recording_no_response(struct client *client, const struct event *asked,
+enum client_outcome recording_no_response(struct client *client, const struct event *invocation,
                                           hf_verdict verdict, const char *message,
                                           bool may_have_executed);
 
@@ -56,7 +56,7 @@ struct recording_storage {
     struct event_stock stock;
     uint32_t placed[EVENT_LINES];
 };
-struct event recording_answer(struct client *client, const struct event *asked,
+struct event recording_answer(struct client *client, const struct event *invocation,
                               const hf_result *result, const hf_line *placed, size_t placed_count,
                               struct recording_storage *storage);
 struct event_stock recording_stock(const hf_stock *stock, const hf_stock_details *details);

@@ -18,7 +18,7 @@
 
 #include "recording.h"
 
-static void take_process(struct client *client)
+static void assign_process_number(struct client *client)
 {
     client->process = atomic_fetch_add(client->processes, 1);
     assert(client->process < EVENT_PROCESSES);
@@ -51,7 +51,7 @@ struct client *client_open(const struct client_options *options, struct error *e
         client_close(client);
         return NULL;
     }
-    take_process(client);
+    assign_process_number(client);
     return client;
 }
 
@@ -93,7 +93,7 @@ void client_close(struct client *client)
     hf_watch_close(client->watch);
     hf_free(client->answer);
     buffer_free(&client->lines);
-    buffer_free(&client->answered);
+    buffer_free(&client->response_items);
     buffer_free(&client->row_texts);
     free(client->endpoints);
     free(client->position);
@@ -117,41 +117,41 @@ uint64_t client_operations(const struct client *client)
 
 /* ---- recording ---- */
 
-static void invoke_as(struct client *client, struct event *asked, uint32_t process)
+static void invoke_as(struct client *client, struct event *invocation, uint32_t process)
 {
-    asked->type = EVENT_INVOKE;
-    asked->process = process;
-    recorder_add(client->recorder, *asked);
+    invocation->type = EVENT_INVOKE;
+    invocation->process = process;
+    recorder_add(client->recorder, *invocation);
     atomic_fetch_add_explicit(&client->operations, 1, memory_order_relaxed);
 }
 
-void recording_invoke(struct client *client, struct event *asked)
+void recording_invoke(struct client *client, struct event *invocation)
 {
     hf_free(client->answer);
     client->answer = NULL;
-    invoke_as(client, asked, client->process);
+    invoke_as(client, invocation, client->process);
 }
 
-void recording_invoke_concurrent(struct client *client, struct event *asked)
+void recording_invoke_concurrent(struct client *client, struct event *invocation)
 {
     uint32_t process = atomic_fetch_add(client->processes, 1);
     assert(process < EVENT_PROCESSES);
-    invoke_as(client, asked, process);
+    invoke_as(client, invocation, process);
 }
 
-enum client_outcome recording_complete(struct client *client, const struct event *asked,
+enum client_outcome recording_complete(struct client *client, const struct event *invocation,
                                        struct event *answer)
 {
-    answer->function = asked->function;
-    answer->process = asked->process;
-    answer->order = asked->order;
+    answer->function = invocation->function;
+    answer->process = invocation->process;
+    answer->order = invocation->order;
     recorder_add(client->recorder, *answer);
     if (answer->log_index > client->log_index) {
         client->log_index = answer->log_index;
     }
     if (answer->type == EVENT_INFO) {
-        if (asked->process == client->process) {
-            take_process(client);
+        if (invocation->process == client->process) {
+            assign_process_number(client);
         }
         return CLIENT_UNKNOWN;
     }
@@ -168,13 +168,13 @@ static struct bytes error_text(hf_verdict verdict, const char *message)
     return bytes_of_string(has_reason ? message : hf_verdict_name(verdict));
 }
 
-enum client_outcome recording_no_response(struct client *client, const struct event *asked,
+enum client_outcome recording_no_response(struct client *client, const struct event *invocation,
                                           hf_verdict verdict, const char *message,
                                           bool may_have_executed)
 {
     struct event answer = {.type = may_have_executed ? EVENT_INFO : EVENT_FAIL,
                            .error = error_text(verdict, message)};
-    return recording_complete(client, asked, &answer);
+    return recording_complete(client, invocation, &answer);
 }
 
 /* ---- converting the library's types to the history's ---- */
@@ -223,7 +223,8 @@ const struct event_line *recording_lines(struct client *client, const hf_line *l
 const struct event_failed_line *recording_failed(struct client *client,
                                                  const hf_failed_line *failed, size_t count)
 {
-    struct event_failed_line *copies = reserve_array(&client->answered, count, sizeof *copies);
+    struct event_failed_line *copies =
+        reserve_array(&client->response_items, count, sizeof *copies);
     for (size_t i = 0; i < count; i++) {
         copies[i] = (struct event_failed_line){bytes_of_string(failed[i].sku), failed[i].warehouse,
                                                failed[i].requested, failed[i].available,

@@ -13,19 +13,19 @@
 
 /* The settings that the workload changes. Values range from `minimum` to `maximum` times `unit`.
  * `normal` is the ledger's default. */
-static const struct bound {
+static const struct setting_range {
     const char *name;
     int64_t unit;
     uint32_t minimum;
     uint32_t maximum;
     int64_t normal;
-} bounds[] = {
+} setting_ranges[] = {
     {"default_ttl", HOUR_MS, 1, 20, HOUR_MS / 2},
     {"longest_ttl", HOUR_MS, 21, 48, HOUR_MS * 24 * 7},
     {"most_lines", 1, 1, SHOP_LINES, 10000},
     {"largest_adjustment", 1, 3, 20, 0},
 };
-#define BOUNDS (sizeof bounds / sizeof *bounds)
+#define SETTING_COUNT (sizeof setting_ranges / sizeof *setting_ranges)
 
 static void *settings_open(const struct workload_options *options)
 {
@@ -38,30 +38,35 @@ static void *settings_open(const struct workload_options *options)
     return shop_open(&shape, options);
 }
 
-static hf_request change(const struct bound *bound, int64_t value, hf_setting_value *storage)
+static hf_request make_change_request(const struct setting_range *setting_range, int64_t value,
+                                      hf_setting_value *storage)
 {
     hf_request request = HF_REQUEST(HF_CHANGE_SETTINGS);
-    *storage = (hf_setting_value){bound->name, value};
+    *storage = (hf_setting_value){setting_range->name, value};
     request.settings = storage;
     request.setting_count = 1;
     return request;
 }
 
-static int64_t draw_value(struct random *random, const struct bound *bound)
+static int64_t draw_value(struct random *random, const struct setting_range *setting_range)
 {
-    return bound->unit * (bound->minimum + draw_below(random, bound->maximum - bound->minimum + 1));
+    return setting_range->unit *
+           (setting_range->minimum +
+            draw_below(random, setting_range->maximum - setting_range->minimum + 1));
 }
 
 /* Sets every setting to a random value, or to its default if `normal` is true. */
 static bool set_all(struct client *client, bool normal, struct error *error)
 {
-    for (size_t i = 0; i < BOUNDS; i++) {
+    for (size_t i = 0; i < SETTING_COUNT; i++) {
         hf_setting_value storage;
-        const struct bound *bound = &bounds[i];
-        hf_request request = change(
-            bound, normal ? bound->normal : draw_value(client_random(client), bound), &storage);
+        const struct setting_range *setting_range = &setting_ranges[i];
+        hf_request request = make_change_request(
+            setting_range,
+            normal ? setting_range->normal : draw_value(client_random(client), setting_range),
+            &storage);
         if (client_request(client, &request, NULL) != CLIENT_OK) {
-            return error_set(error, "%s can't be set", bound->name);
+            return error_set(error, "%s can't be set", setting_range->name);
         }
     }
     return true;
@@ -75,15 +80,16 @@ static bool settings_begin(void *shared, struct client *client, struct error *er
 static void change_one(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);
-    const struct bound *bound = &bounds[draw_below(random, BOUNDS)];
+    const struct setting_range *setting_range = &setting_ranges[draw_below(random, SETTING_COUNT)];
     hf_setting_value storage;
-    hf_request request = change(bound, draw_value(random, bound), &storage);
+    hf_request request =
+        make_change_request(setting_range, draw_value(random, setting_range), &storage);
     shop_send_requests(shop, client, client_number, &request, 1, NULL);
 }
 
 /* Extends or reserves an order with an explicit TTL, which may exceed longest_ttl. Then releases
  * the order. */
-static void hold(struct shop *shop, struct client *client, uint32_t client_number)
+static void hold_with_random_ttl(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);
     struct shop_order order;
@@ -107,7 +113,7 @@ static void settings_step(void *shared, struct client *client, uint32_t client_n
     static const struct trade_mix mix = {.make = 55, .finish = 35, .race = 3};
     struct shop *shop = shared;
     struct random *random = client_random(client);
-    if (shop_settle(shop, client, client_number)) {
+    if (shop_resolve_in_doubt(shop, client, client_number)) {
         return;
     }
     uint32_t draw = draw_below(random, 100);
@@ -119,7 +125,7 @@ static void settings_step(void *shared, struct client *client, uint32_t client_n
         shop_adjust(shop, client, client_number, shop_draw_sku(shop, random),
                     damaged ? -units : units, NULL);
     } else if (draw < 40) {
-        hold(shop, client, client_number);
+        hold_with_random_ttl(shop, client, client_number);
     } else {
         trade_step(shop, client, client_number, &mix);
     }

@@ -67,7 +67,7 @@ struct shelf {
     atomic_int_fast64_t next_ms; /* next unused report time, relative to start_ms */
 };
 
-static int64_t lagging_ms(void)
+static int64_t lagged_now_ms(void)
 {
     return (int64_t)time(NULL) * 1000 - LAG_MS;
 }
@@ -80,7 +80,7 @@ static void *shelf_open(const struct workload_options *options)
     shelf->shop = shop_open(&shape, options);
     shelf->tasks = memory_zalloc(options->client_count * sizeof *shelf->tasks);
     shelf->seed = options->seed;
-    shelf->start_ms = lagging_ms();
+    shelf->start_ms = lagged_now_ms();
     return shelf;
 }
 
@@ -95,10 +95,10 @@ static void shelf_close(void *shared)
 /* Returns a unique timestamp for a report. Timestamps are shuffled within blocks of 256 ms, so that
  * reports arrive out of order. The counter catches up with the clock every second, and the
  * workload's rate limit keeps it from running ahead. */
-static int64_t next_time(struct shelf *shelf)
+static int64_t next_report_time(struct shelf *shelf)
 {
     int_fast64_t next_ms = atomic_load(&shelf->next_ms);
-    int64_t elapsed_ms = lagging_ms() - shelf->start_ms;
+    int64_t elapsed_ms = lagged_now_ms() - shelf->start_ms;
     if (next_ms < elapsed_ms) {
         atomic_compare_exchange_strong(&shelf->next_ms, &next_ms, elapsed_ms);
     }
@@ -177,11 +177,11 @@ static void start_task(struct shelf *shelf, struct task *task, struct random *ra
     } else if (draw < 10) {
         task->line.sku = task->name;
         task->line.warehouse = sources[0];
-        prepare(task, HF_SET_STOCK, ONE_SOURCE_STOCKED)->as_of_ms = next_time(shelf);
+        prepare(task, HF_SET_STOCK, ONE_SOURCE_STOCKED)->as_of_ms = next_report_time(shelf);
     } else if (draw < 17) {
         request = prepare(task, HF_SET_STOCK, IMPORTED);
         request->import_id = task->name;
-        request->as_of_ms = next_time(shelf);
+        request->as_of_ms = next_report_time(shelf);
         /* Use a quantity far from every other observation, so that it always causes a
          * correction. */
         request->command.quantity = UNITS * (1 + request->as_of_ms - shelf->start_ms);
@@ -189,13 +189,13 @@ static void start_task(struct shelf *shelf, struct task *task, struct random *ra
     } else if (draw < 35) {
         request = prepare(task, HF_SET_STOCK, IDLE);
         request->command.quantity = UNITS + draw_below(random, 1000);
-        request->as_of_ms = next_time(shelf);
+        request->as_of_ms = next_report_time(shelf);
         request->net_of_unsellable = draw_permille(random, 300);
     } else if (draw < 47) {
         request = prepare(task, HF_ADJUST_STOCK, IDLE);
         request->command.quantity *= draw % 2 == 0 ? 1 : -1;
         request->command.reason = "ADJUSTMENT";
-        request->occurred_at_ms = next_time(shelf);
+        request->occurred_at_ms = next_report_time(shelf);
     } else if (draw < 60) {
         prepare_with_line(task, HF_RESERVE, IN_CART)->command.ttl_ms = CART_TTL_MS;
     } else if (draw < 73) {
@@ -203,12 +203,12 @@ static void start_task(struct shelf *shelf, struct task *task, struct random *ra
     } else if (draw < 90) {
         request = prepare_with_line(task, HF_SHIP_TRANSFER, IN_TRANSIT);
         request->to_warehouse = 3 - task->line.warehouse;
-        request->occurred_at_ms = next_time(shelf);
+        request->occurred_at_ms = next_report_time(shelf);
     } else {
         task->condition = draw % 2 == 0 ? HF_V1_CONDITION_DAMAGED : HF_V1_CONDITION_INSPECTION;
         request = prepare(task, HF_MARK_STOCK, MARKED);
         request->condition = task->condition;
-        request->occurred_at_ms = task->marked_ms = next_time(shelf);
+        request->occurred_at_ms = task->marked_ms = next_report_time(shelf);
     }
 }
 
@@ -222,7 +222,7 @@ static void continue_split(struct shelf *shelf, struct task *task, struct random
         request = prepare(task, HF_SET_STOCK, BOTH_SOURCES_STOCKED);
         request->command.warehouse = sources[1];
         request->command.quantity = 2 + draw_below(random, 8);
-        request->as_of_ms = next_time(shelf);
+        request->as_of_ms = next_report_time(shelf);
         task->line.quantity += request->command.quantity - draw_below(random, 4);
         task->line.warehouse = 0;
         break;
@@ -240,7 +240,7 @@ static void continue_split(struct shelf *shelf, struct task *task, struct random
         request->net_of_confirmed = true;
         break;
     default:
-        prepare(task, HF_DEDUCT, SPLIT_SHIPPED)->occurred_at_ms = next_time(shelf);
+        prepare(task, HF_DEDUCT, SPLIT_SHIPPED)->occurred_at_ms = next_report_time(shelf);
         break;
     }
 }
@@ -269,7 +269,8 @@ static void continue_task(struct shelf *shelf, struct task *task, struct random 
         request = prepare(task, HF_MARK_STOCK, IDLE);
         request->from_condition = task->condition;
         request->condition = HF_V1_CONDITION_SELLABLE;
-        request->occurred_at_ms = task->marked_ms; /* next_time might return an earlier time */
+        request->occurred_at_ms =
+            task->marked_ms; /* next_report_time might return an earlier time */
         return;
     case PAID:
         if (draw_permille(random, 200)) {
@@ -294,7 +295,7 @@ static void continue_task(struct shelf *shelf, struct task *task, struct random 
         request->lost = draw_permille(random, 500);
         break;
     }
-    request->occurred_at_ms = next_time(shelf);
+    request->occurred_at_ms = next_report_time(shelf);
 }
 
 static void send_request(struct task *task, struct client *client)
@@ -340,7 +341,7 @@ static bool shelf_end(void *shared, struct client *client, uint32_t client_numbe
     for (int i = 0; i < END_ATTEMPTS && task->is_unanswered; i++) {
         send_request(task, client);
     }
-    return shop_end_stocks(shelf->shop, client, client_number, error);
+    return shop_read_final_stocks(shelf->shop, client, client_number, error);
 }
 
 /* Skips the checkers that do not model observation times or the condition of units. */

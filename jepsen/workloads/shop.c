@@ -204,7 +204,7 @@ enum client_outcome shop_read_all_warehouses(const struct shop *shop, struct cli
     return client_read_stock(client, stocks, warehouses_of(shop), NULL, NULL);
 }
 
-bool shop_end_order(struct client *client, const char *order, struct error *error)
+bool shop_read_final_order(struct client *client, const char *order, struct error *error)
 {
     for (int i = 0; i < ATTEMPTS; i++) {
         if (client_read_order(client, order, NULL, NULL) == CLIENT_OK) {
@@ -216,32 +216,34 @@ bool shop_end_order(struct client *client, const char *order, struct error *erro
 
 static bool read_history(struct client *client, const char *sku, uint32_t warehouse)
 {
-    bool has_rows = false;
-    for (int i = 0; i < ATTEMPTS && !has_rows; i++) {
-        has_rows = client_read_history(client, sku, warehouse, NULL) == CLIENT_OK;
+    bool history_was_read = false;
+    for (int i = 0; i < ATTEMPTS && !history_was_read; i++) {
+        history_was_read = client_read_history(client, sku, warehouse, NULL) == CLIENT_OK;
     }
-    return has_rows;
+    return history_was_read;
 }
 
-static bool end_stock(struct shop *shop, struct client *client, uint32_t sku, struct error *error)
+static bool read_final_stock(struct shop *shop, struct client *client, uint32_t sku,
+                             struct error *error)
 {
-    bool is_read = false;
-    bool has_rows = true;
-    for (int i = 0; i < ATTEMPTS && !is_read; i++) {
-        is_read = shop_read_all_warehouses(shop, client, sku) == CLIENT_OK;
+    bool stock_was_read = false;
+    bool history_was_read = true;
+    for (int i = 0; i < ATTEMPTS && !stock_was_read; i++) {
+        stock_was_read = shop_read_all_warehouses(shop, client, sku) == CLIENT_OK;
     }
-    for (uint32_t i = 1; i <= warehouses_of(shop) && has_rows; i++) {
-        has_rows = read_history(client, shop_sku(shop, sku), i);
+    for (uint32_t i = 1; i <= warehouses_of(shop) && history_was_read; i++) {
+        history_was_read = read_history(client, shop_sku(shop, sku), i);
     }
-    return (is_read && has_rows) || error_set(error, "the %s of %s can't be read",
-                                              is_read ? "history" : "stock", shop_sku(shop, sku));
+    return (stock_was_read && history_was_read) ||
+           error_set(error, "the %s of %s can't be read", stock_was_read ? "history" : "stock",
+                     shop_sku(shop, sku));
 }
 
-bool shop_end_stocks(struct shop *shop, struct client *client, uint32_t client_number,
-                     struct error *error)
+bool shop_read_final_stocks(struct shop *shop, struct client *client, uint32_t client_number,
+                            struct error *error)
 {
     for (uint32_t i = client_number; i < shop->shape.stock_count; i += shop->options.client_count) {
-        if (!end_stock(shop, client, i, error)) {
+        if (!read_final_stock(shop, client, i, error)) {
             return false;
         }
     }
@@ -254,11 +256,11 @@ bool shop_end(void *shared, struct client *client, uint32_t client_number, struc
     for (uint64_t i = client_number; i < shop_order_count(shop); i += shop->options.client_count) {
         struct shop_order order;
         shop_order(shop, i + 1, &order);
-        if (!shop_end_order(client, order.id, error)) {
+        if (!shop_read_final_order(client, order.id, error)) {
             return false;
         }
     }
-    return shop_end_stocks(shop, client, client_number, error);
+    return shop_read_final_stocks(shop, client, client_number, error);
 }
 
 /* ---- opening and closing ---- */

@@ -77,7 +77,7 @@ uint32_t shop_draw_sku(const struct shop *shop, struct random *random);
 uint32_t draw_below(struct random *random, uint32_t bound);
 bool draw_permille(struct random *random, uint32_t permille);
 
-/* ---- commands: if the outcome is unknown, shop_settle resolves it later ---- */
+/* ---- commands: if the outcome is unknown, shop_resolve_in_doubt resolves it later ---- */
 
 enum client_outcome shop_command(struct shop *shop, struct client *client, uint32_t client_number,
                                  const struct shop_order *order, hf_command command);
@@ -120,7 +120,7 @@ enum client_outcome shop_adjust(struct shop *shop, struct client *client, uint32
                                 uint32_t sku, int64_t change, const char *request);
 /* Makes one attempt to resolve a command of this client that is in doubt. Returns true if there was
  * such a command, in which case the caller should end its step. */
-bool shop_settle(struct shop *shop, struct client *client, uint32_t client_number);
+bool shop_resolve_in_doubt(struct shop *shop, struct client *client, uint32_t client_number);
 
 /* Adds a reserved order to the client's open orders, to be finished no earlier than `due_ns`.
  * `due_ns` is a time from clock.h, or 0 for immediately. Returns false if the list is full. */
@@ -139,8 +139,8 @@ bool shop_begin(void *shared, struct client *client, struct error *error);
 /* Reads the client's share of all orders, stock levels and histories. */
 bool shop_end(void *shared, struct client *client, uint32_t client_number, struct error *error);
 /* Like shop_end, but reads only stock levels and histories. */
-bool shop_end_stocks(struct shop *shop, struct client *client, uint32_t client_number,
-                     struct error *error);
-bool shop_end_order(struct client *client, const char *order, struct error *error);
+bool shop_read_final_stocks(struct shop *shop, struct client *client, uint32_t client_number,
+                            struct error *error);
+bool shop_read_final_order(struct client *client, const char *order, struct error *error);
 
 #endif

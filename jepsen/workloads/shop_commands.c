@@ -20,13 +20,14 @@ static struct shop_client *shop_client_of(struct shop *shop, uint32_t client_num
 
 /* Appends an empty entry to the client's commands in doubt. The list cannot overflow, because a
  * client resolves these commands before it sends new ones. */
-static struct doubt *add_doubt(struct shop *shop, uint32_t client_number)
+static struct unresolved_command *add_unresolved(struct shop *shop, uint32_t client_number)
 {
     struct shop_client *shop_client = shop_client_of(shop, client_number);
-    assert(shop_client->doubt_count < DOUBTS);
-    struct doubt *doubt = &shop_client->doubts[shop_client->doubt_count++];
-    *doubt = (struct doubt){0};
-    return doubt;
+    assert(shop_client->unresolved_count < UNRESOLVED_MAX);
+    struct unresolved_command *unresolved_command =
+        &shop_client->unresolved[shop_client->unresolved_count++];
+    *unresolved_command = (struct unresolved_command){0};
+    return unresolved_command;
 }
 
 enum client_outcome shop_request(struct shop *shop, struct client *client, uint32_t client_number,
@@ -35,9 +36,9 @@ enum client_outcome shop_request(struct shop *shop, struct client *client, uint3
     request.command.order_id = order->id;
     enum client_outcome outcome = client_request(client, &request, NULL);
     if (outcome == CLIENT_UNKNOWN) {
-        struct doubt *doubt = add_doubt(shop, client_number);
-        doubt->order = order->number;
-        doubt->may_exist =
+        struct unresolved_command *unresolved_command = add_unresolved(shop, client_number);
+        unresolved_command->order = order->number;
+        unresolved_command->creates_order =
             request.command.kind == HF_RESERVE || request.command.kind == HF_DEDUCT_NOW;
     }
     return outcome;
@@ -51,7 +52,7 @@ enum client_outcome shop_command(struct shop *shop, struct client *client, uint3
     return shop_request(shop, client, client_number, order, request);
 }
 
-static bool is_answer(enum client_outcome outcome)
+static bool has_response(enum client_outcome outcome)
 {
     return outcome == CLIENT_OK || outcome == CLIENT_REFUSED;
 }
@@ -64,18 +65,19 @@ static bool is_answer(enum client_outcome outcome)
  * nothing, because the Reserve may still arrive. A Release leaves a record that blocks the late
  * Reserve.
  */
-static bool settle_order(struct shop *shop, struct client *client, struct doubt *doubt)
+static bool resolve_order(struct shop *shop, struct client *client,
+                          struct unresolved_command *unresolved_command)
 {
     struct shop_order order;
-    shop_order(shop, doubt->order, &order);
-    if (!doubt->must_read_first &&
-        draw_permille(client_random(client), doubt->may_exist ? 700 : 300)) {
+    shop_order(shop, unresolved_command->order, &order);
+    if (!unresolved_command->must_read_first &&
+        draw_permille(client_random(client), unresolved_command->creates_order ? 700 : 300)) {
         hf_command release = {.kind = HF_RELEASE, .order_id = order.id};
         enum client_outcome outcome = client_command(client, &release, NULL);
-        doubt->must_read_first = outcome == CLIENT_UNKNOWN;
-        return is_answer(outcome);
+        unresolved_command->must_read_first = outcome == CLIENT_UNKNOWN;
+        return has_response(outcome);
     }
-    return is_answer(client_read_order(client, order.id, NULL, NULL));
+    return has_response(client_read_order(client, order.id, NULL, NULL));
 }
 
 static enum client_outcome send_saved(struct client *client,
@@ -90,27 +92,31 @@ static enum client_outcome send_saved(struct client *client,
     return client_request(client, &request, NULL);
 }
 
-static bool settle_by_retry(const struct shop *shop, struct client *client, struct doubt *doubt)
+static bool resolve_by_retry(const struct shop *shop, struct client *client,
+                             struct unresolved_command *unresolved_command)
 {
-    if (doubt->must_read_first) {
-        doubt->must_read_first = !is_answer(shop_read_all_warehouses(shop, client, 0));
+    if (unresolved_command->must_read_first) {
+        unresolved_command->must_read_first =
+            !has_response(shop_read_all_warehouses(shop, client, 0));
         return false;
     }
-    enum client_outcome outcome = send_saved(client, &doubt->saved_request);
-    doubt->must_read_first = outcome == CLIENT_UNKNOWN;
-    return is_answer(outcome);
+    enum client_outcome outcome = send_saved(client, &unresolved_command->saved_request);
+    unresolved_command->must_read_first = outcome == CLIENT_UNKNOWN;
+    return has_response(outcome);
 }
 
-bool shop_settle(struct shop *shop, struct client *client, uint32_t client_number)
+bool shop_resolve_in_doubt(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct shop_client *shop_client = shop_client_of(shop, client_number);
-    if (shop_client->doubt_count == 0) {
+    if (shop_client->unresolved_count == 0) {
         return false;
     }
-    struct doubt *doubt = &shop_client->doubts[shop_client->doubt_count - 1];
-    bool is_settled = doubt->order != 0 ? settle_order(shop, client, doubt)
-                                        : settle_by_retry(shop, client, doubt);
-    shop_client->doubt_count -= is_settled;
+    struct unresolved_command *unresolved_command =
+        &shop_client->unresolved[shop_client->unresolved_count - 1];
+    bool is_resolved = unresolved_command->order != 0
+                           ? resolve_order(shop, client, unresolved_command)
+                           : resolve_by_retry(shop, client, unresolved_command);
+    shop_client->unresolved_count -= is_resolved;
     return true;
 }
 
@@ -197,7 +203,7 @@ enum client_outcome shop_release_part(struct shop *shop, struct client *client,
 
 /* Returns the address of the request's transfer, count or order id. Setting names are static
  * strings, so they need no copy. */
-static const char **name_in(hf_request *request)
+static const char **id_field_of(hf_request *request)
 {
     return request->transfer_id != NULL ? &request->transfer_id
            : request->count_id != NULL  ? &request->count_id
@@ -221,7 +227,7 @@ static void save_request(struct saved_request *saved_request, const hf_request *
             saved_request->settings[i] = request->settings[0];
             request->settings = &saved_request->settings[i];
         }
-        const char **name = name_in(request);
+        const char **name = id_field_of(request);
         if (*name != NULL) {
             snprintf(saved_request->names[i], SHOP_NAME, "%s", *name);
             *name = saved_request->names[i];
@@ -234,17 +240,18 @@ enum client_outcome shop_send_requests(struct shop *shop, struct client *client,
                                        uint32_t count, const char *request_id)
 {
     struct shop_client *shop_client = shop_client_of(shop, client_number);
-    struct doubt *doubt = add_doubt(shop, client_number);
+    struct unresolved_command *unresolved_command = add_unresolved(shop, client_number);
     assert(count >= 1 && count <= SHOP_PARTS);
     if (request_id != NULL) {
-        snprintf(doubt->saved_request.id, SHOP_NAME, "%s", request_id);
+        snprintf(unresolved_command->saved_request.id, SHOP_NAME, "%s", request_id);
     } else {
-        snprintf(doubt->saved_request.id, SHOP_NAME, "a%" PRIx64 "-%" PRIu32 "-%" PRIu32,
-                 shop->options.seed, client_number, ++shop_client->requests);
+        snprintf(unresolved_command->saved_request.id, SHOP_NAME,
+                 "a%" PRIx64 "-%" PRIu32 "-%" PRIu32, shop->options.seed, client_number,
+                 ++shop_client->requests);
     }
-    save_request(&doubt->saved_request, requests, count);
-    enum client_outcome outcome = send_saved(client, &doubt->saved_request);
-    shop_client->doubt_count -= outcome != CLIENT_UNKNOWN;
+    save_request(&unresolved_command->saved_request, requests, count);
+    enum client_outcome outcome = send_saved(client, &unresolved_command->saved_request);
+    shop_client->unresolved_count -= outcome != CLIENT_UNKNOWN;
     return outcome;
 }
 

@@ -11,7 +11,7 @@
 
 /* Maximum number of commands in doubt per client. A step adds at most two, and the client starts no
  * new step until they are resolved. */
-#define DOUBTS 16
+#define UNRESOLVED_MAX 16
 
 /* A copy of a command or batch, saved for retries. */
 struct saved_request {
@@ -23,9 +23,10 @@ struct saved_request {
     char id[SHOP_NAME];
 };
 
-struct doubt {
-    uint64_t order; /* number of the order in doubt, or 0 if `saved_request` must be retried */
-    bool may_exist; /* true if the command creates the order, so a read alone cannot resolve it */
+struct unresolved_command {
+    uint64_t order;     /* number of the order in doubt, or 0 if `saved_request` must be retried */
+    bool creates_order; /* true if the command creates the order, so a read alone cannot resolve it
+                         */
     /* True if the attempt to resolve this command also had an unknown outcome. The client then only
      * reads until it gets a response. Otherwise a long outage would pile up unknown commands on one
      * order. */
@@ -35,8 +36,8 @@ struct doubt {
 
 /* The state of one client. Only that client's thread accesses it. */
 struct shop_client {
-    struct doubt doubts[DOUBTS];
-    uint32_t doubt_count;
+    struct unresolved_command unresolved[UNRESOLVED_MAX];
+    uint32_t unresolved_count;
     struct {
         uint64_t order;
         int64_t due_ns;

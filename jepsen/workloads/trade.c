@@ -14,7 +14,7 @@ void trade_make_order(struct shop *shop, struct client *client, uint32_t client_
     }
 }
 
-static void sell_at_once(struct shop *shop, struct client *client, uint32_t client_number)
+static void sell_without_hold(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct shop_order order;
     shop_new_order(shop, &order);
@@ -23,8 +23,8 @@ static void sell_at_once(struct shop *shop, struct client *client, uint32_t clie
 
 /* Deducts or releases part of one line, and then the rest of the order. Sometimes also returns the
  * order. */
-static void finish_by_parts(struct shop *shop, struct client *client, uint32_t client_number,
-                            const struct shop_order *order)
+static void finish_with_partial_commands(struct shop *shop, struct client *client,
+                                         uint32_t client_number, const struct shop_order *order)
 {
     uint32_t draw = draw_below(client_random(client), 100);
     if (draw < 40) {
@@ -41,8 +41,8 @@ static void finish_by_parts(struct shop *shop, struct client *client, uint32_t c
 
 /* Cancels the order or changes the quantity of one line. Half of the successful edits are reverted
  * at once. */
-static enum client_outcome change_mind(struct shop *shop, struct client *client,
-                                       uint32_t client_number, const struct shop_order *order)
+static enum client_outcome cancel_or_edit(struct shop *shop, struct client *client,
+                                          uint32_t client_number, const struct shop_order *order)
 {
     struct random *random = client_random(client);
     struct shop_order desired = *order;
@@ -65,11 +65,11 @@ void trade_finish_order(struct shop *shop, struct client *client, uint32_t clien
         return;
     }
     if (edits != 0 && draw_below(random, 100) < edits &&
-        change_mind(shop, client, client_number, &order) == CLIENT_UNKNOWN) {
+        cancel_or_edit(shop, client, client_number, &order) == CLIENT_UNKNOWN) {
         return;
     }
     if (draw_below(random, 100) < parts) {
-        finish_by_parts(shop, client, client_number, &order);
+        finish_with_partial_commands(shop, client, client_number, &order);
     } else if (draw_below(random, 100) < 70) {
         shop_deduct(shop, client, client_number, &order);
     } else {
@@ -126,19 +126,19 @@ void trade_read(struct shop *shop, struct client *client)
 void trade_step(struct shop *shop, struct client *client, uint32_t client_number,
                 const struct trade_mix *mix)
 {
-    if (shop_settle(shop, client, client_number)) {
+    if (shop_resolve_in_doubt(shop, client, client_number)) {
         return;
     }
     uint32_t draw = draw_below(client_random(client), 100);
-    uint32_t below = mix->make;
-    if (draw < below) {
-        bool at_once = mix->edits != 0 && draw_below(client_random(client), 100) < mix->edits;
-        (at_once ? sell_at_once : trade_make_order)(shop, client, client_number);
-    } else if (draw < (below += mix->finish)) {
+    uint32_t threshold = mix->make;
+    if (draw < threshold) {
+        bool without_hold = mix->edits != 0 && draw_below(client_random(client), 100) < mix->edits;
+        (without_hold ? sell_without_hold : trade_make_order)(shop, client, client_number);
+    } else if (draw < (threshold += mix->finish)) {
         trade_finish_order(shop, client, client_number, mix->parts, mix->edits);
-    } else if (draw < (below += mix->race)) {
+    } else if (draw < (threshold += mix->race)) {
         race(shop, client, client_number, mix->parts);
-    } else if (draw < below + mix->restock) {
+    } else if (draw < threshold + mix->restock) {
         restock(shop, client, client_number);
     } else {
         trade_read(shop, client);

@@ -85,27 +85,30 @@ static struct transfer transfer_of(const struct transfers *transfers, uint64_t n
     return transfer;
 }
 
-/* Sends a command for the transfer. If `own` is true, the request id derives from the transfer and
- * the kind of command, so all clients use the same one. Otherwise the request id is new. */
-static void act(struct transfers *transfers, struct client *client, uint32_t client_number,
-                const struct transfer *transfer, hf_request request, bool own)
+/* Sends a command for the transfer. If `use_derived_id` is true, the request id derives from the
+ * transfer and the kind of command, so all clients use the same one. Otherwise the request id is
+ * new. */
+static void send_command(struct transfers *transfers, struct client *client, uint32_t client_number,
+                         const struct transfer *transfer, hf_request request, bool use_derived_id)
 {
     char id[SHOP_NAME];
     snprintf(id, sizeof id, "%.40s-%c", transfer->id, (char)('a' + (int)request.command.kind));
     if (request.command.kind != HF_TRANSFER) {
         request.transfer_id = transfer->id;
     }
-    shop_send_requests(transfers->shop, client, client_number, &request, 1, own ? id : NULL);
+    shop_send_requests(transfers->shop, client, client_number, &request, 1,
+                       use_derived_id ? id : NULL);
 }
 
-static void send_off(struct transfers *transfers, struct client *client, uint32_t client_number,
-                     const struct transfer *transfer, hf_command_kind kind)
+static void start_transfer(struct transfers *transfers, struct client *client,
+                           uint32_t client_number, const struct transfer *transfer,
+                           hf_command_kind kind)
 {
     hf_request request = HF_REQUEST(kind);
     request.to_warehouse = transfer->to;
     request.command.lines = transfer->lines;
     request.command.line_count = transfer->line_count;
-    act(transfers, client, client_number, transfer, request, true);
+    send_command(transfers, client, client_number, transfer, request, true);
 }
 
 /* Receives all units in transit, receives a single unit, or cancels the transfer. */
@@ -114,15 +117,15 @@ static void end(struct transfers *transfers, struct client *client, uint32_t cli
 {
     struct random *random = client_random(client);
     hf_line one = transfer->lines[0];
-    bool back = draw_permille(random, 200);
-    bool own = draw_permille(random, 600);
-    hf_request request = HF_REQUEST(back ? HF_CANCEL_TRANSFER : HF_RECEIVE_TRANSFER);
+    bool cancels = draw_permille(random, 200);
+    bool use_derived_id = draw_permille(random, 600);
+    hf_request request = HF_REQUEST(cancels ? HF_CANCEL_TRANSFER : HF_RECEIVE_TRANSFER);
     one.quantity = 1;
-    if (!back && !own && draw_permille(random, 600)) {
+    if (!cancels && !use_derived_id && draw_permille(random, 600)) {
         request.command.lines = &one;
         request.command.line_count = 1;
     }
-    act(transfers, client, client_number, transfer, request, own);
+    send_command(transfers, client, client_number, transfer, request, use_derived_id);
 }
 
 /* ---- workload steps ---- */
@@ -133,7 +136,8 @@ static hf_command_kind kind_of(uint64_t number)
     return number % 3 == 0 ? HF_TRANSFER : HF_SHIP_TRANSFER;
 }
 
-static void move(struct transfers *transfers, struct client *client, uint32_t client_number)
+static void transfer_step(struct transfers *transfers, struct client *client,
+                          uint32_t client_number)
 {
     struct random *random = client_random(client);
     uint64_t last = atomic_load(&transfers->count);
@@ -141,13 +145,13 @@ static void move(struct transfers *transfers, struct client *client, uint32_t cl
     if (last < RECENT || draw < 45) {
         uint64_t number = atomic_fetch_add(&transfers->count, 1) + 1;
         struct transfer transfer = transfer_of(transfers, number);
-        send_off(transfers, client, client_number, &transfer, kind_of(number));
+        start_transfer(transfers, client, client_number, &transfer, kind_of(number));
         return;
     }
     uint64_t number = last - draw_below(random, RECENT);
     struct transfer transfer = transfer_of(transfers, number);
     if (draw < 55 || kind_of(number) == HF_TRANSFER) {
-        send_off(transfers, client, client_number, &transfer, kind_of(number));
+        start_transfer(transfers, client, client_number, &transfer, kind_of(number));
     } else {
         end(transfers, client, client_number, &transfer);
     }
@@ -158,12 +162,12 @@ static void transfers_step(void *shared, struct client *client, uint32_t client_
     static const struct trade_mix mix = {.make = 46, .finish = 42, .race = 4, .restock = 8};
     struct transfers *transfers = shared;
     struct random *random = client_random(client);
-    if (shop_settle(transfers->shop, client, client_number)) {
+    if (shop_resolve_in_doubt(transfers->shop, client, client_number)) {
         return;
     }
     uint32_t draw = draw_below(random, 100);
     if (draw < 35) {
-        move(transfers, client, client_number);
+        transfer_step(transfers, client, client_number);
     } else if (draw < 80) {
         trade_step(transfers->shop, client, client_number, &mix);
     } else {

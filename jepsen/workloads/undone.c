@@ -17,8 +17,8 @@
 #include "clock.h"
 #include "trade.h"
 
-#define ACTS   8
-#define RECENT 64 /* number of orders whose progress is tracked; at least RECENT in shop.c */
+#define ACTION_COUNT 8
+#define RECENT       64 /* number of orders whose progress is tracked; at least RECENT in shop.c */
 
 struct undone {
     struct shop *shop;
@@ -64,26 +64,26 @@ static bool undone_end(void *shared, struct client *client, uint32_t client_numb
 
 /* ---- progress of orders ---- */
 
-static void note_progress(struct undone *undone, uint64_t number, uint32_t acts)
+static void note_progress(struct undone *undone, uint64_t number, uint32_t actions)
 {
-    atomic_store(&undone->progress[number % RECENT], number * (ACTS + 1) + acts);
+    atomic_store(&undone->progress[number % RECENT], number * (ACTION_COUNT + 1) + actions);
 }
 
 static uint32_t progress_of(struct undone *undone, uint64_t number)
 {
     uint64_t noted = atomic_load(&undone->progress[number % RECENT]);
-    return noted / (ACTS + 1) == number ? (uint32_t)(noted % (ACTS + 1)) : 0;
+    return noted / (ACTION_COUNT + 1) == number ? (uint32_t)(noted % (ACTION_COUNT + 1)) : 0;
 }
 
 /* ---- actions ---- */
 
-/* Prepares an edit that adds two units to the first line, or restores its quantity if `back` is
+/* Prepares an edit that adds two units to the first line, or restores its quantity if `restore` is
  * true. */
-static void edit(hf_request *request, struct shop_order *desired, bool back)
+static void edit(hf_request *request, struct shop_order *desired, bool restore)
 {
     request->command.kind = HF_RESERVE;
     request->set_lines = true;
-    desired->lines[0].quantity += back ? 0 : 2;
+    desired->lines[0].quantity += restore ? 0 : 2;
     request->command.lines = desired->lines;
     request->command.line_count = desired->line_count;
 }
@@ -97,14 +97,14 @@ static void return_one(hf_request *request, struct shop_order *desired)
     request->command.line_count = 1;
 }
 
-static enum client_outcome send_act(struct undone *undone, struct client *client,
-                                    uint32_t client_number, const struct shop_order *order,
-                                    uint32_t act)
+static enum client_outcome send_action(struct undone *undone, struct client *client,
+                                       uint32_t client_number, const struct shop_order *order,
+                                       uint32_t action)
 {
     struct shop_order desired = *order;
     char id[SHOP_NAME];
     hf_request request = HF_REQUEST(HF_CANCEL);
-    switch (act) {
+    switch (action) {
     case 0:
     case 2:
         edit(&request, &desired, false);
@@ -124,7 +124,8 @@ static enum client_outcome send_act(struct undone *undone, struct client *client
     default:
         break; /* the last action is the Cancel */
     }
-    snprintf(id, sizeof id, "u%" PRIx64 "-%" PRIu64 "-%" PRIu32, undone->seed, order->number, act);
+    snprintf(id, sizeof id, "u%" PRIx64 "-%" PRIu64 "-%" PRIu32, undone->seed, order->number,
+             action);
     request.command.request_id = id;
     return shop_request(undone->shop, client, client_number, order, request);
 }
@@ -142,18 +143,18 @@ static void begin_order(struct undone *undone, struct client *client, uint32_t c
 }
 
 /* Sends the order's next action. Before the first ReturnOrder, also deducts the order. */
-static enum client_outcome next_act(struct undone *undone, struct client *client,
-                                    uint32_t client_number, const struct shop_order *order)
+static enum client_outcome send_next_action(struct undone *undone, struct client *client,
+                                            uint32_t client_number, const struct shop_order *order)
 {
-    uint32_t act = progress_of(undone, order->number);
-    if (act == 5 && shop_deduct(undone->shop, client, client_number, order) == CLIENT_UNKNOWN) {
+    uint32_t action = progress_of(undone, order->number);
+    if (action == 5 && shop_deduct(undone->shop, client, client_number, order) == CLIENT_UNKNOWN) {
         return CLIENT_UNKNOWN;
     }
-    if (act == ACTS) {
+    if (action == ACTION_COUNT) {
         return CLIENT_REFUSED;
     }
-    note_progress(undone, order->number, act + 1);
-    return send_act(undone, client, client_number, order, act);
+    note_progress(undone, order->number, action + 1);
+    return send_action(undone, client, client_number, order, action);
 }
 
 static void continue_order(struct undone *undone, struct client *client, uint32_t client_number)
@@ -164,28 +165,29 @@ static void continue_order(struct undone *undone, struct client *client, uint32_
         begin_order(undone, client, client_number);
         return;
     }
-    enum client_outcome outcome = next_act(undone, client, client_number, &order);
-    uint32_t acts = progress_of(undone, order.number);
-    if (outcome == CLIENT_UNKNOWN && acts > 0) {
+    enum client_outcome outcome = send_next_action(undone, client, client_number, &order);
+    uint32_t actions = progress_of(undone, order.number);
+    if (outcome == CLIENT_UNKNOWN && actions > 0) {
         if (draw_permille(random, 500)) {
-            send_act(undone, client, client_number, &order, acts - 1);
+            send_action(undone, client, client_number, &order, actions - 1);
         } else {
-            next_act(undone, client, client_number, &order);
+            send_next_action(undone, client, client_number, &order);
         }
-    } else if (acts > 0 && acts < ACTS) {
+    } else if (actions > 0 && actions < ACTION_COUNT) {
         shop_keep_open(undone->shop, client_number, &order, 0);
     }
 }
 
 /* Resends an earlier action of any client's recent order. */
-static void arrive_late(struct undone *undone, struct client *client, uint32_t client_number)
+static void resend_earlier_action(struct undone *undone, struct client *client,
+                                  uint32_t client_number)
 {
     struct random *random = client_random(client);
     struct shop_order order;
     if (shop_recent_order(undone->shop, random, &order)) {
-        uint32_t acts = progress_of(undone, order.number);
-        if (acts > 0) {
-            send_act(undone, client, client_number, &order, draw_below(random, acts));
+        uint32_t actions = progress_of(undone, order.number);
+        if (actions > 0) {
+            send_action(undone, client, client_number, &order, draw_below(random, actions));
         }
     }
 }
@@ -194,7 +196,7 @@ static void undone_step(void *shared, struct client *client, uint32_t client_num
 {
     struct undone *undone = shared;
     struct random *random = client_random(client);
-    if (shop_settle(undone->shop, client, client_number)) {
+    if (shop_resolve_in_doubt(undone->shop, client, client_number)) {
         return;
     }
     uint32_t draw = draw_below(random, 100);
@@ -203,7 +205,7 @@ static void undone_step(void *shared, struct client *client, uint32_t client_num
     } else if (draw < 65) {
         continue_order(undone, client, client_number);
     } else if (draw < 85) {
-        arrive_late(undone, client, client_number);
+        resend_earlier_action(undone, client, client_number);
     } else {
         trade_read(undone->shop, client);
     }

@@ -159,7 +159,7 @@ static void test_runs_share_a_bag(void **state)
             look_at_turns(turns, &least, &most);
             assert_true(most <= least + 1);
             assert_true(least >= 1 || run < ENOUGH - 1);
-            choice.first_count = schedule_owed(all, turns, SOME, first);
+            choice.first_count = schedule_least_run(all, turns, SOME, first);
         }
     }
 }
