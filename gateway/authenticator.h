@@ -48,7 +48,8 @@ bool authenticator_check(const char *tokens, const char *audit_log, struct error
  * cannot fail. */
 struct authenticator *authenticator_open(const struct authenticator_config *config);
 
-/* Implements rpc_server_config.admit. The server's `let_go` callback must be cached_caller_release.
+/* Implements rpc_server_config.admit. The server's `release_caller` callback must be
+ * cached_caller_release.
  */
 bool authenticator_admit(struct authenticator *authenticator, struct rpc_call *call,
                          const struct rpc_request_target *target, struct rpc_denial *denial);

@@ -25,7 +25,8 @@ static const char *text_fault(struct bytes text)
     return memchr(text.data, 0, text.len) != NULL ? "contains a NUL" : "is not UTF-8";
 }
 
-_Static_assert(LIMIT_ID_BYTES == 255 && LIMIT_TEXT_BYTES == 255, "text_fault() serves both");
+_Static_assert(LIMIT_ID_BYTES == 255 && LIMIT_TEXT_BYTES == 255,
+               "ids and texts must have the same limit, because one function checks both");
 
 static const char *id_fault(struct bytes id)
 {

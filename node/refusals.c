@@ -3,7 +3,7 @@
 
 #include <assert.h>
 
-_Static_assert(LIMIT_PEERS_KNOWN > LIMIT_NODES, "a full table has one that is no member");
+_Static_assert(LIMIT_PEERS_KNOWN > LIMIT_NODES, "a full table must contain a non-member");
 
 static bool contains(const struct refusals *refusals, uint64_t id)
 {

@@ -9,7 +9,7 @@
 #include "requests/reply_parts.h"
 
 _Static_assert((int)REPORT_OVERVIEW == (int)HOLDFAST__V1__REPORT_KIND__REPORT_KIND_OVERVIEW,
-               "the kinds are those of the API");
+               "the kinds must match the API's");
 
 static bool read_lead_time(const Google__Protobuf__Duration *lead_time, int64_t *ms,
                            struct error *error)

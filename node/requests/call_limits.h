@@ -33,7 +33,7 @@ struct call_limits *call_limits_new(const struct peers *peers, const struct serv
                                     uv_loop_t *loop);
 void call_limits_free(struct call_limits *limits); /* accepts NULL */
 
-/* The hooks rpc_server_config.count_in and rpc_server_config.count_out. */
+/* The hooks rpc_server_config.acquire_call_slot and rpc_server_config.release_call_slot. */
 bool call_limits_begin_call(struct call_limits *limits, struct rpc_call *call, size_t method,
                             struct rpc_denial *denial);
 void call_limits_end_call(void *account, size_t method);

@@ -87,10 +87,10 @@ static void format_client(const struct server_connection *connection, char *text
 {
     struct sockaddr_storage address;
     int len = sizeof address;
-    char shared[INET6_ADDRSTRLEN];
+    char ip[INET6_ADDRSTRLEN];
     bool known = uv_tcp_getpeername(&connection->tcp, (struct sockaddr *)&address, &len) == 0 &&
-                 uv_ip_name((struct sockaddr *)&address, shared, sizeof shared) == 0;
-    snprintf(text, size, "%s", known ? address_plain(shared) : "an unknown address");
+                 uv_ip_name((struct sockaddr *)&address, ip, sizeof ip) == 0;
+    snprintf(text, size, "%s", known ? address_plain(ip) : "an unknown address");
 }
 
 void server_connection_close(struct server_connection *connection, const char *reason)

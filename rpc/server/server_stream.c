@@ -24,7 +24,7 @@
 #include "call_intake.h"
 
 _Static_assert(LIMIT_STREAM_MESSAGE_BYTES + GRPC_PREFIX_BYTES == LIMIT_STREAM_BYTES,
-               "the largest message fits the room");
+               "the largest message must fit the stream buffer");
 
 static bool client_is_connected(const struct rpc_call *call)
 {

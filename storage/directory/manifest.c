@@ -17,7 +17,7 @@
 #define PREDECESSOR_OFFSET (MANIFEST_SLOT_BYTES - 8)
 
 _Static_assert(LIMIT_CONFIGURATION_BYTES + 104 + 8 * LIMIT_LINEAGE <= PREDECESSOR_OFFSET,
-               "it must fit a slot");
+               "the configuration and the lineage must fit a manifest slot");
 
 static uint32_t slot_crc(const uint8_t *slot)
 {

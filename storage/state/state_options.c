@@ -47,7 +47,7 @@
 #define UNUSED_BUFFER_BYTES (1u << 20)
 
 _Static_assert(LEVEL0_TRIGGER_FILES < THROTTLE_SLOWDOWN_FILES,
-               "nobody is slowed before merging has begun");
+               "compaction must start before writes are throttled");
 
 /* ---- Bloom filter keys ---- */
 

@@ -95,7 +95,7 @@ enum field {
 
 /* A set of fields, with one bit for each. */
 typedef uint64_t field_set;
-_Static_assert(FIELD_COUNT <= 64, "a set has room for every field");
+_Static_assert(FIELD_COUNT <= 64, "a field set must have a bit for every field");
 
 static const struct {
     const char *c_name;

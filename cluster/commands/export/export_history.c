@@ -20,7 +20,7 @@
  * for a whole page of stock levels, at about 300 bytes each. */
 #define FETCH_THREADS   16
 #define FIRST_PAGE_ROWS 100
-_Static_assert(FETCH_THREADS <= NODES_MAX, "all of them must be asked at once");
+_Static_assert(FETCH_THREADS <= NODES_MAX, "all threads must be able to run at once");
 
 static const char *const history_columns[] = {"sku",
                                               "warehouse",

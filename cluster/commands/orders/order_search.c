@@ -9,7 +9,7 @@
 #include "output/readable.h"
 
 #define THREAD_COUNT 16
-_Static_assert(THREAD_COUNT <= NODES_MAX, "all of them must be asked at once");
+_Static_assert(THREAD_COUNT <= NODES_MAX, "all threads must be able to run at once");
 
 struct range {
     const struct order_search *search;

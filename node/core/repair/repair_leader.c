@@ -22,7 +22,7 @@
 #define SNAPSHOT_PAUSE 10
 
 _Static_assert(SNAPSHOT_REQUEST_LIFETIME > REPLICA_OFFER_ELECTION_TIMEOUTS,
-               "or the need is forgotten");
+               "a snapshot request must outlast the offer interval");
 
 static uint64_t timeouts_ms(const struct core *core, unsigned count)
 {

@@ -313,9 +313,10 @@ void replica_snapshot_fetch_failed(struct replica *replica);
  * and the log is empty and continues from there. */
 bool replica_snapshot_installed(struct replica *replica, uint64_t now_ms, struct error *error);
 
-/* A peer has shown that this node's directory is an older copy, and that the node had reached this
- * term (rule 16). Unless the log had an entry of a later term before the replica first voted or
- * campaigned in this run, it calls env.log_lost with index 0, and abstains. */
+/* Reports that a peer has revealed this node's data directory to be an older copy. `term` is the
+ * term that the peer remembers this node reaching (rule 16). The replica calls env.log_lost with
+ * index 0, and stops voting and campaigning. It ignores the report if its log had an entry of a
+ * later term before it first voted or campaigned in this run. */
 bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t term,
                            uint64_t now_ms, struct error *error);
 

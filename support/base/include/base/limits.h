@@ -610,8 +610,9 @@
 #define CLIENT_SUSPECT_MIN_MS 100
 #define CLIENT_SUSPECT_MAX_MS 10000
 
-_Static_assert(LIMIT_NODES < LIMIT_PEERS_KNOWN, "every member needs a place");
-_Static_assert(LIMIT_CLIENT_GIVEN_ENDPOINTS < LIMIT_CLIENT_ENDPOINTS, "leaders need places");
+_Static_assert(LIMIT_NODES < LIMIT_PEERS_KNOWN, "the peer table must hold every member");
+_Static_assert(LIMIT_CLIENT_GIVEN_ENDPOINTS < LIMIT_CLIENT_ENDPOINTS,
+               "the endpoint table must have spare slots for leader hints");
 _Static_assert(LIMIT_MESSAGE_BYTES < LIMIT_ENTRY_BYTES, "an Execute must fit an entry");
 _Static_assert(TARGET_ENTRY_BYTES < LIMIT_ENTRY_BYTES, "the target lies below the limit");
 _Static_assert(LIMIT_PEER_FRAME_BYTES < LIMIT_PEER_SEND_BYTES, "a frame must fit the queue");
@@ -620,8 +621,9 @@ _Static_assert(LIMIT_APPEND_BYTES + LIMIT_ENTRY_BYTES + LIMIT_PEER_HEADER_BYTES 
                    LIMIT_PEER_FRAME_BYTES,
                "entries and their header must fit a frame");
 _Static_assert(LIMIT_ADDRESS_BYTES + LIMIT_PEER_REASON_BYTES + 256u < LIMIT_PEER_HELLO_BYTES,
-               "a hello and a refusal must fit a stranger's frame");
-_Static_assert(PEER_BACKOFF_LAST_MS <= PEER_STABLE_MS, "what lasts is not dialled in a circle");
+               "a hello and a refusal must fit a handshake frame");
+_Static_assert(PEER_BACKOFF_LAST_MS <= PEER_STABLE_MS,
+               "a connection must outlast the longest backoff to count as stable");
 _Static_assert(LIMIT_NODES *(LIMIT_ADDRESS_BYTES + 16) + 32 <= LIMIT_CONFIGURATION_BYTES,
                "a full configuration must fit");
 _Static_assert(LIMIT_CHECKPOINT_FILES *(LIMIT_CHECKPOINT_NAME_BYTES + 32u) < LIMIT_PEER_FRAME_BYTES,
@@ -630,7 +632,7 @@ _Static_assert(LIMIT_CHECKPOINT_PART_BYTES + LIMIT_PEER_HEADER_BYTES < LIMIT_PEE
                "a part of a checkpoint must fit a frame");
 _Static_assert(UINT64_C(1000) * LIMIT_CHECKPOINT_PART_BYTES * LIMIT_CHECKPOINT_READERS <
                    MIN_SNAPSHOT_RATE_BYTES * CHECKPOINT_ASK_MS * LIMIT_CHECKPOINT_ASKS / 2,
-               "every reader's part must leave while it is asked for");
+               "each reader's part must be sent before its request times out");
 _Static_assert(CHECKPOINT_ASK_MS < PEER_BULK_IDLE_MS, "a fetch keeps its connection");
 _Static_assert(LIMIT_ENTRY_BYTES < LIMIT_LOG_BATCH_BYTES, "an entry must fit a batch");
 _Static_assert(LIMIT_LOG_BATCH_BYTES < LOG_SEGMENT_BYTES, "a batch must fit a segment");
@@ -644,31 +646,32 @@ _Static_assert(TARGET_INFLIGHT_ENTRIES < LIMIT_INFLIGHT_ENTRIES, "room for the b
 _Static_assert(LIMIT_INFLIGHT_ENTRIES < LIMIT_RAFT_INFLIGHT_ENTRIES, "we stop before libraft does");
 _Static_assert(LIMIT_APPEND_BYTES <= LIMIT_APPEND_ITERATION_BYTES &&
                    LIMIT_APPEND_ITERATION_BYTES + LIMIT_ENTRY_BYTES < LIMIT_PEER_SEND_BYTES,
-               "a turn's frames must fit the queue");
+               "the frames of one event-loop iteration must fit the queue");
 _Static_assert(2 * LIMIT_RAFT_INFLIGHT_ENTRIES <= SNAPSHOT_TRAILING_ENTRIES,
-               "who is not far behind needs no snapshot (Raft rule 12)");
+               "a follower that lags slightly must not need a snapshot (Raft rule 12)");
 _Static_assert(LIMIT_PROMOTION_LAG <= SNAPSHOT_TRAILING_ENTRIES &&
                    LIMIT_TRANSFER_LAG <= SNAPSHOT_TRAILING_ENTRIES,
-               "who is so close catches up by entries");
+               "a node within these lags must be able to catch up from the log");
 _Static_assert(UINT64_C(2) * LOG_SEGMENT_BYTES <= SNAPSHOT_LOG_BYTES,
-               "a snapshot lets whole segments go");
+               "a snapshot must free whole segments");
 _Static_assert(SNAPSHOT_LOG_ENTRIES < LIMIT_HELD_LOG_ENTRIES && SNAPSHOT_LOG_BYTES < HELD_LOG_BYTES,
-               "a log that is held may grow beyond where a snapshot is due");
+               "a held log must be able to grow beyond the snapshot threshold");
 _Static_assert(CHECKPOINT_ASK_MS *LIMIT_CHECKPOINT_ASKS < CHECKPOINT_KEPT_MS &&
                    CHECKPOINT_KEPT_MS < STAGING_KEPT_MS,
-               "a checkpoint outlives the questions for it, and what has come of it outlives both");
+               "a checkpoint must outlive the requests for it, and staged files the checkpoint");
 _Static_assert(DISK_RESERVE_BYTES >=
                    LOG_SEGMENT_BYTES + STATE_WRITE_BUFFERS * STATE_WRITE_BUFFER_BYTES,
-               "the reserve must hold what it is for");
+               "the reserve must hold a log segment and the write buffers");
 _Static_assert(CLOCK_ASK_SOON_MS < CLOCK_ASK_MS &&
                    CLOCK_ASK_MS + LIMIT_CLOCK_ROUND_MS < LIMIT_CLOCK_AGE_MS,
-               "an answer may be lost before the last one counts no more");
-_Static_assert(LIMIT_CLOCK_SKEW_MS < LIMIT_CLOCK_STEP_MS, "what is believed is no step");
+               "a clock reading must stay valid until the next one can arrive");
+_Static_assert(LIMIT_CLOCK_SKEW_MS < LIMIT_CLOCK_STEP_MS,
+               "tolerated clock skew must not count as a step");
 _Static_assert(LIMIT_UNSYNCED_BYTES + LIMIT_PEER_FRAME_BYTES <= LIMIT_LOG_TAIL_BYTES &&
                    LIMIT_INFLIGHT_BYTES + LIMIT_ENTRY_BYTES <= LIMIT_LOG_TAIL_BYTES,
-               "what is not synced must fit the tail in memory, for it is nowhere else");
+               "unsynced entries must fit the in-memory tail, which is their only copy");
 _Static_assert(LIMIT_UNSYNCED_ENTRIES + LIMIT_APPEND_ENTRIES <= LIMIT_LOG_TAIL_ENTRIES,
-               "what is not synced must fit the tail in memory, for it is nowhere else");
+               "unsynced entries must fit the in-memory tail, which is their only copy");
 _Static_assert(LIMIT_INFLIGHT_ENTRIES < LIMIT_LOG_WRITES, "a leader's writes must fit the queue");
 
 /* ---- gateway ---- */
@@ -717,6 +720,6 @@ _Static_assert(LIMIT_INFLIGHT_ENTRIES < LIMIT_LOG_WRITES, "a leader's writes mus
 #define BROKER_PAUSE_MAX_MS 5000
 
 _Static_assert(EVENT_CALL_TIMEOUT_MS < 1000 * BROKER_HEARTBEAT_S,
-               "a call to the cluster must not cost the broker");
+               "a call to the cluster must end before the broker's heartbeat times out");
 
 #endif
