@@ -10,8 +10,8 @@
 
 #include "readable.h"
 
-/* If a wrapping column is left with fewer than MIN_COLUMNS characters, its text moves below the
- * row and is indented by BELOW_INDENT. */
+/* If a wrapping cell would be narrower than MIN_COLUMNS characters, its text moves below the row
+ * and is indented by BELOW_INDENT. */
 #define MIN_COLUMNS  12
 #define BELOW_INDENT 4
 

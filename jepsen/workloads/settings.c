@@ -11,8 +11,8 @@
 
 #define HOUR_MS INT64_C(3600000)
 
-/* The settings that the workload changes. Values range from `minimum` to `maximum` times `unit`.
- * `normal` is the ledger's default. */
+/* The settings that the workload changes. `minimum` and `maximum` are multiples of `unit`. `normal`
+ * is the ledger's default. */
 static const struct setting_range {
     const char *name;
     int64_t unit;

@@ -15,7 +15,7 @@
  *
  * From ledger version 4 on, a record ends with a summary: length 0, index 0, the sum of its rows'
  * hashes (2 x u64), and the time of its last row (i64). The summary lets the rows be purged without
- * being read, which would take a random read of the oldest files for each.
+ * being read. Each row would otherwise cost a random read of the oldest files.
  *
  * Invariant, from ledger version 2 on: each history row is referenced exactly once. Rows from
  * version 1 are added gradually (old_changes.c). Old rows are purged together with their references

@@ -111,7 +111,7 @@ static bool read_parameter(const struct decoder *decoder, const ProtobufCMessage
         return false;
     }
     if (decoder->is_common && text.len == 0) {
-        return true; /* an empty value counts as absent, which for a string equals "" */
+        return true; /* an empty value leaves the field at its default */
     }
     if (field->type == PROTOBUF_C_TYPE_MESSAGE &&
         well_known_of(field->descriptor) == WELL_KNOWN_NONE) {

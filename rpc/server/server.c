@@ -225,7 +225,7 @@ static bool listen_on(struct rpc_server *server, const char *text, struct error 
         listener->data = server;
         server->open_resources++;
         result = uv_tcp_open(listener, listening.sockets[i]);
-        assert(result == 0); /* a listening socket that the loop does not know yet */
+        assert(result == 0); /* cannot fail: the socket is not registered with the loop yet */
         result = uv_listen((uv_stream_t *)listener, LISTENING_BACKLOG, on_connection);
         assert(result == 0);
     }

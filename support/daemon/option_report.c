@@ -42,8 +42,8 @@ static void print_value(const char *value)
     printf("%s%s%s", quote, value, quote);
 }
 
-/* Prints an option's source as a comment. For "node.conf:3: data", it omits the option's name,
- * which the line already shows. */
+/* Prints an option's source as a comment. A source such as "node.conf:3: data" ends with the
+ * option's name. That name is omitted, because the printed line begins with it. */
 static void print_source(const struct raw_options *raw_options, int option)
 {
     const char *where = raw_options->where[option];

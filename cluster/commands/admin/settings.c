@@ -165,9 +165,8 @@ static bool parse_change(const hf_settings *settings, char *word, hf_setting_val
     return parse_value(setting, equals + 1, &change->value, error);
 }
 
-/* Returns true unless the change shortens history_retention. Otherwise reports that
- * --remove-history is required, because older history would be deleted immediately and
- * permanently. */
+/* If the change shortens history_retention, reports that --remove-history is required and returns
+ * false, because older history would be deleted immediately and permanently. */
 static bool check_history_kept(struct cli *cli, const hf_settings *settings,
                                const hf_setting_value *change)
 {

@@ -82,10 +82,10 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
     return observed;
 }
 
-/* Returns whether the observation is of the present and has no import, net_of, shortfall or
- * approval. Such an observation needs no `observed` state: older observations are stale, and
- * counted_ms or created_ms holds its time. A stock level with only plain observations therefore
- * keeps the shorter record format. */
+/* Returns whether the observation is timestamped now and has no import, net_of, shortfall or
+ * approval. Such an observation needs no `observed` state, because counted_ms or created_ms holds
+ * its time and all older observations are stale. A stock level with only plain observations
+ * therefore keeps the shorter record format. */
 static bool is_plain(const struct ledger *ledger, const struct observation *observation,
                      const struct posting *correction)
 {
