@@ -134,8 +134,11 @@ int main(int argc, char **argv)
     options.endpoints = address;
     bench.cluster = hf_client_open(&options);
     must(bench.cluster, hf_last_error());
-    bench.authenticator = authenticator_open(&(struct authenticator_config){
-        .loop = &bench.loop, .client = bench.cluster, .enter = enter, .changed = pass_change});
+    bench.authenticator =
+        authenticator_open(&(struct authenticator_config){.loop = &bench.loop,
+                                                          .client = bench.cluster,
+                                                          .on_authenticated = enter,
+                                                          .changed = pass_change});
     bench.client = rpc_client_open(
         &bench.loop,
         &(struct rpc_client_config){.address = address, .connect_timeout_ms = PATIENCE_MS}, &error);
