@@ -15,7 +15,7 @@
 #define EXPANSION_BYTES_MIN (UINT64_C(16) << 20)
 #define DEPTH_MAX           64
 #define TAG_BYTES_MAX       (1u << 20)
-/* Blocks are small, because each reference to a shared string in a block may produce a long text. */
+/* Blocks are small, because each reference to a shared string can expand to a long text. */
 #define BLOCK_BYTES (8u << 10)
 
 struct xlsx_archive {
