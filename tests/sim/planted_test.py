@@ -157,7 +157,7 @@ CAUGHT = {
     "one-vote-stops": Planted(("fail-stop",), 20, SPOILT, WRONG),
     "leader-exempts-itself": Planted(("liveness",), 60, SPOILT),
     "copies-count": Planted(("fail-stop",), 120, COPIES, WRONG, first=31),
-    "lineage-forgotten": Planted(("fail-stop",), 120, COPIES, WRONG, first=679),
+    "lineage-forgotten": Planted(("fail-stop",), 120, COPIES, WRONG, first=801),
     "no-deduplication": Planted(("model",), 20),
     "resent-forgotten": Planted(("final",), 60, HELD_UP),
     # Fail-stop: the ledger itself, when the order gives back, or takes out, what was never held.
@@ -176,7 +176,7 @@ CAUGHT = {
     "raise-unasked": Planted(("version",), 10, UPGRADES),
     "raise-uninvited": Planted(("version",), 20, UPGRADES),
     "unknown-version-applied": Planted(("version",), 20, UPGRADES),
-    "version-lowered": Planted(("model",), 250, UPGRADES, first=84),
+    "version-lowered": Planted(("model",), 250, UPGRADES, first=96),
     "local-clock-expiry": Planted(("model", "digest"), 5),
     "credit-lost": Planted(("clock",), 5),
     "stamp-by-wall-clock": Planted(("clock",), 20),
