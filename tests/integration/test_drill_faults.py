@@ -253,6 +253,7 @@ class Drill(RecoveryCase):
                     self.assertIn(
                         f"after {self.rival} was created", self.expect(self.restore_copy(self.objects()), 1).stderr
                     )
+            self.assertEqual([node.id for node in self.cluster.nodes if not node.running], [], "nodes have exited")
         self.assertIn("pruned", self.archiver.log())
         self.archiver.stop()
         self.expect(read_archive("check", self.url, "--scratch", WORK.new("scratch"), env=self.bucket.env))

@@ -141,11 +141,14 @@ static void end_work(struct backups *backups, enum backups_phase phase)
 
 /* ---- creating the checkpoint ---- */
 
+/* Creates the directory first, because a failed checkpoint may have left none, and removing a
+ * missing directory is an error. */
 static bool remove_leftovers(struct backups *backups)
 {
     const struct file_system *files = backups->core->config.files;
     backups->ok = !backups->has_leftovers ||
-                  files->remove_tree(files->context, backups->path, &backups->error);
+                  (files->make_directory(files->context, backups->path, &backups->error) &&
+                   files->remove_tree(files->context, backups->path, &backups->error));
     return backups->ok;
 }
 

@@ -260,6 +260,39 @@ static void a_disk_that_runs_low_comes_first(void **state)
     world_free(world);
 }
 
+static bool find_damage(void *state, const char *path, uint64_t *applied_index, struct error *error)
+{
+    (void)state;
+    (void)path;
+    *applied_index = 0;
+    return error_refuse(error, ERROR_DAMAGED, "Corruption: block checksum mismatch");
+}
+
+/* The checkpoint fails before it has created its directory. */
+static void damage_found_by_a_backup_is_repaired(void **state)
+{
+    (void)state;
+    struct world *world = world_that_snapshots(3, 50);
+    world_write(world, 120);
+    world_go(world, 200);
+    uint64_t id = world_leader(world) % 3 + 1;
+    struct core *core = &world->nodes[id].core;
+    struct waiter waiter = {.wait = {.ended = wait_ended}};
+    struct error why;
+    struct state_store_ops damaged = *core->applier.state.ops;
+    damaged.checkpoint = find_damage;
+    core->applier.state.ops = &damaged;
+
+    assert_true(backups_begin(core->backups, &waiter.wait, &why));
+    WORLD_UNTIL(world, 1000, waiter.ended);
+    assert_false(waiter.wait.ok);
+    WORLD_UNTIL(world, 10000, core->damages.repaired[DAMAGE_STATE] == 1);
+    world_write(world, 10);
+    WORLD_UNTIL(world, 2000, world_has_caught_up(world, id));
+    must_read_file(world, id, must_begin(world, id), 0);
+    world_free(world);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -268,6 +301,7 @@ int main(void)
         cmocka_unit_test(one_at_a_time_and_only_while_it_is_asked_for),
         cmocka_unit_test(the_next_one_waits_for_the_removal),
         cmocka_unit_test(a_disk_that_runs_low_comes_first),
+        cmocka_unit_test(damage_found_by_a_backup_is_repaired),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
