@@ -198,6 +198,7 @@ static bool parse_tls(struct node_options *options, struct raw_options *raw_opti
 
 /* ---- directories ---- */
 
+/* Resolves a directory option (data_path.h). Returns an allocated path, or NULL on an error. */
 static char *parse_path(struct node_options *options, const struct raw_options *raw_options,
                         enum option_name option, struct error *error)
 {
@@ -302,6 +303,7 @@ static bool is_loopback(const char *text)
             strcmp(address.host, "localhost") == 0);
 }
 
+/* Warns if other nodes run on other machines, but this node advertises a loopback address. */
 static void warn_if_loopback(struct node_options *options)
 {
     bool has_remote_peer = false;

@@ -74,7 +74,7 @@ static bool read_time(const char *text, int64_t *time_ms)
         return false;
     }
     /* timegm and mktime normalize fields that are out of range, so a changed field reveals an
-     * invalid date. */
+     * invalid date. This also rejects a malformed field, which was read as -1. */
     struct tm normalized = fields;
     time_t seconds = *text != '\0' ? timegm(&normalized) - offset : mktime(&normalized);
     *time_ms = (int64_t)seconds * 1000 + ms;

@@ -43,6 +43,7 @@ static void on_node(void *context, uint64_t node_id, uint64_t incarnation)
  * halted node still needs it to vote. */
 static bool load_nodes(struct applier *applier, struct error *error)
 {
+    /* Append the new list after the old one, and move it to the front once it is complete. */
     size_t old_count = applier->node_count;
     if (!ledger_list_nodes(applier->ledger, on_node, applier, error)) {
         applier->node_count = old_count;
@@ -266,6 +267,8 @@ static void apply_in_pool_done(struct pool_work *work)
 static enum replica_apply begin_in_pool(struct applier *applier, struct entry *entry,
                                         struct error *error)
 {
+    /* Let ready reads go first, because they cannot be answered while the pool applies the entry.
+     * Once an iteration has ended they have had their turn, so they cannot starve the entry. */
     if (applier->env.has_reads(applier->env.context) && !applier->iteration_ended) {
         return REPLICA_APPLY_LATER;
     }
@@ -301,11 +304,11 @@ static bool try_on_loop(struct applier *applier, const struct entry *entry, bool
     }
     applier->state.ops->rollback(applier->state.state);
     struct ledger *ledger = ledger_reopen(applier->ledger, error);
-    *gave_up = ledger != NULL;
+    *gave_up = ledger != NULL; /* a failed reopen is an error, so the entry is not retried */
     if (ledger != NULL) {
         ledger_close(applier->ledger);
         applier->ledger = ledger;
-        applier->nodes_seen = 0;
+        applier->nodes_seen = 0; /* the new ledger counts its registrations from 0 */
     }
     return false;
 }
@@ -334,6 +337,7 @@ static enum replica_apply apply_commands(struct applier *applier, struct entry *
 enum replica_apply applier_apply(struct applier *applier, struct entry *entry, struct error *error)
 {
     assert(applier->entry == NULL);
+    /* Keep to the iteration's time budget, but apply at least one entry to guarantee progress. */
     if (applier->applied > 0 &&
         applier->env.iteration_us(applier->env.context) > UINT64_C(1000) * LOOP_APPLY_BUDGET_MS) {
         return REPLICA_APPLY_LATER;

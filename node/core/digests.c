@@ -305,7 +305,7 @@ static size_t size_of_set(voter_set set)
 {
     size_t size = 0;
     for (; set != 0; set &= set - 1) {
-        size++;
+        size++; /* each step of the loop clears the lowest set bit */
     }
     return size;
 }
@@ -341,6 +341,7 @@ static size_t count_votes(const struct ballot *ballot, struct hash128 digest)
         }
     }
     size_t votes = 0;
+    /* `(set - 1) & agree` steps to the next smaller subset of `agree`. */
     for (voter_set set = agree; set != 0 && votes < size_of_set(agree); set = (set - 1) & agree) {
         if (size_of_set(set) > votes && are_independent(set, related)) {
             votes = size_of_set(set);

@@ -116,7 +116,8 @@ static size_t voters_after(const struct core *core, const struct contacts_view *
 {
     uint64_t self = core->config.id;
     size_t count = 0;
-    for (int lap = 0; lap < 2; lap++) { /* members are sorted by id */
+    /* Members are sorted by id. Lap 0 takes the ids above this node's, and lap 1 those below. */
+    for (int lap = 0; lap < 2; lap++) {
         for (size_t i = 0; i < view->member_count; i++) {
             uint64_t id = view->members[i].id;
             bool is_in_lap = lap == 0 ? id > self : id < self;

@@ -40,7 +40,8 @@ bool log_queue_push(struct log_queue *queue, struct log_write *write)
 }
 
 /* Returns true if the write at `position` can be added to the run. *bytes is the run's size, and is
- * updated if so. */
+ * updated if so. The first write is always accepted. A later one must continue the run in the same
+ * generation, and keep the run within half of the log's batch limit. */
 static bool can_extend_run(const struct log_queue *queue, size_t position,
                            const struct log_run *run, size_t *bytes)
 {

@@ -140,6 +140,7 @@ bool core_start(struct core *core, struct error *error)
         return false;
     }
     if (core_is_halted(core)) {
+        /* A halted node may vote only if it knows all registrations (incarnations.h). */
         replica_halt(core->replica, knows_incarnations || PLANTED(VOTES_WITHOUT_INCARNATIONS));
     }
     const struct replica_disk disk = {

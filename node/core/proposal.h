@@ -46,8 +46,8 @@ struct proposal {
     /* The owner may set this at any time if it no longer wants the answer. */
     bool cancelled;
     struct buffer data; /* the commands, encoded for an entry; freed by the proposer */
-    uint32_t
-        command_count; /* this and line_count decrease if an entry executes only some commands */
+    /* Both counts decrease if an entry executes only some of the commands. */
+    uint32_t command_count;
     uint32_t line_count;
     /* Identifies the caller, and selects the lane for fair queuing (waiting.h). A caller keeps its
      * number at least for a while. The cluster's own commands use 0. */

@@ -213,10 +213,9 @@ void reads_sweep(struct reads *reads, uint64_t now_ms)
         } else if (read->until_ms != 0 && read->until_ms <= now_ms) {
             end_failed(reads, read, READ_INDEX_TIMEOUT);
         } else {
-            sift_up(reads, reads->due_count++,
-                    /* Rebuild the heap in place. This writes only to slots up to i, which were
-                     * already visited. */
-                    read);
+            /* Rebuild the heap in place. This writes only to slots up to i, which were already
+             * visited. */
+            sift_up(reads, reads->due_count++, read);
         }
     }
 }

@@ -52,6 +52,7 @@ static size_t replica_read_log(void *context, uint64_t first_index, size_t max_c
                                     (enum entry_type)records[i].type, records[i].data);
     }
     buffer_free(&memory);
+    /* The replica carries on after ERROR_DAMAGED. Damage that cannot be trimmed must be fatal. */
     if (count == 0 && error->kind == ERROR_DAMAGED && !damage_report_log_read(core, error)) {
         error->kind = ERROR_OTHER;
     }
@@ -115,6 +116,7 @@ static enum replica_apply replica_apply(void *context, struct entry *entry, stru
         return outcome;
     }
     damage_or_fail(core, DAMAGE_BY_USE, error);
+    /* Unless the damage was fatal, the core is now halted and the entry waits for the repair. */
     return core_is_halted(core) || PLANTED(HALTED_APPLIES) ? REPLICA_APPLY_LATER
                                                            : REPLICA_APPLY_FAILED;
 }

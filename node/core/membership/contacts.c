@@ -65,6 +65,8 @@ bool contacts_is_reachable(const struct contacts *contacts, const struct contact
            (contacts_age_ms(contacts, id, view->now_ms, &age_ms) && age_ms <= view->silence_ms);
 }
 
+/* Returns true if the member is a voter after the change. Adding an existing member as a standby
+ * does not change its role. */
 static bool votes_after_change(const struct replica_member *member,
                                const struct replica_change *change)
 {
@@ -94,6 +96,7 @@ bool contacts_allow_change(const struct contacts *contacts, const struct contact
             silent_id = member->id;
         }
     }
+    /* The replica itself refuses to remove the leader. */
     if (!changes_voters || (change->kind == REPLICA_REMOVE && change->id == view->self_id)) {
         return true;
     }

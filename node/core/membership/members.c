@@ -169,6 +169,7 @@ static struct known_incarnation *known_slot(struct core *core, uint64_t id)
         if (known->id == id) {
             return known;
         }
+        /* Take the first non-member's slot, and give it up only for a free one. */
         bool is_better = vacant == NULL || (vacant->id != 0 && known->id == 0);
         if (is_better && (known->id == 0 || !is_member(core, known->id))) {
             vacant = known;
@@ -208,9 +209,8 @@ static bool is_registration_proposed(const struct core *core, uint64_t id)
 static void note_registration_proposed(struct core *core, uint64_t id)
 {
     if (core->registered_count == LIMIT_PEERS_KNOWN) {
-        core->registered_count =
-            /* Start over. The state is checked again, and a duplicate registration is harmless. */
-            0;
+        /* Start over. The state is checked again, and a duplicate registration is harmless. */
+        core->registered_count = 0;
     }
     core->registered[core->registered_count++] = id;
 }

@@ -73,9 +73,8 @@ static bool trim_damage(struct core *core, const struct log_store_options *log, 
     }
     *error = finding;
     if (trimmed) {
-        finding.text[strcspn(finding.text, ";")] =
-            /* Cut off the advice at the end of the message, which applies only to a lost log. */
-            '\0';
+        /* Cut off the advice at the end of the message, which applies only to a lost log. */
+        finding.text[strcspn(finding.text, ";")] = '\0';
         error_wrap(&finding, "trimmed a damaged part of the log that the snapshot covers");
         core->env.warn(core->env.context, "repair", finding.text);
         core->damages.found[DAMAGE_LOG_SEGMENT]++;

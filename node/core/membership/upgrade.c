@@ -109,6 +109,8 @@ void core_fill_raise_version(struct proposal *proposal, unsigned version)
 
 /* ---- automatic raise ---- */
 
+/* An incarnation holds, from the highest bit: 40 random bits, the 16-bit MARK ("HF" in ASCII), and
+ * the 8-bit version. */
 #define MARK_SHIFT   8
 #define MARK_MASK    UINT64_C(0xffff)
 #define MARK         UINT64_C(0x4846)
@@ -173,8 +175,8 @@ static void raise_applied(struct proposal *proposal)
 
 static void raise_failed(struct proposal *proposal, enum proposal_failure failure)
 {
-    (void)failure; /* the next leader tries again */
-    raise_applied(proposal);
+    (void)failure;           /* the next leader tries again */
+    raise_applied(proposal); /* the cleanup is the same */
 }
 
 /* Proposes the raise. If the proposer is full, the next upkeep retries. */
@@ -216,8 +218,8 @@ void core_auto_raise_version(struct core *core)
         return;
     }
     unsigned created_with = min_creator_version(core);
-    raise->needs_operator =
-        created_with <= current_version; /* permanent, because `created_with` can only decrease */
+    /* Once true, this stays true, because `created_with` can only decrease. */
+    raise->needs_operator = created_with <= current_version;
     target_version = created_with < target_version ? created_with : target_version;
     if (all_are_registered(core) && target_version > current_version) {
         propose_raise(core, target_version);

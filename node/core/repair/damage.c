@@ -141,7 +141,8 @@ void damage_clear(struct core *core, enum damage_kind kind)
     }
 }
 
-/* Extracts the path of a state file from an error message. Falls back to the state's directory. */
+/* Extracts the path of a state file from an error message. The path starts with `directory` and a
+ * slash, and ends at a space or punctuation. Falls back to `directory` itself. */
 static void find_file(const char *directory, const char *message, char file[DAMAGE_FILE_BYTES])
 {
     size_t len = strlen(directory);
@@ -206,13 +207,13 @@ bool damage_report_log_read(struct core *core, const struct error *error)
 void damage_start(struct core *core, const struct error *state_error)
 {
     if (!data_directory_has_state(core->directory)) {
-        damage_clear(core,
-                     /* The state directory was moved away, so the state is rebuilt from the log. */
-                     DAMAGE_STATE);
+        /* The state directory was moved away, so the state is rebuilt from the log. */
+        damage_clear(core, DAMAGE_STATE);
     }
     damage_clear(core, DAMAGE_MANIFEST_SLOT); /* opening the directory has rewritten both slots */
     for (enum damage_kind kind = 0; kind < DAMAGE_KINDS; kind++) {
         const struct damage *damage = damage_find(core, kind);
+        /* log_tail_start has already logged a loss that it found during this start. */
         bool is_logged = kind == DAMAGE_LOG_TAIL && core->damages.found[kind] > 0;
         if (damage != NULL && !is_logged) {
             core->env.warn(core->env.context, "damage", damage->message);

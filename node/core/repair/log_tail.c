@@ -35,6 +35,7 @@ static void describe_repair(struct core *core, const struct damage *damage)
 bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct error *error)
 {
     struct error finding;
+    /* An index of 0 means that the loss is only suspected, so no lost entry can be named. */
     if (index == 0) {
         error_set(&finding,
                   "%s may have lost entries: a peer has seen this node with a later log mark; the "

@@ -26,6 +26,7 @@ void repair_log_upkeep(struct core *core)
 {
     struct repair *repair = &core->repair;
     const struct damage *damage = damage_find(core, DAMAGE_LOG_SEGMENT);
+    /* First index after the damaged segment, or 0 while no later segment exists. */
     uint64_t next_index = 0;
     if (damage != NULL && !log_store_locate_segment(core->log, damage->number, &next_index)) {
         damage_clear(core, DAMAGE_LOG_SEGMENT);
@@ -46,6 +47,8 @@ void repair_log_upkeep(struct core *core)
 
     struct replica_status status;
     replica_status_get(core->replica, &status);
+    /* Trimming needs a later segment, an applied entry past that segment's first one, and an entry
+     * applied since the last snapshot. If the log is idle, request an entry to get there. */
     bool needs_entry = next_index == 0 || status.applied_index <= next_index ||
                        status.applied_index == status.snapshot_index;
     if (damage != NULL && needs_entry && status.applied_index == status.last_index &&

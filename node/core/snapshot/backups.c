@@ -141,8 +141,8 @@ static void end_work(struct backups *backups, enum backups_phase phase)
 
 /* ---- creating the checkpoint ---- */
 
-/* Creates the directory first, because a failed checkpoint may have left none, and removing a
- * missing directory is an error. */
+/* Removes the files of the previous backup. Creates the directory first, because a failed
+ * checkpoint may have left none, and removing a missing directory is an error. */
 static bool remove_leftovers(struct backups *backups)
 {
     const struct file_system *files = backups->core->config.files;
@@ -158,6 +158,7 @@ static bool is_table(const struct checkpoint_file *file)
     return file->size > 0 && suffix != NULL && strcmp(suffix, TABLE_SUFFIX) == 0;
 }
 
+/* Gives each table file an identity: the hash of its size and its last TABLE_TAIL_BYTES. */
 static bool identify_tables(struct backups *backups)
 {
     const struct checkpoint_list *list = &backups->description.list;
@@ -435,7 +436,7 @@ static void remove_done(struct pool_work *work)
         core_work_ended(backups->core);
         return;
     }
-    backups->ok = is_removed;
+    backups->ok = is_removed; /* start_queued_backup may have reset it */
     end_work(backups, BACKUPS_IDLE);
 }
 

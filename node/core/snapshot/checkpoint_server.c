@@ -3,7 +3,8 @@
  *
  * A request is served if it names the offered checkpoint and a valid range, and no other read is
  * running for that peer. The range is read in the thread pool, and the part is sent with
- * core_env.send_bulk. The file list is in memory, so it is sent immediately.
+ * core_env.send_bulk. Files are numbered from 1. File 0 is the file list, which is in memory and is
+ * sent immediately.
  *
  * Each peer has a slot with its read state. A busy slot uses the offered checkpoint, so the
  * checkpoint must not be withdrawn until the slot's job has finished.

@@ -190,6 +190,7 @@ static void send_request(struct fetching *fetching)
     core->env.send_bulk(core->env.context, fetching->offer.peer_id, &request);
 }
 
+/* Requests the part at `offset` of a file. Files are numbered from 1, and 0 is the file list. */
 static void request_part(struct fetching *fetching, enum fetching_phase phase, uint32_t file,
                          uint64_t offset)
 {
@@ -236,8 +237,8 @@ void fetching_offer(struct fetching *fetching, uint64_t peer_id,
                     const struct replica_snapshot *snapshot, struct hash128 checkpoint)
 {
     if (is_paused(fetching)) {
-        return; /* the offer is repeated after fetching_upkeep calls replica_snapshot_fetch_failed
-                 */
+        /* The offer is repeated after fetching_upkeep calls replica_snapshot_fetch_failed. */
+        return;
     }
     fetching->next.peer_id = peer_id;
     fetching->next.checkpoint = checkpoint;
@@ -331,6 +332,7 @@ static void check(struct pool_work *work)
         is_opened = core->env.open_state(core->env.context, fetching->path, &fetching->state,
                                          &fetching->is_foreign, &fetching->error);
     }
+    /* A damaged or incompatible snapshot is not a fatal error. check_done discards it. */
     fetching->ok = is_opened || fetching->is_foreign || fetching->is_damaged;
     if (!is_opened) {
         error_wrap(&fetching->error, "the snapshot at entry %" PRIu64 " from node %" PRIu64,

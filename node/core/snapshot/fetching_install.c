@@ -80,10 +80,9 @@ static void finish_install(struct pool_work *work)
         core_fail(core, &fetching->error);
     } else if (core_is_working(core)) {
         if (!replace_state(core, &fetching->state, &fetching->old_state, &error)) {
-            core_fail(core,
-                      /* The applier still owns the old state and `fetching` the new one, so both
-                       * are closed later. */
-                      &error);
+            /* The applier still owns the old state and `fetching` the new one, so both are closed
+             * later. */
+            core_fail(core, &error);
             core_work_ended(core);
             return;
         }

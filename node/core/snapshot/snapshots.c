@@ -42,7 +42,7 @@ struct snapshots {
     struct pool_work work; /* must be the first member */
     struct core *core;
     enum snapshots_phase phase;
-    bool is_held;
+    bool is_held;      /* set by snapshots_suspend; no new operation starts */
     bool is_abandoned; /* new requests are refused */
     struct checkpoint_server server;
 
@@ -323,7 +323,7 @@ static void remove_checkpoint_done(struct pool_work *work)
 {
     struct snapshots *snapshots = (struct snapshots *)work;
     struct core *core = snapshots->core;
-    (void)can_continue(snapshots);
+    (void)can_continue(snapshots); /* no step follows, but a failure must be recorded */
     clear_work(snapshots);
     core_work_ended(core);
 }
@@ -375,7 +375,8 @@ static bool is_due(const struct snapshots *snapshots)
 }
 
 /* Returns true if a peer needs a checkpoint, and a checkpoint taken now would match a new or
- * existing snapshot. */
+ * existing snapshot. First drops a request that has expired, or that a damaged state cannot serve.
+ */
 static bool is_wanted(struct snapshots *snapshots)
 {
     const struct core *core = snapshots->core;

@@ -46,6 +46,7 @@ int64_t ledger_clock_now(const struct ledger_clock *clock, uint64_t monotonic_ms
 
 void ledger_clock_still_leading(struct ledger_clock *clock, uint64_t monotonic_ms)
 {
+    /* Treat the time of the previous call as an announcement, unless a later one is recorded. */
     if (clock->leading_ms > clock->heard_monotonic_ms) {
         ledger_clock_received(clock, clock->leading_ms, clock->heard_wall_ms,
                               ledger_clock_announced(clock, clock->leading_ms));
@@ -103,6 +104,8 @@ struct ledger_stamp ledger_clock_begin_term(struct ledger_clock *clock, uint64_t
     clock->last_stamp_ms = clock->base_ms;
     clock->stepped_ms = 0;
     clock->leading_ms = monotonic_ms;
+    /* If no time was received, heard_ms is 0 and the credit is huge. The ledger caps it at the time
+     * since the previous entry. */
     int64_t credit_ms = clock->base_ms - heard_ms;
     if (PLANTED(CREDIT_BY_WALL_CLOCK) && clock->heard_wall_ms != 0) {
         credit_ms = wall->own_ms - clock->heard_wall_ms;
@@ -147,6 +150,7 @@ static void adjust_base(struct ledger_clock *clock, uint64_t monotonic_ms,
     int64_t elapsed_ms = (int64_t)(monotonic_ms - clock->base_monotonic_ms);
     int64_t now_ms = clock->base_ms + elapsed_ms;
     int64_t behind_ms = wall->is_known ? wall->ms - now_ms : 0;
+    /* At the term's first comparison with the trusted time, any lag is corrected by a step. */
     bool is_step = behind_ms > (clock->is_settled ? LIMIT_CLOCK_STEP_MS : 0);
     if (is_step && ledger_clock_lacks_time(clock)) {
         clock->is_begun = false; /* announce no time until the entry with this step is applied */

@@ -22,7 +22,8 @@
 
 enum { SPAN_BYTES = 32 };
 
-/* Formats the absolute value of a duration, rounded to a suitable unit. */
+/* Formats the absolute value of a duration, rounded to the nearest whole unit. Minutes are used
+ * from 120 s, hours from 7000 s (nearly 2 h), and days from 170000 s (nearly 2 days). */
 static const char *span_text(int64_t ms, char text[SPAN_BYTES])
 {
     int64_t seconds = (llabs(ms) + 500) / 1000;
@@ -265,6 +266,7 @@ static bool may_rewind(const struct core *core, int64_t to_ms, struct error *why
     if (rewound_ms(core) != facts->rewound_ms) {
         return error_set(why, "another correction is in progress; try again");
     }
+    /* A time within the first day of 1970 comes from clocks that were never set. */
     return to_ms >= SETTING_DAY_MS || error_set(why, "the clocks are not set");
 }
 

@@ -115,6 +115,7 @@ bool wall_clocks_offset(const struct wall_clocks *clocks, uint64_t id, uint64_t 
     if (!is_fresh(peer, monotonic_ms)) {
         return false;
     }
+    /* The reading is a range of width error_ms. Use its midpoint. */
     *offset_ms = (int64_t)monotonic_ms + peer->offset_ms + peer->error_ms / 2 - wall_ms;
     return true;
 }
@@ -137,6 +138,7 @@ struct wall_time wall_clocks_time(const struct wall_clocks *clocks, uint64_t own
                                   const uint64_t *voters, size_t voter_count, uint64_t monotonic_ms,
                                   int64_t wall_ms)
 {
+    /* Bounds of each voter's clock. An unknown clock is INT64_MIN, which sorts last. */
     int64_t min_ms[LIMIT_NODES];
     int64_t max_ms[LIMIT_NODES];
     struct wall_time time = {.own_ms = wall_ms};
@@ -157,6 +159,8 @@ struct wall_time wall_clocks_time(const struct wall_clocks *clocks, uint64_t own
         return time;
     }
     time.is_known = true;
+    /* Both arrays are now sorted, latest first, so i is a rank and no longer a voter. A clock
+     * agrees if its range comes within LIMIT_CLOCK_SKEW_MS of the majority's range. */
     size_t agreeing = 0;
     for (size_t i = 0; i < voter_count; i++) {
         agreeing += min_ms[i] <= majority_max_ms + LIMIT_CLOCK_SKEW_MS &&
