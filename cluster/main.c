@@ -103,6 +103,8 @@ static int help(int argc, char **argv)
     return stdout_end("", EXIT_CODE_DONE);
 }
 
+/* Handles arguments that name no subcommand: shell completion, help and the version. Help and the
+ * version may also follow a noun, as in `holdfast stock --help`. Anything else is an error. */
 static int run_without_subcommand(int argc, char **argv)
 {
     if (argc > 1 && strcmp(argv[0], "--complete") == 0) {

@@ -59,6 +59,8 @@ void bulk_sender_set_rate(struct bulk_sender *sender, uint64_t rate)
     sender->bucket = token_bucket_of(rate, BURST_BYTES);
 }
 
+/* Queues a copy of the part, in place of any part that is queued for the same peer. Drops the part
+ * if the queue is full. */
 static void queue_part(struct bulk_sender *sender, uint64_t peer_id,
                        const struct peer_message *part)
 {

@@ -96,6 +96,7 @@ static bool split_number(struct bytes text, struct parts *parts)
     return parts->whole.len > 0 && text.len == 0;
 }
 
+/* Appends decimal digits to *sum, so that 12 and "34" give 1234. Returns false on overflow. */
 static bool add_digits(struct bytes digits, int64_t *sum)
 {
     for (size_t i = 0; i < digits.len; i++) {
@@ -151,6 +152,7 @@ static bool normalize_number(struct bytes cell, char plain[PLAIN_BYTES])
     size_t len = 0;
     skip_prefix(&cell, "'"); /* a leading apostrophe keeps a spreadsheet from evaluating -2 */
     bool in_parentheses = cell.len > 2 && cell.data[0] == '(' && cell.data[cell.len - 1] == ')';
+    /* Accountants write -12 as (12) or as 12-. */
     if (in_parentheses || (cell.len > 1 && cell.data[cell.len - 1] == '-')) {
         plain[len++] = '-';
         cell = bytes_of(cell.data + in_parentheses, cell.len - in_parentheses - 1);
@@ -190,10 +192,13 @@ static void ungroup(char *plain)
     char *end = first + len;
     for (; *end == separator; end += 1 + len, groups++) {
         len = strspn(end + 1, digits);
+        /* A group has three digits. Indian notation also has groups of two, between commas. */
         if (len != 3 && (len != 2 || separator != ',')) {
             return;
         }
     }
+    /* The last group always has three digits. A single comma or dot may be a decimal point, unless
+     * a decimal point follows. */
     if (len != 3 || (groups == 1 && separator != '_' && *end != '.' && *end != ',')) {
         return;
     }
@@ -254,7 +259,8 @@ bool cell_number(struct bytes cell, int64_t min, int64_t max, int64_t *number, s
 /* ---- ids ---- */
 
 /* Returns true if the cell looks like an id that a program has formatted as a number, such as
- * 536366.0, 536366,00 or 5.36E+05. */
+ * 536366.0, 12345678,00 or 5.36E+05. The exponent must have a plus sign, and two zero decimals
+ * count only after at least eight digits. */
 static bool is_rewritten_number(struct bytes cell)
 {
     struct parts parts;
@@ -336,6 +342,7 @@ bool cell_is_set(struct bytes cell)
             return false;
         }
     }
+    /* Zero and a zero date, such as 0.0 or 0000-00-00 00:00:00, have only these characters. */
     for (size_t i = 0; i < cell.len; i++) {
         if (strchr("0-:. ", cell.data[i]) == NULL) {
             return true;

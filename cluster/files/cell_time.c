@@ -100,7 +100,8 @@ static bool take_zone(const char *text, int64_t *offset_s)
     return end != NULL && *end == '\0' && hours <= 14 && minutes < 60;
 }
 
-/* Converts to Unix time. Returns false if the date or the time of day does not exist. */
+/* Converts to Unix time. Returns false if the date or the time of day does not exist. timegm moves
+ * a date such as February 30 into the next month, which changes its day. */
 static bool to_seconds(const struct tm *given, bool has_zone, time_t *seconds)
 {
     struct tm tm = *given;
@@ -151,6 +152,8 @@ static const char *take_date_with_year_last(const char *text, struct tm *tm, boo
     const char *after_month_name = take_month_name(at + 1, &tm->tm_mon);
     at = after_month_name != NULL ? after_month_name : take_short_number(at + 1, &tm->tm_mon);
     if (after_month_name == NULL && separator != '.') {
+        /* The numbers were read as day and month. Swap them if the date order says so or, without
+         * a date order, if the second number cannot be a month. */
         int first = tm->tm_mday;
         bool is_known = date_order != DATE_ORDER_UNKNOWN;
         *is_ambiguous = !is_known && first <= 12 && tm->tm_mon <= 12 && first != tm->tm_mon;
@@ -230,6 +233,7 @@ bool cell_time(struct bytes cell, int64_t *time_ms, struct error *error)
         return refuse(error);
     }
     size_t digits = strspn(text, "0123456789");
+    /* Unix time has 10 digits in seconds, and 13 digits in milliseconds. */
     if (text[digits] == '\0' && (digits == 10 || digits == 13)) {
         *time_ms = strtoll(text, NULL, 10) * (digits == 10 ? 1000 : 1);
         return true;

@@ -142,7 +142,8 @@ static bool extract_members(struct json_lines *lines, struct error *error)
 {
     const char *name;
     json_t *value;
-    /* A formatted number is at most 24 characters long, or no longer than in the input line. */
+    /* Reserve space for all values that text_of formats. A formatted number has at most 24
+     * characters, so 32 bytes per member are enough. Nested values get twice the line's length. */
     buffer_clear(&lines->numbers);
     buffer_reserve(&lines->numbers, 2 * lines->text.len + (size_t)32 * CSV_FIELDS);
     lines->count = 0;
@@ -179,7 +180,7 @@ enum json_outcome json_lines_read(struct json_lines *lines, struct error *error)
             return JSON_LINES_END;
         }
         if (!read_line(lines, error)) {
-            lines->line++;
+            lines->line++; /* the error belongs to the line that could not be read */
             return JSON_LINES_FAILED;
         }
     } while (lines->text.len == 0);

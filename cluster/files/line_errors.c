@@ -13,6 +13,7 @@ void line_errors_add(struct line_errors *line_errors, uint64_t line, const char 
         cli_note(line_errors->printer, "%s", text);
     }
     line_errors->count++;
+    /* Insert the message in line order. If the array is full, the highest line is dropped. */
     while (at > 0 && line_errors->first[at - 1].line > line) {
         at--;
     }

@@ -152,6 +152,8 @@ static bool check_pair(const struct column_choices *choices,
                          "its name in the file, such as sku=Article",
                          shown, (const char *)pair.data);
     }
+    /* column_is_mapped finds the column's first entry. If that is not this entry, at the same
+     * address in the option's text, the column is mapped twice. */
     return (column_is_mapped(choices, column_key(column, key), &first) &&
             first.data == heading.data) ||
            error_set(error, "--map: \"%.*s\" maps a column for the second time", shown,
@@ -206,6 +208,8 @@ static void find_by_name(struct search *search, size_t index, const struct table
     }
 }
 
+/* Looks for the column's own name. If that is absent, tries all `also` aliases, so that two matches
+ * are recorded as a duplicate. Last, tries the `ranked` aliases until one matches. */
 static void find_by_name_or_alias(struct search *search, size_t index,
                                   const struct table_column *column)
 {
@@ -301,6 +305,8 @@ static void keep_better_match(struct layout_match *best, const struct layout_mat
         next->layout->kind == best->layout->kind || best->rival != NULL) {
         return;
     }
+    /* The layouts have the same rank, no marks and different kinds. One wins if it reads every cell
+     * that the other requires. If neither does, they are rivals. */
     size_t own_cell = unexplained_cell(best, next);
     size_t rival_cell = unexplained_cell(next, best);
     if (rival_cell != TABLE_NO_CELL && own_cell == TABLE_NO_CELL) {

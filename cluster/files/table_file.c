@@ -195,8 +195,10 @@ static bool begin_csv(struct table_file *file, const struct table_layout *const 
     csv->next_line = header->line;
     csv->has_escapes = file->form->columns != NULL && file->workbook == NULL;
     csv->counts_records = file->workbook != NULL;
+    /* A header that begins with a quote shows that this file uses quotes after all. */
     csv->is_unquoted = header->match.layout->is_unquoted && header->separator == '\t' &&
                        file->head[header->offset] != '"';
+    /* Skip the header line. With --columns, the file has none. */
     return file->form->columns != NULL || csv_read(csv, error) == CSV_RECORD;
 }
 
@@ -539,6 +541,8 @@ static bool check_quotes(const struct table_file *file, struct error *error)
         struct bytes value = csv->field[i];
         bool has_break = memchr(value.data, '\n', value.len) != NULL ||
                          memchr(value.data, '\r', value.len) != NULL;
+        /* A line break in a cell that the caller reads is left to the caller, unless the file is
+         * tab-separated. */
         if (has_break && (csv->separator == '\t' || !table_file_is_read(file, i)) &&
             lines_are_rows(file)) {
             error_set(error,

@@ -58,7 +58,8 @@ static bool on_text(void *user, struct bytes text, struct error *error)
 }
 
 /* Returns true if an escape such as _x000D_ starts at `at`. Workbooks use these escapes for
- * characters that XML cannot contain, and _x005F_ for the underscore. */
+ * characters that XML cannot contain, and _x005F_ for the underscore. Only the escapes of ASCII
+ * characters, _x0000_ to _x007F_, are recognized. */
 static bool is_escape(struct bytes text, size_t at)
 {
     return text.len - at >= 7 && memcmp(text.data + at, "_x00", 4) == 0 &&
@@ -66,6 +67,7 @@ static bool is_escape(struct bytes text, size_t at)
            text.data[at + 6] == '_';
 }
 
+/* Appends the text as a quoted CSV field, with its escapes decoded. */
 static void append_quoted(struct buffer *csv, struct bytes text)
 {
     buffer_append(csv, "\"", 1);
@@ -126,6 +128,9 @@ static bool find_string(const struct xlsx_cells *cells, const char *number, stru
 
 /* ---- number formats ---- */
 
+/* Returns the style of a format code such as 00000 or yyyy-mm-dd. A code of at most 32 zeros gives
+ * a width. Otherwise letters for hours or seconds mean a date with a time, and letters for years,
+ * months or days mean a date. Text in quotes or brackets does not count. */
 static int8_t style_of_code(const char *code)
 {
     size_t zeros = strspn(code, "0");
@@ -158,7 +163,8 @@ static int8_t style_of_format(const struct xlsx_cells *cells, unsigned long id)
             return formats[i].style;
         }
     }
-    /* Built-in formats. The ids 27 to 36 and 50 to 58 are East Asian dates. */
+    /* The built-in formats of ECMA-376. The ids 18 to 22 and 45 to 47 include a time, and 14 to 17
+     * are dates. The ids 27 to 36 and 50 to 58 are East Asian dates. */
     if ((id >= 18 && id <= 22) || (id >= 45 && id <= 47)) {
         return STYLE_DATE_TIME;
     }
@@ -253,6 +259,7 @@ static bool start_cell(struct xlsx_cells *cells, const char **attributes, struct
     const char *type = xml_attribute(attributes, "t");
     unsigned long style = strtoul(xml_attribute(attributes, "s"), NULL, 10);
     size_t column = 0;
+    /* An address such as AB12 begins with up to three letters: A is column 1, and AA is 27. */
     for (size_t i = 0; i < 3 && address[i] >= 'A' && address[i] <= 'Z'; i++) {
         column = column * 26 + (size_t)(address[i] - 'A') + 1;
     }
@@ -271,6 +278,7 @@ static bool start_cell(struct xlsx_cells *cells, const char **attributes, struct
 static bool append_value(struct xlsx_cells *cells, const char *text, struct error *error)
 {
     struct bytes value = bytes_of_string(text);
+    /* A formula has no result if its value is missing, or is a 0 that is only a placeholder. */
     if (cells->type == 'n' && cells->has_formula &&
         (*text == '\0' || (cells->is_uncalculated && equals(text, "0")))) {
         buffer_printf(&cells->csv, CELL_UNCALCULATED);

@@ -26,6 +26,8 @@ struct xlsx_cells {
     size_t row_bytes;
     size_t column;         /* the current column, counted from 1 */
     size_t written_column; /* the last column that was written to `csv` */
+    /* The cell's type: 'n' for a number, 'b' for a boolean, 's' for a shared string. A cell of any
+     * other type, such as 'i' for an inline string, holds its own text. */
     char type;
     int8_t style;
     bool has_formula;

@@ -105,6 +105,7 @@ const char *xml_attribute(const char **attributes, const char *name)
     return "";
 }
 
+/* Ends every parser callback: restarts the count of pending bytes, and stops parsing on failure. */
 static void stop_unless(struct xlsx_part *part, bool good)
 {
     part->pending = 0;

@@ -223,7 +223,7 @@ static void draw_skus(struct caller *caller, size_t count)
     }
 }
 
-/* Generates a random (version 4) UUID. */
+/* Generates a random UUID. The "4" in the format is its version, and 0x8000 sets its variant. */
 static void draw_uuid(char id[ORDER_ID_BYTES], struct random *random)
 {
     uint64_t high = random_next(random);

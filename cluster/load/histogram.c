@@ -51,6 +51,7 @@ uint64_t histogram_percentile_ns(const struct histogram *histogram, double perce
         seen += histogram->buckets[bucket];
         if (seen >= rank && seen > 0) {
             uint64_t top = bucket_top(bucket);
+            /* For the highest occupied bucket, the exact maximum is the better bound. */
             bool last = seen == histogram->count;
             return last || top > histogram->max_ns ? histogram->max_ns : top;
         }

@@ -82,6 +82,8 @@ static bool plan_invoice(struct replay_plan *plan, const struct orders *orders, 
                          const uint32_t *rows, size_t row_count, struct sku_slot *slots,
                          struct error *error)
 {
+    /* The prefix C (cancellation) marks a return. A lowercase c marks one only if the invoice has
+     * no positive quantity. */
     char first = *id_table_text(&orders->invoices, number);
     struct plan_invoice invoice = {
         .invoice = number,

@@ -170,7 +170,7 @@ const char *time_text(int64_t time_ms, char out[TIME_TEXT_BYTES])
     }
     time_t when = (time_t)seconds;
     struct tm utc;
-    char date[TIME_TEXT_BYTES - 8];
+    char date[TIME_TEXT_BYTES - 8]; /* leaves space in `out` for the milliseconds and the "Z" */
     /* Only a faulty server sends a time that struct tm cannot hold. Print it as the raw number. */
     if (gmtime_r(&when, &utc) == NULL ||
         strftime(date, sizeof date, "%Y-%m-%dT%H:%M:%S", &utc) == 0) {

@@ -107,6 +107,7 @@ struct heading {
     const char *title;
 };
 
+/* Removes `flag` (see table.h) from the start of the title. Returns true if it was there. */
 static bool take_flag(struct heading *heading, char flag)
 {
     bool is_present = *heading->title == flag;

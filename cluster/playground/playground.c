@@ -383,6 +383,8 @@ static bool find_programs(const struct playground_layout *layout,
 static void run(struct playground *playground, const char *given_directory,
                 const struct programs_given *given)
 {
+    /* The first checks use a copy with defaults. The layout itself gets its defaults only after the
+     * directory has supplied the values that it has recorded. */
     struct playground_layout requested = playground->layout;
     struct programs programs;
     struct error error;

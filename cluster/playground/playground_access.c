@@ -18,7 +18,7 @@ static bool create_token(const char *path, struct error *error)
 {
     char line[TOKEN_TEXT_BYTES];
     token_make(line);
-    line[sizeof line - 1] = '\n';
+    line[sizeof line - 1] = '\n'; /* replaces the terminating NUL */
     return output_file_write(path, bytes_of(line, sizeof line), OWNER_ONLY_UMASK, error);
 }
 

@@ -13,7 +13,7 @@
 
 struct playground_access {
     char token_file[PATH_MAX];
-    char token[LIMIT_TOKEN_BYTES + 2];
+    char token[LIMIT_TOKEN_BYTES + 2]; /* with space for the file's newline and a NUL */
 };
 
 /* Creates the token file if it is missing, and reads it. */

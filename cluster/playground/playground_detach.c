@@ -19,6 +19,8 @@
 
 #define READABLE_UMASK 0022
 
+/* Waits for the byte that the child sends when it is ready. If the child exits first, sets the exit
+ * code. */
 static void await_child(struct cli *cli, pid_t child, int channel)
 {
     char ready;
@@ -44,6 +46,7 @@ bool playground_detach_fork(struct playground_detach *detach, struct cli *cli)
     if (child == 0) {
         close(sockets[0]);
         detach->parent = sockets[1];
+        /* getppid detects a parent that died before prctl. */
         return prctl(PR_SET_PDEATHSIG, SIGTERM) == 0 && getppid() == parent;
     }
     if (child < 0) {

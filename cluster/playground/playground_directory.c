@@ -118,6 +118,7 @@ static int remove_entry(const char *path, const struct stat *status, int kind, s
     return remove(path);
 }
 
+/* nftw visits a directory after its contents, follows no links, and opens up to 16 directories. */
 void playground_directory_close(const struct playground_directory *directory)
 {
     if (directory->is_temporary &&

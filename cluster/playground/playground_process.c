@@ -108,7 +108,7 @@ bool playground_process_write_script(const struct playground_process *process,
     append_script(&script, process, command_line);
     int fd = open(process->command, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0755);
     ssize_t written = fd >= 0 ? write(fd, script.data, script.len) : -1;
-    int failure = written < 0 ? errno : ENOSPC;
+    int failure = written < 0 ? errno : ENOSPC; /* a short write sets no errno */
     bool ok = written == (ssize_t)script.len;
     if (fd >= 0 && close(fd) != 0) {
         ok = false;
@@ -134,7 +134,7 @@ static void exec_script(const struct playground_process *process, pid_t parent)
     if (ready) {
         execv("/bin/sh", argv);
     }
-    _exit(127);
+    _exit(127); /* a shell's status for a command that cannot be run */
 }
 
 bool playground_process_start(struct playground_process *process, struct error *error)

@@ -59,6 +59,7 @@ static bool check_owner(const struct node_options *options, struct error *error)
     if (!data_directory_owner(&file_system_posix, options->data, &owner, error)) {
         return false;
     }
+    /* cluster_id is 0 if the options name no cluster. Any cluster is then accepted. */
     return (owner.node_id == options->id && (cluster_id == 0 || cluster_id == owner.cluster_id)) ||
            error_set(error,
                      "the data directory %s belongs to node %" PRIu64 " of cluster %016" PRIx64

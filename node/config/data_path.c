@@ -71,6 +71,7 @@ char *data_path_find(const char *value, const char *legacy_path, uint64_t node_i
                   legacy_path, value);
         return memory_strdup(legacy_path);
     }
+    /* The first release cut a value off at '#', which is now part of the path. */
     size_t len = strlen(legacy_path);
     if (strncmp(value, legacy_path, len) == 0 && value[len] == '#') {
         error_set(

@@ -80,6 +80,7 @@ void show_past_stocks(struct cli *cli, int64_t at_ms, const hf_stock_key *keys, 
             pages.more = pages.more || keys_sent < count;
         }
     }
+    /* An empty result still gets the heading. */
     if (cli->output == OUTPUT_TABLE && cli->exit_code == EXIT_CODE_DONE && !table.heading_written) {
         table_flush(&table);
     }

@@ -27,6 +27,7 @@ static bool read_page(struct history_run *run, struct pages *pages, size_t size,
         CLI_CALL(run->cli, hf_find_history(run->cli->client, &run->filter, (uint32_t)size,
                                            pages->token, &run->cli->reading.options, page));
     bool good = pages_accept(pages, verdict, *page);
+    /* A positive verdict is a refusal by the ledger, which pages_accept does not report. */
     if (!good && verdict > 0) {
         fail_missing_stock(run->cli, run->filter.sku, verdict);
     }

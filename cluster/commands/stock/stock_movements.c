@@ -31,6 +31,7 @@ static hf_verdict fetch_movements(struct cli *cli, const char *token, void *page
     return hf_v1_sum_history(cli->client, &filter, &cli->reading.options, page);
 }
 
+/* Prints one stock level: as JSON if `table` is NULL, or else as one row per operation. */
 static void print_movement(struct table *table, const void *page, size_t at)
 {
     const hf_v1_stock_movements *stock = ((const hf_v1_sum_history_response *)page)->items[at];

@@ -67,6 +67,8 @@ static void tabulate_remark(struct table *table, const hf_v1_stock_place *place,
     buffer_free(&remark);
 }
 
+/* Adds the row of one warehouse. The cells follow promise_headings if shows_promisable is true, and
+ * sum_headings otherwise. */
 static void tabulate_place(struct table *table, const hf_v1_stock_place *place,
                            bool shows_promisable)
 {
@@ -84,6 +86,7 @@ static void tabulate_place(struct table *table, const hf_v1_stock_place *place,
                     shows_promisable);
 }
 
+/* Adds a row for each warehouse of a SKU, and then a row with the totals. */
 static void tabulate_sum(struct table *table, const hf_v1_stock_sum *sum, bool shows_promisable)
 {
     int64_t backordered = 0;

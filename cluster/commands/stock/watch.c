@@ -93,6 +93,8 @@ static void tabulate_warehouse_change(struct table *table, const hf_v1_watch_eve
     table_texts(table, (const char *[]){"whole warehouse", change->reason, change->remark, NULL});
 }
 
+/* Records the position and prints the event. A message may also carry only a position, from which a
+ * consumer can resume. Such a message is printed only as JSON, and only if the position is new. */
 static void show(struct watch_run *run, const hf_event *event)
 {
     const hf_v1_watch_event *message = hf_event_message(event);
@@ -104,8 +106,7 @@ static void show(struct watch_run *run, const hf_event *event)
     }
     run->shown += is_event;
     if (run->cli->output == OUTPUT_JSON) {
-        if (is_event ||
-            position_changed) { /* a consumer can resume from a position without an event */
+        if (is_event || position_changed) {
             PRINT_JSON(render_watch_event,
                        is_event ? message : &(hf_v1_watch_event){.position = event->position});
             stdout_flush();
@@ -197,7 +198,8 @@ static const char *op_name(int op)
     return hf_history_op_name((hf_history_op)op);
 }
 
-/* Returns true if `op` is a known operation. Operation numbers are not contiguous. */
+/* Returns true if `op` is a known operation. Operation numbers are not contiguous. All unknown
+ * numbers, such as -1, have the same placeholder name. */
 static bool is_op(int op)
 {
     return strcmp(op_name(op), op_name(-1)) != 0;
