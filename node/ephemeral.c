@@ -39,6 +39,7 @@ static void clear_options(void)
         }
         char *name = memory_strdup(environ[i]);
         name[name_len] = '\0';
+        /* This moves the later variables down, so `i` then refers to the next one. */
         unsetenv(name);
         free(name);
     }
@@ -120,6 +121,7 @@ static int watch_signals(void)
     return done ? signalfd(-1, &set, SFD_CLOEXEC) : -1;
 }
 
+/* Blocks until a signal arrives, the node exits, or standard input is closed. */
 static void wait_for_shutdown(int signals)
 {
     struct pollfd watched[] = {{.fd = signals, .events = POLLIN},
@@ -148,6 +150,7 @@ static int stop_node(pid_t node)
         kill(node, SIGKILL);
         return waitpid(node, &status, 0) == node ? 0 : 1;
     }
+    /* Like a shell, report death by a signal as 128 plus the signal number. */
     return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
@@ -181,6 +184,7 @@ void ephemeral_begin(void)
     pid_t supervisor = getpid();
     pid_t node = fork();
     if (node == 0) {
+        /* Die with the supervisor. getppid detects a supervisor that died before the prctl. */
         if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != supervisor) {
             _exit(1);
         }

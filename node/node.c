@@ -194,6 +194,7 @@ static bool env_run_in_pool(void *context, struct pool_work *work, struct error 
 
 static void part_closed(void *context);
 
+/* During shutdown, the core's pool jobs together count as one closing part (see close_parts). */
 static void env_jobs_finished(void *context)
 {
     const struct node *node = context;
@@ -327,6 +328,7 @@ static void on_log_failed(void *context, const struct error *error)
 
 /* ---- RPC server callbacks ---- */
 
+/* Logs a notice from the RPC server, at most once a second. */
 static void on_notice(void *context, const char *text)
 {
     struct node *node = context;
@@ -408,6 +410,7 @@ static bool counts_for_quorum(const struct node *node)
         voters += members[i].role == REPLICA_VOTER;
         is_voter |= members[i].role == REPLICA_VOTER && members[i].id == node->options->id;
     }
+    /* Three voters are the fewest that keep a majority after losing one. */
     return is_voter || voters >= 3;
 }
 
@@ -597,6 +600,7 @@ static bool open_network(struct node *node, struct error *error)
 static bool open_core(struct node *node, struct error *error)
 {
     const struct node_options *options = node->options;
+    /* random[0] is for the incarnation and must not be 0. random[1] is the seed. */
     uint64_t random[2] = {0};
     while (random[0] == 0) {
         if (getrandom(random, sizeof random, 0) != sizeof random) {
@@ -755,6 +759,8 @@ static void close_parts(void *context)
     if (node->closing > 0) {
         return;
     }
+    /* Each of the PARTS close calls below ends in one call of part_closed. If pool jobs are
+     * running, env_jobs_finished makes one more. */
     enum { PARTS = 10 };
     /* Stop the audits, in case the drain was skipped. Nothing else would end an audit that is
      * waiting for its log index, and a running audit would delay the shutdown. */

@@ -64,11 +64,11 @@ struct node {
     struct call_traces traces;
 
     struct {
-        bool takes_commands;       /* last status published for the health service "commands" */
-        bool counts_for_quorum;    /* last status published for the health service "quorum" */
-        uint64_t serving_since_ms; /* time of the last change of serving status, or of the start */
-        uint64_t notice_ms;
-        uint64_t slow_iteration_ms;
+        bool takes_commands;        /* last status published for the health service "commands" */
+        bool counts_for_quorum;     /* last status published for the health service "quorum" */
+        uint64_t serving_since_ms;  /* time of the last change of serving status, or of the start */
+        uint64_t notice_ms;         /* time of the last "client" warning */
+        uint64_t slow_iteration_ms; /* time of the last "slow-turn" warning */
         struct snapshot_seen snapshots;
     } reported;
 

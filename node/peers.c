@@ -118,6 +118,7 @@ static struct peer_mark on_recall_mark(void *context, uint64_t peer_id)
     return peer_marks_get(&peers->marks, peer_id);
 }
 
+/* A peer has sent back the last log mark that this node announced to it (peer_marks.h). */
 static void on_reminded(void *context, uint64_t peer_id, const struct peer_mark *mark)
 {
     struct core *core = ((struct peers *)context)->core;

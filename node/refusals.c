@@ -47,6 +47,7 @@ void refusals_add(struct refusals *refusals, uint64_t id, const struct replica_m
         refusals->ids[refusals->count++] = id;
         return;
     }
+    /* The set is full, so replace the first id that is not a member. */
     size_t slot = 0;
     while (is_member(refusals->ids[slot], members, member_count)) {
         slot++;

@@ -102,6 +102,7 @@ void waiting_take_first(struct waiting *waiting)
     waiting->commands -= proposal->command_count;
     waiting->bytes -= proposal->data.len;
     waiting->service = lane->service;
+    /* A proposal costs its lines plus one, so that a proposal without lines is not free. */
     lane->service += proposal->line_count + 1;
     const struct waiting_lane *other = TAILQ_NEXT(lane, next);
     if (STAILQ_EMPTY(&lane->proposals)) {
@@ -144,6 +145,8 @@ void waiting_requeue_last(struct waiting *waiting, struct proposal *proposal)
 {
     struct waiting_lane *lane = lane_of(waiting, proposal);
     const struct waiting_lane *last = TAILQ_LAST(&waiting->busy, waiting_lanes);
+    /* An empty lane would normally be served early. Raise its service total above that of the last
+     * busy lane, by one for each waiting command, so that those commands go first. */
     if (STAILQ_EMPTY(&lane->proposals) && last != NULL &&
         lane->service < last->service + waiting->commands) {
         lane->service = last->service + waiting->commands;

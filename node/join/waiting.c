@@ -163,6 +163,7 @@ static bool choose_cluster_id(const struct waiting *waiting, enrollment_plan *pl
     } else if (!new_cluster_random(&id, error)) {
         return false;
     }
+    /* protobuf-c points an omitted string at a shared constant, which must not be freed. */
     if (plan->cluster_id != protobuf_c_empty_string) {
         free(plan->cluster_id);
     }

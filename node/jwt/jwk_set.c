@@ -272,6 +272,8 @@ static const struct algorithm *algorithm_of(const json_t *key, struct error *err
         error_set(error, "a shared secret needs an alg: HS256, HS384 or HS512");
         return NULL;
     }
+    /* Set the error in advance, for the case that no row fits. The loop may make it more specific.
+     */
     error_set(error, is_named ? "its alg is not supported" : "its kty or crv is not supported");
     for (size_t i = 0; i < sizeof algorithms / sizeof algorithms[0]; i++) {
         const struct algorithm *row = &algorithms[i];
@@ -305,6 +307,7 @@ static bool parse_key(const json_t *json, struct jwk *key, struct error *error)
     return key->algorithm != NULL && key->algorithm->parse(json, key, error);
 }
 
+/* Returns true unless the key's optional `key_ops` or `use` reserves it for another purpose. */
 static bool is_for_signatures(const json_t *key)
 {
     const json_t *operations = json_object_get(key, "key_ops");

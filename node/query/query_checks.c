@@ -20,6 +20,7 @@ static bool check_id(const char *field, const char *id, struct error *error)
     return true;
 }
 
+/* Validates one non-repeated field. Every string other than page_token is checked as an id. */
 static bool check_field(const ProtobufCFieldDescriptor *field, const void *value,
                         struct error *error)
 {
@@ -48,6 +49,7 @@ static const ProtobufCFieldDescriptor *field_of(const ProtobufCMessage *request,
     return protobuf_c_message_descriptor_get_field_by_name(request->descriptor, rule->name);
 }
 
+/* Returns true if the field differs from its default: zero, empty or absent. */
 static bool is_set(const ProtobufCMessage *request, const ProtobufCFieldDescriptor *field)
 {
     const void *value = (const char *)request + field->offset;

@@ -207,6 +207,7 @@ static bool list_keys(struct query_run *run, const Holdfast__V1__ListPastStockRe
 static bool refuse_purged(const struct query_run *run, int64_t until_ms)
 {
     char text[32] = "";
+    /* Name the first whole second after the purged period. */
     time_t seconds = (time_t)(until_ms / 1000 + 1);
     struct tm utc;
     strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&seconds, &utc));

@@ -27,6 +27,8 @@ bool query_check_get_report(const void *decoded, struct error *error)
     const Holdfast__V1__GetReportRequest *request = decoded;
     int kind = (int)request->kind;
     const char *abc_class = request->abc_class;
+    /* True unless the value is 0, so NaN counts as set and is refused below. The test avoids an
+     * equality comparison of doubles. */
     bool has_service_level = !(request->service_level >= 0 && request->service_level <= 0);
     int64_t lead_time_ms;
     if (kind < REPORT_BEST_SELLERS || kind > REPORT_OVERVIEW) {

@@ -16,6 +16,7 @@ static bool visit_user(void *context, const struct user_record *user, struct byt
     if (run->response->len < LIMIT_USERS_PAGE_BYTES) {
         return true;
     }
+    /* The response has reached its size limit, so end the page after this user. */
     page->has_more = true;
     page->next_token = page_token_encode(run->arena, cursor);
     return false;

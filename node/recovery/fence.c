@@ -39,6 +39,7 @@ static void store(const struct fence *fence)
     buffer_free(&note);
 }
 
+/* Loads the note "fence". A missing or malformed note leaves the node unfenced. */
 static bool load(struct fence *fence, struct error *error)
 {
     struct buffer note = {0};
@@ -89,6 +90,7 @@ void fence_learn_replacement(struct fence *fence)
 
 /* ---- other clusters ---- */
 
+/* Records the sighting, and logs an error if it begins a split brain. */
 static void note_sighting(struct fence *fence, const struct fence_sighting *node)
 {
     struct error why;

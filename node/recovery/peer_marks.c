@@ -43,6 +43,7 @@ static size_t find_or_assign_slot(const struct peer_marks *marks, uint64_t id)
 {
     size_t slot = find_slot(marks, id);
     if (slot == LIMIT_PEERS_KNOWN) {
+        /* A free slot has the id 0. */
         slot = find_slot(marks, 0);
     }
     if (slot == LIMIT_PEERS_KNOWN) {
@@ -59,6 +60,7 @@ void peer_marks_set(struct peer_marks *marks, uint64_t peer_id, const struct pee
     size_t slot = find_or_assign_slot(marks, peer_id);
     const struct peer_mark *known = &marks->peers[slot].mark;
     if (mark->session != known->session || mark->term != known->term) {
+        /* The peer has restarted or is in a new term, so write at the next upkeep. */
         marks->due_ms = 0;
     }
     marks->peers[slot].id = peer_id;

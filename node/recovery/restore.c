@@ -86,6 +86,7 @@ static bool write_part(void *context, struct bytes data, struct error *error)
 {
     struct file_copy *copy = context;
     enum checkpoint_taken taken = checkpoint_receiver_take(copy->receiver, data, error);
+    /* CHECKPOINT_FAILED is a local failure. Any other refusal means that the data is bad. */
     if (taken != CHECKPOINT_TAKEN && taken != CHECKPOINT_FAILED) {
         error->kind = ERROR_DAMAGED;
     }

@@ -47,6 +47,7 @@ static bool check_empty(const char *path, struct error *error)
                       path, first));
 }
 
+/* Removes everything that a restore can create, except the marker. */
 static bool remove_contents(const char *directory, struct error *error)
 {
     static const char *const names[] = {"manifest",
@@ -59,6 +60,7 @@ static bool remove_contents(const char *directory, struct error *error)
                                         (FENCE_REPLACEMENT_NOTE ".new")};
     char path[PATH_MAX];
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        /* If an existing entry cannot be unlinked, treat it as a directory. */
         if (unlink(join_path(directory, names[i], path)) != 0 && errno != ENOENT &&
             !files->remove_tree(files->context, path, error)) {
             return false;
@@ -103,6 +105,7 @@ bool restore_directory_claim(struct restore_directory *directory, const char *pa
         return error_set(error, "cannot lock %s: another restore is using it", path);
     }
     *directory = (struct restore_directory){path, has_existed, marker};
+    /* Make a new marker durable. An old marker means that a killed restore left files behind. */
     return is_new ? files->sync_directory(files->context, path, error)
                   : remove_contents(path, error);
 }

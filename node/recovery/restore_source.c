@@ -224,6 +224,8 @@ bool restore_source_replay(const struct restore_source *source, const struct sta
     replay.ledger =
         ledger_open_knowing(state->ops->records(state->state), build_ledger_version_known(), error);
     bool replayed = replay.ledger != NULL && replay_log(source, &replay, error);
+    /* The base backup is ruled out only by a failure outside it, such as an unreadable log. After a
+     * successful replay it stays suspect, because the audit that follows may still fail. */
     *is_base_suspect = replayed || replay.ledger == NULL || replay.is_applying;
     ledger_close(replay.ledger);
     *index = replay.index;

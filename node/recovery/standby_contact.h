@@ -28,10 +28,10 @@ struct standby_contact {
     struct contact_record record; /* the sample that is being saved, or waits for a log sync */
     uint64_t state_ms;            /* record.time_ms on the monotonic clock */
     uint64_t sampled_ms;          /* monotonic time of the last sample */
-    bool is_waiting;
-    bool is_saving;
-    bool is_saved;
-    bool has_warned;
+    bool is_waiting;              /* `record` waits for its index to become durable */
+    bool is_saving;               /* a write is running in the thread pool */
+    bool is_saved;                /* the last write succeeded */
+    bool has_warned;              /* a failure was logged, and no write has succeeded since */
     struct error error;
 };
 

@@ -135,6 +135,7 @@ static bool admit(struct decoding *decoding, struct admitted *admitted, struct e
     if (!is_permitted(command, admitted, error)) {
         return false;
     }
+    /* Apply admitted->times, but only to a command that its order id identifies. */
     if (command->requested_at_ms > admitted->times.after_ms &&
         command->requested_at_ms <= admitted->times.until_ms && command->order_id.len != 0 &&
         !ledger_command_needs_request_id(command)) {

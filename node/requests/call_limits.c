@@ -49,7 +49,7 @@ struct account {
     uint64_t changes;       /* facts.users_changed at the time of that load */
     uint64_t last_ms;
     uint32_t calls; /* number of calls in flight */
-    uint32_t count;
+    uint32_t count; /* number of entries in `limits` */
     struct limit limits[LIMIT_CALL_LIMITS];
 };
 
@@ -98,6 +98,7 @@ uint32_t call_queue_key(const struct peers *peers, const struct rpc_call *call)
     struct bytes who = bytes_of_string(user != NULL     ? user->name
                                        : client != NULL ? client
                                                         : rpc_call_origin(call));
+    /* The keys of clients start at 1, so no client is queued in lane 0. */
     return (uint32_t)(1 + hash128_of(who).low % (WAITING_LANES - 1));
 }
 
@@ -128,6 +129,8 @@ static struct account *find_account(struct call_limits *limits, char kind, const
     return victim;
 }
 
+/* Returns the index of the method with this name, or ALL_METHODS if the name is empty or unknown.
+ */
 static size_t method_by_name(const struct call_limits *limits, struct bytes name)
 {
     const struct service *service = limits->service;
@@ -197,7 +200,9 @@ static void load_limits(const struct call_limits *limits, struct account *accoun
     set_limits(limits, account, own, found ? user.limits.count : 0);
 }
 
-/* Returns the account that the call is charged to, or NULL if there is none. */
+/* Returns the account that the call is charged to, or NULL if there is none. A user who has limits,
+ * and an administrator, are charged to their own account. Any other caller is charged by address,
+ * unless the call was forwarded. */
 static struct account *account_of(struct call_limits *limits, const struct rpc_call *call)
 {
     const struct caller *user = user_of(call);

@@ -6,8 +6,8 @@
  * address, according to this node's options.
  *
  *   call_limits_begin_call    checks and counts a call once its headers are accepted
- *   call_batch_count        counts each command of an Execute as a call
- *   call_limits_end_call   records that a call has ended
+ *   call_batch_count          counts each command of an Execute as a call
+ *   call_limits_end_call      records that a call has ended
  *
  * Only methods of the Ledger service are limited, so that cluster administration always gets
  * through. The leader counts a user's forwarded calls again, so a user's limits on commands apply

@@ -73,6 +73,8 @@ bool cluster_guard_check(const struct cluster_guard *guard, const struct rpc_cal
 void cluster_guard_label(const struct cluster_guard *guard, struct rpc_call *call,
                          const struct rpc_request_target *target, bool is_authenticated)
 {
+    /* The method is SIZE_MAX if the request is not for a method in the table. A health check gets
+     * the id only if it named it in RPC_EXPECT, which cluster_guard_check has verified. */
     if (target->method != SIZE_MAX && is_authenticated) {
         rpc_call_set_metadata(call, RPC_CLUSTER, guard->cluster);
         if (guard->predecessor[0] != '\0') {

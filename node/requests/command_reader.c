@@ -30,6 +30,8 @@ struct command_reader {
 
 /* ---- mapping fields by name ---- */
 
+/* Returns the index in ledger_fields of the candidate with this name. `candidates` is a bit set,
+ * and each round of the loop clears its lowest bit. */
 static unsigned find_field(ledger_field_set candidates, const char *name)
 {
     for (; candidates != 0; candidates &= candidates - 1) {
@@ -89,6 +91,7 @@ struct decoding {
     struct ledger_command *command;
 };
 
+/* Reads one field of a Line. Here and below, the cases are the field numbers in ledger.proto. */
 static bool read_line_field(void *context, struct message_reading *reading,
                             const ProtobufCFieldDescriptor *field, uint64_t value,
                             struct bytes part)
@@ -272,6 +275,7 @@ static bool read_field(void *context, struct message_reading *reading,
     const struct ledger_field *to =
         &ledger_fields[field_map->numbers[field - field_map->descriptor->fields]];
     void *member = (char *)decoding->command + to->offset;
+    /* An optional field also has a flag in the command that records its presence. */
     if (to->has_offset != 0) {
         *(bool *)((char *)decoding->command + to->has_offset) = true;
     }

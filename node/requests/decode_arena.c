@@ -50,9 +50,11 @@ void arena_init(struct arena *arena, size_t limit_bytes)
 void *arena_alloc(struct arena *arena, size_t size)
 {
     const size_t align = alignof(max_align_t);
+    /* The limit must leave space for `size` and for its padding. Subtracting avoids overflow. */
     if (size > arena->limit - arena->used || arena->limit - arena->used - size < align) {
         return NULL;
     }
+    /* Round up, so that the next allocation is aligned too. */
     size = (size + align - 1) / align * align;
     struct arena_chunk *chunk = arena->chunks;
     if (chunk->size - chunk->used < size) {

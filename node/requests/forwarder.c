@@ -15,6 +15,7 @@
 #include "rpc/client.h"
 #include "telemetry/call_trace.h"
 
+/* A connection to the current leader or to a former one. */
 struct target {
     struct forwarder *forwarder;
     struct target *next; /* link in the list of former leaders */
@@ -216,10 +217,13 @@ void forwarder_forward(struct forwarder *forwarder, struct rpc_call *call, struc
     forwarded->call = call;
     forwarded->is_read = is_read;
     char parent[TRACE_PARENT_BYTES + 1];
+    /* This function adds up to five entries after those of access_forwarding_metadata. */
     struct rpc_metadata metadata[5 + ACCESS_METADATA];
     struct buffer scratch = {0};
     const char *origin = rpc_call_origin(call);
     size_t metadata_count = access_forwarding_metadata(call, metadata, &scratch);
+    /* The value is the address of the client. If that is unknown, "1" just marks the call as
+     * forwarded. */
     metadata[metadata_count++] =
         (struct rpc_metadata){METADATA_FORWARDED, origin[0] != '\0' ? origin : "1"};
     metadata[metadata_count++] = (struct rpc_metadata){RPC_EXPECT, forwarded->target->identity};

@@ -288,8 +288,9 @@ static void trace_read_step(const struct pending_read *pending, const char *name
 }
 
 /* Computes the age of the state for a stale read. Returns false if it is unknown. A fenced node has
- * no contact with a leader, so it reports the time since its last applied entry. That is at least
- * the time since it was fenced, although a lone voter applies a new barrier at each start. */
+ * no contact with a leader, so it reports the time since its last applied entry or since it was
+ * fenced, whichever is longer. The last entry alone is not enough, because a lone voter applies a
+ * new barrier at each start. */
 static bool find_stale_age(const struct requests *requests, uint64_t *age_ms)
 {
     const struct core *core = requests->core;
@@ -397,7 +398,8 @@ static uint64_t index_wait_end_ms(const struct requests *requests, const struct 
         return 0;
     }
     uint64_t left_ms = deadline_ms > now_ms ? deadline_ms - now_ms : 0;
-    /* Timeouts are checked only every CORE_UPKEEP_MS. */
+    /* End early by an eighth of the remaining time, plus CORE_UPKEEP_MS because timeouts are
+     * checked only that often. Omit the margin if it would take half of the time or more. */
     uint64_t margin_ms = left_ms / 8 + CORE_UPKEEP_MS;
     return now_ms + (left_ms > 2 * margin_ms ? left_ms - margin_ms : left_ms);
 }

@@ -136,6 +136,7 @@ Holdfast__V1__StockSum *reply_stock_sum(struct arena *arena, struct bytes sku,
     return message;
 }
 
+/* Adds two numbers, and caps the sum at INT64_MAX. `a` must not be negative. */
 static int64_t saturated_sum(int64_t a, int64_t b)
 {
     return b > INT64_MAX - a ? INT64_MAX : a + b;
@@ -146,6 +147,7 @@ static void add_progress(Holdfast__V1__TransferProgress *sum, const struct trans
     sum->shipped = saturated_sum(sum->shipped, line->shipped);
     sum->received = saturated_sum(sum->received, line->received);
     sum->lost = saturated_sum(sum->lost, line->lost);
+    /* The cancelled units are those that are neither in transit (`quantity`), received nor lost. */
     sum->cancelled =
         saturated_sum(sum->cancelled, line->shipped - line->quantity - line->received - line->lost);
 }

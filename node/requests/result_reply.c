@@ -32,6 +32,7 @@ static size_t begin_message(struct buffer *out, uint32_t field)
     return wire_begin_delimited(out);
 }
 
+/* Writes a Timestamp, whose field 1 is the seconds and field 2 the nanoseconds. */
 static void put_time(struct buffer *out, uint32_t field, int64_t ms)
 {
     if (ms > 0) {

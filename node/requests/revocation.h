@@ -14,6 +14,7 @@ static inline bool command_may_be_revocation(enum ledger_command_kind kind)
     return kind == LEDGER_REMOVE_USER || kind == LEDGER_REMOVE_TOKEN || kind == LEDGER_SET_USER;
 }
 
+/* Returns true if the command removes a user or a token, or sets a user with no grants. */
 static inline bool command_is_revocation(const struct ledger_command *command)
 {
     return command_may_be_revocation(command->kind) &&

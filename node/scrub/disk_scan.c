@@ -97,6 +97,7 @@ static void report_damage(struct disk_scan *scan)
 static void handle_result(struct disk_scan *scan)
 {
     bool is_bad = scan->result == CHECK_DAMAGED || scan->result == CHECK_FAILED;
+    /* A file that the node has stopped using may be gone or incomplete, which is not damage. */
     if (is_bad && !scan_plan_is_live(&scan->plan, scan->core, scan->index)) {
         scan->result = CHECK_SOUND;
     }
@@ -119,6 +120,7 @@ static void step_done(struct pool_work *work)
     if (core_is_working(core)) {
         handle_result(scan);
     } else {
+        /* The core has stopped working, so discard the result and stay at this file. */
         scan->result = CHECK_MORE;
     }
     scan->on_step(scan);

@@ -84,6 +84,7 @@ char *scan_plan_path(const struct scan_plan *plan, const struct core *core, size
     case FILE_KIND_LOG_SEGMENT:
         return log_store_segment_path(core->log, target->number);
     case FILE_KIND_STATE_MANIFEST:
+        /* For this kind, the check takes the state's directory. */
         return memory_strdup(plan->state_path);
     case FILE_KIND_STATE_TABLE:
         buffer_printf(&path, "%s/%06" PRIu64 ".sst", plan->state_path, target->number);
