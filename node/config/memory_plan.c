@@ -33,7 +33,9 @@ struct memory_plan memory_plan_of(uint64_t bytes)
     /* Larger write buffers make larger files, which compaction rewrites less often. Their growth is
      * taken from the block cache, because the kernel's page cache can substitute for it. */
     size_t write_buffer = STATE_WRITE_BUFFER_BYTES * (bytes >> 20) / (full >> 20);
-    write_buffer = write_buffer < MAX_WRITE_BUFFER_BYTES ? write_buffer : MAX_WRITE_BUFFER_BYTES;
+    if (write_buffer > MAX_WRITE_BUFFER_BYTES) {
+        write_buffer = MAX_WRITE_BUFFER_BYTES;
+    }
     size_t growth = bytes > full ? write_buffer - STATE_WRITE_BUFFER_BYTES : 0;
     return (struct memory_plan){
         .calls = LIMIT_CALL_BYTES * scale / full,

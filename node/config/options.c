@@ -135,20 +135,22 @@ static bool parse_choice(const struct raw_options *raw_options, enum option_name
                          const char *const *choices, int *choice, struct error *error)
 {
     const char *text = raw_options->value[option];
+    *choice = 0;
+    if (text == NULL) {
+        return true;
+    }
     struct buffer all = {0};
-    for (*choice = 0; text != NULL && choices[*choice] != NULL; (*choice)++) {
+    for (; choices[*choice] != NULL; (*choice)++) {
         if (strcasecmp(text, choices[*choice]) == 0) {
             buffer_free(&all);
             return true;
         }
         buffer_printf(&all, "%s%s", all.len > 0 ? ", " : "", choices[*choice]);
     }
-    if (text != NULL) {
-        error_set(error, "%s: '%s' is not one of %.*s", raw_options->where[option], text,
-                  (int)all.len, (const char *)all.data);
-        buffer_free(&all);
-    }
-    return text == NULL;
+    error_set(error, "%s: '%s' is not one of %.*s", raw_options->where[option], text, (int)all.len,
+              (const char *)all.data);
+    buffer_free(&all);
+    return false;
 }
 
 static bool parse_tls(struct node_options *options, struct raw_options *raw_options,
@@ -163,7 +165,7 @@ static bool parse_tls(struct node_options *options, struct raw_options *raw_opti
         return false;
     }
     options->tls = (enum tls_step)step;
-    options->needs_client_certs = need == 1;
+    options->needs_client_certs = strcmp(needs[need], "require") == 0;
     raw_options_set_default(raw_options, OPTION_TLS, steps[step], "default");
     raw_options_set_default(raw_options, OPTION_CLIENT_CERTS, needs[need], "default");
     if (options->tls == TLS_STEP_OFF) {
@@ -439,6 +441,16 @@ static bool parse_join(struct node_options *options, const struct raw_options *r
 
 /* ---- all options ---- */
 
+/* Sets the peer addresses from --initial-cluster if it is given, or else from their own options. */
+static bool parse_peer_options(struct node_options *options, struct raw_options *raw_options,
+                               struct error *error)
+{
+    if (raw_options->value[OPTION_INITIAL_CLUSTER] != NULL) {
+        return parse_initial_cluster(options, raw_options, error);
+    }
+    return parse_peer_addresses(options, raw_options, error);
+}
+
 static bool parse_all(struct node_options *options, struct raw_options *raw_options,
                       struct error *error)
 {
@@ -464,9 +476,7 @@ static bool parse_all(struct node_options *options, struct raw_options *raw_opti
            parse_tls(options, raw_options, error) &&
            options_parse_access(options, raw_options, error) &&
            parse_call_limits(options, raw_options, error) &&
-           (raw_options->value[OPTION_INITIAL_CLUSTER] != NULL
-                ? parse_initial_cluster(options, raw_options, error)
-                : parse_peer_addresses(options, raw_options, error));
+           parse_peer_options(options, raw_options, error);
 }
 
 /* Refuses --check-config together with an option that does not start a node. */
@@ -474,7 +484,10 @@ static bool check_mode(const struct raw_options *raw_options, struct error *erro
 {
     static const enum option_name others[] = {OPTION_CHECK_BACKUP, OPTION_RESTORE,
                                               OPTION_FORCE_NEW_CLUSTER};
-    for (size_t i = 0; raw_options->only_check && i < sizeof others / sizeof others[0]; i++) {
+    if (!raw_options->only_check) {
+        return true;
+    }
+    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
         if (raw_options->value[others[i]] != NULL) {
             return error_set(
                 error,

@@ -8,6 +8,9 @@
 #include "option_table.h"
 #include "options.h"
 
+/* Any number with this many decimal digits fits in 63 bits. */
+#define MAX_INDEX_DIGITS 18
+
 /* Reads exactly `count` digits and advances *text. Returns -1 if they are not there. */
 static int read_digits(const char **text, int count)
 {
@@ -91,7 +94,7 @@ static bool parse_until(struct node_options *options, const struct raw_options *
         return true;
     }
     size_t digits = strspn(text, "0123456789");
-    if (text[digits] == '\0' && digits <= 18) {
+    if (text[digits] == '\0' && digits <= MAX_INDEX_DIGITS) {
         options->until_index = strtoull(text, NULL, 10);
     }
     return options->until_index != 0 || read_time(text, &options->until_ms) ||
@@ -119,15 +122,20 @@ bool options_parse_restore_point(struct node_options *options,
                              raw_options->where[restore_or_force_only[i]]);
         }
     }
-    return options_parse_switch(raw_options, OPTION_FENCE_PREDECESSOR, &options->fence_predecessor,
-                                error) &&
-           parse_until(options, raw_options, error) &&
-           options_parse_switch(raw_options, OPTION_REHEARSAL, &options->is_rehearsal, error) &&
-           options_parse_switch(raw_options, OPTION_READ_ONLY, &options->is_read_only, error) &&
-           options_parse_switch(raw_options, OPTION_DROP_TOKENS, &options->drop_tokens, error) &&
-           (!options->fence_predecessor || !(options->is_rehearsal || options->is_read_only) ||
-            error_set(error,
-                      "%s cannot be combined with --rehearsal or --read-only, because a rehearsal "
-                      "replaces no cluster",
-                      raw_options->where[OPTION_FENCE_PREDECESSOR]));
+    bool is_parsed =
+        options_parse_switch(raw_options, OPTION_FENCE_PREDECESSOR, &options->fence_predecessor,
+                             error) &&
+        parse_until(options, raw_options, error) &&
+        options_parse_switch(raw_options, OPTION_REHEARSAL, &options->is_rehearsal, error) &&
+        options_parse_switch(raw_options, OPTION_READ_ONLY, &options->is_read_only, error) &&
+        options_parse_switch(raw_options, OPTION_DROP_TOKENS, &options->drop_tokens, error);
+    if (is_parsed && options->fence_predecessor &&
+        (options->is_rehearsal || options->is_read_only)) {
+        return error_set(
+            error,
+            "%s cannot be combined with --rehearsal or --read-only, because a rehearsal "
+            "replaces no cluster",
+            raw_options->where[OPTION_FENCE_PREDECESSOR]);
+    }
+    return is_parsed;
 }

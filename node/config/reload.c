@@ -42,9 +42,10 @@ static bool read_again(struct node_options *fresh, int argc, char **argv, struct
         return false;
     }
     enum identity_outcome identity = identity_find(fresh, error);
-    return identity == IDENTITY_AWAITS_ENROLLMENT
-               ? error_set(error, "the data directory %s has no manifest", fresh->data)
-               : identity == IDENTITY_FOUND;
+    if (identity == IDENTITY_AWAITS_ENROLLMENT) {
+        return error_set(error, "the data directory %s has no manifest", fresh->data);
+    }
+    return identity == IDENTITY_FOUND;
 }
 
 void node_reload(struct node *node, struct node_options *options, int argc, char **argv)

@@ -211,7 +211,9 @@ static bool report_results(struct applier *applier, const struct entry *entry, s
     }
     for (size_t i = 0; i < applier->results.count; i++) {
         const struct ledger_result *result = &applier->results.items[i];
-        applier->tally.verdicts[result->verdict] += !result->replayed;
+        if (!result->replayed) {
+            applier->tally.verdicts[result->verdict]++;
+        }
         env->result(env->context, entry, result);
     }
     env->applied(env->context, entry);
@@ -277,7 +279,9 @@ static enum replica_apply begin_in_pool(struct applier *applier, struct entry *e
     applier->is_committed = false;
     applier->error = (struct error){0};
     applier->iteration_ended = false;
-    applier->heavy_expected -= applier->heavy_expected > 0;
+    if (applier->heavy_expected > 0) {
+        applier->heavy_expected--;
+    }
     if (applier->env.start_work(applier->env.context, &applier->work, error)) {
         return REPLICA_APPLYING;
     }

@@ -53,6 +53,20 @@ static bool receive_digest(struct core *core, uint64_t peer_id, const struct pee
     return core_checked(core, true, error);
 }
 
+/* Repairs and snapshot transfers share these message types (repair/repair_protocol.c). */
+static void receive_checkpoint_message(struct core *core, uint64_t peer_id,
+                                       const struct peer_message *message)
+{
+    if (repair_receive(core, peer_id, message)) {
+        return;
+    }
+    if (message->type == PEER_CHECKPOINT_ASK) {
+        snapshots_answer(core->snapshots, peer_id, message);
+    } else {
+        fetching_part(core->fetching, peer_id, message);
+    }
+}
+
 bool core_receive(struct core *core, uint64_t peer_id, struct peer_message *message,
                   struct error *error)
 {
@@ -69,12 +83,8 @@ bool core_receive(struct core *core, uint64_t peer_id, struct peer_message *mess
         contacts_note_disk(&core->contacts, peer_id, message->append_entries_result.capacity);
     }
     if (message->type == PEER_CHECKPOINT_ASK || message->type == PEER_CHECKPOINT_PART) {
-        if (core_is_working(core) && repair_receive(core, peer_id, message)) {
-            /* handled as a repair message */
-        } else if (core_is_working(core) && message->type == PEER_CHECKPOINT_ASK) {
-            snapshots_answer(core->snapshots, peer_id, message);
-        } else if (core_is_working(core)) {
-            fetching_part(core->fetching, peer_id, message);
+        if (core_is_working(core)) {
+            receive_checkpoint_message(core, peer_id, message);
         }
         peer_message_free(message);
         return core_checked(core, true, error);
@@ -242,9 +252,11 @@ bool core_change_members(struct core *core, const struct replica_change *change,
                          struct error *why, struct error *error)
 {
     *accepted = false;
-    return !core_allows_change(core, change, why) ||
-           core_checked(core,
-                        replica_change_members(core->replica, change, core_now_ms(core), accepted,
-                                               why, error),
-                        error);
+    if (!core_allows_change(core, change, why)) {
+        return true; /* a refusal is not a fatal error */
+    }
+    return core_checked(
+        core,
+        replica_change_members(core->replica, change, core_now_ms(core), accepted, why, error),
+        error);
 }

@@ -193,8 +193,9 @@ bool core_successor_has_space(const struct core *core, uint64_t to, struct error
 bool core_transfer_leadership(struct core *core, uint64_t to, bool *accepted, struct error *why,
                               struct error *error)
 {
-    return core_checked(core,
-                        replica_transfer_leadership(core->replica, to != 0 ? to : successor(core),
-                                                    core_now_ms(core), accepted, why, error),
-                        error);
+    uint64_t id = to != 0 ? to : successor(core);
+    return core_checked(
+        core,
+        replica_transfer_leadership(core->replica, id, core_now_ms(core), accepted, why, error),
+        error);
 }

@@ -281,7 +281,9 @@ static struct ballot ballot_at(const struct digests *digests, const struct compa
     size_t member_count = digests->env.members(digests->env.context, members, LIMIT_NODES);
     struct ballot ballot = {0};
     for (size_t i = 0; i < member_count; i++) {
-        ballot.voters += members[i].role == REPLICA_VOTER;
+        if (members[i].role == REPLICA_VOTER) {
+            ballot.voters++;
+        }
     }
     for (size_t i = 0; i < comparison->count; i++) {
         if (is_voter(members, member_count, comparison->reports[i].id)) {
@@ -334,10 +336,13 @@ static size_t count_votes(const struct ballot *ballot, struct hash128 digest)
     voter_set agree = 0;
     voter_set related[LIMIT_NODES] = {0};
     for (size_t i = 0; i < ballot->count; i++) {
-        bool agrees = hash128_equal(ballot->reports[i]->digest, digest);
-        agree |= (voter_set)agrees << i;
+        if (hash128_equal(ballot->reports[i]->digest, digest)) {
+            agree |= 1U << i;
+        }
         for (size_t k = 0; k < i && !PLANTED(COPIES_COUNT); k++) {
-            related[i] |= (voter_set)share_lineage(ballot->reports[i], ballot->reports[k]) << k;
+            if (share_lineage(ballot->reports[i], ballot->reports[k])) {
+                related[i] |= 1U << k;
+            }
         }
     }
     size_t votes = 0;
@@ -395,13 +400,15 @@ static void add_report(struct digests *digests, uint64_t id, uint64_t index, str
                        const struct lineage *lineage)
 {
     struct comparison *comparison = comparison_at(digests, index);
+    if (comparison == NULL) {
+        return; /* the report is too old; the member is compared at a later index */
+    }
     size_t i = 0;
-    while (comparison != NULL && i < comparison->count && comparison->reports[i].id != id) {
+    while (i < comparison->count && comparison->reports[i].id != id) {
         i++;
     }
-    if (comparison == NULL || i == LIMIT_NODES) {
-        /* The comparison is gone, or is full after membership changes. The member is compared at a
-         * later index. */
+    if (i == LIMIT_NODES) {
+        /* Membership changes have filled the comparison. The member is compared later. */
         return;
     }
     if (i == comparison->count) {
@@ -435,7 +442,9 @@ void digests_peer_connected(struct digests *digests, uint64_t peer_id)
         struct comparison *comparison = &digests->comparisons[i];
         for (size_t k = 0; k < comparison->count; k++) {
             if (comparison->reports[k].id == peer_id) {
-                comparison->reports[k--] = comparison->reports[--comparison->count];
+                comparison->count--;
+                comparison->reports[k] = comparison->reports[comparison->count];
+                break; /* add_report keeps one report per member */
             }
         }
     }
@@ -539,9 +548,12 @@ static void reevaluate(struct digests *digests)
 {
     for (size_t i = 0; i < DIGEST_NOTES; i++) {
         struct comparison *comparison = &digests->comparisons[i];
-        if (comparison->index != 0 &&
-            comparison->age_in_upkeeps < DIGEST_UPKEEPS * DIGEST_REPEATS &&
-            ++comparison->age_in_upkeeps % DIGEST_UPKEEPS == 0) {
+        if (comparison->index == 0 ||
+            comparison->age_in_upkeeps >= DIGEST_UPKEEPS * DIGEST_REPEATS) {
+            continue;
+        }
+        comparison->age_in_upkeeps++;
+        if (comparison->age_in_upkeeps % DIGEST_UPKEEPS == 0) {
             evaluate(digests, comparison);
         }
     }

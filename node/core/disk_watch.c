@@ -88,9 +88,8 @@ static void measure_done(struct pool_work *work)
         bool was_low = watch->is_low;
         watch->is_known = true;
         watch->free_bytes = watch->measured_bytes;
-        watch->is_low =
-            watch->free_bytes < (was_low ? resume_threshold(watch) : reserve_of(watch)) ||
-            (was_low && PLANTED(LOW_DISK_FOR_EVER));
+        uint64_t threshold = was_low ? resume_threshold(watch) : reserve_of(watch);
+        watch->is_low = watch->free_bytes < threshold || (was_low && PLANTED(LOW_DISK_FOR_EVER));
         if (watch->is_low != was_low) {
             log_change(watch);
         }

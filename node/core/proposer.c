@@ -220,7 +220,11 @@ void proposer_result(struct proposer *proposer, uint64_t index, uint64_t term,
     if (!proposal->cancelled) {
         proposal->ops->result(proposal, result);
     }
-    if (!result->more && ++proposal->results == proposal->command_count) {
+    if (result->more) {
+        return; /* the same command has further results */
+    }
+    proposal->results++;
+    if (proposal->results == proposal->command_count) {
         flight->current = STAILQ_NEXT(proposal, next);
     }
 }

@@ -88,7 +88,10 @@ void audit_upkeep(struct core *core)
                   "; try again",
                   audit->at_index, applied_index);
         end_waiting(audit, AUDIT_INDEX_PASSED);
-    } else if (++audit->upkeeps > AUDIT_WAIT_UPKEEPS) {
+        return;
+    }
+    audit->upkeeps++;
+    if (audit->upkeeps > AUDIT_WAIT_UPKEEPS) {
         error_set(&audit->error,
                   "this node has applied %" PRIu64 " and did not reach log index %" PRIu64
                   " within %d s; try again when it has caught up and the cluster has a leader",

@@ -18,7 +18,10 @@ void contacts_note(struct contacts *contacts, uint64_t peer_id, uint64_t now_ms)
             oldest = i;
         }
     }
-    size_t slot = contacts->count < LIMIT_PEERS_KNOWN ? contacts->count++ : oldest;
+    size_t slot = oldest;
+    if (contacts->count < LIMIT_PEERS_KNOWN) {
+        slot = contacts->count++;
+    }
     contacts->items[slot].peer_id = peer_id;
     contacts->items[slot].heard_ms = now_ms;
     contacts->items[slot].disk = PEER_DISK_UNKNOWN;
@@ -89,10 +92,13 @@ bool contacts_allow_change(const struct contacts *contacts, const struct contact
         const struct replica_member *member = &view->members[i];
         bool votes = votes_after_change(member, change);
         changes_voters = changes_voters || votes != (member->role == REPLICA_VOTER);
-        voters += votes;
-        if (votes && contacts_is_reachable(contacts, view, member->id)) {
+        if (!votes) {
+            continue;
+        }
+        voters++;
+        if (contacts_is_reachable(contacts, view, member->id)) {
             reachable++;
-        } else if (votes) {
+        } else {
             silent_id = member->id;
         }
     }
@@ -132,7 +138,8 @@ uint64_t contacts_successor(const struct contacts *contacts, const struct contac
     for (size_t i = 0; i < view->member_count; i++) {
         const struct replica_member *member = &view->members[i];
         bool is_low = contacts_disk(contacts, member->id) == PEER_DISK_LOW;
-        bool is_better = is_low != is_best_low ? !is_low : matches[i] > best_match;
+        bool is_better =
+            (is_best_low && !is_low) || (is_low == is_best_low && matches[i] > best_match);
         if (member->role == REPLICA_VOTER && member->id != view->self_id &&
             contacts_is_reachable(contacts, view, member->id) && (best == 0 || is_better)) {
             is_best_low = is_low;

@@ -58,7 +58,8 @@ bool incarnations_start(struct core *core, uint64_t snapshot_index, bool *is_com
         !data_directory_load_note(core->directory, NOTE_NAME, &note, &found, error)) {
         return false;
     }
-    *is_complete = (found ? decode(core, buffer_bytes(&note)) : 0) >= snapshot_index;
+    uint64_t complete_up_to = found ? decode(core, buffer_bytes(&note)) : 0;
+    *is_complete = complete_up_to >= snapshot_index;
     buffer_free(&note);
     if (*is_complete) {
         return true;

@@ -87,11 +87,16 @@ bool core_may_raise_version(const struct core *core, unsigned version, struct er
         if (versions[i].known >= version || len >= sizeof list.text) {
             continue;
         }
-        len += (size_t)snprintf(list.text + len, sizeof list.text - len,
-                                versions[i].known == 0 ? "%snode %" PRIu64
-                                                         " has not reported its version"
-                                                       : "%snode %" PRIu64 " supports %u",
-                                len > 0 ? ", " : "", versions[i].node_id, versions[i].known);
+        const char *separator = len > 0 ? ", " : "";
+        if (versions[i].known == 0) {
+            len += (size_t)snprintf(list.text + len, sizeof list.text - len,
+                                    "%snode %" PRIu64 " has not reported its version", separator,
+                                    versions[i].node_id);
+        } else {
+            len += (size_t)snprintf(list.text + len, sizeof list.text - len,
+                                    "%snode %" PRIu64 " supports %u", separator,
+                                    versions[i].node_id, versions[i].known);
+        }
     }
     return len == 0 || PLANTED(RAISE_UNASKED) ||
            error_set(why, "not every member supports ledger version %u: %s; upgrade them first",
@@ -138,7 +143,9 @@ static unsigned min_creator_version(const struct core *core)
     unsigned min_version = UINT_MAX;
     for (size_t i = 0; i < applier->node_count && !PLANTED(RAISE_UNINVITED); i++) {
         unsigned created_with = creator_version(applier->nodes[i].incarnation);
-        min_version = created_with < min_version ? created_with : min_version;
+        if (created_with < min_version) {
+            min_version = created_with;
+        }
     }
     return min_version;
 }
@@ -220,7 +227,9 @@ void core_auto_raise_version(struct core *core)
     unsigned created_with = min_creator_version(core);
     /* Once true, this stays true, because `created_with` can only decrease. */
     raise->needs_operator = created_with <= current_version;
-    target_version = created_with < target_version ? created_with : target_version;
+    if (created_with < target_version) {
+        target_version = created_with;
+    }
     if (all_are_registered(core) && target_version > current_version) {
         propose_raise(core, target_version);
     }

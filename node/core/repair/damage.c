@@ -105,7 +105,10 @@ bool damage_load(struct core *core, struct error *error)
 static bool supersedes(const struct damage *known, enum damage_source source, uint64_t number)
 {
     bool is_of_log = known->kind == DAMAGE_LOG_SEGMENT || known->kind == DAMAGE_LOG_TAIL;
-    return is_of_log ? number > known->number : source > known->source;
+    if (is_of_log) {
+        return number > known->number;
+    }
+    return source == DAMAGE_BY_USE && known->source == DAMAGE_BY_SCAN;
 }
 
 void damage_report(struct core *core, enum damage_kind kind, enum damage_source source,
@@ -123,7 +126,9 @@ void damage_report(struct core *core, enum damage_kind kind, enum damage_source 
     damage->found_ms = core->env.wall_ms(core->env.context);
     snprintf(damage->file, sizeof damage->file, "%s", file);
     snprintf(damage->message, sizeof damage->message, "%s", message);
-    damages->found[kind] += known == NULL;
+    if (known == NULL) {
+        damages->found[kind]++;
+    }
     damages->is_present[kind] = true;
     save(core);
     core->env.warn(core->env.context, "damage", damage->message);

@@ -119,13 +119,13 @@ static void apply_override(struct core *core)
 static bool align_mark(struct log_tail_watch *watch, struct log_end found, struct error *error)
 {
     const struct log_end end = watch->marked;
-    bool is_whole = log_mark_valid_slots(watch->mark) == 2;
-    if (is_whole && end.batch == found.batch && end.index == found.index &&
+    bool both_slots_valid = log_mark_valid_slots(watch->mark) == 2;
+    if (both_slots_valid && end.batch == found.batch && end.index == found.index &&
         end.term == found.term) {
         return true;
     }
     /* Unless the mark only lags, overwrite both slots, so that the old value cannot come back. */
-    bool lags = is_whole && end.batch > found.batch;
+    bool lags = both_slots_valid && end.batch > found.batch;
     return log_mark_store(watch->mark, end, error) &&
            (lags || log_mark_store(watch->mark, end, error));
 }
@@ -141,9 +141,11 @@ bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error)
     if (watch->mark == NULL) {
         return false;
     }
-    /* An invalid slot may have held the next sequence, which peers then know. */
-    watch->found_sequence =
-        log_mark_sequence(watch->mark) + (log_mark_valid_slots(watch->mark) == 1);
+    watch->found_sequence = log_mark_sequence(watch->mark);
+    if (log_mark_valid_slots(watch->mark) == 1) {
+        /* The other, invalid slot may have held the next sequence number, which peers then know. */
+        watch->found_sequence++;
+    }
     /* Record any damage before lowering the mark. */
     if (!check_against_mark(core, found, error) || !align_mark(watch, found, error)) {
         return false;

@@ -22,6 +22,8 @@
 /* Pause when the copy does not fit on the disk, as a multiple of checkpoint_kept_ms. The node then
  * asks again, in case the state has shrunk. */
 #define FULL_DISK_PAUSE 30
+/* Limits the members' answers in a status message, to leave room for the advice after them. */
+#define MAX_REASONS_BYTES 240
 
 #define MIB (UINT64_C(1) << 20)
 
@@ -114,7 +116,7 @@ static void report_no_source(struct core *core)
                   "the state cannot be repaired yet: no healthy member has applied entry %" PRIu64
                   " (%.*s). Nothing has been discarded. Start or upgrade the other members and the "
                   "repair continues; if none is healthy, restore a backup (holdfastd --restore)",
-                  min_index(core), bytes_shown_len(buffer_bytes(&reasons), 240),
+                  min_index(core), bytes_shown_len(buffer_bytes(&reasons), MAX_REASONS_BYTES),
                   (const char *)reasons.data);
     }
     buffer_free(&reasons);
@@ -162,8 +164,10 @@ void repair_handle_reply(struct core *core, uint64_t peer_id, const struct repai
     note_answer(core, peer_id, reply->answer);
     repair->unanswered = 0;
     repair->next_ask_ms = core_now_ms(core) + POLL_MS;
-    bool is_useful = reply->answer == REPAIR_PREPARING ||
-                     (reply->answer == REPAIR_OFFER && handle_offer(core, peer_id, reply));
+    bool is_useful = reply->answer == REPAIR_PREPARING;
+    if (reply->answer == REPAIR_OFFER) {
+        is_useful = handle_offer(core, peer_id, reply);
+    }
     if (!is_useful) {
         repair->is_asking = false;
         repair->next_ask_ms = 0;

@@ -174,9 +174,9 @@ static bool identify_tables(struct backups *backups)
         }
         buffer_clear(&tail);
         write_u64(&tail, size);
-        ok =
-            checkpoint_reader_read(reader, i, size > TABLE_TAIL_BYTES ? size - TABLE_TAIL_BYTES : 0,
-                                   TABLE_TAIL_BYTES, &tail, &backups->error);
+        uint64_t tail_offset = size > TABLE_TAIL_BYTES ? size - TABLE_TAIL_BYTES : 0;
+        ok = checkpoint_reader_read(reader, i, tail_offset, TABLE_TAIL_BYTES, &tail,
+                                    &backups->error);
         struct hash128 hash = hash128_of(buffer_bytes(&tail));
         const uint64_t halves[] = {htole64(hash.low), htole64(hash.high)};
         memcpy(backups->progress[i].identity, halves, IDENTITY_BYTES);

@@ -438,7 +438,9 @@ static void write_part_done(struct pool_work *work)
     entry_release(fetching->part);
     fetching->part = NULL;
     if (can_continue(fetching)) {
-        fetching->bad_file_count += fetching->taken == CHECKPOINT_WRONG;
+        if (fetching->taken == CHECKPOINT_WRONG) {
+            fetching->bad_file_count++;
+        }
         if (fetching->bad_file_count > MAX_BAD_FILES) {
             abort_fetch(fetching, fetching->error.text);
         } else {
@@ -571,8 +573,10 @@ static void remove_staged(struct fetching *fetching)
 static bool cancel_if_obsolete(struct fetching *fetching)
 {
     struct core *core = fetching->core;
-    if (fetching->offer.is_repair ? damage_find(core, DAMAGE_STATE) != NULL
-                                  : core_applied_index(core) < fetching->offer.snapshot.index) {
+    bool is_needed = fetching->offer.is_repair
+                         ? damage_find(core, DAMAGE_STATE) != NULL
+                         : core_applied_index(core) < fetching->offer.snapshot.index;
+    if (is_needed) {
         return false;
     }
     fetching_free_transfer(fetching);

@@ -110,10 +110,12 @@ void fetching_install(struct fetching *fetching)
     fetching_run_step(fetching, FETCHING_INSTALLING, persist_install, finish_install);
 }
 
-static bool is_state_in_use(const struct core *core)
+/* Suspends snapshots. Returns true once no snapshot, backup, audit or view reads the state. */
+static bool quiesce_state(const struct core *core)
 {
-    return !snapshots_suspend(core->snapshots) || backups_is_taking(core->backups) ||
-           core->is_auditing || core->view_read_count > 0;
+    bool snapshots_are_idle = snapshots_suspend(core->snapshots);
+    return snapshots_are_idle && !backups_is_taking(core->backups) && !core->is_auditing &&
+           core->view_read_count == 0;
 }
 
 static void try_repair(struct fetching *fetching)
@@ -121,7 +123,7 @@ static void try_repair(struct fetching *fetching)
     struct core *core = fetching->core;
     struct error error;
     enum replica_fit fit;
-    if (repair_postpones_switch(core) || is_state_in_use(core)) {
+    if (repair_postpones_switch(core) || !quiesce_state(core)) {
         return;
     }
     /* No snapshot is taken from here on, so a copy that fits the log now will still fit when it is
@@ -150,7 +152,7 @@ void fetching_try_install(struct fetching *fetching)
         try_repair(fetching);
         return;
     }
-    if (is_state_in_use(core) || applier_is_applying(&core->applier)) {
+    if (!quiesce_state(core) || applier_is_applying(&core->applier)) {
         return;
     }
     fetching_free_transfer(fetching);

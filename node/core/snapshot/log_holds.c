@@ -17,7 +17,9 @@ void log_holds_set(struct core *core, uint64_t holder, uint64_t first_index)
             slot = &holds[i];
             break;
         }
-        slot = holds[i].renewed_ms < slot->renewed_ms ? &holds[i] : slot;
+        if (holds[i].renewed_ms < slot->renewed_ms) {
+            slot = &holds[i];
+        }
     }
     *slot = (struct log_hold){holder, first_index, core_now_ms(core)};
 }
@@ -54,7 +56,9 @@ uint64_t log_holds_limit_trim(struct core *core, uint64_t up_to)
         }
         const char *reason = reason_to_drop(core, hold);
         if (reason == NULL) {
-            limit = hold->first_index - 1 < limit ? hold->first_index - 1 : limit;
+            if (hold->first_index - 1 < limit) {
+                limit = hold->first_index - 1;
+            }
             continue;
         }
         struct error message;

@@ -151,7 +151,8 @@ static void adjust_base(struct ledger_clock *clock, uint64_t monotonic_ms,
     int64_t now_ms = clock->base_ms + elapsed_ms;
     int64_t behind_ms = wall->is_known ? wall->ms - now_ms : 0;
     /* At the term's first comparison with the trusted time, any lag is corrected by a step. */
-    bool is_step = behind_ms > (clock->is_settled ? LIMIT_CLOCK_STEP_MS : 0);
+    int64_t step_threshold_ms = clock->is_settled ? LIMIT_CLOCK_STEP_MS : 0;
+    bool is_step = behind_ms > step_threshold_ms;
     if (is_step && ledger_clock_lacks_time(clock)) {
         clock->is_begun = false; /* announce no time until the entry with this step is applied */
     }

@@ -197,10 +197,12 @@ int64_t core_ledger_time_ms(const struct core *core)
     uint64_t now_ms = core_now_ms(core);
     const struct ledger_clock *clock = &core->clock;
     int64_t applied_ms = applied_time_ms(core);
-    int64_t time_ms = core_leads(core) ? ledger_clock_peek(clock, now_ms)
-                      : clock->heard_ms != 0
-                          ? clock->heard_ms + (int64_t)(now_ms - clock->heard_monotonic_ms)
-                          : 0;
+    int64_t time_ms = 0;
+    if (core_leads(core)) {
+        time_ms = ledger_clock_peek(clock, now_ms);
+    } else if (clock->heard_ms != 0) {
+        time_ms = clock->heard_ms + (int64_t)(now_ms - clock->heard_monotonic_ms);
+    }
     return (time_ms > applied_ms ? time_ms : applied_ms) - core->applier.facts.rewound_ms;
 }
 
@@ -433,13 +435,14 @@ void core_clock_warning(const struct core *core, char text[CLOCK_WARNING_BYTES])
         return;
     }
     if (!wall.is_agreed) {
+        int64_t spread_ms = wall.latest_ms - wall.majority_ms;
+        if (spread_ms < LIMIT_CLOCK_SKEW_MS) {
+            spread_ms = LIMIT_CLOCK_SKEW_MS; /* clocks that disagree differ by at least this */
+        }
         snprintf(text, CLOCK_WARNING_BYTES,
                  "no majority of the voters' clocks agrees on the time: they differ by %s or more. "
                  "Compare each with a reliable source, and synchronize them with NTP",
-                 span_text(wall.latest_ms - wall.majority_ms > LIMIT_CLOCK_SKEW_MS
-                               ? wall.latest_ms - wall.majority_ms
-                               : LIMIT_CLOCK_SKEW_MS,
-                           span));
+                 span_text(spread_ms, span));
     } else if (llabs(offset_ms) > LIMIT_CLOCK_STEP_MS) {
         describe_step(core, offset_ms, text);
     } else if (!wall.is_own) {

@@ -124,7 +124,10 @@ static int compare_descending(const void *a, const void *b)
 {
     int64_t x = *(const int64_t *)a;
     int64_t y = *(const int64_t *)b;
-    return x < y ? 1 : x > y ? -1 : 0;
+    if (x == y) {
+        return 0;
+    }
+    return x < y ? 1 : -1;
 }
 
 /* Returns the latest time that a majority of the clocks has reached. Sorts `readings_ms`. */
@@ -163,8 +166,10 @@ struct wall_time wall_clocks_time(const struct wall_clocks *clocks, uint64_t own
      * agrees if its range comes within LIMIT_CLOCK_SKEW_MS of the majority's range. */
     size_t agreeing = 0;
     for (size_t i = 0; i < voter_count; i++) {
-        agreeing += min_ms[i] <= majority_max_ms + LIMIT_CLOCK_SKEW_MS &&
-                    max_ms[i] >= majority_ms - LIMIT_CLOCK_SKEW_MS;
+        if (min_ms[i] <= majority_max_ms + LIMIT_CLOCK_SKEW_MS &&
+            max_ms[i] >= majority_ms - LIMIT_CLOCK_SKEW_MS) {
+            agreeing++;
+        }
     }
     time.is_agreed = agreeing > voter_count / 2;
     time.latest_ms = min_ms[0];
