@@ -407,8 +407,10 @@ static bool counts_for_quorum(const struct node *node)
     size_t voters = 0;
     bool is_voter = false;
     for (size_t i = 0; i < count; i++) {
-        voters += members[i].role == REPLICA_VOTER;
-        is_voter |= members[i].role == REPLICA_VOTER && members[i].id == node->options->id;
+        if (members[i].role == REPLICA_VOTER) {
+            voters++;
+            is_voter |= members[i].id == node->options->id;
+        }
     }
     /* Three voters are the fewest that keep a majority after losing one. */
     return is_voter || voters >= 3;
@@ -439,7 +441,8 @@ static void update_health(struct node *node)
         return;
     }
     if (serving == node->metrics.is_serving) {
-        if (serving && (node->reported.takes_commands == node->core.applier.facts.is_read_only ||
+        bool takes_commands = !node->core.applier.facts.is_read_only;
+        if (serving && (node->reported.takes_commands != takes_commands ||
                         node->reported.counts_for_quorum != counts_for_quorum(node))) {
             publish_health(node, serving);
         }

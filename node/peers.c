@@ -399,7 +399,8 @@ void peers_sync_members(struct peers *peers)
                             peers->core->term);
     peer_marks_upkeep(&peers->marks);
     log_removal(peers);
-    check_reachability(peers, members, replica_members(replica, members, LIMIT_NODES));
+    size_t member_count = replica_members(replica, members, LIMIT_NODES);
+    check_reachability(peers, members, member_count);
     if (peers->has_synced && now.version == peers->synced_membership.version &&
         now.committed_index == peers->synced_membership.committed_index &&
         now.is_removed == peers->synced_membership.is_removed) {

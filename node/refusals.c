@@ -64,7 +64,9 @@ bool refusals_majority_remains(const struct refusals *refusals,
     for (size_t i = 0; i < member_count; i++) {
         if (members[i].role == REPLICA_VOTER) {
             voters++;
-            refusing += contains(refusals, members[i].id);
+            if (contains(refusals, members[i].id)) {
+                refusing++;
+            }
         }
     }
     return voters == 0 || voters - refusing >= voters / 2 + 1;

@@ -47,7 +47,9 @@ static void activate_lane(struct waiting *waiting, struct waiting_lane *lane)
     if (!STAILQ_EMPTY(&lane->proposals)) {
         return;
     }
-    lane->service = lane->service > waiting->service ? lane->service : waiting->service;
+    if (lane->service < waiting->service) {
+        lane->service = waiting->service;
+    }
     struct waiting_lane *after = TAILQ_FIRST(&waiting->busy);
     while (after != NULL && after->service <= lane->service) {
         after = TAILQ_NEXT(after, next);
@@ -117,10 +119,14 @@ void waiting_take_first(struct waiting *waiting)
  * entry may already have been put back there. */
 void waiting_return(struct waiting *waiting, struct proposal_queue *proposals)
 {
-    for (size_t i = 0; !STAILQ_EMPTY(proposals) && i < WAITING_LANES; i++) {
+    if (STAILQ_EMPTY(proposals)) {
+        return;
+    }
+    for (size_t i = 0; i < WAITING_LANES; i++) {
         waiting->lanes[i].last_returned = NULL;
     }
-    for (struct proposal *proposal; (proposal = STAILQ_FIRST(proposals)) != NULL;) {
+    while (!STAILQ_EMPTY(proposals)) {
+        struct proposal *proposal = STAILQ_FIRST(proposals);
         struct waiting_lane *lane = lane_of(waiting, proposal);
         struct proposal *before = lane->last_returned;
         struct proposal *after =

@@ -29,8 +29,9 @@
 
 uint64_t enrollment_cluster_id(const char *text)
 {
-    return strlen(text) == 16 && strspn(text, "0123456789abcdef") == 16 ? strtoull(text, NULL, 16)
-                                                                        : 0;
+    const size_t digits = 16;
+    bool is_valid = strlen(text) == digits && strspn(text, "0123456789abcdef") == digits;
+    return is_valid ? strtoull(text, NULL, 16) : 0;
 }
 
 /* Encodes the founders as a Raft configuration. Their ids are 1, 2, ... in the order of the
@@ -71,13 +72,16 @@ bool enrollment_check(const enrollment_plan *plan, const char *peer_address, str
     struct buffer configuration = {0};
     bool is_valid = encode_founders(plan, &configuration, error);
     buffer_free(&configuration);
-    return is_valid &&
-           ((plan->node_id <= plan->n_founders &&
-             strcmp(plan->founders[plan->node_id - 1], peer_address) == 0) ||
-            error_set(error,
-                      "entry %" PRIu64
-                      " of founders (counting from 1) must be this node's peer address, %s",
-                      plan->node_id, peer_address));
+    if (!is_valid) {
+        return false;
+    }
+    bool is_listed = plan->node_id <= plan->n_founders &&
+                     strcmp(plan->founders[plan->node_id - 1], peer_address) == 0;
+    return is_listed ||
+           error_set(error,
+                     "entry %" PRIu64
+                     " of founders (counting from 1) must be this node's peer address, %s",
+                     plan->node_id, peer_address);
 }
 
 /* ---- the stored plan ---- */

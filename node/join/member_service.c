@@ -16,10 +16,14 @@ static uint64_t next_node_id(const struct core *core)
     size_t count = replica_members(core->replica, members, LIMIT_NODES);
     uint64_t id = 0;
     for (size_t i = 0; i < count; i++) {
-        id = members[i].id > id ? members[i].id : id;
+        if (members[i].id > id) {
+            id = members[i].id;
+        }
     }
     for (size_t i = 0; i < core->applier.node_count; i++) {
-        id = core->applier.nodes[i].id > id ? core->applier.nodes[i].id : id;
+        if (core->applier.nodes[i].id > id) {
+            id = core->applier.nodes[i].id;
+        }
     }
     return id + 1;
 }

@@ -29,8 +29,7 @@
  * colon. */
 #define NOT_A_MEMBER                                                                               \
     "this node is empty and is waiting to join a cluster; run `holdfast cluster init` to create "  \
-    "a new "                                                                                       \
-    "cluster, or `holdfast cluster replace ID` if the node has lost its data"
+    "a new cluster, or `holdfast cluster replace ID` if the node has lost its data"
 
 struct waiting {
     const struct node_options *options;
@@ -257,10 +256,15 @@ static void replace_handlers(struct service *service)
 {
     for (size_t i = 0; i < service->method_count; i++) {
         struct rpc_method *method = &service->methods[i];
-        method->handler = method->handler == enrollment_service_get       ? handle_get
-                          : method->handler == enrollment_service_prepare ? handle_prepare
-                          : method->handler == enrollment_service_commit  ? handle_commit
-                                                                          : handle_other;
+        if (method->handler == enrollment_service_get) {
+            method->handler = handle_get;
+        } else if (method->handler == enrollment_service_prepare) {
+            method->handler = handle_prepare;
+        } else if (method->handler == enrollment_service_commit) {
+            method->handler = handle_commit;
+        } else {
+            method->handler = handle_other;
+        }
     }
 }
 

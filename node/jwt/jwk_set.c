@@ -423,7 +423,8 @@ const struct jwk *jwk_set_find(const struct jwk_set *set, const char *id, const 
 {
     for (size_t i = 0; i < set->count; i++) {
         const struct jwk *key = &set->keys[i];
-        bool is_named = id != NULL && key->id != NULL ? strcmp(key->id, id) == 0 : set->count == 1;
+        bool both_have_ids = id != NULL && key->id != NULL;
+        bool is_named = both_have_ids ? strcmp(key->id, id) == 0 : set->count == 1;
         if (is_named && strcmp(key->algorithm->name, algorithm) == 0) {
             return key;
         }

@@ -94,11 +94,14 @@ static bool verify_signature(const struct jwk_set *keys, const struct parts *par
 static const json_t *find_claim(const json_t *object, struct bytes path)
 {
     const char *text = (const char *)path.data;
-    size_t key_at = 0;
+    size_t key_at = 0; /* start of the part of the path that is still to be found in `object` */
     for (size_t i = 0; i < path.len; i++) {
-        const json_t *whole = i == key_at ? json_object_getn(object, text + i, path.len - i) : NULL;
-        if (whole != NULL) {
-            return whole;
+        if (i == key_at) {
+            /* First try the whole rest of the path as one key. */
+            const json_t *whole = json_object_getn(object, text + i, path.len - i);
+            if (whole != NULL) {
+                return whole;
+            }
         }
         const json_t *inner =
             text[i] == '.' ? json_object_getn(object, text + key_at, i - key_at) : NULL;
@@ -158,8 +161,12 @@ static bool read_role_claim(const json_t *payload, struct bytes path, struct jwt
                             struct error *error)
 {
     const json_t *claim = find_claim(payload, path);
-    size_t count =
-        json_is_array(claim) ? json_array_size(claim) : claim != NULL && !json_is_null(claim);
+    size_t count = 0;
+    if (json_is_array(claim)) {
+        count = json_array_size(claim);
+    } else if (claim != NULL && !json_is_null(claim)) {
+        count = 1;
+    }
     for (size_t i = 0; i < count; i++) {
         const json_t *role = json_is_array(claim) ? json_array_get(claim, i) : claim;
         if (!json_is_string(role)) {
@@ -182,7 +189,10 @@ static bool read_roles(const json_t *payload, const struct jwt_rules *rules,
         if (!read_role_claim(payload, bytes_trim(bytes_of(rest, len)), claims, error)) {
             return false;
         }
-        rest += len + (rest[len] == ',');
+        rest += len;
+        if (*rest == ',') {
+            rest++;
+        }
     }
     return true;
 }

@@ -50,8 +50,7 @@ static inline const char *jwt_role(const struct jwt_claims *claims, size_t i)
 
 enum jwt_outcome {
     JWT_VALID,
-    JWT_UNVERIFIED, /* malformed or not signed by a known key; the client must not learn the reason
-                     */
+    JWT_UNVERIFIED, /* malformed or not signed by a known key; the client must not learn why */
     JWT_REFUSED, /* correctly signed, but its claims are invalid; the client may learn the reason */
 };
 

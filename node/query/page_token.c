@@ -9,7 +9,13 @@
 /* Returns the digit's value, or -1 if `c` is not a lower-case hexadecimal digit. */
 static int hex_digit(char c)
 {
-    return c >= '0' && c <= '9' ? c - '0' : c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
+    if (c >= '0' && c <= '9') {
+        return c - '0';
+    }
+    if (c >= 'a' && c <= 'f') {
+        return c - 'a' + 10;
+    }
+    return -1;
 }
 
 bool page_token_check(const char *token, struct error *error)

@@ -117,7 +117,9 @@ enum query_outcome query_run(const struct query *query, struct arena *arena, str
     const void *decoded = decode(query, arena, request);
     assert(decoded != NULL);
     unsigned since = query_fields_since(decoded, query->fields);
-    since = since > query->since ? since : query->since;
+    if (since < query->since) {
+        since = query->since;
+    }
     if (since > ledger_version(state->ledger)) {
         error_refuse(error, ERROR_PRECONDITION,
                      "this %s needs ledger version %u, but the cluster is at version %u. Upgrade "
@@ -125,7 +127,8 @@ enum query_outcome query_run(const struct query *query, struct arena *arena, str
                      query->request->short_name, since, ledger_version(state->ledger));
         return QUERY_REFUSED;
     }
-    return query->run(&run, decoded)       ? QUERY_DONE
-           : error->kind == ERROR_ARGUMENT ? QUERY_REFUSED
-                                           : QUERY_FAILED;
+    if (query->run(&run, decoded)) {
+        return QUERY_DONE;
+    }
+    return error->kind == ERROR_ARGUMENT ? QUERY_REFUSED : QUERY_FAILED;
 }

@@ -26,9 +26,13 @@ static bool check_field(const ProtobufCFieldDescriptor *field, const void *value
 {
     if (field->type == PROTOBUF_C_TYPE_STRING) {
         const char *text = *(const char *const *)value;
-        return text[0] == '\0' ||
-               (strcmp(field->name, "page_token") == 0 ? page_token_check(text, error)
-                                                       : check_id(field->name, text, error));
+        if (text[0] == '\0') {
+            return true;
+        }
+        if (strcmp(field->name, "page_token") == 0) {
+            return page_token_check(text, error);
+        }
+        return check_id(field->name, text, error);
     }
     if (field->descriptor == &google__protobuf__timestamp__descriptor) {
         const Google__Protobuf__Timestamp *time = *(Google__Protobuf__Timestamp *const *)value;
@@ -54,8 +58,8 @@ static bool is_set(const ProtobufCMessage *request, const ProtobufCFieldDescript
 {
     const void *value = (const char *)request + field->offset;
     if (field->label == PROTOBUF_C_LABEL_REPEATED) {
-        return *(const size_t *)(const void *)((const char *)request + field->quantifier_offset) >
-               0;
+        const void *count = (const char *)request + field->quantifier_offset;
+        return *(const size_t *)count > 0;
     }
     switch (field->type) {
     case PROTOBUF_C_TYPE_STRING:

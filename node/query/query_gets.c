@@ -46,7 +46,7 @@ bool query_run_batch_get_stock(struct query_run *run, const void *decoded)
         if (!fill_stock(run, request->keys[i]->sku, request->keys[i]->warehouse, &one)) {
             return false;
         }
-        reply_pack_field(run->response, 1, &one.base);
+        reply_pack_field(run->response, ROWS_FIELD, &one.base);
     }
     reply_pack(run->response, &response.base);
     return true;

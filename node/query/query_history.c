@@ -18,7 +18,7 @@
 struct changes {
     struct page page;
     Holdfast__V1__HistoryRow **rows;
-    uint32_t transfers;
+    uint32_t transfers; /* number of rows that need that lookup */
 };
 
 static bool visit_change(void *context, struct bytes sku, uint32_t warehouse,
@@ -33,7 +33,9 @@ static bool visit_change(void *context, struct bytes sku, uint32_t warehouse,
         return false;
     }
     Holdfast__V1__HistoryRow *change = reply_change(page->run->arena, sku, warehouse, row);
-    changes->transfers += reply_lacks_other_end(change);
+    if (reply_lacks_other_end(change)) {
+        changes->transfers++;
+    }
     changes->rows[page->rows - 1] = change;
     return true;
 }
@@ -47,7 +49,7 @@ static bool pack_changes(const struct changes *changes)
                                  run->error)) {
             return false;
         }
-        reply_pack_field(run->response, 2, &row->base);
+        reply_pack_field(run->response, ROWS_AFTER_VERDICT_FIELD, &row->base);
     }
     return true;
 }
@@ -79,14 +81,20 @@ static bool check_filter_exists(struct query_run *run, const struct ledger_histo
                               run->error)) {
             return false;
         }
-        *verdict = found ? *verdict : HOLDFAST__V1__VERDICT__SKU_NOT_FOUND;
+        if (!found) {
+            *verdict = HOLDFAST__V1__VERDICT__SKU_NOT_FOUND;
+        }
     }
     if (found && filter->order_id.len > 0) {
         if (!ledger_get_order(run->ledger, filter->order_id, &order, &found, run->error)) {
             return false;
         }
-        *verdict = found ? *verdict : HOLDFAST__V1__VERDICT__ORDER_NOT_FOUND;
-        *since_ms = order.created_ms > *since_ms ? order.created_ms : *since_ms;
+        if (!found) {
+            *verdict = HOLDFAST__V1__VERDICT__ORDER_NOT_FOUND;
+        }
+        if (order.created_ms > *since_ms) {
+            *since_ms = order.created_ms;
+        }
     }
     return true;
 }
@@ -130,7 +138,7 @@ static bool visit_sums(void *context, struct bytes sku, uint32_t warehouse,
     if (!page_add_row(page, cursor)) {
         return false;
     }
-    reply_pack_field(page->run->response, 2,
+    reply_pack_field(page->run->response, ROWS_AFTER_VERDICT_FIELD,
                      &reply_sums(page->run->arena, sku, warehouse, kinds)->base);
     return true;
 }
@@ -168,7 +176,8 @@ bool query_run_sum_history(struct query_run *run, const void *decoded)
 static void pack_past_stock(struct query_run *run, struct bytes sku, uint32_t warehouse,
                             const struct ledger_past_stock *stock)
 {
-    reply_pack_field(run->response, 1, &reply_past_stock(run->arena, sku, warehouse, stock)->base);
+    reply_pack_field(run->response, ROWS_FIELD,
+                     &reply_past_stock(run->arena, sku, warehouse, stock)->base);
 }
 
 static bool visit_key(void *context, struct bytes sku, uint32_t warehouse,

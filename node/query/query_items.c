@@ -46,7 +46,7 @@ bool query_run_batch_get_items(struct query_run *run, const void *decoded)
             return false;
         }
         if (found) {
-            reply_pack_field(run->response, 1, &reply_item(run->arena, sku, &item)->base);
+            reply_pack_field(run->response, ROWS_FIELD, &reply_item(run->arena, sku, &item)->base);
         }
     }
     response.log_index = run->applied_index;
@@ -62,7 +62,8 @@ static bool visit_item(void *context, struct bytes sku, const struct item_record
     if (!page_add_row(page, cursor)) {
         return false;
     }
-    reply_pack_field(page->run->response, 1, &reply_item(page->run->arena, sku, item)->base);
+    reply_pack_field(page->run->response, ROWS_FIELD,
+                     &reply_item(page->run->arena, sku, item)->base);
     return true;
 }
 

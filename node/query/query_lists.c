@@ -16,22 +16,35 @@ static bool page_skip_record(struct page *page, struct bytes cursor)
     return !page->has_more;
 }
 
+/* Applies the filters of ListStock. Retired stock levels are left out, unless the request asks for
+ * them or lists the overcommitted ones. */
+static bool matches_filters(const struct page *page, uint32_t warehouse,
+                            const struct stock_record *stock)
+{
+    if (page->warehouse != 0 && page->warehouse != warehouse) {
+        return false;
+    }
+    if (page->overcommitted_only && stock_overcommitted(stock) == 0) {
+        return false;
+    }
+    if (!page->overcommitted_only && stock->retired && !page->retired_too) {
+        return false;
+    }
+    return !page->low_only || stock_available_if_enabled(stock) <= stock->low_stock_threshold;
+}
+
 static bool visit_stock(void *context, struct bytes sku, uint32_t warehouse,
                         const struct stock_record *stock, struct bytes cursor)
 {
     struct page *page = context;
     page->records++;
-    bool is_filtered_out = (page->warehouse != 0 && page->warehouse != warehouse) ||
-                           (page->overcommitted_only ? stock_overcommitted(stock) == 0
-                                                     : stock->retired && !page->retired_too);
-    if (is_filtered_out ||
-        (page->low_only && stock_available_if_enabled(stock) > stock->low_stock_threshold)) {
+    if (!matches_filters(page, warehouse, stock)) {
         return page_skip_record(page, cursor);
     }
     if (!page_add_row(page, cursor)) {
         return false;
     }
-    reply_pack_field(page->run->response, 1,
+    reply_pack_field(page->run->response, ROWS_FIELD,
                      &reply_stock(page->run->arena, sku, warehouse, stock)->base);
     return true;
 }
@@ -43,7 +56,7 @@ static bool visit_adjustment(void *context, uint64_t number,
     if (!page_add_row(page, cursor)) {
         return false;
     }
-    reply_pack_field(page->run->response, 1,
+    reply_pack_field(page->run->response, ROWS_FIELD,
                      &reply_adjustment(page->run->arena, number, adjustment)->base);
     return true;
 }
@@ -55,7 +68,7 @@ static bool visit_warehouse(void *context, uint32_t number,
     if (!page_add_row(page, cursor)) {
         return false;
     }
-    reply_pack_field(page->run->response, 1,
+    reply_pack_field(page->run->response, ROWS_FIELD,
                      &reply_warehouse(page->run->arena, number, warehouse)->base);
     return true;
 }
@@ -67,7 +80,7 @@ static bool visit_transfer(void *context, struct bytes id, const struct transfer
     if (!page_add_row(page, cursor)) {
         return false;
     }
-    reply_pack_field(page->run->response, 1,
+    reply_pack_field(page->run->response, ROWS_FIELD,
                      &reply_transfer(page->run->arena, id, transfer, false)->base);
     page->records += transfer->line_count; /* every line had to be read */
     return page->records < LIMIT_PAGE_RECORDS || page_skip_record(page, cursor);
@@ -98,7 +111,8 @@ static bool visit_order(void *context, struct bytes order_id, const struct order
     if (!page_add_row(page, cursor)) {
         return false;
     }
-    reply_pack_field(page->run->response, 1, &reply_order(page->run->arena, order_id, order)->base);
+    reply_pack_field(page->run->response, ROWS_FIELD,
+                     &reply_order(page->run->arena, order_id, order)->base);
     return true;
 }
 
@@ -173,7 +187,8 @@ static bool visit_count(void *context, struct bytes id, const struct count_recor
     if (!page_add_row(page, cursor)) {
         return false;
     }
-    reply_pack_field(page->run->response, 1, &reply_count(page->run->arena, id, count)->base);
+    reply_pack_field(page->run->response, ROWS_FIELD,
+                     &reply_count(page->run->arena, id, count)->base);
     return true;
 }
 
@@ -196,7 +211,8 @@ static bool visit_counted(void *context, const struct ledger_counted *line, stru
     if (!page_add_row(page, cursor)) {
         return false;
     }
-    reply_pack_field(page->run->response, 2, &reply_counted(page->run->arena, line)->base);
+    reply_pack_field(page->run->response, ROWS_AFTER_VERDICT_FIELD,
+                     &reply_counted(page->run->arena, line)->base);
     return true;
 }
 

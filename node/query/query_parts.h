@@ -8,6 +8,11 @@
 #include "method_list.h"
 #include "query.h"
 
+/* The protobuf field number of the repeated field that holds the rows of a response. It is 1,
+ * except in the responses that begin with a verdict. */
+#define ROWS_FIELD               1
+#define ROWS_AFTER_VERDICT_FIELD 2
+
 struct query_run {
     struct arena *arena; /* memory for the response */
     struct ledger *ledger;

@@ -15,11 +15,15 @@ static bool read_lead_time(const Google__Protobuf__Duration *lead_time, int64_t 
                            struct error *error)
 {
     *ms = 0;
-    return lead_time == NULL ||
-           (proto_duration_from(lead_time->seconds, lead_time->nanos, "lead_time", ms, error) &&
-            ((*ms > 0 && *ms <= LIMIT_LEAD_TIME_DAYS * SETTING_DAY_MS) ||
-             error_set(error, "lead_time must be more than 0 and at most %d days",
-                       LIMIT_LEAD_TIME_DAYS)));
+    if (lead_time == NULL) {
+        return true;
+    }
+    if (!proto_duration_from(lead_time->seconds, lead_time->nanos, "lead_time", ms, error)) {
+        return false;
+    }
+    return (*ms > 0 && *ms <= LIMIT_LEAD_TIME_DAYS * SETTING_DAY_MS) ||
+           error_set(error, "lead_time must be more than 0 and at most %d days",
+                     LIMIT_LEAD_TIME_DAYS);
 }
 
 bool query_check_get_report(const void *decoded, struct error *error)
@@ -130,10 +134,17 @@ static bool reply_rows(struct query_run *run, enum report_kind kind, const struc
             !ledger_get_item(run->ledger, id, &item, &has_item, run->error)) {
             return false;
         }
-        *(kind == REPORT_ACCURACY ? &message->count_id : &message->sku) = copy_text(run->arena, id);
-        message->name = has_item ? copy_text(run->arena, item.name) : message->name;
+        if (kind == REPORT_ACCURACY) {
+            message->count_id = copy_text(run->arena, id);
+        } else {
+            message->sku = copy_text(run->arena, id);
+        }
+        if (has_item) {
+            message->name = copy_text(run->arena, item.name);
+        }
         message->warehouse = row->key.warehouse;
-        message->abc_class = copy_text(run->arena, bytes_of(&row->abc_class, row->abc_class != 0));
+        size_t class_len = row->abc_class != 0 ? 1 : 0; /* one letter, or none */
+        message->abc_class = copy_text(run->arena, bytes_of(&row->abc_class, class_len));
         (*messages)[i] = message;
     }
     return true;
@@ -159,11 +170,12 @@ static void reply_days(struct arena *arena, const struct report *report,
 static void reply_classes(struct arena *arena, const struct report *report,
                           Holdfast__V1__GetReportResponse *response)
 {
+    static const char class_letters[] = "ABC";
     response->n_classes = REPORT_CLASSES;
     response->classes = must_alloc(arena, REPORT_CLASSES * sizeof(Holdfast__V1__ReportClass *));
     for (int i = 0; i < REPORT_CLASSES; i++) {
         Holdfast__V1__ReportClass *sum = NEW_MESSAGE(arena, report_class);
-        sum->abc_class = copy_text(arena, bytes_of(&"ABC"[i], 1));
+        sum->abc_class = copy_text(arena, bytes_of(&class_letters[i], 1));
         sum->skus = report->classes[i].skus;
         sum->net_sold = report->classes[i].net_sold;
         response->classes[i] = sum;

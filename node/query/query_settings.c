@@ -10,7 +10,7 @@
 _Static_assert((int)SETTING_DURATION == (int)HOLDFAST__V1__SETTING__KIND__DURATION &&
                    (int)SETTING_NUMBER == (int)HOLDFAST__V1__SETTING__KIND__NUMBER &&
                    (int)SETTING_SWITCH == (int)HOLDFAST__V1__SETTING__KIND__SWITCH,
-               "they travel as they are");
+               "the kinds must match the API's");
 
 bool query_run_get_settings(struct query_run *run, const void *decoded)
 {

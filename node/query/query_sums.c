@@ -14,7 +14,7 @@ static bool add_sum(struct query_run *run, const char *sku,
                           run->error)) {
         return false;
     }
-    reply_pack_field(run->response, 1,
+    reply_pack_field(run->response, ROWS_FIELD,
                      &reply_stock_sum(run->arena, bytes_of_string(sku), &sum)->base);
     return true;
 }

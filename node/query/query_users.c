@@ -12,7 +12,7 @@ static bool visit_user(void *context, const struct user_record *user, struct byt
     if (!page_add_row(page, cursor)) {
         return false;
     }
-    reply_pack_field(run->response, 1, &reply_user(run->arena, user)->base);
+    reply_pack_field(run->response, ROWS_FIELD, &reply_user(run->arena, user)->base);
     if (run->response->len < LIMIT_USERS_PAGE_BYTES) {
         return true;
     }

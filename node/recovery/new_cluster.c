@@ -49,7 +49,9 @@ bool new_cluster_start_timeline(const struct state_store *state, uint64_t highes
                                 struct ledger_timeline *timeline, struct error *error)
 {
     timeline->branch_index = state->ops->applied_index(state->state);
-    highest_index = highest_index > timeline->branch_index ? highest_index : timeline->branch_index;
+    if (highest_index < timeline->branch_index) {
+        highest_index = timeline->branch_index;
+    }
     /* Log indexes must stay exact as JSON numbers, and must fit in the setting history_exported. */
     if (highest_index > (uint64_t)LIMIT_QUANTITY - 2 * RESTORED_LOG_GAP) {
         return error_set(error, "log index %" PRIu64 " is too high to start a timeline above it",

@@ -31,7 +31,8 @@
 #include "storage/file_check.h"
 #include "storage/state_db.h"
 
-#define FIRST_TERM 1
+#define FIRST_TERM      1
+#define MINUTES_PER_DAY INT64_C(1440)
 
 struct restore {
     const struct node_options *options;
@@ -202,9 +203,13 @@ static bool record_ancestry(struct restore *restore, struct error *error)
         .left_ms = restore->begun_ms,
     };
     restore->timeline.predecessor_id = predecessor.id;
-    restore->timeline.purpose = options->is_read_only   ? TIMELINE_READ_ONLY
-                                : options->is_rehearsal ? TIMELINE_REHEARSAL
-                                                        : TIMELINE_SERVICE;
+    if (options->is_read_only) {
+        restore->timeline.purpose = TIMELINE_READ_ONLY;
+    } else if (options->is_rehearsal) {
+        restore->timeline.purpose = TIMELINE_REHEARSAL;
+    } else {
+        restore->timeline.purpose = TIMELINE_SERVICE;
+    }
     return restore->timeline.purpose != TIMELINE_SERVICE ||
            ledger_timeline_inherit(restore->state.ops->records(restore->state.state), predecessor,
                                    &restore->timeline, error);
@@ -223,10 +228,10 @@ static bool start_timeline(struct restore *restore, struct error *error)
                    ledger_remove_node_registrations(ledger, error) &&
                    (!options->drop_tokens || ledger_drop_tokens(ledger, error));
     ledger_close(ledger);
+    uint64_t highest_index =
+        options->above_index > known_index ? options->above_index : known_index;
     return changed && record_ancestry(restore, error) &&
-           new_cluster_start_timeline(
-               state, options->above_index > known_index ? options->above_index : known_index,
-               &restore->timeline, error);
+           new_cluster_start_timeline(state, highest_index, &restore->timeline, error);
 }
 
 static bool install(struct restore *restore, struct error *error)
@@ -252,8 +257,8 @@ static bool install(struct restore *restore, struct error *error)
 static void format_duration(int64_t ms, char *out, size_t size)
 {
     int64_t minutes = ms > 0 ? ms / 60000 : 0; /* negative if the source's clock was ahead */
-    if (minutes >= INT64_C(2880)) {            /* two days */
-        snprintf(out, size, "%" PRId64 " days and %" PRId64 " hours", minutes / 1440,
+    if (minutes >= 2 * MINUTES_PER_DAY) {
+        snprintf(out, size, "%" PRId64 " days and %" PRId64 " hours", minutes / MINUTES_PER_DAY,
                  minutes / 60 % 24);
     } else {
         snprintf(out, size, "%" PRId64 " hours and %" PRId64 " minutes", minutes / 60,

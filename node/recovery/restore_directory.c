@@ -93,8 +93,10 @@ bool restore_directory_claim(struct restore_directory *directory, const char *pa
     struct stat status;
     bool is_new;
     bool has_existed = access(path, F_OK) == 0;
-    int marker =
-        files->make_directory(files->context, path, error) ? open_marker(path, &is_new, error) : -1;
+    if (!files->make_directory(files->context, path, error)) {
+        return false;
+    }
+    int marker = open_marker(path, &is_new, error);
     if (marker < 0) {
         return false;
     }

@@ -13,7 +13,8 @@ static void append_role(struct buffer *line, enum ledger_role role)
 {
     const ProtobufCEnumValue *value =
         protobuf_c_enum_descriptor_get_value(&holdfast__v1__grant__role__descriptor, (int)role);
-    for (const char *c = value != NULL ? value->name : "unknown"; *c != '\0'; c++) {
+    const char *name = value != NULL ? value->name : "unknown";
+    for (const char *c = name; *c != '\0'; c++) {
         buffer_printf(line, "%c", tolower((unsigned char)*c));
     }
 }

@@ -76,7 +76,10 @@ static void count_skus(const struct decoding *decoding)
 {
     const struct ledger_command *command = &decoding->command;
     bool is_order = command->kind == LEDGER_RESERVE || command->kind == LEDGER_DEDUCT_NOW;
-    for (uint32_t i = 0; is_order && i < command->line_count; i++) {
+    if (!is_order) {
+        return;
+    }
+    for (uint32_t i = 0; i < command->line_count; i++) {
         hot_skus_add(decoding->admission->hot_skus, command->lines[i].sku);
     }
 }

@@ -95,9 +95,14 @@ uint32_t call_queue_key(const struct peers *peers, const struct rpc_call *call)
 {
     const struct caller *user = user_of(call);
     const char *client = forwarded_for(peers, call);
-    struct bytes who = bytes_of_string(user != NULL     ? user->name
-                                       : client != NULL ? client
-                                                        : rpc_call_origin(call));
+    struct bytes who;
+    if (user != NULL) {
+        who = bytes_of_string(user->name);
+    } else if (client != NULL) {
+        who = bytes_of_string(client);
+    } else {
+        who = bytes_of_string(rpc_call_origin(call));
+    }
     /* The keys of clients start at 1, so no client is queued in lane 0. */
     return (uint32_t)(1 + hash128_of(who).low % (WAITING_LANES - 1));
 }
@@ -134,7 +139,10 @@ static struct account *find_account(struct call_limits *limits, char kind, const
 static size_t method_by_name(const struct call_limits *limits, struct bytes name)
 {
     const struct service *service = limits->service;
-    for (size_t i = 0; name.len > 0 && i < service->method_count; i++) {
+    if (name.len == 0) {
+        return ALL_METHODS;
+    }
+    for (size_t i = 0; i < service->method_count; i++) {
         const char *own = strrchr(service->info[i].path, '/') + 1;
         if (bytes_equal(name, bytes_of_string(own))) {
             return i;
@@ -188,11 +196,9 @@ static void load_limits(const struct call_limits *limits, struct account *accoun
         applier_is_busy(applier)) {
         return;
     }
-    if (!node_check_state_read(
-            limits->peers->core,
-            ledger_get_user(applier->ledger, bytes_of_string(name), &user, &found, &error) &&
-                (!found || ledger_limits_read(&user.limits, own)),
-            &error)) {
+    bool is_read = ledger_get_user(applier->ledger, bytes_of_string(name), &user, &found, &error) &&
+                   (!found || ledger_limits_read(&user.limits, own));
+    if (!node_check_state_read(limits->peers->core, is_read, &error)) {
         return;
     }
     account->has_loaded_limits = true;
@@ -240,12 +246,14 @@ static bool refuse(const struct call_limits *limits, const struct limit *limit,
                    bool is_concurrency_limit, struct error *error)
 {
     const char *name = name_of(limits, limit->method);
+    const char *verb = is_concurrency_limit ? "have" : "send";
+    uint32_t maximum = is_concurrency_limit ? limit->at_once : limit->per_second;
+    const char *space = name[0] != '\0' ? " " : "";
+    const char *unit = is_concurrency_limit ? "in flight" : "per second";
     return error_set(error,
                      "limit reached: this caller may %s %" PRIu32
                      " %s%scalls %s; nothing was executed, try again later",
-                     is_concurrency_limit ? "have" : "send",
-                     is_concurrency_limit ? limit->at_once : limit->per_second, name,
-                     name[0] != '\0' ? " " : "", is_concurrency_limit ? "in flight" : "per second");
+                     verb, maximum, name, space, unit);
 }
 
 static bool applies_to(const struct limit *limit, size_t method)
@@ -340,7 +348,10 @@ bool call_batch_count(void *context, enum ledger_command_kind kind, struct error
 {
     struct call_batch *batch = context;
     const struct account *account = batch->account;
-    for (uint32_t i = 0; account != NULL && i < account->count; i++) {
+    if (account == NULL) {
+        return true;
+    }
+    for (uint32_t i = 0; i < account->count; i++) {
         const struct limit *limit = &account->limits[i];
         if (!applies_to(limit, batch->limits->methods[kind]) || limit->per_second == 0) {
             continue;
@@ -359,7 +370,10 @@ bool call_batch_count(void *context, enum ledger_command_kind kind, struct error
 void call_batch_charge(const struct call_batch *batch)
 {
     struct account *account = batch->account;
-    for (uint32_t i = 0; account != NULL && i < account->count; i++) {
+    if (account == NULL) {
+        return;
+    }
+    for (uint32_t i = 0; i < account->count; i++) {
         struct limit *limit = &account->limits[i];
         size_t calls = batch->counts[i];
         if (limit->method == ALL_METHODS && calls > 0) {

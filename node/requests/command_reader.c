@@ -153,11 +153,13 @@ bool command_read_time(const struct ledger_field *to, struct message_reading *re
                        const ProtobufCFieldDescriptor *field, struct bytes part, int64_t *ms)
 {
     struct time_value time_value = {0};
-    return message_read(reading, field->descriptor, part, read_time_field, &time_value) &&
-           (to->type == FIELD_TIME ? proto_time_from(time_value.seconds, time_value.nanos, to->name,
-                                                     ms, reading->error)
-                                   : proto_duration_from(time_value.seconds, time_value.nanos,
-                                                         to->name, ms, reading->error));
+    if (!message_read(reading, field->descriptor, part, read_time_field, &time_value)) {
+        return false;
+    }
+    if (to->type == FIELD_TIME) {
+        return proto_time_from(time_value.seconds, time_value.nanos, to->name, ms, reading->error);
+    }
+    return proto_duration_from(time_value.seconds, time_value.nanos, to->name, ms, reading->error);
 }
 
 static bool add_source(struct ledger_sources *sources, uint32_t warehouse, struct error *error)

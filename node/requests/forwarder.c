@@ -102,11 +102,15 @@ static void close_idle_former_leaders(struct forwarder *forwarder)
 void forwarder_set_leader(struct forwarder *forwarder, const char *client_address,
                           const char *identity)
 {
+    if (forwarder->closing) {
+        return;
+    }
     const char *current_address = forwarder_leader(forwarder);
-    if (forwarder->closing || (current_address == NULL && client_address == NULL) ||
-        (current_address != NULL && client_address != NULL &&
-         strcmp(current_address, client_address) == 0 &&
-         strcmp(forwarder->leader->identity, identity) == 0)) {
+    bool stays_unknown = current_address == NULL && client_address == NULL;
+    bool is_same_leader = current_address != NULL && client_address != NULL &&
+                          strcmp(current_address, client_address) == 0 &&
+                          strcmp(forwarder->leader->identity, identity) == 0;
+    if (stays_unknown || is_same_leader) {
         return;
     }
     if (forwarder->leader != NULL) {

@@ -30,9 +30,12 @@ static bool check_number(const char *message, const ProtobufCFieldDescriptor *fi
                 protobuf_c_enum_descriptor_get_value(field->descriptor, (int)value) != NULL) ||
                error_set(error, "%s.%s has an unknown value", message, field->name);
     }
-    bool fits = field->type == PROTOBUF_C_TYPE_UINT32  ? value <= UINT32_MAX
-                : field->type == PROTOBUF_C_TYPE_INT32 ? (int64_t)value == (int32_t)value
-                                                       : true;
+    bool fits = true;
+    if (field->type == PROTOBUF_C_TYPE_UINT32) {
+        fits = value <= UINT32_MAX;
+    } else if (field->type == PROTOBUF_C_TYPE_INT32) {
+        fits = (int64_t)value == (int32_t)value;
+    }
     return fits || error_set(error, "%s.%s is out of range", message, field->name);
 }
 
@@ -92,15 +95,19 @@ static bool read_field(const struct walk *walk, const ProtobufCFieldDescriptor *
     if (type != wire_type_of(field->type) && !is_packed) {
         return error_set(error, "%s.%s has the wrong wire type", name, field->name);
     }
-    uint64_t value = type == WIRE_FIXED64 ? 8 : 4;
-    if (((type == WIRE_VARINT || type == WIRE_BYTES) && !read_varint(in, &value)) ||
-        (type != WIRE_VARINT && value > in->len)) {
-        return error_set(error, "%s.%s is truncated", name, field->name);
-    }
     if (type == WIRE_VARINT) {
+        uint64_t value;
+        if (!read_varint(in, &value)) {
+            return error_set(error, "%s.%s is truncated", name, field->name);
+        }
         return visit_number(walk, field, value);
     }
-    struct bytes part = bytes_of(in->data, (size_t)value);
+    /* A fixed-width field has 8 or 4 bytes. A WIRE_BYTES field begins with its length. */
+    uint64_t len = type == WIRE_FIXED64 ? 8 : 4;
+    if ((type == WIRE_BYTES && !read_varint(in, &len)) || len > in->len) {
+        return error_set(error, "%s.%s is truncated", name, field->name);
+    }
+    struct bytes part = bytes_of(in->data, (size_t)len);
     in->data += part.len;
     in->len -= part.len;
     return is_packed ? visit_packed(walk, field, part) : visit_bytes(walk, field, part);
@@ -119,6 +126,8 @@ bool message_read(struct message_reading *reading, const ProtobufCMessageDescrip
                          LIMIT_MESSAGE_PARTS);
     }
     while (message.len > 0) {
+        /* A tag has at most 32 bits: the wire type in the lowest three, and above them the field
+         * number, which is never 0. */
         uint64_t tag;
         if (!read_varint(&message, &tag) || tag >> 3 == 0 || tag >> 32 != 0) {
             return error_set(reading->error, "%s: not a protobuf message", name);

@@ -64,9 +64,9 @@ static void pending_command_free(struct pending_command *pending)
 static struct ledger_result shorten(const struct ledger_result *result)
 {
     struct ledger_result shortened = *result;
-    shortened.failed_line_count = result->failed_line_count > 0;
-    shortened.placed_line_count = result->placed_line_count == 1;
-    shortened.backordered_line_count = result->backordered_line_count == 1;
+    shortened.failed_line_count = result->failed_line_count > 0 ? 1 : 0;
+    shortened.placed_line_count = result->placed_line_count == 1 ? 1 : 0;
+    shortened.backordered_line_count = result->backordered_line_count == 1 ? 1 : 0;
     return shortened;
 }
 
@@ -96,6 +96,14 @@ static void command_applied(struct proposal *proposal)
     pending_command_free(pending);
 }
 
+static const char *unknown_outcome_cause(const struct core *core)
+{
+    if (core->is_abandoned) {
+        return "this node stopped";
+    }
+    return core_leads(core) ? "the leader's state was found damaged" : "leadership was lost";
+}
+
 static void command_failed(struct proposal *proposal, enum proposal_failure failure)
 {
     struct pending_command *pending = (struct pending_command *)proposal;
@@ -107,9 +115,7 @@ static void command_failed(struct proposal *proposal, enum proposal_failure fail
         rpc_call_fail(pending->call, RPC_UNKNOWN,
                       "%s after the command was proposed: its outcome is unknown. Retry only with "
                       "the same order id or request id",
-                      pending->requests->core->is_abandoned ? "this node stopped"
-                      : core_leads(pending->requests->core) ? "the leader's state was found damaged"
-                                                            : "leadership was lost");
+                      unknown_outcome_cause(pending->requests->core));
         break;
     case PROPOSAL_CANCELLED:
         fail_cancelled(pending->call);

@@ -20,14 +20,18 @@ static void describe_read_only(const struct settings_record *record, struct erro
     time_t seconds = (time_t)(record->read_only.since_ms / 1000);
     struct bytes actor = record->read_only.actor;
     struct bytes reason = record->read_only.reason;
+    if (actor.len == 0) {
+        actor = bytes_of_string("an unknown user");
+    }
+    const char *reason_text = reason.len > 0 ? (const char *)reason.data : "";
+    const char *opening = reason.len > 0 ? " (" : "";
+    const char *closing = reason.len > 0 ? ")" : "";
     strftime(since, sizeof since, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&seconds, &utc));
     error_set(why,
               "the ledger has been read-only since %s, set by %.*s%s%.*s%s. To allow writes, "
               "run: " DISABLE_COMMAND,
-              since, actor.len > 0 ? bytes_shown_len(actor, 100) : (int)strlen("an unknown user"),
-              actor.len > 0 ? (const char *)actor.data : "an unknown user",
-              reason.len > 0 ? " (" : "", bytes_shown_len(reason, 150),
-              reason.len > 0 ? (const char *)reason.data : "", reason.len > 0 ? ")" : "");
+              since, bytes_shown_len(actor, 100), (const char *)actor.data, opening,
+              bytes_shown_len(reason, 150), reason_text, closing);
 }
 
 bool read_only_is_on(struct core *core, struct error *why)

@@ -187,7 +187,9 @@ Holdfast__V1__TransferOnItsWay *reply_transfer(struct arena *arena, struct bytes
     message->lines = must_alloc(arena, capacity * sizeof *message->lines);
     message->progress = must_alloc(arena, capacity * sizeof *message->progress);
     for (uint32_t i = 0; i < transfer->line_count; i++) {
-        message->line_count += transfer->lines[i].quantity > 0;
+        if (transfer->lines[i].quantity > 0) {
+            message->line_count++;
+        }
         add_progress(message->total, &transfer->lines[i]);
         if (with_lines) {
             add_transfer_line(arena, message, &transfer->lines[i]);

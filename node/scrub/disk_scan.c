@@ -86,7 +86,7 @@ static void report_damage(struct disk_scan *scan)
     uint64_t number = scan->plan.state_generation;
     if (target->kind == FILE_KIND_MANIFEST) {
         kind = DAMAGE_MANIFEST_SLOT;
-        number = scan->check.offset > 0;
+        number = scan->check.offset > 0 ? 1 : 0; /* which of the manifest's two slots */
     } else if (target->kind == FILE_KIND_LOG_SEGMENT) {
         kind = DAMAGE_LOG_SEGMENT;
         number = target->number;
@@ -105,7 +105,9 @@ static void handle_result(struct disk_scan *scan)
         scan->damaged_files++;
         report_damage(scan);
     }
-    scan->unchecked_files += scan->result == CHECK_FAILED;
+    if (scan->result == CHECK_FAILED) {
+        scan->unchecked_files++;
+    }
     if (scan->result != CHECK_MORE) {
         move_to(scan, scan->index + 1);
     }
