@@ -36,6 +36,7 @@ bool parse_number(const char *what, const char *text, int64_t min, int64_t max, 
     /* Check the syntax first, because strtoll also accepts leading spaces. */
     bool well_formed = *digits != '\0' && digits[strspn(digits, "0123456789")] == '\0';
     if (!well_formed) {
+        /* Recognize digits with separators, such as 1,000 or 1_000, to give a hint. */
         bool grouped =
             strpbrk(text, ",._' ") != NULL && strspn(text, "0123456789,._' ") == strlen(text);
         return error_set(error, "%s: \"%.64s\" is not a whole number%s", what, text,
@@ -169,6 +170,8 @@ static bool is_choice_of(const struct command_option *option, const char *word)
     return choice != NULL && *choice != NULL;
 }
 
+/* Sets the error for an unknown option. For a long option, suggests the option that has `word` as a
+ * choice, or else the option with the closest name. */
 static bool refuse_unknown(const struct command_syntax *syntax, const char *word,
                            struct error *error)
 {
@@ -210,6 +213,7 @@ static bool option_choose(const struct command_option *option, const char *what,
                      choice_list.text);
 }
 
+/* Saves a warehouse option for the caller to resolve. A repeated option reuses its entry. */
 static void defer_warehouse(struct arguments *out, const struct command_option *option,
                             const char *text)
 {

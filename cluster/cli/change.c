@@ -295,7 +295,7 @@ void change_append_count_message(struct buffer *line, const char *message, bool 
         {"check that it is in UTC", "check the date and the time zone"},
         {"counted_at ", is_from_file ? "counted_at " : "--counted-at "},
     };
-    const char *copied = message;
+    const char *copied = message; /* the text before this position has been appended */
     for (const char *at = message; *at != '\0'; at++) {
         for (size_t i = 0; i < sizeof terms / sizeof *terms; i++) {
             if (at >= copied && strncmp(at, terms[i].api, strlen(terms[i].api)) == 0) {

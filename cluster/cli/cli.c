@@ -106,7 +106,7 @@ void cli_print_line(struct buffer *line)
 {
     buffer_append(line, "\n", 1);
     if (fwrite(line->data, 1, line->len, stdout) != line->len) {
-        stdout_flush();
+        stdout_flush(); /* records errno, which stdout_end reports */
     }
     buffer_clear(line);
 }

@@ -87,7 +87,9 @@ bool cli_split_endpoints(struct cli *cli, struct endpoints *endpoints)
 
 /* ---- opening the client ---- */
 
-/* Finds the default actor, which the history records for a command without --actor. */
+/* Finds the default actor, which the history records for a command without --actor. It is
+ * $HOLDFAST_ACTOR, or else $USER. An invalid $HOLDFAST_ACTOR is an error, but an invalid $USER is
+ * ignored. */
 static bool find_actor(struct cli *cli, const char **actor)
 {
     const char *given = getenv("HOLDFAST_ACTOR");
@@ -117,7 +119,7 @@ static bool find_tls(struct cli *cli, const hf_tls **tls)
                         "the nodes");
     }
     if (strcmp(cli->tls.ca_file, "system") == 0) {
-        cli->tls.ca_file = NULL;
+        cli->tls.ca_file = NULL; /* the library then uses the system trust store */
     }
     cli->tls.size = sizeof cli->tls;
     *tls = &cli->tls;

@@ -13,6 +13,7 @@
 #include "base/shown_path.h"
 #include "tls/token.h"
 
+/* Room for a token, a newline and a NUL. */
 #define LINE_BYTES (LIMIT_TOKEN_BYTES + 2)
 
 /* Reads the token, which is the first word of the file. */
@@ -41,6 +42,7 @@ static bool use_token(const struct cli *cli, const char *token, struct error *er
 const char *cli_token_source(const struct cli *cli)
 {
     const char *token = getenv("HOLDFAST_TOKEN");
+    /* Unless `token_given` is set, `token_file` comes from HOLDFAST_TOKEN_FILE. */
     if (cli->token_file != NULL && (token == NULL || cli->token_given)) {
         return cli->token_file;
     }

@@ -72,6 +72,7 @@ static void append_option(struct buffer *out, const struct command_option *optio
     }
     buffer_append(&help, "", 1);
     buffer_append_bytes(out, buffer_bytes(&form));
+    /* The description starts on a new line unless at least two spaces fit before it. */
     if (form.len + 2 > HELP_COLUMN) {
         buffer_printf(out, "\n%*s", HELP_COLUMN, "");
     } else {

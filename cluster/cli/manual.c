@@ -109,7 +109,7 @@ static void print_subcommand(void *user, const struct command_syntax *syntax)
     print_options(syntax->options);
     for (const struct command_option *option = syntax->common; option->kind != OPTION_END;
          option++) {
-        if (option->kind == OPTION_TIME) {
+        if (option->kind == OPTION_TIME) { /* --timeout is the only global duration */
             print_option(option, true);
         }
     }
@@ -122,6 +122,7 @@ static void print_common(void *user, const struct command_syntax *syntax)
     fputs(".Bl -tag -width Ds\n", stdout);
     for (const struct command_option *option = syntax->common; option->kind != OPTION_END;
          option++) {
+        /* The default of --timeout, the only global duration, is listed with each subcommand. */
         print_option(option, option->kind != OPTION_TIME);
     }
     print_options(builtin_options);

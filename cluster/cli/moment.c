@@ -137,6 +137,8 @@ bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms
     if (period->since == NULL || period->until == NULL) {
         return true;
     }
+    /* --until was read as a time today. If the same time yesterday is also after --since, the
+     * period ended yesterday. */
     if (is_time_of_day(period->since) && is_time_of_day(period->until) &&
         parse_time_on_day(period->until, now_ms, -1, &before_ms) && before_ms > *since_ms) {
         *until_ms = before_ms;

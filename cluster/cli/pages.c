@@ -78,6 +78,7 @@ void listing_print(struct cli *cli, const struct listing *listing)
             for (size_t i = 0, count = head_of(page, true).count; i < count; i++) {
                 listing->print(as_table ? &table : NULL, page, i);
             }
+            /* Print each page that has rows. Flush the last page even if it is empty. */
             if (as_table && (table.cell_count > 0 || !pages.more)) {
                 table_flush(&table);
             }

@@ -29,7 +29,7 @@ static size_t edit_distance(const char *a, const char *b)
     for (size_t i = 1; i <= a_len; i++) {
         size_t *row = rows[i % 3];
         const size_t *before = rows[(i - 1) % 3];
-        const size_t *two_before = rows[(i + 1) % 3];
+        const size_t *two_before = rows[(i + 1) % 3]; /* row i - 2, modulo 3 */
         row[0] = i;
         for (size_t k = 1; k <= b_len; k++) {
             bool equal = a[i - 1] == b[k - 1];
@@ -44,7 +44,7 @@ static size_t edit_distance(const char *a, const char *b)
 
 struct spelling spelling_of(const char *text)
 {
-    size_t allowed = strlen(text) / 4 + 1;
+    size_t allowed = strlen(text) / 4 + 1; /* one edit, plus one for every four letters */
     return (struct spelling){.text = text, .nearest = allowed + 1};
 }
 

@@ -119,6 +119,7 @@ static const char *without_noun(const struct subcommand *subcommand)
 bool subcommand_has_noun(const struct subcommand *subcommand, const char *noun)
 {
     size_t length = strlen(noun);
+    /* The name must begin with `noun`, and its first space must come directly after that. */
     return strncmp(subcommand->name, noun, length) == 0 &&
            without_noun(subcommand) == subcommand->name + length + 1;
 }

@@ -54,6 +54,7 @@ static void offer_subcommands(int count, char *const *before, const char *typed)
 
 /* ---- options and operands ---- */
 
+/* The words after the subcommand's name. The last one is being completed. */
 struct cursor {
     int argc;
     char **argv;

@@ -37,6 +37,7 @@ static bool read_names(struct cli *cli)
             CLI_CALL(cli, hf_list_warehouses(cli->client, LIMIT_PAGE_ROWS, pages.token,
                                              &cli->reading.options, &page));
         registered.is_read = pages_accept(&pages, verdict, page);
+        /* The extra element keeps the size from being 0. */
         registered.items = memory_realloc(registered.items, (registered.count + page->count + 1) *
                                                                 sizeof *registered.items);
         for (size_t i = 0; i < page->count; i++) {
@@ -137,6 +138,8 @@ bool resolve_warehouse(struct cli *cli, const char *what, const char *text, uint
 {
     struct error error;
     int64_t number;
+    /* Text with only digits, signs and separators is meant as a number, even if it is malformed,
+     * such as "1,000" or "@2". parse_number then explains the mistake. */
     if (text[strspn(text, "0123456789+-.,_'@ ")] != '\0') {
         return resolve_name(cli, what, text, warehouse);
     }

@@ -16,6 +16,7 @@ void words_free(struct words *words)
     *words = (struct words){0};
 }
 
+/* Appends a word, or the terminating NULL, which is not counted. */
 static void append_word(struct words *words, char *word)
 {
     if (words->count == words->capacity) {
@@ -45,6 +46,8 @@ static char *take_word(char **at)
         } else if (quote == '\0' && (*next == '"' || *next == '\'')) {
             quote = *next;
         } else {
+            /* Outside quotes, a backslash escapes any character. In double quotes, it escapes only
+             * a double quote or a backslash. In single quotes, it is literal. */
             bool escapes = *next == '\\' && next[1] != '\0' &&
                            (quote == '\0' || (quote == '"' && strchr("\"\\", next[1]) != NULL));
             next += escapes;

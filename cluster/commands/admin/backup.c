@@ -94,8 +94,7 @@ struct part_request {
 };
 
 /* Sends the request, and retries transient failures for up to RETRY_TIMEOUT_MS. The caller must
- * free
- * `*part`, even after a failure. */
+ * free `*part`, even after a failure. */
 static hf_verdict fetch_part(struct backup_run *run, const char *endpoint,
                              const struct part_request *part_request, hf_backup_part **part)
 {

@@ -43,7 +43,7 @@ static bool remove_files(int directory_fd, const char *path, struct error *error
     bool removed = directory != NULL;
     const struct dirent *entry;
     if (removed) {
-        rewinddir(directory);
+        rewinddir(directory); /* the duplicate shares its position with directory_fd */
     }
     while (removed && (entry = readdir(directory)) != NULL) {
         if (entry->d_type != DT_DIR) {

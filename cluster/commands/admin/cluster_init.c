@@ -120,6 +120,7 @@ static bool check_configuration(struct cli *cli, const struct survey *founders)
 
 static bool prepare_all(struct cli *cli, struct survey *founders)
 {
+    /* Copy the addresses, because enroll_prepare frees each node's previous answer. */
     char addresses[NODES_MAX][LIMIT_ADDRESS_BYTES + 1];
     const char *peers[NODES_MAX];
     for (size_t i = 0; i < founders->count; i++) {
@@ -134,6 +135,7 @@ static bool prepare_all(struct cli *cli, struct survey *founders)
         if (!enroll_prepare(cli, &founders->nodes[i], &plan)) {
             return false;
         }
+        /* The first node has chosen the cluster id, which the other nodes must use. */
         plan.cluster_id = founders->nodes[0].answer->cluster_id;
     }
     return true;

@@ -64,7 +64,8 @@ static bool remove_member(struct cli *cli, uint64_t id)
     return verdict == HF_OK;
 }
 
-/* Adds a prepared node as a standby and starts it. */
+/* Adds a prepared node as a standby and starts it. JSON output has only the final membership, so it
+ * is printed only if `is_last_step` is true. */
 static bool add_prepared(struct cli *cli, const struct surveyed *node, bool is_last_step)
 {
     const hf_enrollment *plan = node->answer;
@@ -198,6 +199,8 @@ static bool is_interrupted_replacement(const struct replacement *replacement,
            answer->replaces_node_id == replacement->id;
 }
 
+/* Returns true if the node is empty and is meant to replace the member: an interrupted run prepared
+ * it for that, --node names it, or it has the old member's peer or client address. */
 static bool is_replacement(const struct replacement *replacement, const struct surveyed *node)
 {
     const hf_enrollment *answer = node->answer;
@@ -280,6 +283,8 @@ static void replace_with(struct cli *cli, const struct replacement *replacement,
     plan.node_id = is_added(node->answer, leader) ? node->answer->node_id
                                                   : replacement->leader_enrollment->next_node_id;
     plan.replaces_node_id = replacement->id;
+    /* The new member takes the old one's role. If the old one is already removed, the stored plan
+     * has that role. */
     plan.standby =
         replacement->old != NULL ? replacement->old->role != HF_ROLE_VOTER : node->answer->standby;
     if (plan.node_id == replacement->id) {

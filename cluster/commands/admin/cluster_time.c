@@ -34,6 +34,7 @@ static void run_confirm_time(struct cli *cli)
         return;
     }
     hf_time_confirmation *confirmation;
+    /* A time of 0 skips the comparison with this machine's clock. */
     hf_verdict verdict = CLI_CALL(
         cli, hf_confirm_time(cli->client, force ? 0 : clock_wall_ms(), NULL, &confirmation));
     if (verdict == HF_OK) {

@@ -59,6 +59,7 @@ static void ask_status(void *item)
     const struct node_query *node_query = item;
     struct node_answer *answer = node_query->answer;
     const hf_call_options options = {.timeout_ms = node_query->timeout_ms};
+    /* The request counts as timed out after 90% of the timeout: 900,000 ns per millisecond. */
     uint64_t deadline_ns = clock_now_ns() + UINT64_C(900000) * node_query->timeout_ms;
     if (hf_get_status(node_query->client, answer->endpoint, &options, &answer->status) == HF_OK) {
         answer->node_id = answer->status->node_id;
@@ -204,6 +205,8 @@ void nodes_ask(struct nodes *nodes, hf_client *client, const struct endpoints *e
         add_node(nodes, endpoints->each[i], 0);
     }
     ask_from(nodes, 0, client, timeout_ms);
+    /* Each round adds the members that the most current node lists, and queries them. The last
+     * round only adds them. */
     for (int round = 1; round <= ROUNDS && nodes_most_current(nodes) != NULL; round++) {
         const hf_status *authority = nodes_most_current(nodes);
         size_t asked = nodes->count;

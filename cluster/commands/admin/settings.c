@@ -172,6 +172,8 @@ static bool check_history_kept(struct cli *cli, const hf_settings *settings,
 {
     for (size_t i = 0; i < settings->count; i++) {
         const hf_setting *setting = &settings->items[i];
+        /* parse_change copied the name's pointer, so the pointers can be compared. A retention of 0
+         * means forever. */
         bool is_shorter = strcmp(change->name, "history_retention") == 0 &&
                           setting->name == change->name && change->value != 0 &&
                           (setting->value == 0 || change->value < setting->value);

@@ -141,6 +141,7 @@ static void tabulate_address(struct table *table, const struct row *row)
     table_text(table, row->answer->endpoint[0] != '\0' ? row->answer->endpoint : "unknown");
 }
 
+/* output/table.h explains the prefixes of the headings. */
 static const struct column columns[] = {
     {">NODE", tabulate_id, false},
     {"ROLE", tabulate_role, false},

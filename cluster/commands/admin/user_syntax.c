@@ -96,6 +96,7 @@ static bool parse_limit_word(char *word, hf_call_limit *limit, struct error *err
     if (strncmp(word, "at-once=", 8) == 0) {
         return parse_call_count("at-once", word + 8, &limit->at_once, error);
     }
+    /* Any other word is the method. A limit has only one, and it cannot begin like a value. */
     if (limit->method != NULL || strspn(word, "0123456789=") > 0) {
         return error_set(error,
                          "invalid limit \"%.40s\"; expected an optional method followed by values "
