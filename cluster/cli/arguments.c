@@ -32,7 +32,8 @@ static bool is_digit(char c)
 bool parse_number(const char *what, const char *text, int64_t min, int64_t max, int64_t *out,
                   struct error *error)
 {
-    const char *digits = text + (*text == '-' || *text == '+');
+    bool has_sign = *text == '-' || *text == '+';
+    const char *digits = has_sign ? text + 1 : text;
     /* Check the syntax first, because strtoll also accepts leading spaces. */
     bool well_formed = *digits != '\0' && digits[strspn(digits, "0123456789")] == '\0';
     if (!well_formed) {
@@ -163,11 +164,15 @@ static const struct command_option *option_find(const struct command_syntax *syn
 /* Returns true if `word` is one of the option's choices, such as "json" for --output. */
 static bool is_choice_of(const struct command_option *option, const char *word)
 {
-    const char *const *choice = option->kind == OPTION_CHOICE ? option->choices : NULL;
-    while (choice != NULL && *choice != NULL && strcmp(*choice, word) != 0) {
-        choice++;
+    if (option->kind != OPTION_CHOICE || option->choices == NULL) {
+        return false;
     }
-    return choice != NULL && *choice != NULL;
+    for (const char *const *choice = option->choices; *choice != NULL; choice++) {
+        if (strcmp(*choice, word) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Sets the error for an unknown option. For a long option, suggests the option that has `word` as a
@@ -181,14 +186,19 @@ static bool refuse_unknown(const struct command_syntax *syntax, const char *word
     char name[64];
     snprintf(name, sizeof name, "%.*s", (int)strcspn(word, "="), word);
     struct spelling spelling = spelling_of(name + strspn(name, "-"));
-    for (size_t i = 0; i < sizeof tables / sizeof *tables && word[1] == '-'; i++) {
+    if (word[1] != '-') {
+        return error_set(error, "unknown option %s", name);
+    }
+    for (size_t i = 0; i < sizeof tables / sizeof *tables; i++) {
         for (const struct command_option *option = tables[i]; option->kind != OPTION_END;
              option++) {
             if (is_choice_of(option, name + 2)) {
                 return error_set(error, "unknown option %s; did you mean --%s %s?", name,
                                  option->name, name + 2);
             }
-            nearest = spelling_try_word(&spelling, option->name) ? option->name : nearest;
+            if (spelling_try_word(&spelling, option->name)) {
+                nearest = option->name;
+            }
         }
     }
     return nearest != NULL
@@ -405,7 +415,10 @@ void syntax_count_operands(struct command_syntax *syntax)
 {
     syntax->operands_min = syntax->operands_max = 0;
     for (const char *word = syntax->operands; *word != '\0'; word += strspn(word, " ")) {
-        syntax->operands_min += *word != '[';
+        bool is_optional = *word == '[';
+        if (!is_optional) {
+            syntax->operands_min++;
+        }
         syntax->operands_max++;
         word += strcspn(word, " ");
     }

@@ -211,9 +211,11 @@ static void append_advice(struct buffer *line, const hf_request *request, const 
     bool is_final = (command->kind == HF_DEDUCT || command->kind == HF_CONFIRM) &&
                     (result->order_state == HF_STATE_RETURNED ||
                      strstr(result->message, "was replaced by") != NULL);
-    for (size_t i = 0; i < sizeof advice / sizeof *advice && !is_final; i++) {
-        if (command->kind == advice[i].kind && result->verdict == advice[i].verdict &&
-            !command->add_lines && !command->reacquire && request->replaces == NULL) {
+    /* The table applies only to the plain form of a command. */
+    bool is_plain = !command->add_lines && !command->reacquire && request->replaces == NULL;
+    for (size_t i = 0; i < sizeof advice / sizeof *advice; i++) {
+        if (is_plain && !is_final && command->kind == advice[i].kind &&
+            result->verdict == advice[i].verdict) {
             buffer_printf(line, "; %s", advice[i].text);
         }
     }
@@ -227,12 +229,14 @@ static void append_advice(struct buffer *line, const hf_request *request, const 
         buffer_printf(line, "; --counted-at was read as %s",
                       readable_time(request->counted_at_ms, time));
     }
+    /* No command has both of these options, so at most one of the times is not 0. */
+    int64_t given_ms = request->as_of_ms | request->occurred_at_ms;
     if ((result->verdict == HF_COUNT_STALE || result->verdict == HF_TIME_OUT_OF_RANGE) &&
-        (request->as_of_ms | request->occurred_at_ms) != 0) {
+        given_ms != 0) {
         char time[READABLE_BYTES];
         buffer_printf(line, "; --%s was read as %s",
                       request->as_of_ms != 0 ? "as-of" : "occurred-at",
-                      readable_time(request->as_of_ms | request->occurred_at_ms, time));
+                      readable_time(given_ms, time));
     }
     if (command->kind == HF_RECEIVE_TRANSFER && result->verdict == HF_QUANTITY_EXCEEDS_OPEN &&
         result->failed_line_count > 0) {

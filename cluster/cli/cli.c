@@ -28,7 +28,9 @@ void cli_record_reply(struct cli *cli, uint64_t log_index, int64_t age_ms)
 {
     struct reading *reading = &cli->reading;
     reading->log_index = log_index;
-    reading->age_ms = age_ms > reading->age_ms ? age_ms : reading->age_ms;
+    if (age_ms > reading->age_ms) {
+        reading->age_ms = age_ms;
+    }
     if (log_index > reading->options.min_log_index) {
         reading->options.min_log_index = log_index;
     }

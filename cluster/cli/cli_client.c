@@ -173,10 +173,11 @@ static bool await_listener(struct cli *cli, const struct endpoints *endpoints)
     const struct timespec pause = {.tv_nsec = PROBE_INTERVAL_MS * 1000000L};
     struct error reason = {0};
     uint64_t until_ns = clock_now_ns() + GRACE_MS * UINT64_C(1000000);
-    bool found;
-    while (!(found = reach_any(endpoints, CONNECT_WAIT_MS, &reason)) && clock_now_ns() < until_ns) {
+    bool found = reach_any(endpoints, CONNECT_WAIT_MS, &reason);
+    while (!found && clock_now_ns() < until_ns) {
         progress_line("waiting to connect to %s: %s", cli->endpoints, reason.text);
         nanosleep(&pause, NULL);
+        found = reach_any(endpoints, CONNECT_WAIT_MS, &reason);
     }
     progress_clear();
     if (!found) {
@@ -447,8 +448,8 @@ void cli_fail_node(struct cli *cli, const char *node, hf_verdict verdict, const 
                    const char *more)
 {
     enum exit_code before = cli->exit_code;
-    enum exit_code code = exit_code_of(verdict);
-    code = code == EXIT_CODE_USAGE ? EXIT_CODE_USAGE : EXIT_CODE_UNREACHED;
+    bool is_usage_error = exit_code_of(verdict) == EXIT_CODE_USAGE;
+    enum exit_code code = is_usage_error ? EXIT_CODE_USAGE : EXIT_CODE_UNREACHED;
     /* Only one node was tried, once, so only the root cause in the library's message is useful. */
     struct error message_buffer;
     const char *cause = explain(cli, verdict, message, &message_buffer);

@@ -58,11 +58,12 @@ bool cli_load_token(struct cli *cli)
 {
     char line[LINE_BYTES];
     struct error error;
-    const char *token = is_from_file(cli) ? line : getenv("HOLDFAST_TOKEN");
+    bool uses_file = is_from_file(cli);
+    const char *token = uses_file ? line : getenv("HOLDFAST_TOKEN");
     if (token == NULL) {
         return true;
     }
-    if ((token == line && !read_token(cli->token_file, line, &error)) ||
+    if ((uses_file && !read_token(cli->token_file, line, &error)) ||
         !use_token(cli, token, &error)) {
         return cli_fail(cli, EXIT_CODE_USAGE, "%s", error.text);
     }

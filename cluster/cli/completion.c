@@ -12,9 +12,12 @@ void completion_init(struct completion *completion, size_t running)
 {
     pthread_condattr_t monotonic;
     int rc = pthread_condattr_init(&monotonic);
-    rc = rc != 0 ? rc : pthread_condattr_setclock(&monotonic, CLOCK_MONOTONIC);
-    rc = rc != 0 ? rc : pthread_cond_init(&completion->done, &monotonic);
-    rc = rc != 0 ? rc : pthread_mutex_init(&completion->lock, NULL);
+    assert(rc == 0);
+    rc = pthread_condattr_setclock(&monotonic, CLOCK_MONOTONIC);
+    assert(rc == 0);
+    rc = pthread_cond_init(&completion->done, &monotonic);
+    assert(rc == 0);
+    rc = pthread_mutex_init(&completion->lock, NULL);
     assert(rc == 0);
     pthread_condattr_destroy(&monotonic);
     completion->running = running;

@@ -52,10 +52,13 @@ static bool parse_time_of_day(const char *text, enum moment_kind kind, int64_t n
     if (!is_time_of_day(text) || !parse_time_on_day(text, now_ms, 0, time_ms)) {
         return false;
     }
-    int days = kind == MOMENT_PAST && *time_ms > now_ms     ? -1
-               : kind == MOMENT_FUTURE && *time_ms < now_ms ? 1
-                                                            : 0;
-    return days == 0 || parse_time_on_day(text, now_ms, days, time_ms);
+    if (kind == MOMENT_PAST && *time_ms > now_ms) {
+        return parse_time_on_day(text, now_ms, -1, time_ms); /* yesterday */
+    }
+    if (kind == MOMENT_FUTURE && *time_ms < now_ms) {
+        return parse_time_on_day(text, now_ms, 1, time_ms); /* tomorrow */
+    }
+    return true;
 }
 
 /* Parses a day without a time, such as "today" or "2026-11-20". */
@@ -67,7 +70,8 @@ static bool parse_day(const char *text, enum moment_kind kind, int64_t now_ms, i
     struct error why;
     for (int i = 0; i < 3; i++) {
         if (strcmp(text, days[i]) == 0) {
-            return parse_time_on_day(time, now_ms, i - 1, time_ms);
+            int days_from_today = i - 1;
+            return parse_time_on_day(time, now_ms, days_from_today, time_ms);
         }
     }
     int len = snprintf(timestamp, sizeof timestamp, "%s %s", text, time);

@@ -8,9 +8,9 @@
 static hf_warehouse_list head_of(const void *reply, bool is_page)
 {
     hf_warehouse_list head = {0};
-    memcpy(&head, reply,
-           is_page ? offsetof(hf_warehouse_list, next_page_token) + sizeof head.next_page_token
-                   : offsetof(hf_warehouse_list, count));
+    size_t reply_bytes = offsetof(hf_warehouse_list, count);
+    size_t page_bytes = offsetof(hf_warehouse_list, next_page_token) + sizeof head.next_page_token;
+    memcpy(&head, reply, is_page ? page_bytes : reply_bytes);
     return head;
 }
 

@@ -37,16 +37,18 @@ static void note_failure(struct probe *probe, int failure)
 static void dial(struct probe *probe, const struct addrinfo *address)
 {
     int fd = socket(address->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    int rc = fd < 0 ? -1 : connect(fd, address->ai_addr, address->ai_addrlen);
-    if (rc != 0 && fd >= 0 && errno != EINPROGRESS) {
+    if (fd < 0) {
+        probe->reached = true; /* a local failure is inconclusive */
+        return;
+    }
+    if (connect(fd, address->ai_addr, address->ai_addrlen) == 0) {
+        probe->reached = true;
+    } else if (errno != EINPROGRESS) {
         note_failure(probe, errno);
         close(fd);
         return;
     }
-    probe->reached = probe->reached || rc == 0 || fd < 0;
-    if (fd >= 0) {
-        probe->sockets[probe->count++] = (struct pollfd){.fd = fd, .events = POLLOUT};
-    }
+    probe->sockets[probe->count++] = (struct pollfd){.fd = fd, .events = POLLOUT};
 }
 
 static void dial_endpoint(struct probe *probe, const char *endpoint)
@@ -103,7 +105,9 @@ static void await_connections(struct probe *probe, int wait_ms)
         for (nfds_t i = 0; i < probe->count; i++) {
             if (probe->sockets[i].fd >= 0 && probe->sockets[i].revents != 0) {
                 pending--;
-                probe->reached = probe->reached || has_connected(probe, &probe->sockets[i]);
+                if (!probe->reached) {
+                    probe->reached = has_connected(probe, &probe->sockets[i]);
+                }
             }
         }
     }

@@ -32,8 +32,11 @@ static size_t edit_distance(const char *a, const char *b)
         const size_t *two_before = rows[(i + 1) % 3]; /* row i - 2, modulo 3 */
         row[0] = i;
         for (size_t k = 1; k <= b_len; k++) {
-            bool equal = a[i - 1] == b[k - 1];
-            row[k] = smaller(before[k - 1] + !equal, smaller(before[k], row[k - 1]) + 1);
+            size_t replace_cost = a[i - 1] == b[k - 1] ? 0 : 1;
+            size_t by_replacing = before[k - 1] + replace_cost;
+            size_t by_inserting_or_deleting = smaller(before[k], row[k - 1]) + 1;
+            row[k] = smaller(by_replacing, by_inserting_or_deleting);
+            /* Swapping two adjacent letters is one edit. */
             if (i > 1 && k > 1 && a[i - 1] == b[k - 2] && a[i - 2] == b[k - 1]) {
                 row[k] = smaller(row[k], two_before[k - 2] + 1);
             }

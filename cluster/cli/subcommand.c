@@ -177,8 +177,9 @@ static bool read_leader_hints(struct cli *cli)
     if (cli->leader_hints_given || value == NULL || *value == '\0') {
         return true;
     }
-    cli->leader_hints = strcmp(value, "off") == 0;
-    return cli->leader_hints != 0 || strcmp(value, "on") == 0 ||
+    bool is_off = strcmp(value, "off") == 0;
+    cli->leader_hints = is_off ? 1 : 0; /* the index into the option's choices: on, off */
+    return is_off || strcmp(value, "on") == 0 ||
            cli_usage_error(cli, "HOLDFAST_LEADER_HINTS must be on or off");
 }
 
@@ -258,7 +259,9 @@ static bool parse_line_operands(struct cli *cli, int first)
             !resolve_warehouse(cli, "the warehouse", line.warehouse, 0, &lines[i].warehouse)) {
             return false;
         }
-        lines[i].warehouse = lines[i].warehouse != 0 ? lines[i].warehouse : lines_warehouse;
+        if (lines[i].warehouse == 0) {
+            lines[i].warehouse = lines_warehouse;
+        }
         request.command.line_count++;
     }
     return true;
@@ -295,7 +298,8 @@ static bool validate(struct cli *cli, const struct subcommand *subcommand)
             return cli_usage_error(cli, error.text);
         }
     }
-    return (!subcommand->lines || parse_line_operands(cli, has_id)) &&
+    int first_line_operand = has_id ? 1 : 0;
+    return (!subcommand->lines || parse_line_operands(cli, first_line_operand)) &&
            (subcommand->check == NULL || subcommand->check(cli));
 }
 

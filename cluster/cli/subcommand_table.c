@@ -195,8 +195,11 @@ static const struct subcommand *nearest_of_all(const char *first, const char *se
     for (const struct subcommand_entry *entry = subcommand_table; entry->subcommand != NULL;
          entry++) {
         const struct subcommand *each = entry->subcommand;
-        one_word_match = spelling_try_word(&one, without_noun(each)) ? each : one_word_match;
-        if (without_noun(each) != each->name && spelling_try_word(&two, each->name)) {
+        if (spelling_try_word(&one, without_noun(each))) {
+            one_word_match = each;
+        }
+        bool has_noun = without_noun(each) != each->name;
+        if (has_noun && spelling_try_word(&two, each->name)) {
             two_word_match = each;
         }
     }

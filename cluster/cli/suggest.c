@@ -77,7 +77,9 @@ static const struct command_option *option_before(const struct command_syntax *s
 {
     const char *word = cursor->argc > 1 ? cursor->argv[cursor->argc - 2] : "";
     const struct command_option *option = find_in(syntax->options, word);
-    option = option != NULL ? option : find_in(syntax->common, word);
+    if (option == NULL) {
+        option = find_in(syntax->common, word);
+    }
     return option != NULL && option->kind != OPTION_FLAG ? option : NULL;
 }
 
@@ -132,9 +134,13 @@ int suggest(int argc, char **argv)
 {
     int words;
     bool is_help = argc > 1 && strcmp(argv[0], "help") == 0;
-    argc -= is_help;
-    argv += is_help;
+    if (is_help) { /* complete the subcommand's name that follows "help" */
+        argc--;
+        argv++;
+    }
+    /* Look for a subcommand in the finished words, which are all but the last. */
     const struct subcommand *entry = argc > 1 ? subcommand_find(argc - 1, argv, &words) : NULL;
+    bool name_may_continue = entry == NULL || (argc == 2 && subcommands_have_noun(entry->name));
     if (entry != NULL && !is_help) {
         struct cursor cursor = {argc - words, argv + words};
         /* A subcommand such as "archive" is also the first word of others: "archive list". */
@@ -142,7 +148,7 @@ int suggest(int argc, char **argv)
             offer_subcommands(argc - 1, argv, argv[argc - 1]);
         }
         subcommand_describe(entry, offer_arguments, &cursor);
-    } else if (argc > 0 && (entry == NULL || (argc == 2 && subcommands_have_noun(entry->name)))) {
+    } else if (argc > 0 && name_may_continue) {
         offer_subcommands(argc - 1, argv, argv[argc - 1]);
         if (argc == 1 && !is_help) {
             offer(argv[0], "help", "Show help for a command");

@@ -88,7 +88,9 @@ bool warehouse_find_name(struct cli *cli, const char *name, uint32_t *warehouse,
     struct buffer list = {0};
     uint32_t ignored;
     size_t found = find_matches(name, strcmp, warehouse, &list);
-    found = found > 0 ? found : find_matches(name, strcasecmp, warehouse, &list);
+    if (found == 0) {
+        found = find_matches(name, strcasecmp, warehouse, &list);
+    }
     if (found > 1) {
         error_set(error, "\"%.100s\" matches several warehouses: %s; use the number", name,
                   (const char *)list.data);

@@ -24,7 +24,9 @@ static void append_word(struct words *words, char *word)
         words->items = memory_realloc(words->items, (size_t)words->capacity * sizeof *words->items);
     }
     words->items[words->count] = word;
-    words->count += word != NULL;
+    if (word != NULL) {
+        words->count++;
+    }
 }
 
 static bool is_blank(char c)
@@ -50,11 +52,13 @@ static char *take_word(char **at)
              * a double quote or a backslash. In single quotes, it is literal. */
             bool escapes = *next == '\\' && next[1] != '\0' &&
                            (quote == '\0' || (quote == '"' && strchr("\"\\", next[1]) != NULL));
-            next += escapes;
+            if (escapes) {
+                next++;
+            }
             *end++ = *next;
         }
     }
-    *at = next + (*next != '\0');
+    *at = *next == '\0' ? next : next + 1; /* skip the blank, which the NUL below may overwrite */
     *end = '\0';
     return quote == '\0' ? word : NULL;
 }
@@ -64,10 +68,16 @@ static char *take_word(char **at)
 static bool begins_with_curly_quote(const char *word)
 {
     size_t len;
-    size_t option = strncmp(word, "--", 2) == 0 ? strcspn(word, "= \t") : 0;
-    word += option > 0 && word[option] == '=' ? option + 1 : 0;
+    if (strncmp(word, "--", 2) == 0) {
+        const char *name_end = word + strcspn(word, "= \t");
+        if (*name_end == '=') {
+            word = name_end + 1;
+        }
+    }
     uint32_t first = *word != '\0' ? bytes_character(bytes_of_string(word), &len) : 0;
-    return (first >= 0x2018 && first <= 0x201f) || first == 0xab || first == 0xbb;
+    bool is_curly_quote = first >= 0x2018 && first <= 0x201f;
+    bool is_guillemet = first == 0xab || first == 0xbb;
+    return is_curly_quote || is_guillemet;
 }
 
 static bool split_text(struct words *words, char *line, struct error *error)

@@ -197,7 +197,9 @@ static enum copy_result copy_from(struct backup_run *run, const struct node_answ
     for (uint32_t i = 0; outcome == COPY_DONE && i < run->backup->file_count; i++) {
         outcome = copy_file(run, node, i);
     }
-    outcome = outcome == COPY_DONE ? copy_description(run, node) : outcome;
+    if (outcome == COPY_DONE) {
+        outcome = copy_description(run, node);
+    }
     if (outcome != COPY_DONE) {
         const hf_call_options options = {.timeout_ms = STATUS_TIMEOUT_MS};
         /* Best effort: the node also drops an unused backup by itself. */
@@ -232,26 +234,32 @@ static enum copy_result check_copy(struct backup_run *run)
 
 /* ---- choosing a node ---- */
 
-/* Ranks a node as a backup source; a lower cost is better. Standbys come first, then followers,
- * then the leader, because that order has the least effect on write latency. Nodes that refuse
- * commands, are receiving a snapshot or have damaged files come last. A node with cost 4 is never
- * chosen. */
-static int cost_of(const struct backup_run *run, const hf_status *status)
+/* The cost of using a node as the backup source; lower is better. Standbys come first, then
+ * followers, then the leader, because that order has the least effect on write latency. */
+enum cost {
+    COST_STANDBY,
+    COST_FOLLOWER,
+    COST_LEADER,
+    COST_IMPAIRED, /* refuses commands, is receiving a snapshot or has damaged files */
+    COST_NEVER_CHOSEN,
+};
+
+static enum cost cost_of(const struct backup_run *run, const hf_status *status)
 {
     const hf_status *authority = nodes_most_current(&run->nodes);
     const hf_member *member = member_of(authority, status->node_id);
     if (member == NULL || (status->remote && run->node_id == 0)) {
         /* A remote standby is tried only if --node selects it, so that it can explain its
          * refusal. */
-        return 4;
+        return COST_NEVER_CHOSEN;
     }
     if (status->refuses[0] != '\0' || status->fetching != NULL || status->damage_count > 0) {
-        return 3;
+        return COST_IMPAIRED;
     }
     if (status->state == HF_SERVER_LEADER) {
-        return 2;
+        return COST_LEADER;
     }
-    return member->role == HF_ROLE_VOTER ? 1 : 0;
+    return member->role == HF_ROLE_VOTER ? COST_FOLLOWER : COST_STANDBY;
 }
 
 /* Returns the untried node with the lowest cost, and marks it as tried. On a tie, the node that is
@@ -259,14 +267,14 @@ static int cost_of(const struct backup_run *run, const hf_status *status)
 static const struct node_answer *choose_node(struct backup_run *run, bool *was_tried)
 {
     size_t best = NODES_MAX;
-    int best_cost = 4;
+    enum cost best_cost = COST_NEVER_CHOSEN;
     for (size_t i = 0; i < run->nodes.count; i++) {
         const struct node_answer *node = &run->nodes.items[i];
         if (was_tried[i] || !node_answered(node) ||
             (run->node_id != 0 && node->status->node_id != (uint64_t)run->node_id)) {
             continue;
         }
-        int cost = cost_of(run, node->status);
+        enum cost cost = cost_of(run, node->status);
         if (cost < best_cost) {
             best = i;
             best_cost = cost;
@@ -304,7 +312,9 @@ static bool copy_from_any(struct backup_run *run)
     const struct node_answer *node;
     while (outcome == COPY_NODE_FAILED && (node = choose_node(run, was_tried)) != NULL) {
         outcome = copy_from(run, node);
-        outcome = outcome == COPY_DONE ? check_copy(run) : outcome;
+        if (outcome == COPY_DONE) {
+            outcome = check_copy(run);
+        }
     }
     if (outcome == COPY_NODE_FAILED) {
         report_node_failures(run);

@@ -74,25 +74,33 @@ static bool wait_for_output(FILE *output, const atomic_bool *cancelled)
     return cancelled == NULL;
 }
 
+/* Stores the line's value in *count if the line has the given name. */
+static void read_count(char *line, const char *name, uint64_t *count)
+{
+    const char *value = value_of(line, name);
+    if (*value != '\0') {
+        *count = strtoull(value, NULL, 10);
+    }
+}
+
 static void read_summary(FILE *output, const atomic_bool *cancelled, struct backup_summary *summary,
                          struct error *corruption)
 {
     char line[1024];
     setvbuf(output, NULL, _IONBF, 0); /* poll cannot see data in a stdio buffer */
     while (wait_for_output(output, cancelled) && fgets(line, sizeof line, output) != NULL) {
-        const char *value;
-        if (*(value = value_of(line, "stocks")) != '\0') {
-            summary->stocks = strtoull(value, NULL, 10);
-        } else if (*(value = value_of(line, "orders")) != '\0') {
-            summary->orders = strtoull(value, NULL, 10);
-        } else if (*(value = value_of(line, "history_rows")) != '\0') {
-            summary->history_rows = strtoull(value, NULL, 10);
-        } else if (*(value = value_of(line, "skipped_bases")) != '\0') {
-            summary->skipped_bases = strtoull(value, NULL, 10);
-        } else if (*(value = value_of(line, "digest")) != '\0') {
-            snprintf(summary->digest, sizeof summary->digest, "%.32s", value);
-        } else if (strncmp(value = value_of(line, "sound"), "no: ", 4) == 0) {
-            error_set(corruption, "%s", value + 4);
+        read_count(line, "stocks", &summary->stocks);
+        read_count(line, "orders", &summary->orders);
+        read_count(line, "history_rows", &summary->history_rows);
+        read_count(line, "skipped_bases", &summary->skipped_bases);
+        const char *digest = value_of(line, "digest");
+        if (*digest != '\0') {
+            snprintf(summary->digest, sizeof summary->digest, "%.32s", digest);
+        }
+        /* A corrupt backup is reported as "sound no: REASON". */
+        const char *sound = value_of(line, "sound");
+        if (strncmp(sound, "no: ", strlen("no: ")) == 0) {
+            error_set(corruption, "%s", sound + strlen("no: "));
         }
     }
 }
@@ -126,11 +134,12 @@ bool backup_run_holdfastd(char *const *argv, const atomic_bool *cancelled,
     if (status == 0 && summary->digest[0] != '\0') {
         return true;
     }
-    return corruption.text[0] != '\0'
-               ? error_refuse(error, ERROR_DAMAGED, "%s", corruption.text)
-               : error_set(error, "%s ended without a result (%s %d)", program,
-                           WIFSIGNALED(status) ? "signal" : "exit status",
-                           WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
+    if (corruption.text[0] != '\0') {
+        return error_refuse(error, ERROR_DAMAGED, "%s", corruption.text);
+    }
+    return error_set(error, "%s ended without a result (%s %d)", program,
+                     WIFSIGNALED(status) ? "signal" : "exit status",
+                     WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
 }
 
 bool backup_check(const char *program, const char *directory, struct backup_summary *summary,

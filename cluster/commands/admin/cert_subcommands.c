@@ -93,7 +93,8 @@ static void make_for_hosts(struct cli *cli, enum tls_holder holder, const char *
     bool good = true;
     for (int i = 0; good && i < cli->arguments.operand_count; i++) {
         struct address address;
-        good = parse_host(hosts[i], 1, &address, &error);
+        const uint16_t any_port = 1; /* only the host is validated */
+        good = parse_host(hosts[i], any_port, &address, &error);
     }
     if (good &&
         cert_files_make(given.directory, hosts[0], &host, given.overwrite, &created, &error)) {

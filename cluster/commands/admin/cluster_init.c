@@ -164,13 +164,15 @@ static const char *create_cluster(struct cli *cli, struct survey *founders)
 {
     const struct surveyed *member = NULL;
     for (size_t i = 0; i < founders->count && member == NULL; i++) {
-        member =
-            founders->nodes[i].answer->state == HF_ENROLLMENT_MEMBER ? &founders->nodes[i] : NULL;
+        if (founders->nodes[i].answer->state == HF_ENROLLMENT_MEMBER) {
+            member = &founders->nodes[i];
+        }
     }
     if (member == NULL && !(check_configuration(cli, founders) && prepare_all(cli, founders))) {
         return NULL;
     }
-    const char *cluster_id = (member != NULL ? member : &founders->nodes[0])->answer->cluster_id;
+    const struct surveyed *id_source = member != NULL ? member : &founders->nodes[0];
+    const char *cluster_id = id_source->answer->cluster_id;
     bool is_unfinished = false;
     for (size_t i = 0; i < founders->count; i++) {
         is_unfinished |= awaits_commit(founders->nodes[i].answer, cluster_id);

@@ -283,7 +283,9 @@ static bool wait_until_caught_up(struct cli *cli, uint64_t id, uint64_t end_ms, 
         if ((standby == STANDBY_READY || standby == STANDBY_BEHIND) &&
             is_still_applying(&apply_progress, &nodes, id)) {
             standby = STANDBY_BEHIND;
-            lag = apply_progress.unapplied > lag ? apply_progress.unapplied : lag;
+            if (apply_progress.unapplied > lag) {
+                lag = apply_progress.unapplied;
+            }
         }
         nodes_free(&nodes);
         if (is_remote) {
@@ -294,10 +296,15 @@ static bool wait_until_caught_up(struct cli *cli, uint64_t id, uint64_t end_ms, 
                      id);
             return false;
         }
-        if (standby == STANDBY_READY && !has_answered && ++unanswered < UNANSWERED_POLLS &&
-            now_ms() + UINT64_C(4) * POLL_TIMEOUT_MS <= end_ms) {
-            members_pause();
-            continue;
+        if (standby == STANDBY_READY && !has_answered) {
+            /* Give the standby more chances to answer, if time remains for several more requests.
+             */
+            unanswered++;
+            if (unanswered < UNANSWERED_POLLS &&
+                now_ms() + UINT64_C(4) * POLL_TIMEOUT_MS <= end_ms) {
+                members_pause();
+                continue;
+            }
         }
         if (standby == STANDBY_READY || standby == NOT_A_STANDBY) {
             progress_clear();
@@ -419,8 +426,10 @@ static void run_transfer_leader(struct cli *cli)
 {
     uint64_t to = 0;
     bool is_named = cli->arguments.operand_count > 0;
-    if ((!is_named || members_read_id(cli, &to)) && cli_connect(cli) &&
-        (is_named || choose_leader(cli, &to))) {
+    if (is_named && !members_read_id(cli, &to)) {
+        return;
+    }
+    if (cli_connect(cli) && (is_named || choose_leader(cli, &to))) {
         hf_leadership *leadership;
         hf_verdict verdict =
             CLI_CALL(cli, hf_transfer_leadership(cli->client, to, NULL, &leadership));
@@ -485,6 +494,16 @@ static void print_removed(struct cli *cli, const hf_membership *membership, uint
     }
 }
 
+/* Polls the nodes, and returns true if node `id` is the leader. */
+static bool poll_is_leader(struct cli *cli, uint64_t id)
+{
+    struct nodes nodes = {0};
+    const hf_status *leader = poll_nodes(cli, &nodes) ? nodes_leader(&nodes) : NULL;
+    bool is_leader = leader != NULL && leader->node_id == id;
+    nodes_free(&nodes);
+    return is_leader;
+}
+
 /* Removes the node, after transferring leadership away from it if necessary. Retries if the removal
  * is refused because the node has become the leader in the meantime. */
 static void remove_node(struct cli *cli, uint64_t id)
@@ -492,11 +511,10 @@ static void remove_node(struct cli *cli, uint64_t id)
     for (int attempt = 1; transfer_leadership_from(cli, id); attempt++) {
         hf_membership *membership;
         hf_verdict verdict = CLI_CALL(cli, hf_remove_server(cli->client, id, NULL, &membership));
-        struct nodes nodes = {0};
-        bool is_leader = verdict == HF_REFUSED && attempt < REMOVAL_ATTEMPTS &&
-                         poll_nodes(cli, &nodes) && nodes_leader(&nodes) != NULL &&
-                         nodes_leader(&nodes)->node_id == id;
-        nodes_free(&nodes);
+        bool is_leader = false;
+        if (verdict == HF_REFUSED && attempt < REMOVAL_ATTEMPTS) {
+            is_leader = poll_is_leader(cli, id);
+        }
         if (verdict == HF_OK) {
             print_removed(cli, membership, id);
         } else if (!is_leader) {

@@ -122,7 +122,10 @@ static bool check_node_is_empty(struct cli *cli, const struct surveyed *node)
 static bool check_address_free(struct cli *cli, const struct surveyed *node,
                                const hf_status *leader, uint64_t except_id)
 {
-    for (size_t i = 0; i < leader->member_count && !is_added(node->answer, leader); i++) {
+    if (is_added(node->answer, leader)) {
+        return true; /* the member with this address is the node itself */
+    }
+    for (size_t i = 0; i < leader->member_count; i++) {
         const hf_member *member = &leader->members[i];
         if (member->node_id != except_id &&
             strcmp(member->peer_address, node->answer->peer_address) == 0) {
@@ -293,8 +296,11 @@ static void replace_with(struct cli *cli, const struct replacement *replacement,
     }
     if (!check_address_free(cli, node, leader, replacement->id) ||
         !enroll_prepare(cli, node, &plan) || !remove_member(cli, replacement->id) ||
-        !add_prepared(cli, node, plan.standby) || plan.standby) {
+        !add_prepared(cli, node, plan.standby)) {
         return;
+    }
+    if (plan.standby) {
+        return; /* the replacement of a standby is not promoted */
     }
     members_promote(cli, plan.node_id);
     if (cli->exit_code != EXIT_CODE_DONE) {

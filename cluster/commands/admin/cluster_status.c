@@ -155,11 +155,11 @@ static void report_node_problems(struct cli *cli, const struct nodes *nodes)
             warn(answer, "warning: ", "", answer->status->clock_warning);
             warn(answer, "ALARM: ", "", answer->status->digest_alarm);
             warn_of_damage(answer);
-            warn(answer, "warning: ", "",
-                 answer->status->history_waits && answer->status->state == HF_SERVER_LEADER
-                     ? "history past its retention period is kept until it is exported; run: "
-                       "holdfast export history --done FILE"
-                     : "");
+            if (answer->status->history_waits && answer->status->state == HF_SERVER_LEADER) {
+                warn(answer, "warning: ", "",
+                     "history past its retention period is kept until it is exported; run: "
+                     "holdfast export history --done FILE");
+            }
         } else if (answer->status != NULL) {
             report_unreachable(cli, nodes, answer);
         } else {
@@ -232,7 +232,10 @@ static void print_status(struct cli *cli, const struct endpoints *endpoints, str
         (void)split_brain_print(nodes, "warning: ");
         warn_of_even_voters(nodes);
         suggest_upgrade(nodes);
-        cli->exit_code = cli->exit_code == EXIT_CODE_UNREACHED ? EXIT_CODE_DONE : cli->exit_code;
+        /* Unreachable nodes are not a failure if at least one node answered. */
+        if (cli->exit_code == EXIT_CODE_UNREACHED) {
+            cli->exit_code = EXIT_CODE_DONE;
+        }
     } else if (cli->exit_code == EXIT_CODE_UNREACHED && !any_waiting_to_join) {
         cli_fail_all_nodes(cli, endpoints);
     }

@@ -40,7 +40,8 @@
  * idle leader writes at most LIMIT_AUDIT_ENTRIES empty entries to reach the index. */
 #define AHEAD_MS          500
 #define AHEAD_ENTRIES     64
-#define AHEAD_ENTRIES_MAX (LIMIT_AUDIT_ENTRIES - 24)
+#define AHEAD_MARGIN      24 /* keeps the distance a little below the leader's limit */
+#define AHEAD_ENTRIES_MAX (LIMIT_AUDIT_ENTRIES - AHEAD_MARGIN)
 /* Each attempt doubles the distance to the target index. */
 #define ATTEMPTS 4
 /* The maximum number of calls to one node, which add up to one day. A call times out after ten
@@ -100,7 +101,10 @@ static bool find_members(struct verify_run *run, const struct endpoints *endpoin
 {
     nodes_ask(&run->known, run->cli->client, endpoints, status_timeout_ms(run->cli));
     if (!report_unreachable_endpoints(run)) {
-        return run->cli->exit_code != EXIT_CODE_USAGE && cli_fail_all_nodes(run->cli, endpoints);
+        if (run->cli->exit_code != EXIT_CODE_USAGE) {
+            cli_fail_all_nodes(run->cli, endpoints);
+        }
+        return false;
     }
     const hf_status *authority = nodes_most_current(&run->known);
     const hf_status *leader = nodes_leader(&run->known);
@@ -186,11 +190,16 @@ static void verify_node(void *item)
 {
     struct verified_node *node = item;
     unsigned calls_left = node->run->cli->timeout_given ? 1 : MAX_CALLS;
-    bool should_call = node->endpoint[0] != '\0';
     node->was_resumed = false;
-    while (should_call) {
-        should_call = verify_until_deadline(node) && --calls_left > 0 && can_ask_again(node);
-        node->was_resumed = node->was_resumed || should_call;
+    if (node->endpoint[0] != '\0') {
+        for (;;) {
+            bool timed_out = verify_until_deadline(node);
+            calls_left--;
+            if (!timed_out || calls_left == 0 || !can_ask_again(node)) {
+                break;
+            }
+            node->was_resumed = true;
+        }
     }
     node->run->ticker.done++;
 }
@@ -451,10 +460,15 @@ static void print_verdict(struct verify_run *run)
     size_t unchecked = count_of(run, is_unchecked);
     bool is_split = split_brain_print(&run->known, "holdfast cluster verify: ");
     bool has_failed = wrong > 0 || is_split;
-    const char *verdict = has_failed ? "WRONG" : unchecked > 0 ? "INCOMPLETE" : "EQUAL";
-    cli->exit_code = has_failed      ? EXIT_CODE_REFUSED
-                     : unchecked > 0 ? EXIT_CODE_UNREACHED
-                                     : EXIT_CODE_DONE;
+    const char *verdict = "EQUAL";
+    cli->exit_code = EXIT_CODE_DONE;
+    if (has_failed) {
+        verdict = "WRONG";
+        cli->exit_code = EXIT_CODE_REFUSED;
+    } else if (unchecked > 0) {
+        verdict = "INCOMPLETE";
+        cli->exit_code = EXIT_CODE_UNREACHED;
+    }
     struct buffer line = {0};
     if (cli->output == OUTPUT_JSON) {
         struct json json = json_into(&line);

@@ -298,14 +298,20 @@ bool is_non_member(const hf_status *status)
 
 static bool is_more_current(const hf_status *a, const hf_status *b)
 {
-    return is_non_member(a) == is_non_member(b) ? a->commit_index > b->commit_index
-                                                : is_non_member(b);
+    if (is_non_member(a) != is_non_member(b)) {
+        return !is_non_member(a);
+    }
+    return a->commit_index > b->commit_index;
 }
 
 const hf_status *nodes_most_current(const struct nodes *nodes)
 {
-    const hf_status *authority = nodes_leader(nodes);
-    for (size_t i = 0; i < nodes->count && nodes_leader(nodes) == NULL; i++) {
+    const hf_status *leader = nodes_leader(nodes);
+    if (leader != NULL) {
+        return leader;
+    }
+    const hf_status *authority = NULL;
+    for (size_t i = 0; i < nodes->count; i++) {
         const struct node_answer *answer = &nodes->items[i];
         if (node_answered(answer) &&
             (authority == NULL || is_more_current(answer->status, authority))) {
@@ -338,9 +344,11 @@ static bool is_impaired(const struct nodes *nodes, uint64_t node_id)
 
 static bool is_better_voter(const struct nodes *nodes, const hf_member *a, const hf_member *b)
 {
-    bool is_b_impaired = is_impaired(nodes, b->node_id);
-    return is_impaired(nodes, a->node_id) != is_b_impaired ? is_b_impaired
-                                                           : a->match_index > b->match_index;
+    bool is_a_impaired = is_impaired(nodes, a->node_id);
+    if (is_a_impaired != is_impaired(nodes, b->node_id)) {
+        return !is_a_impaired;
+    }
+    return a->match_index > b->match_index;
 }
 
 uint64_t nodes_best_voter(const struct nodes *nodes, const hf_status *leader)

@@ -15,8 +15,10 @@ static size_t count_voters(const struct nodes *nodes, bool only_answered)
     size_t count = 0;
     for (size_t i = 0; i < authority->member_count; i++) {
         const hf_member *member = &authority->members[i];
-        count += member->role == HF_ROLE_VOTER &&
-                 (!only_answered || nodes_status_of(nodes, member->node_id) != NULL);
+        if (member->role == HF_ROLE_VOTER &&
+            (!only_answered || nodes_status_of(nodes, member->node_id) != NULL)) {
+            count++;
+        }
     }
     return count;
 }

@@ -46,7 +46,8 @@ static void print_table(const hf_settings *settings)
         table_text(&table, setting->name);
         for (size_t k = 0; k < sizeof values / sizeof values[0]; k++) {
             char text[READABLE_BYTES];
-            table_text(&table, is_switch && k >= 2 ? "" : value_text(setting, values[k], text));
+            bool is_bound = k >= 2; /* MIN or MAX, which a switch does not have */
+            table_text(&table, is_switch && is_bound ? "" : value_text(setting, values[k], text));
         }
         table_text(&table, setting->about);
     }
@@ -89,7 +90,9 @@ static bool fail_unknown_setting(const hf_settings *settings, const char *name, 
     const char *nearest = NULL;
     for (size_t i = 0; i < settings->count; i++) {
         const char *known = settings->items[i].name;
-        nearest = spelling_try_word(&spelling, known) ? known : nearest;
+        if (spelling_try_word(&spelling, known)) {
+            nearest = known;
+        }
     }
     return nearest != NULL
                ? error_set(error, "unknown setting \"%.80s\"; did you mean %s?", name, nearest)
@@ -129,9 +132,11 @@ static bool parse_value(const hf_setting *setting, const char *text, int64_t *va
     if (setting->kind == HF_SETTING_SWITCH) {
         return parse_switch(setting->name, text, value, error);
     }
-    if (setting->kind == HF_SETTING_DURATION
+    bool is_valid =
+        setting->kind == HF_SETTING_DURATION
             ? parse_duration_setting(setting, text, value, error)
-            : parse_number(setting->name, text, setting->least, setting->most, value, error)) {
+            : parse_number(setting->name, text, setting->least, setting->most, value, error);
+    if (is_valid) {
         return true;
     }
     if (has_zero_keyword && isalpha((unsigned char)*text)) {
@@ -155,7 +160,9 @@ static bool parse_change(const hf_settings *settings, char *word, hf_setting_val
     }
     *equals = '\0';
     for (char *c = word; *c != '\0'; c++) {
-        *c = *c == '-' ? '_' : *c; /* also accept "default-ttl" for default_ttl */
+        if (*c == '-') { /* also accept "default-ttl" for default_ttl */
+            *c = '_';
+        }
     }
     const hf_setting *setting = find_setting(settings, word);
     if (setting == NULL) {
@@ -226,9 +233,10 @@ static void change_settings(struct cli *cli, const hf_settings *settings, bool m
         good = parse_change(settings, cli->arguments.operands[i], &changes[i], &error);
     }
     bool is_confirmed = true;
-    for (size_t i = 0;
-         good && is_confirmed && i < count && !may_remove_history && cli_is_interactive(cli); i++) {
-        is_confirmed = check_history_kept(cli, settings, &changes[i]);
+    if (good && !may_remove_history && cli_is_interactive(cli)) {
+        for (size_t i = 0; is_confirmed && i < count; i++) {
+            is_confirmed = check_history_kept(cli, settings, &changes[i]);
+        }
     }
     if (good && is_confirmed) {
         request.settings = changes;
@@ -258,7 +266,11 @@ static void run_settings(struct cli *cli)
         request.command.kind = HF_CHANGE_SETTINGS;
         change_settings(cli, settings, may_remove_history);
     } else {
-        (cli->output == OUTPUT_JSON ? print_json : print_table)(settings);
+        if (cli->output == OUTPUT_JSON) {
+            print_json(settings);
+        } else {
+            print_table(settings);
+        }
         cli_record_reply(cli, settings->log_index, settings->age_ms);
     }
     hf_free(settings);

@@ -37,11 +37,11 @@ static void tabulate_role(struct table *table, const struct row *row)
         row->member != NULL && (row->status == NULL || row->status->removed_index == 0);
     if (is_member && row->status != NULL && row->status->remote) {
         table_text(table, "REMOTE STANDBY");
-        return;
+    } else if (is_member) {
+        table_text(table, hf_member_role_name(row->member->role));
+    } else {
+        table_text(table, row->answer->node_id != 0 ? "NON-MEMBER" : "-");
     }
-    table_text(table, is_member                   ? hf_member_role_name(row->member->role)
-                      : row->answer->node_id != 0 ? "NON-MEMBER"
-                                                  : "-");
 }
 
 /* Shows the node's Raft state, unless a more specific condition applies, such as receiving a

@@ -72,8 +72,11 @@ static hf_verdict fetch_users(struct cli *cli, const char *token, void *page)
 static void print_user(struct table *table, const void *page, size_t at)
 {
     const hf_v1_list_users_response *list = page;
-    table != NULL ? tabulate_user(table, list->items[at])
-                  : PRINT_JSON(render_user, list->items[at]);
+    if (table != NULL) {
+        tabulate_user(table, list->items[at]);
+    } else {
+        PRINT_JSON(render_user, list->items[at]);
+    }
 }
 
 const struct subcommand user_list_subcommand = {

@@ -23,7 +23,9 @@ static bool parse_role(const char *word, hf_grant_role *role, struct error *erro
             *role = (hf_grant_role)i;
             return true;
         }
-        nearest = spelling_try_word(&spelling, roles[i]) ? roles[i] : nearest;
+        if (spelling_try_word(&spelling, roles[i])) {
+            nearest = roles[i];
+        }
     }
     return nearest != NULL
                ? error_set(error, "unknown role \"%.40s\"; did you mean %s?", word, nearest)
