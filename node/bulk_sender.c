@@ -32,8 +32,11 @@ static void on_timer(uv_timer_t *timer)
 {
     struct bulk_sender *sender = timer->data;
     uint64_t wait_ns = 0;
-    while (sender->waiting_count > 0 &&
-           (wait_ns = token_bucket_wait_ns(&sender->bucket, uv_hrtime())) == 0) {
+    while (sender->waiting_count > 0) {
+        wait_ns = token_bucket_wait_ns(&sender->bucket, uv_hrtime());
+        if (wait_ns != 0) {
+            break;
+        }
         send_now(sender, sender->waiting[0].peer_id, &sender->waiting[0].message);
         drop_first(sender);
     }

@@ -145,6 +145,28 @@ static bool is_ambiguous(const struct parts *parts)
 /* The size of a buffer that fits any valid number, including separators. */
 #define PLAIN_BYTES 64
 
+/* Returns the ASCII character that stands for `character` in the normal form of a number, or '?'
+ * if there is none. */
+static char plain_character(uint32_t character)
+{
+    if (character >= 0xff01 && character <= 0xff5e) { /* the full-width forms of '!' to '~' */
+        character -= 0xfee0;
+    }
+    switch (character) {
+    case ' ':
+    case '\'':
+    case 0xa0:   /* no-break space */
+    case 0x2009: /* thin space */
+    case 0x2019: /* typographic apostrophe */
+    case 0x202f: /* narrow no-break space */
+        return '_';
+    case 0x2212: /* minus sign */
+        return '-';
+    default:
+        return (char)(character > 0 && character < 0x80 && character != '_' ? character : '?');
+    }
+}
+
 /* Copies a number to `plain` in a normal form. The copy is ASCII, any minus comes first, and each
  * space or apostrophe between digits becomes '_'. Returns false if the number is too long. */
 static bool normalize_number(struct bytes cell, char plain[PLAIN_BYTES])
@@ -153,25 +175,17 @@ static bool normalize_number(struct bytes cell, char plain[PLAIN_BYTES])
     skip_prefix(&cell, "'"); /* a leading apostrophe keeps a spreadsheet from evaluating -2 */
     bool in_parentheses = cell.len > 2 && cell.data[0] == '(' && cell.data[cell.len - 1] == ')';
     /* Accountants write -12 as (12) or as 12-. */
-    if (in_parentheses || (cell.len > 1 && cell.data[cell.len - 1] == '-')) {
+    if (in_parentheses) {
         plain[len++] = '-';
-        cell = bytes_of(cell.data + in_parentheses, cell.len - in_parentheses - 1);
+        cell = bytes_of(cell.data + 1, cell.len - 2);
+    } else if (cell.len > 1 && cell.data[cell.len - 1] == '-') {
+        plain[len++] = '-';
+        cell = bytes_of(cell.data, cell.len - 1);
     }
-    for (size_t taken = 0; cell.len > 0 && len < PLAIN_BYTES - 1;
-         cell = bytes_of(cell.data + taken, cell.len - taken)) {
-        uint32_t character = bytes_character(cell, &taken);
-        if (character >= 0xff01 && character <= 0xff5e) { /* full-width forms */
-            character -= 0xfee0;
-        }
-        if (character == ' ' || character == '\'' || character == 0xa0 || character == 0x2009 ||
-            character == 0x2019 || character == 0x202f) {
-            plain[len++] = '_';
-        } else if (character == 0x2212) {
-            plain[len++] = '-';
-        } else {
-            plain[len++] =
-                (char)(character > 0 && character < 0x80 && character != '_' ? character : '?');
-        }
+    while (cell.len > 0 && len < PLAIN_BYTES - 1) {
+        size_t taken = 0;
+        plain[len++] = plain_character(bytes_character(cell, &taken));
+        cell = bytes_of(cell.data + taken, cell.len - taken);
     }
     plain[len] = '\0';
     return cell.len == 0;
@@ -182,7 +196,7 @@ static bool normalize_number(struct bytes cell, char plain[PLAIN_BYTES])
 static void ungroup(char *plain)
 {
     static const char digits[] = "0123456789";
-    char *first = plain + (*plain == '-' || *plain == '+');
+    char *first = *plain == '-' || *plain == '+' ? plain + 1 : plain;
     size_t len = strspn(first, digits);
     char separator = first[len];
     if (len == 0 || len > 3 || *first == '0' || separator == '\0' || !strchr(",._", separator)) {
@@ -248,7 +262,9 @@ bool cell_number(struct bytes cell, int64_t min, int64_t max, int64_t *number, s
         return error_set(error, "is not a whole number");
     }
     bool fits = add_digits(parts.whole, &sum) && add_digits(moved, &sum);
-    sum = parts.negative ? -sum : sum;
+    if (parts.negative) {
+        sum = -sum;
+    }
     if (!fits || sum < min || sum > max) {
         return error_set(error, "is not between %" PRId64 " and %" PRId64, min, max);
     }

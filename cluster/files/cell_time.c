@@ -94,7 +94,7 @@ static bool take_zone(const char *text, int64_t *offset_s)
     }
     const char *end = take_number(text + 1, 2, &hours);
     if (end != NULL && *end != '\0') {
-        end = take_number(end + (*end == ':'), 2, &minutes);
+        end = take_number(*end == ':' ? end + 1 : end, 2, &minutes);
     }
     *offset_s = (hours * INT64_C(3600) + minutes * INT64_C(60)) * (*text == '-' ? -1 : 1);
     return end != NULL && *end == '\0' && hours <= 14 && minutes < 60;
@@ -157,7 +157,8 @@ static const char *take_date_with_year_last(const char *text, struct tm *tm, boo
         int first = tm->tm_mday;
         bool is_known = date_order != DATE_ORDER_UNKNOWN;
         *is_ambiguous = !is_known && first <= 12 && tm->tm_mon <= 12 && first != tm->tm_mon;
-        if (is_known ? date_order == DATE_ORDER_MONTH_FIRST : tm->tm_mon > 12) {
+        bool is_month_first = is_known ? date_order == DATE_ORDER_MONTH_FIRST : tm->tm_mon > 12;
+        if (is_month_first) {
             tm->tm_mday = tm->tm_mon;
             tm->tm_mon = first;
         }
@@ -171,7 +172,13 @@ static const char *take_date(const char *text, struct tm *tm, bool *is_ambiguous
     const char *at = take_month_name(text, &tm->tm_mon);
     if (at != NULL) {
         at = take_short_number(skip_blanks(at), &tm->tm_mday);
-        return at != NULL ? take_number(skip_blanks(at + (*at == ',')), 4, &tm->tm_year) : NULL;
+        if (at == NULL) {
+            return NULL;
+        }
+        if (*at == ',') {
+            at++;
+        }
+        return take_number(skip_blanks(at), 4, &tm->tm_year);
     }
     at = take_number(text, 4, &tm->tm_year);
     if (at == NULL || (*at != '-' && *at != '/')) {

@@ -136,7 +136,9 @@ static bool on_quoted(struct csv_reader *csv, int byte, enum field_state *state,
                       struct error *error)
 {
     if (byte != '"') {
-        csv->next_line += byte == '\n' && !csv->counts_records;
+        if (byte == '\n' && !csv->counts_records) {
+            csv->next_line++;
+        }
         csv->spans_lines = csv->spans_lines || byte == '\n' || byte == '\r';
         return add_byte(csv, byte, error);
     }
@@ -169,7 +171,9 @@ static bool on_text(struct csv_reader *csv, int byte, enum field_state *state, s
         return is_blank(byte) || fail_in_field(csv, error, "unexpected text after the quoted value",
                                                "double any quote inside a quoted value");
     }
-    *state = *state == FIELD_START && is_blank(byte) ? FIELD_START : FIELD_PLAIN;
+    if (!is_blank(byte)) {
+        *state = FIELD_PLAIN;
+    }
     return add_byte(csv, byte, error);
 }
 
@@ -198,9 +202,15 @@ static bool on_escape(struct csv_reader *csv, enum field_state *state, struct er
 {
     int next = peek_byte(csv, error);
     int byte = escaped(csv, next);
-    *state = *state == FIELD_START ? FIELD_PLAIN : *state;
-    csv->block_at += byte != 0;
-    csv->next_line += next == '\n';
+    if (*state == FIELD_START) {
+        *state = FIELD_PLAIN;
+    }
+    if (byte != 0) {
+        csv->block_at++; /* consume the escaped byte */
+    }
+    if (next == '\n') {
+        csv->next_line++;
+    }
     return next != FAILED && add_byte(csv, byte != 0 ? byte : '\\', error);
 }
 
@@ -208,8 +218,20 @@ static bool on_escape(struct csv_reader *csv, enum field_state *state, struct er
 static bool skip_line_feed(struct csv_reader *csv, struct error *error)
 {
     int next = peek_byte(csv, error);
-    csv->block_at += next == '\n';
+    if (next == '\n') {
+        csv->block_at++;
+    }
     return next != FAILED;
+}
+
+/* Ends the record at `byte`, which is a line break or END_OF_FILE. */
+static bool end_record(struct csv_reader *csv, int byte, struct error *error)
+{
+    if (byte != END_OF_FILE) {
+        csv->next_line++;
+    }
+    csv->ends_in_eof = byte == END_OF_FILE;
+    return (byte != '\r' || skip_line_feed(csv, error)) && end_field(csv, error);
 }
 
 static bool read_record(struct csv_reader *csv, int byte, struct error *error)
@@ -236,9 +258,7 @@ static bool read_record(struct csv_reader *csv, int byte, struct error *error)
             }
             state = FIELD_START;
         } else if (byte == '\n' || byte == '\r' || byte == END_OF_FILE) {
-            csv->next_line += byte != END_OF_FILE;
-            csv->ends_in_eof = byte == END_OF_FILE;
-            return (byte != '\r' || skip_line_feed(csv, error)) && end_field(csv, error);
+            return end_record(csv, byte, error);
         } else if (!on_text(csv, byte, &state, error)) {
             return false;
         }

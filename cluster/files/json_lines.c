@@ -98,7 +98,7 @@ static bool read_line(struct json_lines *lines, struct error *error)
                 return error_set(error, "the file exceeds the limit of %u lines", CSV_LINES);
             }
             lines->text = bytes_trim(bytes_of(left.data, len));
-            lines->input_at += len + (end != NULL);
+            lines->input_at += end != NULL ? len + 1 : len;
             lines->line++;
             return true;
         }
@@ -132,7 +132,7 @@ static struct json_value value_of(struct json_lines *lines, const json_t *value)
             .is_string = true};
     }
     if (json_is_null(value)) {
-        return (struct json_value){.is_nested = false};
+        return (struct json_value){0}; /* null is empty text */
     }
     return (struct json_value){.text = text_of(lines, value),
                                .is_nested = json_is_object(value) || json_is_array(value)};

@@ -29,7 +29,9 @@ static void append_field(struct buffer *line, struct bytes text)
     }
     buffer_append(line, "\"", 1);
     for (size_t i = 0; i < text.len; i++) {
-        buffer_append(line, "\"\"", text.data[i] == '"' ? 1 : 0);
+        if (text.data[i] == '"') {
+            buffer_append(line, "\"", 1); /* a quote is doubled */
+        }
         buffer_append(line, &text.data[i], 1);
     }
     buffer_append(line, "\"", 1);
@@ -38,10 +40,10 @@ static void append_field(struct buffer *line, struct bytes text)
 void sheet_begin(struct sheet *sheet, FILE *out, bool as_json, const char *const *columns)
 {
     *sheet = (struct sheet){.out = out, .as_json = as_json, .columns = columns};
-    for (size_t i = 0; !as_json && columns[i] != NULL; i++) {
-        buffer_printf(&sheet->line, "%s%s", i > 0 ? "," : "", columns[i]);
-    }
     if (!as_json) {
+        for (size_t i = 0; columns[i] != NULL; i++) {
+            buffer_printf(&sheet->line, "%s%s", i > 0 ? "," : "", columns[i]);
+        }
         write_line(sheet);
     }
 }
@@ -136,7 +138,11 @@ void sheet_number(struct sheet *sheet, const char *digits)
 
 void sheet_none(struct sheet *sheet)
 {
-    (sheet->as_json ? begin_row : begin_cell)(sheet);
+    if (sheet->as_json) {
+        begin_row(sheet); /* no key, because the member is omitted */
+    } else {
+        begin_cell(sheet);
+    }
     end_cell(sheet);
 }
 

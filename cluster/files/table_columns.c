@@ -65,7 +65,7 @@ static void split_pair(struct bytes pair, struct bytes *column, struct bytes *he
 {
     const uint8_t *equals = memchr(pair.data, '=', pair.len);
     *column = bytes_of(pair.data, equals != NULL ? (size_t)(equals - pair.data) : pair.len);
-    size_t taken = column->len + (equals != NULL);
+    size_t taken = equals != NULL ? column->len + 1 : column->len;
     *heading = bytes_trim(bytes_of(pair.data + taken, pair.len - taken));
 }
 
@@ -226,6 +226,17 @@ static void find_by_name_or_alias(struct search *search, size_t index,
     }
 }
 
+/* Looks for the heading that --map assigns to the column. */
+static void find_by_heading(struct search *search, size_t index, const struct table_column *column,
+                            struct bytes heading)
+{
+    for (size_t cell = 0; cell < search->names.count; cell++) {
+        if (names_match(search->names.each[cell], heading)) {
+            record_position(&search->places, index, column, column->name, cell);
+        }
+    }
+}
+
 struct column_places columns_find(const struct table_column *columns,
                                   const struct column_choices *choices, struct column_names names)
 {
@@ -238,17 +249,17 @@ struct column_places columns_find(const struct table_column *columns,
         assert(i < TABLE_FILE_COLUMNS_MAX);
         struct bytes heading;
         bool is_mapped = column_is_mapped(choices, columns[i].name, &heading);
-        for (size_t cell = 0; is_mapped && cell < names.count; cell++) {
-            if (names_match(names.each[cell], heading)) {
-                record_position(places, i, &columns[i], columns[i].name, cell);
-            }
-        }
-        if (!is_mapped) {
+        if (is_mapped) {
+            find_by_heading(&search, i, &columns[i], heading);
+        } else {
             find_by_name_or_alias(&search, i, &columns[i]);
         }
         size_t cell = places->at[i];
-        places->named += cell != TABLE_NO_CELL;
-        places->lacking += cell == TABLE_NO_CELL && (is_mapped || !columns[i].optional);
+        if (cell != TABLE_NO_CELL) {
+            places->named++;
+        } else if (is_mapped || !columns[i].optional) {
+            places->lacking++;
+        }
         if (cell != TABLE_NO_CELL && !columns[i].optional && cell >= places->needed) {
             places->needed = cell + 1;
         }
@@ -288,9 +299,13 @@ static size_t unexplained_cell(const struct layout_match *match, const struct la
     return TABLE_NO_CELL;
 }
 
+/* Ranks a layout with marks highest, and a fallback lowest. */
 static int rank_of(const struct table_layout *layout)
 {
-    return layout->is_fallback ? 0 : 1 + (layout->marks != NULL);
+    if (layout->is_fallback) {
+        return 0;
+    }
+    return layout->marks != NULL ? 2 : 1;
 }
 
 /* Compares two layouts that both fit, and keeps the better one in *best. On a tie, *best is kept,

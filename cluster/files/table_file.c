@@ -252,8 +252,10 @@ static bool select_fitting_sheet(struct table_file *file, const struct table_lay
         size_t lacking = file->head_len > 0 && file->header.line > 0
                              ? file->header.match.places.lacking
                              : SIZE_MAX;
-        best = lacking < min_lacking ? i : best;
-        min_lacking = lacking < min_lacking ? lacking : min_lacking;
+        if (lacking < min_lacking) {
+            best = i;
+            min_lacking = lacking;
+        }
         if (lacking == 0) {
             fitting++;
             append_sheet(&list, file, i);
@@ -297,12 +299,14 @@ static bool detect_format_and_begin(struct table_file *file,
         return error_set(error, "the file is an .xls or password-protected workbook; save the "
                                 "sheet as CSV, or as .xlsx without a password");
     }
-    if (bytes_equal(file->unread_magic, BYTES_LITERAL("PK\x03\x04"))) {
+    if (bytes_equal(file->unread_magic, BYTES_LITERAL("PK\x03\x04"))) { /* a zip archive */
         file->workbook = xlsx_open(read_source, file, error);
-        return file->workbook != NULL &&
-               (file->form->sheet != NULL ? select_named_sheet(file, error)
-                                          : select_fitting_sheet(file, layouts, error)) &&
-               begin_csv(file, layouts, error);
+        if (file->workbook == NULL) {
+            return false;
+        }
+        bool is_selected = file->form->sheet != NULL ? select_named_sheet(file, error)
+                                                     : select_fitting_sheet(file, layouts, error);
+        return is_selected && begin_csv(file, layouts, error);
     }
     if (file->form->sheet != NULL) {
         return error_set(error, "--sheet applies only to an .xlsx file");
@@ -323,22 +327,27 @@ static struct table_file *open_source(text_source source, void *user, const char
 {
     struct table_file *file = memory_zalloc(sizeof *file);
     const struct table_layout *const single_layout[] = {&file->single_layout, NULL};
-    layouts = layouts != NULL ? layouts : single_layout;
+    if (layouts == NULL) {
+        layouts = single_layout;
+    }
     file->single_layout.columns = columns;
     file->name = name;
     file->form = form;
     file->source = source;
     file->user = user;
     file->head = memory_alloc(HEAD_BYTES);
-    if (column_choices_check(&form->choices, layouts, error) &&
-        ((read_magic(file, error) && detect_format_and_begin(file, layouts, error)) ||
-         fail(file, error))) {
-        file->columns = file->header.match.layout->columns;
-        file->places = file->header.match.places;
-        return file;
+    if (!column_choices_check(&form->choices, layouts, error)) {
+        table_file_close(file);
+        return NULL;
     }
-    table_file_close(file);
-    return NULL;
+    if (!read_magic(file, error) || !detect_format_and_begin(file, layouts, error)) {
+        fail(file, error);
+        table_file_close(file);
+        return NULL;
+    }
+    file->columns = file->header.match.layout->columns;
+    file->places = file->header.match.places;
+    return file;
 }
 
 static struct table_file *open_path(const char *path, const struct table_layout *const *layouts,
@@ -479,10 +488,11 @@ static struct bytes row_text(const struct table_file *file, struct buffer *row)
     const struct csv_reader *csv = &file->csv;
     if (file->is_json) {
         buffer_append_bytes(row, file->json.text);
-    }
-    for (size_t i = 0; !file->is_json && i < csv->field_count; i++) {
-        buffer_printf(row, "%s", i > 0 ? "," : "");
-        buffer_append_bytes(row, bytes_trim(csv->field[i]));
+    } else {
+        for (size_t i = 0; i < csv->field_count; i++) {
+            buffer_printf(row, "%s", i > 0 ? "," : "");
+            buffer_append_bytes(row, bytes_trim(csv->field[i]));
+        }
     }
     return bytes_of(row->data, (size_t)bytes_shown_len(buffer_bytes(row), SHOWN_LINE_BYTES));
 }
@@ -509,7 +519,9 @@ static bool lines_are_rows(const struct table_file *file)
     struct error ignored;
     int64_t number;
     for (size_t i = 0; i < csv->field_count; i++) {
-        buffer_append(&text, &csv->separator, i > 0);
+        if (i > 0) {
+            buffer_append(&text, &csv->separator, 1);
+        }
         buffer_append_bytes(&text, csv->field[i]);
     }
     struct bytes left = buffer_bytes(&text);
@@ -709,14 +721,17 @@ static bool refuse_empty(const struct table_file *file, size_t column, struct er
 static bool strip_guard(const struct table_file *file, struct bytes *id)
 {
     bool guarded = file->form->guarded_ids && !file->is_json && cell_is_guarded(*id);
-    *id = guarded ? bytes_of(id->data + 1, id->len - 1) : *id;
+    if (guarded) {
+        *id = bytes_of(id->data + 1, id->len - 1);
+    }
     return guarded;
 }
 
 struct bytes table_file_free_text(const struct table_file *file, size_t column)
 {
     struct bytes cell = raw_cell(file, column);
-    return strip_guard(file, &cell) || file->is_json ? cell : bytes_trim(cell);
+    bool was_guarded = strip_guard(file, &cell);
+    return was_guarded || file->is_json ? cell : bytes_trim(cell);
 }
 
 /* Returns true if an id in a tab-separated file contains two consecutive backslashes. This is
@@ -740,7 +755,9 @@ bool table_file_id(const struct table_file *file, size_t column, struct bytes *i
             file, column, error,
             "has leading or trailing spaces; remove them, or use --exact-ids to keep them");
     }
-    *id = exact ? *id : trimmed;
+    if (!exact) {
+        *id = trimmed;
+    }
     if (id->len == 0) {
         return refuse_empty(file, column, error);
     }

@@ -46,7 +46,9 @@ static struct trial try_record(struct bytes text, char separator,
     trial.header.match = layouts_match(layouts, choices, names);
     trial.is_ambiguous = !layout_match_check(&trial.header.match, names, &trial.why);
     for (size_t i = 0; i < names.count; i++) {
-        trial.header.width = bytes_trim(names.each[i]).len > 0 ? i + 1 : trial.header.width;
+        if (bytes_trim(names.each[i]).len > 0) {
+            trial.header.width = i + 1;
+        }
     }
     csv_close(&csv);
     return trial;
@@ -82,7 +84,7 @@ static struct trial find_best(struct bytes text, const struct table_layout *cons
             }
         }
         bool is_crlf = len + 1 < left.len && memcmp(left.data + len, "\r\n", 2) == 0;
-        offset += len + 1 + is_crlf;
+        offset += len + (is_crlf ? 2 : 1);
     }
     return best;
 }

@@ -67,8 +67,11 @@ static bool start_in_workbook(void *user, const char *name, const char **attribu
 
 static void copy_path(char path[NAME_BYTES], const char *target)
 {
-    bool is_absolute = *target == '/';
-    snprintf(path, NAME_BYTES, "%s%s", is_absolute ? "" : "xl/", target + is_absolute);
+    if (*target == '/') {
+        snprintf(path, NAME_BYTES, "%s", target + 1);
+    } else {
+        snprintf(path, NAME_BYTES, "xl/%s", target);
+    }
 }
 
 static bool start_relationship(void *user, const char *name, const char **attributes,
@@ -104,10 +107,11 @@ static bool read_all(struct buffer *data, text_source source, void *user, struct
         len = source(user, buffer_reserve(data, BLOCK_BYTES), BLOCK_BYTES, error);
         data->len += len > 0 ? (size_t)len : 0;
     }
-    return len == 0 ||
-           (len > 0 &&
-            error_set(error, "the workbook exceeds the limit of %u MiB; save the sheet as CSV",
-                      XLSX_MEMORY_BYTES >> 20));
+    if (len > 0) { /* the loop stopped before the end of the source */
+        return error_set(error, "the workbook exceeds the limit of %u MiB; save the sheet as CSV",
+                         XLSX_MEMORY_BYTES >> 20);
+    }
+    return len == 0;
 }
 
 /* Parses a part if it exists. Some programs list a shared strings part without storing it. */

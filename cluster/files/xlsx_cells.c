@@ -21,6 +21,13 @@
 #define FORMATS_MAX 4096
 #define STYLES_MAX  (1u << 16)
 
+#define SECONDS_PER_DAY 86400
+/* The day number of 1970-01-01 in each of the two date systems. */
+#define UNIX_EPOCH_DAY_1900 25569
+#define UNIX_EPOCH_DAY_1904 24107
+/* Day numbers below this have a four-digit year. */
+#define DAYS_MAX 2900000
+
 /* How a number is formatted. A positive style is the width of a zero-padded format such as
  * 00000. */
 enum { STYLE_GENERAL = 0, STYLE_DATE = -1, STYLE_DATE_TIME = -2 };
@@ -75,9 +82,11 @@ static void append_quoted(struct buffer *csv, struct bytes text)
         uint8_t byte = text.data[i];
         if (byte == '_' && is_escape(text, i)) {
             byte = (uint8_t)strtoul((const char *)text.data + i + 2, NULL, 16);
-            i += 6;
+            i += strlen("x000D_");
         }
-        buffer_append(csv, "\"", byte == '"');
+        if (byte == '"') {
+            buffer_append(csv, "\"", 1); /* a quote is doubled */
+        }
         buffer_append(csv, &byte, 1);
     }
     buffer_append(csv, "\"", 1);
@@ -141,11 +150,15 @@ static int8_t style_of_code(const char *code)
     char closer = '\0'; /* the character that ends the current literal text, color or locale */
     for (; *code != '\0'; code++) {
         if (closer != '\0') {
-            closer = (char)(*code == closer ? '\0' : closer);
+            if (*code == closer) {
+                closer = '\0';
+            }
         } else if (*code == '"' || *code == '[') {
             closer = *code == '"' ? '"' : ']';
         } else if (strchr("\\_*", *code) != NULL) {
-            code += code[1] != '\0';
+            if (code[1] != '\0') {
+                code++; /* the next character is a literal or padding */
+            }
         } else if (strchr("hHsS", *code) != NULL) {
             return STYLE_DATE_TIME;
         } else if (strchr("yYdDmM", *code) != NULL) {
@@ -206,10 +219,11 @@ static void append_date(struct xlsx_cells *cells, double days)
 {
     char text[32];
     struct tm tm;
-    time_t seconds = (time_t)llround((days - (cells->counts_from_1904 ? 24107 : 25569)) * 86400);
+    int epoch_day = cells->counts_from_1904 ? UNIX_EPOCH_DAY_1904 : UNIX_EPOCH_DAY_1900;
+    time_t seconds = (time_t)llround((days - epoch_day) * SECONDS_PER_DAY);
     gmtime_r(&seconds, &tm);
     size_t len = strftime(text, sizeof text, "%Y-%m-%d %H:%M:%S", &tm);
-    bool has_time = cells->style == STYLE_DATE_TIME || seconds % 86400 != 0;
+    bool has_time = cells->style == STYLE_DATE_TIME || seconds % SECONDS_PER_DAY != 0;
     buffer_append(&cells->csv, text, has_time ? len : strlen("2026-11-20"));
 }
 
@@ -219,7 +233,7 @@ static void append_number(struct xlsx_cells *cells, const char *text)
     double value = strtod(text, &rest);
     if (*rest != '\0' || !isfinite(value)) {
         append_quoted(&cells->csv, bytes_of_string(text));
-    } else if (cells->style < 0 && value >= 0 && value < 2900000) {
+    } else if (cells->style < 0 && value >= 0 && value < DAYS_MAX) {
         append_date(cells, value);
     } else {
         /* A number with 16 or more digits is printed with an exponent. The table reader then
@@ -263,12 +277,18 @@ static bool start_cell(struct xlsx_cells *cells, const char **attributes, struct
     for (size_t i = 0; i < 3 && address[i] >= 'A' && address[i] <= 'Z'; i++) {
         column = column * 26 + (size_t)(address[i] - 'A') + 1;
     }
-    column = column != 0 ? column : cells->column + 1;
+    if (column == 0) {
+        column = cells->column + 1; /* a cell without an address follows the previous one */
+    }
     if (column <= cells->column) {
         return refuse_cell(cells, error, "the cells are out of order; save the workbook again");
     }
     cells->column = column;
-    cells->type = (char)(equals(type, "str") ? 'i' : *type != '\0' ? *type : 'n');
+    if (equals(type, "str")) {
+        cells->type = 'i'; /* a formula's text result is read like an inline string */
+    } else {
+        cells->type = (char)(*type != '\0' ? *type : 'n');
+    }
     cells->style = (int8_t)(style < cells->styles.len ? cells->styles.data[style] : 0);
     cells->has_formula = false;
     buffer_clear(&cells->text);
@@ -333,7 +353,9 @@ static bool end_in_sheet(void *user, const char *name, struct error *error)
 {
     struct xlsx_cells *cells = user;
     track_text(cells, name, false);
-    buffer_append(&cells->csv, "\n", equals(name, "row"));
+    if (equals(name, "row")) {
+        buffer_append(&cells->csv, "\n", 1);
+    }
     return !equals(name, "c") || end_cell(cells, error);
 }
 

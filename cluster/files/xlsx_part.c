@@ -67,7 +67,9 @@ struct xlsx_archive *xlsx_archive_open(struct bytes data, struct error *error)
         return NULL;
     }
     uint64_t limit = (uint64_t)data.len * EXPANSION_FACTOR;
-    limit = limit < EXPANSION_BYTES_MIN ? EXPANSION_BYTES_MIN : limit;
+    if (limit < EXPANSION_BYTES_MIN) {
+        limit = EXPANSION_BYTES_MIN;
+    }
     struct xlsx_archive *archive = memory_alloc(sizeof *archive);
     *archive = (struct xlsx_archive){.zip = zip,
                                      .limit = limit < LIMIT_CSV_BYTES ? limit : LIMIT_CSV_BYTES};
@@ -119,10 +121,12 @@ static void on_start(void *user, const char *name, const char **attributes)
 {
     struct xlsx_part *part = user;
     if (!part->failed) {
-        stop_unless(part, ++part->depth > DEPTH_MAX
-                              ? refuse_damaged(&part->error, "XML is nested too deeply")
-                              : part->handlers->start(part->user, without_prefix(name), attributes,
-                                                      &part->error));
+        part->depth++;
+        bool good =
+            part->depth > DEPTH_MAX
+                ? refuse_damaged(&part->error, "XML is nested too deeply")
+                : part->handlers->start(part->user, without_prefix(name), attributes, &part->error);
+        stop_unless(part, good);
     }
 }
 

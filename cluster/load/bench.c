@@ -310,9 +310,10 @@ static uint64_t send_due_calls(struct bench *bench)
         uint64_t now_ns = clock_now_ns();
         pthread_mutex_lock(&bench->completion.lock);
         struct caller *caller = bench->waiting;
-        uint64_t wait_ns = caller == NULL              ? RATE_POLL_NS
-                           : caller->begin_ns > now_ns ? caller->begin_ns - now_ns
-                                                       : 0;
+        uint64_t wait_ns = RATE_POLL_NS;
+        if (caller != NULL) {
+            wait_ns = caller->begin_ns > now_ns ? caller->begin_ns - now_ns : 0;
+        }
         if (wait_ns == 0) {
             bench->waiting = caller->next_waiting;
             if (bench->waiting == NULL) {

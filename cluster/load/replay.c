@@ -106,12 +106,16 @@ static void print_plan(const struct replay *replay, const struct replay_existing
 {
     const struct replay_plan *plan = &replay->plan;
     double orders = 0;
-    double units[2] = {0, 0}; /* ordered, returned */
+    double units_ordered = 0;
+    double units_returned = 0;
     for (size_t i = 0; i < plan->invoice_count; i++) {
         const struct plan_invoice *invoice = &plan->invoices[i];
-        orders += !invoice->is_return;
+        double *units = invoice->is_return ? &units_returned : &units_ordered;
+        if (!invoice->is_return) {
+            orders++;
+        }
         for (size_t line = 0; line < invoice->line_count; line++) {
-            units[invoice->is_return] += (double)plan->lines[invoice->first_line + line].quantity;
+            *units += (double)plan->lines[invoice->first_line + line].quantity;
         }
     }
     const struct statistic statistics[] = {
@@ -119,8 +123,8 @@ static void print_plan(const struct replay *replay, const struct replay_existing
         {"orders", orders, 0},
         {"returns", (double)plan->invoice_count - orders, 0},
         {"skipped", (double)plan->skipped_count, 0},
-        {"units_ordered", units[0], 0},
-        {"returned_units", units[1], 0},
+        {"units_ordered", units_ordered, 0},
+        {"returned_units", units_returned, 0},
         {"skus", replay->orders.skus.count, 0},
         {"existing_skus", (double)existing->stocks.count, 0},
         {"existing_orders", (double)existing->orders.count, 0},

@@ -102,8 +102,10 @@ static bool plan_invoice(struct replay_plan *plan, const struct orders *orders, 
     if (invoice.line_count == 0) {
         plan->skipped_count++;
         if (invoice.is_return && has_positive_quantity(orders, rows, row_count)) {
-            plan->first_suspect_return =
-                plan->suspect_return_count++ == 0 ? number : plan->first_suspect_return;
+            if (plan->suspect_return_count == 0) {
+                plan->first_suspect_return = number;
+            }
+            plan->suspect_return_count++;
         }
         return true;
     }

@@ -133,7 +133,8 @@ static void fill_reserves(struct worker *worker)
 {
     for (; worker->invoice < worker->end; worker->invoice++) {
         bool is_return = worker->replay->plan.invoices[worker->invoice].is_return;
-        if (!(is_return ? call_add_return(worker) : call_add_reserve(worker))) {
+        bool is_added = is_return ? call_add_return(worker) : call_add_reserve(worker);
+        if (!is_added) {
             return;
         }
     }

@@ -15,7 +15,7 @@
 static const char *group_thousands(const char *digits, char out[READABLE_BYTES])
 {
     size_t whole = strcspn(digits, ".");
-    size_t first = digits[0] == '-';
+    size_t first = digits[0] == '-' ? 1 : 0; /* the position of the first digit */
     size_t len = 0;
     for (size_t i = 0; digits[i] != '\0' && len + 2 < READABLE_BYTES; i++) {
         if (i > first && i < whole && (whole - i) % 3 == 0) {
@@ -62,9 +62,13 @@ const char *readable_size(uint64_t bytes, char out[READABLE_BYTES])
 /* Formats a local time. If the time is out of range, formats the raw number and returns false. */
 static bool format_local(int64_t time_ms, struct tm *local, char out[READABLE_BYTES])
 {
-    time_t when = (time_t)(time_ms / 1000 - (time_ms % 1000 < 0));
+    time_t when = (time_t)(time_ms / 1000);
+    if (time_ms % 1000 < 0) {
+        when--; /* round a negative time down */
+    }
+    const size_t offset_bytes = 16; /* kept free for the UTC offset that readable_time appends */
     if (localtime_r(&when, local) == NULL ||
-        strftime(out, READABLE_BYTES - 16, "%Y-%m-%d %H:%M:%S", local) == 0) {
+        strftime(out, READABLE_BYTES - offset_bytes, "%Y-%m-%d %H:%M:%S", local) == 0) {
         snprintf(out, READABLE_BYTES, "%" PRId64 " ms", time_ms);
         return false;
     }

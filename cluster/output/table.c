@@ -14,6 +14,8 @@
  * and is indented by BELOW_INDENT. */
 #define MIN_COLUMNS  12
 #define BELOW_INDENT 4
+/* The number of spaces between two columns. */
+#define COLUMN_GAP 2
 
 static bool is_wide;
 
@@ -88,13 +90,15 @@ void append_wrapped(struct buffer *out, size_t indent, size_t line_width, const 
             column = indent;
         }
         buffer_printf(out, "%s%.*s", column > indent ? " " : "", (int)len, text);
-        column += width + (column > indent);
+        column += column > indent ? width + 1 : width;
         text += len;
         if (*text == '\n') {
             buffer_printf(out, "\n%*s", text[1] != '\n' ? (int)indent : 0, "");
             column = indent;
         }
-        text += *text != '\0';
+        if (*text != '\0') {
+            text++; /* skip the space or newline */
+        }
     }
     buffer_printf(out, "\n");
 }
@@ -111,7 +115,9 @@ struct heading {
 static bool take_flag(struct heading *heading, char flag)
 {
     bool is_present = *heading->title == flag;
-    heading->title += is_present;
+    if (is_present) {
+        heading->title++;
+    }
     return is_present;
 }
 
@@ -188,9 +194,13 @@ void table_int(struct table *table, int64_t value)
 
 void table_change(struct table *table, int64_t value)
 {
+    if (value <= 0) {
+        table_nonzero(table, value);
+        return;
+    }
     char text[READABLE_BYTES + 1] = "+";
     readable_number(value, text + 1);
-    table_text(table, value == 0 ? "" : value > 0 ? text : text + 1);
+    table_text(table, text);
 }
 
 void table_nonzero(struct table *table, int64_t value)
@@ -213,7 +223,7 @@ static size_t start_of(const struct table *table, size_t column)
 {
     size_t start = 0;
     for (size_t i = 0; i < column; i++) {
-        start += table->is_shown[i] ? table->widths[i] + 2 : 0;
+        start += table->is_shown[i] ? table->widths[i] + COLUMN_GAP : 0;
     }
     return start;
 }
@@ -227,7 +237,9 @@ static bool text_fits(const struct table *table, size_t start, const char *text)
     for (const char *word = text; *word != '\0'; word += strspn(word, " ")) {
         size_t len = strcspn(word, " ");
         size_t width = width_of(bytes_of(word, len));
-        longest = width > longest ? width : longest;
+        if (width > longest) {
+            longest = width;
+        }
         word += len;
     }
     return width_of(bytes_of_string(text)) <= left || (left >= MIN_COLUMNS && longest <= left);
@@ -252,13 +264,15 @@ static void write_shown(struct table *table, size_t column, const char *text)
 {
     struct heading heading = heading_of(table, column);
     size_t padding = table->widths[column] - width_of(bytes_of_string(text));
-    table->blanks += (column > 0 ? 2 : 0) + (heading.right ? padding : 0);
+    table->blanks += (column > 0 ? COLUMN_GAP : 0) + (heading.right ? padding : 0);
     if (*text != '\0' && heading.wraps) {
         write_wrapped(table, column, text);
     } else if (*text != '\0') {
         fprintf(table->out, "%*s%s", (int)table->blanks, "", text);
     }
-    table->blanks = *text != '\0' ? 0 : table->blanks;
+    if (*text != '\0') {
+        table->blanks = 0; /* they were written before the text */
+    }
     table->blanks += heading.right ? 0 : padding;
 }
 

@@ -119,6 +119,7 @@ void tabulate_stock(struct table *table, const hf_v1_stock *stock)
     table_int(table, stock->reserved);
     table_int(table, stock->available);
     table_uint(table, stock->version);
+    /* Skip the ", " before the first note. */
     table_text(table, notes.len > 2 ? (const char *)notes.data + 2 : "");
     buffer_free(&notes);
 }
@@ -311,17 +312,31 @@ static void tabulate_moved(struct table *table, int64_t units, int64_t change)
     buffer_free(&text);
 }
 
+/* Returns the label for the total of an operation that moves no units, or NULL for any other. */
+static const char *unmoved_units_label(hf_history_op op)
+{
+    switch (op) {
+    case HF_OP_RESERVE_FAILED:
+    case HF_OP_REJECTED:
+        return "refused";
+    case HF_OP_CONFIRM:
+        return "confirmed";
+    case HF_OP_MARK:
+        return "marked";
+    case HF_OP_LOST:
+        return "lost";
+    case HF_OP_BACKORDER:
+        return "promised";
+    default:
+        return NULL;
+    }
+}
+
 void tabulate_kind_sum(struct table *table, const hf_v1_stock_movements *stock,
                        const hf_v1_kind_sum *kind)
 {
     char mean[READABLE_BYTES];
-    /* These operations do not move units, so their totals get a label. */
-    const char *what = kind->op == HF_OP_RESERVE_FAILED || kind->op == HF_OP_REJECTED ? "refused"
-                       : kind->op == HF_OP_CONFIRM                                    ? "confirmed"
-                       : kind->op == HF_OP_MARK                                       ? "marked"
-                       : kind->op == HF_OP_LOST                                       ? "lost"
-                       : kind->op == HF_OP_BACKORDER                                  ? "promised"
-                                                                                      : NULL;
+    const char *what = unmoved_units_label(kind->op);
     table_text(table, stock->sku);
     tabulate_other_warehouse(table, stock->warehouse);
     table_text(table, hf_history_op_name(kind->op));

@@ -364,10 +364,15 @@ static void run_processes(struct playground *playground, const struct programs *
 /* Fills in defaults for the values that neither the command line nor the directory has set. */
 static void apply_layout_defaults(struct playground_layout *layout)
 {
-    layout->nodes = layout->nodes != 0 ? layout->nodes : 3;
-    layout->port = layout->port != 0 ? layout->port : DEFAULT_PORT;
-    layout->gateway_port =
-        layout->gateway_port != 0 ? layout->gateway_port : layout->port - GATEWAY_PORT_OFFSET;
+    if (layout->nodes == 0) {
+        layout->nodes = 3;
+    }
+    if (layout->port == 0) {
+        layout->port = DEFAULT_PORT;
+    }
+    if (layout->gateway_port == 0) {
+        layout->gateway_port = layout->port - GATEWAY_PORT_OFFSET;
+    }
 }
 
 static bool find_programs(const struct playground_layout *layout,
@@ -415,15 +420,14 @@ static bool has_gateway;
 static bool nodes_given;
 static bool port_given;
 static const char *const counts[] = {"1", "3", NULL};
-static int count_choice = 1;
+static int count_choice = 1; /* an index into `counts` */
 
 static void run_playground(struct cli *cli)
 {
+    int node_count = count_choice == 0 ? 1 : 3;
     playground.cli = cli;
     playground.layout = (struct playground_layout){
-        .nodes = !nodes_given        ? 0
-                 : count_choice == 0 ? 1
-                                     : 3,
+        .nodes = nodes_given ? node_count : 0,
         .port = port_given ? (int)port : 0,
         .has_gateway = has_gateway || gateway_port != 0,
         .gateway_port = (int)gateway_port,

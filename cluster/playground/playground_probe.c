@@ -73,7 +73,9 @@ bool playground_probe_is_ready(struct playground_probe *probe, bool is_new, uint
         hf_verdict verdict = hf_get_status(probe->clients[i], probe->nodes[i].client_address,
                                            &options, &statuses[i]);
         ready = check_reply(probe, i, verdict, statuses[i]->message);
-        probe->answers += ready;
+        if (ready) {
+            probe->answers++;
+        }
         if (ready && statuses[i]->state == HF_SERVER_LEADER) {
             leader = statuses[i];
         }

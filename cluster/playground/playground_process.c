@@ -176,7 +176,9 @@ void playground_process_append_log_tail(const struct playground_process *process
     }
     size_t start = len;
     for (int lines = 0; start > 0; start--) {
-        lines += tail[start - 1] == '\n';
+        if (tail[start - 1] == '\n') {
+            lines++;
+        }
         if (lines == LOG_TAIL_LINES) {
             break;
         }

@@ -41,13 +41,13 @@ static bool expand_path(const char *path, char *expanded, size_t size)
     }
     for (const char *at = strchr(path, '$'); at != NULL; at = strchr(at + 1, '$')) {
         bool in_braces = at[1] == '{';
-        const char *name = at + 1 + in_braces;
+        const char *name = in_braces ? at + 2 : at + 1;
         char variable[64];
         size_t len = strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_");
         if (len > 0 && len < sizeof variable && !isdigit((unsigned char)*name)) {
             snprintf(variable, sizeof variable, "%.*s", (int)len, name);
             const char *found = getenv(variable);
-            const char *rest = name + len + (in_braces && name[len] == '}');
+            const char *rest = in_braces && name[len] == '}' ? name + len + 1 : name + len;
             snprintf(expanded, size, "%.*s%s%s", (int)(at - path), path,
                      found != NULL ? found : "...", rest);
             return true;

@@ -78,9 +78,10 @@ enum identity_outcome identity_find(struct node_options *options, struct error *
 {
     struct data_owner owner;
     if (!identity_has_manifest(options->data)) {
-        return !has_required_options(options, error) ? IDENTITY_INCOMPLETE
-               : options->join != NULL               ? IDENTITY_AWAITS_ENROLLMENT
-                                                     : IDENTITY_FOUND;
+        if (!has_required_options(options, error)) {
+            return IDENTITY_INCOMPLETE;
+        }
+        return options->join != NULL ? IDENTITY_AWAITS_ENROLLMENT : IDENTITY_FOUND;
     }
     if (options->id != 0) {
         return IDENTITY_FOUND; /* compared with the manifest when the directory is opened */

@@ -31,7 +31,9 @@ bool take_quantity(struct cli *cli, int operand, int64_t min, int64_t *quantity)
 bool take_net_of(struct cli *cli, const char *text, bool *confirmed, bool *unsellable)
 {
     for (const char *at = text; at != NULL; at = strchr(at, ',')) {
-        at += *at == ',';
+        if (*at == ',') {
+            at++;
+        }
         struct bytes word = bytes_of(at, strcspn(at, ","));
         if (bytes_equal(word, BYTES_LITERAL("confirmed"))) {
             *confirmed = true;

@@ -37,8 +37,9 @@ static void print_movement(struct table *table, const void *page, size_t at)
     const hf_v1_stock_movements *stock = ((const hf_v1_sum_history_response *)page)->items[at];
     if (table == NULL) {
         PRINT_JSON(render_stock_movements, stock);
+        return;
     }
-    for (size_t k = 0; table != NULL && k < stock->kinds_count; k++) {
+    for (size_t k = 0; k < stock->kinds_count; k++) {
         tabulate_kind_sum(table, stock, stock->kinds[k]);
     }
 }

@@ -160,8 +160,10 @@ static void get_stocks(struct cli *cli, const hf_stock_key *keys, size_t count)
         for (size_t i = 0; i < list->count && cli->exit_code == EXIT_CODE_DONE; i++) {
             cli->exit_code = exit_code_of(list->items[i].verdict);
         }
-        for (size_t i = 0; i < list->count && cli->output == OUTPUT_JSON; i++) {
-            PRINT_JSON(render_stock_item, list, i);
+        if (cli->output == OUTPUT_JSON) {
+            for (size_t i = 0; i < list->count; i++) {
+                PRINT_JSON(render_stock_item, list, i);
+            }
         }
         if (cli->output == OUTPUT_TABLE) {
             print_stocks_table(cli, list);
@@ -230,8 +232,11 @@ static hf_verdict fetch_stocks(struct cli *cli, const char *token, void *page)
 static void print_stock(struct table *table, const void *page, size_t at)
 {
     const hf_stock_list *list = page;
-    table != NULL ? tabulate_stock(table, hf_stock_message_at(list, at))
-                  : PRINT_JSON(render_stock, hf_stock_message_at(list, at));
+    if (table != NULL) {
+        tabulate_stock(table, hf_stock_message_at(list, at));
+    } else {
+        PRINT_JSON(render_stock, hf_stock_message_at(list, at));
+    }
 }
 
 static bool check_list(struct cli *cli)

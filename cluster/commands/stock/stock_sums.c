@@ -145,7 +145,9 @@ static void print_sums(struct cli *cli, const hf_v1_sum_stock_response *sums, bo
         const hf_v1_stock_sum *sum = sums->sums[i];
         if (cli->output == OUTPUT_JSON) {
             PRINT_JSON(render_sum, sum, sums);
-            cli->exit_code = sum->verdict != HF_OK ? exit_code_of(sum->verdict) : cli->exit_code;
+            if (sum->verdict != HF_OK) {
+                cli->exit_code = exit_code_of(sum->verdict);
+            }
         } else if (sum->verdict == HF_OK) {
             tabulate_sum(&table, sum, shows_promisable);
             found = true;

@@ -151,9 +151,12 @@ static hf_verdict fetch_transfers(struct cli *cli, const char *token, void *page
 static void print_transfer(struct table *table, const void *page, size_t at)
 {
     const hf_transfer_list *list = page;
-    table != NULL ? tabulate_transfer(table, hf_transfer_message_at(list, at))
-                  : PRINT_JSON(render_transfer_on_its_way, hf_transfer_message_at(list, at));
-    if (table != NULL && selected_id != NULL) {
+    if (table == NULL) {
+        PRINT_JSON(render_transfer_on_its_way, hf_transfer_message_at(list, at));
+        return;
+    }
+    tabulate_transfer(table, hf_transfer_message_at(list, at));
+    if (selected_id != NULL) {
         table_flush(table);
         print_lines(hf_transfer_message_at(list, at), SIZE_MAX);
     }

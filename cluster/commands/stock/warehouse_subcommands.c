@@ -66,8 +66,11 @@ static hf_verdict fetch_warehouses(struct cli *cli, const char *token, void *pag
 static void print_warehouse(struct table *table, const void *page, size_t at)
 {
     const hf_warehouse_list *list = page;
-    table != NULL ? tabulate_warehouse(table, &list->items[at])
-                  : PRINT_JSON(render_hf_warehouse, &list->items[at]);
+    if (table != NULL) {
+        tabulate_warehouse(table, &list->items[at]);
+    } else {
+        PRINT_JSON(render_hf_warehouse, &list->items[at]);
+    }
 }
 
 static void report_not_registered(struct cli *cli, hf_verdict verdict)

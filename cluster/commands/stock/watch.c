@@ -73,7 +73,7 @@ static void tabulate_expiring(struct table *table, const hf_order *order)
     snprintf(note, sizeof note, "until %s", readable_local_time(order->expires_at_ms, time));
     table_text(table, "");
     table_text(table, hf_history_op_name(HF_OP_EXPIRING));
-    for (int i = 0; i < 6; i++) {
+    for (int i = 0; i < 6; i++) { /* the columns SKU to RESERVED */
         table_text(table, "");
     }
     table_texts(table, (const char *[]){order->order_id, order->reason, note, NULL});
@@ -87,7 +87,7 @@ static void tabulate_warehouse_change(struct table *table, const hf_v1_watch_eve
     table_text(table, change->enabled ? "ENABLED" : "DISABLED");
     table_text(table, "");
     table_uint(table, event->warehouse);
-    for (int i = 0; i < 4; i++) {
+    for (int i = 0; i < 4; i++) { /* the columns CHANGE to RESERVED */
         table_text(table, "");
     }
     table_texts(table, (const char *[]){"whole warehouse", change->reason, change->remark, NULL});
@@ -104,7 +104,9 @@ static void show(struct watch_run *run, const hf_event *event)
         free(run->position);
         run->position = memory_strdup(event->position);
     }
-    run->shown += is_event;
+    if (is_event) {
+        run->shown++;
+    }
     if (run->cli->output == OUTPUT_JSON) {
         if (is_event || position_changed) {
             PRINT_JSON(render_watch_event,
@@ -152,7 +154,9 @@ static bool poll_event(struct watch_run *run, hf_watch *watch)
         run->reported_outage = false;
         show(run, event);
     } else if (verdict == HF_UNREACHABLE) {
-        run->outage_start_ns = run->is_served ? clock_now_ns() : run->outage_start_ns;
+        if (run->is_served) {
+            run->outage_start_ns = clock_now_ns();
+        }
         run->is_served = false;
         keep_going = keep_waiting(run, event);
     } else {
@@ -177,10 +181,15 @@ static void follow(struct watch_run *run)
     run->outage_start_ns = clock_now_ns();
     table_begin(&run->table, stdout, headings);
     /* Rows are printed one at a time, so the column widths must be set in advance. */
-    run->table.widths[1] = strlen("RECOVERED");
-    run->table.widths[2] = 12;
-    while (is_interrupted == 0 && !ferror(stdout) && poll_event(run, watch) &&
-           (run->exit_after == 0 || run->shown < run->exit_after)) {
+    run->table.widths[1] = strlen("RECOVERED"); /* OP */
+    run->table.widths[2] = 12;                  /* SKU */
+    while (is_interrupted == 0 && !ferror(stdout)) {
+        if (!poll_event(run, watch)) {
+            break;
+        }
+        if (run->exit_after != 0 && run->shown >= run->exit_after) {
+            break;
+        }
     }
     hf_watch_close(watch);
     table_free(&run->table);
@@ -223,7 +232,7 @@ static bool refuse_op(struct cli *cli, const char *word, size_t len)
 /* Parses the value of --op, such as "low_stock,RECOVERED". Case is ignored. */
 static bool take_ops(struct watch_run *run, const char *text)
 {
-    for (const char *at = text; text != NULL && at != NULL;) {
+    for (const char *at = text; at != NULL;) {
         size_t len = strcspn(at, ",");
         int op = 1;
         while (op <= LAST_OP && (!is_op(op) || strlen(op_name(op)) != len ||
@@ -271,7 +280,7 @@ static void run_watch(struct cli *cli)
     run.options.skus = (const char *const *)cli->arguments.operands;
     run.options.sku_count = (size_t)cli->arguments.operand_count;
     run.options.warehouses = &warehouse;
-    run.options.warehouse_count = warehouse != 0;
+    run.options.warehouse_count = warehouse != 0 ? 1 : 0;
     if (take_ops(&run, ops) && apply_expiring_option(&run) && cli_connect(cli)) {
         follow(&run);
     }
