@@ -32,7 +32,7 @@ bool stock_prefetch_delays(struct stock_prefetch *prefetch, struct core *core,
     if (prefetch->running > 0) {
         return true;
     }
-    if (prefetch->db != NULL) {
+    if (prefetch->db != NULL) { /* the previous prefetch has just finished */
         prefetch->db = NULL;
         state_db_prefetch_end(db);
     }
@@ -48,7 +48,7 @@ bool stock_prefetch_delays(struct stock_prefetch *prefetch, struct core *core,
         if (core_work_start(core, &prefetch->parts[i].work, &error)) {
             prefetch->running++;
         } else {
-            state_db_prefetch_run(db, i);
+            state_db_prefetch_run(db, i); /* the pool refused the part, so run it here */
         }
     }
     return parts > 0;

@@ -14,6 +14,8 @@
 
 #include "fatal.h"
 
+/* Starts a transfer to the most up-to-date voter, unless one is in progress. Logs each new target.
+ */
 static void transfer_leadership(struct stopping *stopping, struct core *core)
 {
     struct replica_status status;
@@ -68,7 +70,7 @@ bool stopping_poll(struct stopping *stopping, struct core *core)
         transfer_leadership(stopping, core);
         return false;
     }
-    return core->leader_id != 0;
+    return core->leader_id != 0; /* done once the new leader is known */
 }
 
 void stopping_transfer_while_draining(struct stopping *stopping, struct core *core)

@@ -75,6 +75,8 @@ const char *hf_last_error(void)
 
 /* ---- the loop thread ---- */
 
+/* Takes all queued calls and tasks, and applies changes to the token and to leader hints. Returns
+ * the oldest call. */
 static struct call *take_queue(struct background *client, struct task **tasks, bool *closing)
 {
     pthread_mutex_lock(&client->lock);
@@ -307,6 +309,7 @@ static bool set_timeouts(struct request *request, const hf_call_options *options
                          LIMIT_DEADLINE_MS);
     }
     request->call->deadline_ms = monotonic_ms() + timeout_ms;
+    /* A call to one endpoint makes a single attempt, which may use the whole timeout. */
     request->call->attempt_timeout_ms = request->call->only_endpoint != NULL
                                             ? timeout_ms
                                             : retry_attempt_timeout_ms(timeout_ms, attempt_ms);

@@ -13,6 +13,8 @@
 
 #define REPLY_ARENA_BYTES 512
 
+/* Packs `message`, which contains backup_id. The id is its only field of unbounded size, so an
+ * oversized message means that the id is too long. */
 static bool encode(struct request *request, const char *backup_id, const ProtobufCMessage *message)
 {
     struct buffer *out = &request->call->request;

@@ -40,6 +40,7 @@ static void encode_record(const struct scrub_record *record, struct buffer *out)
     write_u64(out, record->position.offset);
 }
 
+/* Returns a zeroed record, as if no pass had ever run, if the note is malformed. */
 static struct scrub_record decode_record(struct bytes encoded)
 {
     struct reader in = reader_of(encoded);
@@ -153,7 +154,8 @@ static void on_step(struct disk_scan *scan)
     }
 }
 
-/* Returns true if a pass should begin or resume. A pass is also due if the wall clock is earlier
+/* Returns true if a pass should begin or resume. After startup, none is due until START_DELAY_MS or
+ * the interval has passed, whichever is shorter. A pass is also due if the wall clock is earlier
  * than the start of the last pass, so that setting the clock back does not postpone scrubbing. */
 static bool is_pass_due(const struct scrubber *scrubber, uint64_t interval_ms)
 {
@@ -184,7 +186,7 @@ void scrubber_upkeep(struct scrubber *scrubber, uint64_t interval_ms, uint64_t r
         now_ms - scrubber->step_begun_ms < scrubber->last_step_bytes * 1000 / rate_bytes) {
         return;
     }
-    if (scrubber->scan.core == NULL) {
+    if (scrubber->scan.core == NULL) { /* no pass is running */
         if (!is_pass_due(scrubber, interval_ms)) {
             return;
         }

@@ -33,8 +33,8 @@ struct scrubber {
     uint64_t opened_ms;
     uint64_t step_begun_ms;
     uint64_t saved_ms;
-    uint64_t
-        last_step_bytes; /* size of the last step, which determines the delay before the next */
+    /* Size of the last step, which determines the delay before the next. */
+    uint64_t last_step_bytes;
 
     struct buffer encoded; /* the record that is being saved */
     bool is_saved;

@@ -27,7 +27,8 @@
 
 #define BACKUP_ID_TEXT_BYTES 33
 
-/* Parses a backup id. Returns zero, which matches no backup, if the text is malformed. */
+/* Parses a backup id, which is 32 hexadecimal digits: 16 for the high half, then 16 for the low
+ * half. Returns zero, which matches no backup, if the text is malformed. */
 static struct hash128 parse_backup_id(const char *text)
 {
     char high[17];
@@ -239,6 +240,8 @@ void backup_service_read(void *context, struct rpc_call *call, struct bytes mess
 
 /* ---- FinishBackup ---- */
 
+/* Marks the files that the client did not read as skipped. Checks all of them first, so that a
+ * refused request changes nothing. */
 static bool skip_files(struct backups *backups, const Holdfast__V1__FinishBackupRequest *request,
                        struct error *why)
 {

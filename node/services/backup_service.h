@@ -1,6 +1,6 @@
 /*
  * backup_service.h - the RPC handlers through which a client copies a backup from this node. The
- * backup's files are managed by core/backups.h.
+ * backup's files are managed by core/snapshot/backups.h.
  */
 #ifndef NODE_BACKUP_SERVICE_H
 #define NODE_BACKUP_SERVICE_H

@@ -38,10 +38,10 @@ struct cluster_change {
     const struct peers *peers;
     struct rpc_call *call;
     enum change_state state;
-    struct replica_change requested; /* kind 0 means a leadership transfer to asked.id */
-    char *address;                   /* the copy that asked.address points to */
+    struct replica_change requested; /* kind 0 means a leadership transfer to requested.id */
+    char *address;                   /* the copy that requested.address points to */
     uint64_t term;                   /* the term in which the change or transfer began */
-    uint64_t index;
+    uint64_t index;                  /* log index of the proposed change */
     struct buffer reply;
 };
 
@@ -99,7 +99,7 @@ static void encode_members_reply(struct cluster_change *change, uint64_t index, 
     struct buffer shared = {0};
     shared_options_print(&change->peers->options->raw_options, &shared);
     print_node_hosts(change->peers, &shared);
-    buffer_append(&shared, "", 1);
+    buffer_append(&shared, "", 1); /* the terminating NUL */
     response.shared_options = (char *)shared.data;
     reply_pack(&change->reply, &response.base);
     buffer_free(&shared);
@@ -132,6 +132,7 @@ static bool change_is_pending(const struct cluster_changes *changes, const struc
            core_applied_index(core) < changes->proposed_index;
 }
 
+/* Returns true if the membership already is what the change would make it. */
 static bool members_match(const struct peers *peers, const struct replica_change *requested)
 {
     struct replica_member members[LIMIT_NODES];

@@ -45,6 +45,7 @@ static void forward_to_leader(struct requests *requests, struct rpc_call *call,
         refuse_leaderless(requests, call);
     } else if (rpc_call_metadata(call, METADATA_FORWARDED) != NULL &&
                access_is_undecided(requests->access, call)) {
+        /* The caller is not authorized yet, so the reply does not name the leader. */
         rpc_call_fail(call, RPC_UNAVAILABLE, "this node is not the leader; nothing was executed");
     } else if (rpc_call_metadata(call, METADATA_FORWARDED) != NULL) {
         forwarder_add_hint(requests->peers->forwarder, call);
@@ -94,6 +95,9 @@ typedef bool (*admit_function)(struct admission *admission, enum ledger_command_
                                struct bytes message, struct admitted *admitted,
                                struct error *error);
 
+/* Handles a single command or an Execute batch. A follower forwards the call. The leader
+ * authenticates the caller and sheds load. Then `admit` validates, authorizes and encodes the
+ * commands, and they are proposed. */
 static void handle_commands(struct ledger_service *service, struct rpc_call *call,
                             struct bytes message, admit_function admit, enum pending_shape shape)
 {
@@ -117,6 +121,8 @@ static void handle_commands(struct ledger_service *service, struct rpc_call *cal
     }
     uint32_t queue_key = call_queue_key(requests->peers, call);
     enum ledger_command_kind kind = service_method_of(service->methods, call)->command;
+    /* Revoking access must work even if disk space is low. A batch is not decoded yet, so it may
+     * contain a revocation. */
     bool may_revoke = shape == PENDING_BATCH || command_may_be_revocation(kind);
     if (pending_call_shed_command(requests, call, message.len, queue_key, may_revoke)) {
         return;
@@ -153,7 +159,7 @@ static void handle_commands(struct ledger_service *service, struct rpc_call *cal
             call_batch_charge(&rate_count);
             pending_call_propose(requests, call, &admitted, shape);
         }
-    } else if (rate_count.wait_ms > 0) {
+    } else if (rate_count.wait_ms > 0) { /* the caller has exceeded its rate limit */
         rpc_call_set_retry_delay(call, rate_count.wait_ms);
         rpc_call_set_not_overload(call);
         rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "%s", error.text);

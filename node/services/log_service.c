@@ -39,6 +39,7 @@ struct log_read {
 
 /* ---- in the thread pool ---- */
 
+/* Returns the ledger time of a command entry, or 0 for any other entry. */
 static int64_t time_of(const struct log_record *record)
 {
     struct ledger_entry_reader reader;
@@ -53,6 +54,8 @@ static bool is_full(const struct log_read *read)
     return read->data.len >= LIMIT_READ_LOG_BYTES || read->count == LIMIT_READ_LOG_ENTRIES;
 }
 
+/* Adds an entry to the reply. Of the entry before from_index, only the term and checksum are kept.
+ */
 static void add_record(struct log_read *read, const struct log_record *record)
 {
     if (record->index < read->from_index) {
@@ -243,7 +246,7 @@ void log_service_read(void *context, struct rpc_call *call, struct bytes message
                             .from_index = request->from_index,
                             .facts = core->applier.facts};
     read.has_age = core_state_age(core, &read.age_ms);
-    if (read.from_index == 0) {
+    if (read.from_index == 0) { /* the client wants only this node's position, and no entries */
         reply(&read);
     } else {
         start_reading(&read);

@@ -122,6 +122,7 @@ static int verdict_http_status(struct bytes reply)
 
 enum ledger_verdict service_verdict(const struct rpc_method *method, struct bytes reply)
 {
+    /* add_methods gives this callback to exactly those methods whose replies have a verdict. */
     return method->http_status == verdict_http_status ? find_verdict(reply)
                                                       : LEDGER_VERDICT_UNSPECIFIED;
 }

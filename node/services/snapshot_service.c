@@ -2,7 +2,7 @@
  * snapshot_service.c - the TakeSnapshot handler, and the reporting functions of snapshot_service.h.
  *
  * TakeSnapshot takes a snapshot of this node. It is answered once the snapshot is stored and the
- * log has been trimmed up to it (core/snapshots.h).
+ * log has been trimmed up to it (core/snapshot/snapshots.h).
  */
 #include <inttypes.h>
 #include <stdlib.h>

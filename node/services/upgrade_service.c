@@ -2,8 +2,8 @@
  * upgrade_service.c - the RaiseLedgerVersion handler.
  *
  * The leader checks the request against the versions that the members have reported
- * (core/upgrade.h). It proposes the raise as an ordinary command, and answers once it has applied
- * that command.
+ * (core/membership/upgrade.h). It proposes the raise as an ordinary command, and answers once it
+ * has applied that command.
  *
  * A call can fail with:
  * - UNAVAILABLE, with the leader's address, if this node is not the leader

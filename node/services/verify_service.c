@@ -44,6 +44,8 @@ struct verify {
     char *damage_texts[MAX_VIOLATIONS];
 };
 
+/* Counts a damaged file, unless the same message is already stored. Stores the first MAX_VIOLATIONS
+ * messages. */
 static void note_damage(struct verify *verify, const char *message)
 {
     for (size_t i = 0; i < verify->damage_text_count; i++) {
@@ -103,6 +105,8 @@ static enum rpc_status status_of(enum audit_refusal why)
     return RPC_INTERNAL;
 }
 
+/* Answers the call. Violations are always reported, even if the audit or the scan is incomplete. A
+ * clean result is reported only if both are complete; otherwise the call fails. */
 static void finish_call(const struct verify *verify)
 {
     const struct audit *audit = &verify->audit;
@@ -213,6 +217,9 @@ static void scan_stepped(struct disk_scan *scan)
     end_if_done(verify);
 }
 
+/* Handles a cancelled call. An audit that is still waiting for its index is cancelled too, and the
+ * call is answered when the verification ends. A running verification continues without its call.
+ */
 static void cancelled(void *context, struct rpc_call *call)
 {
     struct verify *verify = context;
@@ -226,7 +233,8 @@ static void cancelled(void *context, struct rpc_call *call)
 }
 
 /* Returns true if a new call for `at_index` can take over this verification. The call that started
- * the verification must have ended, the index must match, and the result must not have expired. */
+ * the verification must have ended, the index must match (0 means the applied index), and the
+ * result must not have expired. */
 static bool can_resume(const struct verify *verify, uint64_t at_index)
 {
     const struct core *core = verify->service->requests->core;

@@ -85,7 +85,7 @@ void call_trace_end(void *context, void *trace_data)
         free(trace->commands[i].product_id);
         free(trace->commands[i].statement);
     }
-    trace->traces->count -= 1 + trace->command_count;
+    trace->traces->count -= 1 + trace->command_count; /* the call and each of its commands */
     free(trace->commands);
     free(trace);
 }
@@ -132,14 +132,14 @@ static char *format_statement(const char *operation, const struct ledger_command
         const struct ledger_line *line = &command->lines[i];
         buffer_printf(&text, " %.*s=%lld", (int)line->sku.len, (const char *)line->sku.data,
                       (long long)line->quantity);
-        if (line->warehouse > 1) {
+        if (line->warehouse > 1) { /* the default warehouse, 1, is omitted */
             buffer_printf(&text, "@%u", line->warehouse);
         }
     }
     if (command->sku.len > 0) {
         buffer_printf(&text, " %.*s", (int)command->sku.len, (const char *)command->sku.data);
     }
-    buffer_append(&text, "", 1);
+    buffer_append(&text, "", 1); /* the terminating NUL */
     return (char *)text.data;
 }
 
@@ -236,7 +236,7 @@ void call_trace_result(struct call_trace *trace, const struct ledger_result *res
     uint32_t command_index = trace->results++;
     if (trace->next == trace->command_count ||
         trace->commands[trace->next].command_index != command_index) {
-        return;
+        return; /* this command is not traced */
     }
     struct traced_command *traced = &trace->commands[trace->next++];
     bool has_changed = result->verdict == LEDGER_OK && !result->replayed;
@@ -244,7 +244,7 @@ void call_trace_result(struct call_trace *trace, const struct ledger_result *res
     traced->verdict = result->verdict;
     traced->log_index = result->log_index;
     traced->rows = has_changed ? (traced->lines > 0 ? traced->lines : 1) : 0;
-    traced->reserved = -1;
+    traced->reserved = -1; /* unknown, unless the result has a stock level */
     if (result->has_stock) {
         traced->has_stock = true;
         traced->available = stock_available(&result->stock);

@@ -61,7 +61,7 @@ static void add_statement(struct attributes *attributes, const struct traced_com
 /* The data that all spans of one call share. */
 struct span_batch {
     const struct call_trace *trace;
-    uint64_t offset_ns;
+    uint64_t offset_ns; /* added to a monotonic time to get wall-clock time */
     uint64_t ended_ns;
     const char *failure; /* name of the error status; NULL if the call succeeded */
 };
@@ -85,6 +85,8 @@ static void export_steps(const struct span_batch *span_batch,
     const struct call_trace *trace = span_batch->trace;
     for (size_t i = 0; i < trace->step_count; i++) {
         const struct trace_step *step = &trace->steps[i];
+        /* Under the call's span, a step keeps its recorded span id. Its copy in a command's own
+         * trace needs a new id. */
         bool is_own = parent_span == &trace->context;
         bool is_last = i + 1 == trace->step_count;
         struct attributes attributes = {.count = 0};
@@ -103,6 +105,7 @@ static void export_steps(const struct span_batch *span_batch,
     }
 }
 
+/* Returns NULL for an all-zero id, which means that the span has no parent. */
 static const uint8_t *parent_of(const uint8_t parent_span[TRACE_SPAN_BYTES])
 {
     static const uint8_t none[TRACE_SPAN_BYTES];

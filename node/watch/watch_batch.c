@@ -47,7 +47,7 @@ bool watch_batch_seek(struct watch_batch *batch, struct ledger *ledger, uint64_t
     if (!ledger_list_change_refs(ledger, &batch->to, add_change, batch, error)) {
         return false;
     }
-    if (batch->count == 0) {
+    if (batch->count == 0) { /* no changes remain, so the batch covers all applied entries */
         batch->to = (struct ledger_position){applied_index + 1, 0};
     }
     return true;

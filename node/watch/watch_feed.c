@@ -43,7 +43,10 @@ static bool send_event(struct watch *watch, struct ledger_position next, bool ch
 /* ---- changes ---- */
 
 /* Sends those events of a change that the client wants and has not received yet. Returns false if
- * the stream does not accept one of them. */
+ * the stream does not accept one of them.
+ *
+ * A change has up to two events: its own, and a "crossing" (SOLD_OUT or BACK_IN_STOCK). Between the
+ * two, the position stays at the change, and change_sent is true. */
 static bool send_change(struct watch *watch, const struct watch_change *change)
 {
     const struct watch_batch *batch = &watch->watches->batch;

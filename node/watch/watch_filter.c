@@ -12,6 +12,7 @@ static bool equals_string(struct bytes bytes, const char *text)
     return bytes_equal(bytes, bytes_of_string(text));
 }
 
+/* An empty `ops` list matches every operation. */
 static bool wants_op(const Holdfast__V1__WatchRequest *request, Holdfast__V1__HistoryRow__Op op)
 {
     for (size_t i = 0; i < request->n_ops; i++) {
@@ -36,6 +37,8 @@ static bool check_id(const char *field, const char *id, size_t min_len, struct e
                      LIMIT_ID_BYTES);
 }
 
+/* Checks the range of expiring_ahead. If `ops` is not empty, expiring_ahead must be set exactly if
+ * `ops` lists EXPIRING. If `ops` is empty, it is optional. */
 static bool check_expiring_ahead(const Holdfast__V1__WatchRequest *request,
                                  int64_t *expiring_lead_ms, struct error *error)
 {
@@ -77,6 +80,8 @@ bool watch_filter_check(const Holdfast__V1__WatchRequest *request, int64_t *expi
            error_set(error, "position and from_oldest cannot both be set");
 }
 
+/* A SKU matches if it has the prefix or is listed. If the request has neither filter, every SKU
+ * matches. */
 static bool wants_sku(const Holdfast__V1__WatchRequest *request, struct bytes sku)
 {
     struct bytes prefix = bytes_of_string(request->sku_prefix);
@@ -98,6 +103,7 @@ bool watch_wants_stock(const Holdfast__V1__WatchRequest *request, struct bytes s
     for (size_t i = 0; i < request->n_warehouses && !wanted; i++) {
         wanted = warehouse == ledger_warehouse(request->warehouses[i]);
     }
+    /* Changes to a warehouse itself are stored under WAREHOUSE_SKU, and pass every SKU filter. */
     return wanted && (wants_sku(request, sku) || bytes_equal(sku, WAREHOUSE_SKU));
 }
 

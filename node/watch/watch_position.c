@@ -31,6 +31,7 @@ static bool read_number(const char **text, uint64_t max, uint64_t *number)
     return true;
 }
 
+/* Parses CLUSTER.INDEX.SUB[+][.CURSOR], as described in watch_position.h. */
 static bool read_parts(const char *text, struct watch_position *position)
 {
     char cluster[CLUSTER_DIGITS + 1] = "";
@@ -66,6 +67,7 @@ void watch_position_write(struct buffer *out, const struct watch_position *posit
     buffer_printf(out, "%016" PRIx64 ".%" PRIu64 ".%" PRIu32 "%s%s%s", position->cluster_id,
                   position->next.index, position->next.sub, position->change_sent ? "+" : "",
                   position->expiring[0] != '\0' ? "." : "", position->expiring);
+    /* Terminate the string, but do not count the NUL. */
     buffer_append(out, "", 1);
     out->len--;
 }

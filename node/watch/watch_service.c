@@ -44,6 +44,7 @@ static void on_cancelled(void *context, struct rpc_call *call)
 
 /* ---- the starting position ---- */
 
+/* Fails the call with OUT_OF_RANGE and advice on how to resume. Always returns false. */
 static bool refuse_position(const struct watch *watch, const char *why)
 {
     const struct core *core = watch->requests->core;
@@ -81,6 +82,7 @@ static bool refuse_other_timeline(const struct watch *watch, struct watch_positi
     } else {
         buffer_printf(&why, ", for example after a restore");
     }
+    /* True if the client has received a change that the restore discarded. */
     bool has_lost_changes = ledger_position_is_before(first_lost, from.next) ||
                             (from.next.index == first_lost.index && from.change_sent);
     if (is_predecessor && !has_lost_changes && !ledger_position_is_before(from.next, *oldest)) {
@@ -89,7 +91,7 @@ static bool refuse_other_timeline(const struct watch *watch, struct watch_positi
         watch_position_write(&why, &from);
         rpc_call_fail(watch->call, RPC_OUT_OF_RANGE, "%s", (const char *)why.data);
     } else {
-        buffer_append(&why, "", 1);
+        buffer_append(&why, "", 1); /* the terminating NUL */
         refuse_position(watch, (const char *)why.data);
     }
     buffer_free(&why);
@@ -231,8 +233,8 @@ static Holdfast__V1__WatchRequest *decode(struct requests *requests, struct rpc_
             request = NULL;
         }
     }
-    if (request == NULL &&
-        access_caller(requests->access, call, &caller)) { /* authentication errors come first */
+    /* An authentication error takes precedence. In that case, access_caller fails the call. */
+    if (request == NULL && access_caller(requests->access, call, &caller)) {
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
     }
     return request;
@@ -347,6 +349,7 @@ static void end_unauthorized(struct requests *requests, struct watch_list *list)
     struct watch *next;
     for (struct watch *watch = TAILQ_FIRST(list); watch != NULL; watch = next) {
         next = TAILQ_NEXT(watch, link);
+        /* If is_authorized returns false, it has already failed the call. */
         if (!access_is_current(requests->access, watch->call) &&
             !is_authorized(requests, watch->call, watch->request)) {
             watch_free(watch);

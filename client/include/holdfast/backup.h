@@ -103,6 +103,7 @@ typedef struct hf_registration {
     uint64_t incarnation;
 } hf_registration;
 
+/* An earlier cluster from which this one descends through a restore or recovery. */
 typedef struct hf_ancestor {
     const char *cluster_id;
     uint64_t known_index;

@@ -74,12 +74,12 @@ void decode_failure(const struct reply_shape *shape, void *object,
                     const struct reply_failure *failure);
 
 extern const struct reply_shape REPLY_RESULT; /* hf_result: one command */
-extern const struct reply_shape
-    REPLY_RESULTS_OF_ONE;                      /* hf_results of one command, sent without Execute */
+/* hf_results of one command, sent without Execute */
+extern const struct reply_shape REPLY_RESULTS_OF_ONE;
 extern const struct reply_shape REPLY_RESULTS; /* hf_results of an Execute */
 extern const struct reply_shape REPLY_STOCK;   /* hf_stock_list with the verdict of its item */
-extern const struct reply_shape
-    REPLY_STOCKS_OF_ONE;                          /* hf_stock_list of one key, read with GetStock */
+/* hf_stock_list of one key, read with GetStock */
+extern const struct reply_shape REPLY_STOCKS_OF_ONE;
 extern const struct reply_shape REPLY_STOCKS;     /* hf_stock_list of a BatchGetStock */
 extern const struct reply_shape REPLY_STOCK_PAGE; /* hf_stock_list of a ListStock */
 extern const struct reply_shape REPLY_SUMS;       /* hf_stock_sums */

@@ -223,6 +223,8 @@ static hf_verdict fill_results(hf_results *results, struct arena *arena,
             error_wrap(error, "results[%zu]", i);
             return HF_VERDICT_UNSPECIFIED;
         }
+        /* HF_BATCH_REFUSED only says that another command was refused. Report that command's
+         * verdict. */
         if (first_refusal == HF_OK && verdict != HF_BATCH_REFUSED) {
             first_refusal = verdict;
         }

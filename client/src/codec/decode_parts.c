@@ -77,7 +77,8 @@ struct head {
 };
 
 /* Checks that a response with the verdict OK includes its record. This applies to responses that
- * have a verdict in their first field and a single record in field 2. */
+ * have a verdict in their first field and a single record in field 2. A timestamp or a list in
+ * field 2 is not such a record. */
 static bool check_record_present(const ProtobufCMessage *message, struct error *error)
 {
     const ProtobufCFieldDescriptor *fields = message->descriptor->fields;
@@ -90,6 +91,7 @@ static bool check_record_present(const ProtobufCMessage *message, struct error *
            error_set(error, "the reply is OK but has no %s", fields[1].name);
 }
 
+/* Fills the public object from the response. A shape without `fill` returns the response itself. */
 static void complete(const struct reply_shape *shape, void *object, const void *response,
                      const struct head *head)
 {
@@ -115,6 +117,8 @@ hf_verdict decode_reply(const struct reply_shape *shape, void *object, struct by
         return HF_VERDICT_UNSPECIFIED;
     }
     void *response = decode_message(arena, type->size, type->decode, message);
+    /* Store the number of attempts in the response. Its type varies, so its head is accessed with
+     * memcpy. */
     struct head head;
     memcpy(&head, response, sizeof head);
     head.attempts = attempts;
@@ -125,7 +129,7 @@ hf_verdict decode_reply(const struct reply_shape *shape, void *object, struct by
         return HF_VERDICT_UNSPECIFIED;
     }
     complete(shape, object, response, &head);
-    return *(const hf_verdict *)object;
+    return *(const hf_verdict *)object; /* not head.verdict, because `fill` may change it */
 }
 
 /* After a failure, the object of a read is filled from an empty response, so that its strings are

@@ -189,7 +189,7 @@ bool decode_event(hf_event *event, struct bytes message, struct error *error)
     event->position = decoded->position;
     event->sku = decoded->sku;
     event->warehouse = decoded->warehouse;
-    event->age_ms = unpacked->age != NULL ? decoded->age_ms : -1;
+    event->age_ms = unpacked->age != NULL ? decoded->age_ms : -1; /* -1: unknown */
     if (decoded->change != NULL) {
         event->op = decoded->change->op;
         event->change = fill_history_row_array(arena, &decoded->change, 1);

@@ -35,6 +35,7 @@ void decode_prepare_stocks(hf_stock_list *list, const hf_stock_key *keys, size_t
     hf_stock_item *items = allocate_items(list, count);
     for (size_t i = 0; i < count; i++) {
         items[i].stock.sku = arena_copy_string(object_arena(list), keys[i].sku);
+        /* Warehouse 0 means the default warehouse, 1. */
         items[i].stock.warehouse = keys[i].warehouse != 0 ? keys[i].warehouse : 1;
     }
 }
@@ -67,11 +68,13 @@ static void fill_one(void *object, const void *source, struct arena *arena)
     }
 }
 
+/* Like fill_one, but with the verdicts of a batch read: the list is HF_OK if the ledger answered,
+ * and only the item has the ledger's verdict. */
 static void fill_list_of_one(void *object, const void *source, struct arena *arena)
 {
     hf_stock_list *list = object;
     fill_one(list, source, arena);
-    if (list->verdict > 0) {
+    if (list->verdict > 0) { /* the ledger's verdicts are positive, and errors are negative */
         list->verdict = HF_OK;
         list->message = hf_verdict_text(HF_OK);
     }
@@ -193,6 +196,7 @@ static bool check_availability(const void *object, const void *source, struct er
         return error_set(error, "the reply has available: %s, but %zu failed lines",
                          response->available ? "true" : "false", response->failed_lines_count);
     }
+    /* A valid reason is a refusal by the ledger, and those are the verdicts above HF_OK. */
     return response->available || (int)response->failed_lines[0]->reason > HF_OK ||
            error_set(error, "the reply has a failed line without a reason");
 }

@@ -59,6 +59,7 @@ bool put_stock_key_list(struct message *message, uint32_t number, const char *na
         if (keys[i].sku == NULL) {
             return error_set(error, "%s[%zu]: sku is NULL", name, i);
         }
+        /* A key has the same encoding as a line without a quantity. */
         put_lines(message, number, &(hf_line){keys[i].sku, keys[i].warehouse, 0}, 1);
     }
     return true;

@@ -43,7 +43,9 @@ enum value_type {
 };
 
 /* The columns are: the name used in C and in error messages, the name in ledger.proto, an
- * alternative name that some kinds of command use there, the type, and the member of hf_request. */
+ * alternative name that some kinds of command use there, the type, and the member of hf_request.
+ * `settings` maps to many protobuf fields. Its row names just one, default_ttl, which identifies
+ * the command that takes settings. */
 #define FIELDS(X)                                                                                  \
     X(order_id, "order_id", "", VALUE_TEXT, command.order_id)                                      \
     X(lines, "lines", "", VALUE_LINES, command.lines)                                              \
@@ -123,18 +125,21 @@ enum {
  * field. */
 enum { NUMBER_ATOMIC = 2 };
 
+/* Greater than every hf_command_kind, which is the command's field number in Command. */
 #define KINDS 64
 
 struct command_schema {
     const char *name; /* such as "ReturnOrder"; NULL if there is no such kind */
     const char *path;
-    uint32_t numbers[FIELD_COUNT];
-    field_set accepted;
-    field_set needed;
+    uint32_t numbers[FIELD_COUNT]; /* protobuf field numbers; 0 if the kind lacks the field */
+    field_set accepted;            /* the fields that may be set */
+    field_set needed;              /* the fields that must be set */
 };
 
 static struct command_schema schemas[KINDS];
 
+/* Returns the field's number in this request type, or 0 if the type has no such field. `quantity`
+ * is the only field with a third name in ledger.proto. */
 static uint32_t field_number_in(const ProtobufCMessageDescriptor *request, size_t field)
 {
     const char *const names[] = {fields[field].names[0], fields[field].names[1],
@@ -376,8 +381,8 @@ bool encode_check_commands(const struct given_commands *given, struct error *err
                 "batch, set them only on the batch",
                 i);
         }
-        line_count +=
-            request.command.line_count; /* cannot overflow: each count is at most LIMIT_LINES */
+        /* Cannot overflow: each count is at most LIMIT_LINES. */
+        line_count += request.command.line_count;
     }
     return line_count <= LIMIT_LINES ||
            error_set(error, "the commands have %zu lines in total; the maximum is %d", line_count,
@@ -427,7 +432,7 @@ static void put_settings(struct message *message, const hf_request *request)
     for (size_t i = 0; i < request->setting_count; i++) {
         const ProtobufCFieldDescriptor *field = setting_field(request->settings[i].name);
         int64_t value = request->settings[i].value;
-        if (field->type == PROTOBUF_C_TYPE_MESSAGE) {
+        if (field->type == PROTOBUF_C_TYPE_MESSAGE) { /* a Duration */
             put_time(message, field->id, value);
         } else { /* written even if the value is 0 */
             put_head(message, field->id, WIRE_VARINT, (uint64_t)value);
@@ -435,6 +440,7 @@ static void put_settings(struct message *message, const hf_request *request)
     }
 }
 
+/* The field numbers below are those of the grant and limit messages in ledger.proto. */
 static void put_grants(struct message *message, uint32_t number, const hf_request *request)
 {
     for (size_t i = 0; i < request->grant_count; i++) {
@@ -550,6 +556,7 @@ static void put_command(struct message *message, const hf_request *request,
 {
     const hf_command *command = &request->command;
     const struct command_schema *schema = schema_of(command->kind);
+    /* Visit the set bits from the lowest up. `set &= set - 1` clears the lowest one. */
     for (field_set set = fields_set(request); set != 0; set &= set - 1) {
         int field = __builtin_ctzll(set);
         put_field(message, schema->numbers[field], request, (size_t)field);

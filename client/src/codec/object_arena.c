@@ -20,8 +20,8 @@ struct arena_chunk {
 
 /* The hidden header before every public struct. `state` holds one of these magic numbers, to detect
  * double frees and pointers that the library did not return. */
-#define OBJECT_ALIVE UINT64_C(0x686f6c6466617374)
-#define OBJECT_FREED UINT64_C(0x6465616464656164)
+#define OBJECT_ALIVE UINT64_C(0x686f6c6466617374) /* "holdfast" in ASCII */
+#define OBJECT_FREED UINT64_C(0x6465616464656164) /* "deaddead" in ASCII */
 
 struct object {
     uint64_t state;
@@ -76,7 +76,7 @@ void *arena_zalloc_array(struct arena *arena, size_t count, size_t size)
     if (count == 0) {
         return NULL;
     }
-    assert(count <= SIZE_MAX / 2 / size);
+    assert(count <= SIZE_MAX / 2 / size); /* leaves room for rounding and the chunk header */
     void *memory = arena_alloc(arena, count * size);
     memset(memory, 0, count * size);
     return memory;
