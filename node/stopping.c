@@ -41,7 +41,9 @@ static size_t other_voters(const struct core *core)
     size_t count = replica_members(core->replica, members, LIMIT_NODES);
     size_t voters = 0;
     for (size_t i = 0; i < count; i++) {
-        voters += members[i].role == REPLICA_VOTER && members[i].id != core->config.id;
+        if (members[i].role == REPLICA_VOTER && members[i].id != core->config.id) {
+            voters++;
+        }
     }
     return voters;
 }

@@ -257,7 +257,9 @@ bool request_begin(struct request *request, hf_client *handle, enum request_mode
     pthread_mutex_lock(&client->lock);
     bool closing = client->closing;
     request->preparing = !closing;
-    client->preparing += closing ? 0 : 1;
+    if (!closing) {
+        client->preparing++;
+    }
     pthread_mutex_unlock(&client->lock);
     if (closing) {
         error_set(&request->error, "%s", hf_verdict_text(HF_CLOSED));
@@ -300,9 +302,11 @@ static bool set_timeouts(struct request *request, const hf_call_options *options
     const struct background *client = request->client;
     uint32_t timeout_ms = client->timeout_ms;
     uint32_t attempt_ms = client->attempt_timeout_ms;
-    if (options != NULL) {
-        timeout_ms = options->timeout_ms != 0 ? options->timeout_ms : timeout_ms;
-        attempt_ms = options->attempt_timeout_ms != 0 ? options->attempt_timeout_ms : attempt_ms;
+    if (options != NULL && options->timeout_ms != 0) {
+        timeout_ms = options->timeout_ms;
+    }
+    if (options != NULL && options->attempt_timeout_ms != 0) {
+        attempt_ms = options->attempt_timeout_ms;
     }
     if (timeout_ms > LIMIT_DEADLINE_MS) {
         return error_set(&request->error, "timeout_ms is %u; the maximum is %d", timeout_ms,
@@ -388,7 +392,9 @@ static bool post_call(struct request *request, const char *path, const hf_call_o
     request->call->path = path;
     request->call->owner = request->client;
     request->call->ended = on_call_ended;
-    request->call->at_most_once |= request->client->no_resend && !request->call->shape->is_read;
+    if (request->client->no_resend && !request->call->shape->is_read) {
+        request->call->at_most_once = true;
+    }
     if (!set_timeouts(request, options) || !check_read_options(request, options)) {
         return refuse(request, HF_INVALID_ARGUMENT);
     }
@@ -560,10 +566,15 @@ hf_client *hf_client_open_tls(const hf_options *given, const hf_tls *tls)
         options = *given;
     }
     last_error.text[0] = '\0';
-    struct tls_context *context = NULL;
-    if (!check_options(&options) ||
-        (tls != NULL && (context = tls_files_open(tls, &last_error)) == NULL)) {
+    if (!check_options(&options)) {
         return NULL;
+    }
+    struct tls_context *context = NULL;
+    if (tls != NULL) {
+        context = tls_files_open(tls, &last_error);
+        if (context == NULL) {
+            return NULL;
+        }
     }
     struct background *client = memory_zalloc(sizeof(*client));
     client->public_handle.background = client;

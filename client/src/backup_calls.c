@@ -83,8 +83,11 @@ static void fail_backup(void *object, const struct reply_failure *failure)
 
 /* Beginning a backup is classed as a read because it has no lasting effect: the node discards an
  * unused backup. */
-static const struct reply_shape REPLY_BACKUP = {sizeof(hf_incremental_backup), true, decode_backup,
-                                                fail_backup, .marks_resent = false};
+static const struct reply_shape REPLY_BACKUP = {.size = sizeof(hf_incremental_backup),
+                                                .is_read = true,
+                                                .decode = decode_backup,
+                                                .set_failure = fail_backup,
+                                                .marks_resent = false};
 
 /* An hf_incremental_backup begins with an hf_backup, so `out` may point to either. */
 static hf_verdict begin(hf_client *client, const char *endpoint, const hf_call_options *options,
@@ -169,12 +172,21 @@ static void fail_part(void *object, const struct reply_failure *failure)
     part->attempts = failure->attempts;
 }
 
-static const struct reply_shape REPLY_PART = {sizeof(hf_backup_part), true, decode_part, fail_part,
+static const struct reply_shape REPLY_PART = {.size = sizeof(hf_backup_part),
+                                              .is_read = true,
+                                              .decode = decode_part,
+                                              .set_failure = fail_part,
                                               .marks_resent = false};
-static const struct reply_shape REPLY_NOTHING = {sizeof(hf_backup_part), true, decode_nothing,
-                                                 fail_part, .marks_resent = false};
-static const struct reply_shape REPLY_FINISH = {sizeof(hf_backup_part), true, decode_finish,
-                                                fail_part, .marks_resent = false};
+static const struct reply_shape REPLY_NOTHING = {.size = sizeof(hf_backup_part),
+                                                 .is_read = true,
+                                                 .decode = decode_nothing,
+                                                 .set_failure = fail_part,
+                                                 .marks_resent = false};
+static const struct reply_shape REPLY_FINISH = {.size = sizeof(hf_backup_part),
+                                                .is_read = true,
+                                                .decode = decode_finish,
+                                                .set_failure = fail_part,
+                                                .marks_resent = false};
 
 hf_verdict hf_read_backup(hf_client *client, const char *endpoint, const char *backup_id,
                           uint32_t file, uint64_t offset, const hf_call_options *options,
@@ -221,10 +233,10 @@ static bool encode_skipped(struct request *request, const char *backup_id,
                          LIMIT_CHECKPOINT_FILES);
     }
     Holdfast__V1__FinishBackupRequest message = HOLDFAST__V1__FINISH_BACKUP_REQUEST__INIT;
-    Holdfast__V1__SkippedFile *files = memory_alloc((count + 1) * sizeof *files);
+    Holdfast__V1__SkippedFile *files = memory_alloc(count * sizeof *files);
     message.backup_id = (char *)backup_id;
     message.n_skipped = count;
-    message.skipped = memory_alloc((count + 1) * sizeof *message.skipped);
+    message.skipped = memory_alloc(count * sizeof *message.skipped);
     for (size_t i = 0; i < count; i++) {
         holdfast__v1__skipped_file__init(&files[i]);
         files[i].file = skipped[i].file;

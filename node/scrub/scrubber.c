@@ -182,8 +182,12 @@ void scrubber_upkeep(struct scrubber *scrubber, uint64_t interval_ms, uint64_t r
 {
     uint64_t now_ms = core_now_ms(scrubber->core);
     if (interval_ms == 0 || scrubber->is_busy || !core_is_working(scrubber->core) ||
-        core_is_halted(scrubber->core) ||
-        now_ms - scrubber->step_begun_ms < scrubber->last_step_bytes * 1000 / rate_bytes) {
+        core_is_halted(scrubber->core)) {
+        return;
+    }
+    /* Wait until reading the last step's bytes at the allowed rate would have finished. */
+    uint64_t step_period_ms = scrubber->last_step_bytes * 1000 / rate_bytes;
+    if (now_ms - scrubber->step_begun_ms < step_period_ms) {
         return;
     }
     if (scrubber->scan.core == NULL) { /* no pass is running */

@@ -188,7 +188,8 @@ static void send_when_allowed(struct backup_part *part)
     } else {
         service->waiting = part;
         uv_update_time(service->timer.loop);
-        uv_timer_start(&service->timer, on_timer, wait_ns / 1000000 + 1, 0);
+        uint64_t wait_ms = wait_ns / 1000000 + 1; /* rounded up */
+        uv_timer_start(&service->timer, on_timer, wait_ms, 0);
     }
 }
 
@@ -202,13 +203,15 @@ static void on_timer(uv_timer_t *timer)
 static void on_part_read(struct backup_wait *wait)
 {
     struct backup_part *part = (struct backup_part *)wait;
-    if (wait->ok && !uv_is_closing((uv_handle_t *)&part->service->timer)) {
+    if (!wait->ok) {
+        rpc_call_fail(part->call, RPC_INTERNAL, "backup failed: %s", wait->error.text);
+        part_free(part);
+    } else if (uv_is_closing((uv_handle_t *)&part->service->timer)) {
+        rpc_call_fail(part->call, RPC_UNAVAILABLE, "backup failed: this node is stopping");
+        part_free(part);
+    } else {
         send_when_allowed(part);
-        return;
     }
-    rpc_call_fail(part->call, wait->ok ? RPC_UNAVAILABLE : RPC_INTERNAL, "backup failed: %s",
-                  wait->ok ? "this node is stopping" : wait->error.text);
-    part_free(part);
 }
 
 void backup_service_read(void *context, struct rpc_call *call, struct bytes message)

@@ -45,6 +45,11 @@ struct cluster_change {
     struct buffer reply;
 };
 
+static bool is_leadership_transfer(const struct cluster_change *change)
+{
+    return change->requested.kind == 0;
+}
+
 static void change_free(struct cluster_change *change)
 {
     buffer_free(&change->reply);
@@ -155,7 +160,7 @@ static bool members_match(const struct peers *peers, const struct replica_change
 static bool is_in_effect(const struct cluster_change *change)
 {
     const struct peers *peers = change->peers;
-    if (change->requested.kind == 0) {
+    if (is_leadership_transfer(change)) {
         return core_leads(peers->core) && change->requested.id == peers->core->config.id;
     }
     return core_leads(peers->core) && !change_is_pending(change->changes, peers->core) &&
@@ -172,7 +177,7 @@ static bool on_confirmed(struct state_read *read, struct error *error)
             "the membership or the leader changed concurrently; nothing was changed, try again");
         return true;
     }
-    if (change->requested.kind == 0) {
+    if (is_leadership_transfer(change)) {
         encode_leader_reply(change, true);
     } else {
         encode_members_reply(change, core_applied_index(change->peers->core), true);
@@ -261,7 +266,9 @@ static void poll_transfer(struct cluster_change *change)
     struct replica_status status;
     replica_status_get(core->replica, &status);
     bool still_leads = core_leads(core) && status.transferring_to == 0;
-    if (core_leads(core) ? !still_leads : core->leader_id == 0) {
+    bool is_transferring = core_leads(core) && status.transferring_to != 0;
+    bool is_electing = !core_leads(core) && core->leader_id == 0;
+    if (is_transferring || is_electing) {
         return;
     }
     unlink_change(change);
@@ -328,6 +335,14 @@ static bool can_accept_change(const struct peers *peers)
            status.transferring_to == 0;
 }
 
+static const char *change_name(const struct replica_change *requested)
+{
+    if (requested->kind == REPLICA_ADD_STANDBY) {
+        return "add";
+    }
+    return requested->kind == REPLICA_PROMOTE ? "promote" : "remove";
+}
+
 static void propose(struct cluster_change *change)
 {
     const struct peers *peers = change->peers;
@@ -347,10 +362,7 @@ static void propose(struct cluster_change *change)
     change->index = status.last_index;
     change->changes->proposed_index = change->index;
     change->changes->proposed_term = peers->core->term;
-    log_info("members",
-             LOG_TEXT("change", change->requested.kind == REPLICA_ADD_STANDBY ? "add"
-                                : change->requested.kind == REPLICA_PROMOTE   ? "promote"
-                                                                              : "remove"),
+    log_info("members", LOG_TEXT("change", change_name(&change->requested)),
              LOG_NUMBER("peer", change->requested.id), LOG_NUMBER("index", change->index));
     encode_members_reply(change, change->index, false);
     wait_for_outcome(change, CHANGE_PROPOSED);

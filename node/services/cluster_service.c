@@ -103,10 +103,12 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     response.removed_index = peers->core->removed_index;
 
     struct error refuses = {0};
-    disk_watch_free_bytes(peers->core->disk_watch,
-                          &response.disk_free_bytes); /* stays 0 until it is measured */
-    (void)(peers_is_cut_off(peers, &refuses) ||
-           disk_watch_refuses(peers->core->disk_watch, &refuses));
+    /* The free space stays 0 until it is measured. */
+    disk_watch_free_bytes(peers->core->disk_watch, &response.disk_free_bytes);
+    /* Only the messages of the following checks are used. Each stays "" if there is no problem. */
+    if (!peers_is_cut_off(peers, &refuses)) {
+        (void)disk_watch_refuses(peers->core->disk_watch, &refuses);
+    }
     response.disk_reserve_bytes = peers->options->disk_reserve_bytes;
     response.refuses = refuses.text;
     struct error split_brain = {0};

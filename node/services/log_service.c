@@ -44,9 +44,10 @@ static int64_t time_of(const struct log_record *record)
 {
     struct ledger_entry_reader reader;
     struct error ignored; /* the entry has been applied, so it is valid */
-    return record->type == ENTRY_COMMAND && ledger_entry_open(&reader, record->data, &ignored)
-               ? reader.header.time_ms
-               : 0;
+    if (record->type != ENTRY_COMMAND || !ledger_entry_open(&reader, record->data, &ignored)) {
+        return 0;
+    }
+    return reader.header.time_ms;
 }
 
 static bool is_full(const struct log_read *read)
@@ -80,7 +81,10 @@ static void read_entries(struct pool_work *work)
     struct log_record records[RECORDS_PER_READ];
     struct buffer memory = {0};
     uint64_t last = read->facts.applied_index;
-    uint64_t next = read->from_index - (read->from_index > log_store_first_index(log));
+    uint64_t next = read->from_index;
+    if (next > log_store_first_index(log)) {
+        next--; /* also read the previous entry, for previous_term and previous_checksum */
+    }
     read->ok = true;
     while (next <= last && !is_full(read)) {
         size_t wanted =
@@ -107,7 +111,7 @@ static void attach_entries(struct log_read *read, Holdfast__V1__ReadLogResponse 
     Holdfast__V1__LogEntry *entries = (Holdfast__V1__LogEntry *)(void *)read->entries.data;
     size_t offset = 0;
     response->n_entries = read->count;
-    response->entries = memory_alloc((read->count + 1) * sizeof *response->entries);
+    response->entries = memory_alloc(read->count * sizeof *response->entries);
     for (size_t i = 0; i < read->count; i++) {
         entries[i].data.data = entries[i].data.len > 0 ? read->data.data + offset : NULL;
         offset += entries[i].data.len;
@@ -147,9 +151,9 @@ static void reply(struct log_read *read)
     Google__Protobuf__Timestamp ledger_time;
     Google__Protobuf__Duration age;
     struct ancestor_messages ancestors;
-    Holdfast__V1__Registration *nodes = memory_alloc((applier->node_count + 1) * sizeof *nodes);
+    Holdfast__V1__Registration *nodes = memory_alloc(applier->node_count * sizeof *nodes);
     char(*incarnations)[CLUSTER_ID_TEXT_BYTES] =
-        memory_alloc((applier->node_count + 1) * sizeof *incarnations);
+        memory_alloc(applier->node_count * sizeof *incarnations);
     Holdfast__V1__ReadLogResponse response = HOLDFAST__V1__READ_LOG_RESPONSE__INIT;
     response.cluster_id = (char *)(uintptr_t)read->service->guard->cluster;
     response.predecessor_cluster_id = (char *)(uintptr_t)read->service->guard->predecessor;
@@ -162,8 +166,7 @@ static void reply(struct log_read *read)
     response.previous_term = read->previous_term;
     response.previous_checksum = read->previous_checksum;
     response.n_registrations = applier->node_count;
-    response.registrations =
-        memory_alloc((applier->node_count + 1) * sizeof *response.registrations);
+    response.registrations = memory_alloc(applier->node_count * sizeof *response.registrations);
     for (size_t i = 0; i < applier->node_count; i++) {
         holdfast__v1__registration__init(&nodes[i]);
         nodes[i].node_id = applier->nodes[i].id;

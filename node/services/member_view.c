@@ -21,15 +21,17 @@ const char *cluster_client_address(const struct peers *peers, uint64_t id)
 
 bool cluster_is_remote(const struct peers *peers)
 {
+    if (!peers->options->remote) {
+        return false;
+    }
     struct replica_member members[LIMIT_NODES];
-    size_t count =
-        peers->options->remote ? replica_members(peers->core->replica, members, LIMIT_NODES) : 0;
+    size_t count = replica_members(peers->core->replica, members, LIMIT_NODES);
     for (size_t i = 0; i < count; i++) {
         if (members[i].id == peers->core->config.id && members[i].role == REPLICA_VOTER) {
             return false;
         }
     }
-    return peers->options->remote;
+    return true;
 }
 
 char *cluster_id_text(char text[CLUSTER_ID_TEXT_BYTES], uint64_t id)

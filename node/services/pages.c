@@ -50,8 +50,10 @@ static const char *path_of(const char *file)
 static const char *content_type_of(const char *file)
 {
     const char *extension = strrchr(file, '.');
-    for (size_t i = 0; extension != NULL && i < sizeof content_types / sizeof content_types[0];
-         i++) {
+    if (extension == NULL) {
+        return NULL;
+    }
+    for (size_t i = 0; i < sizeof content_types / sizeof content_types[0]; i++) {
         if (strcmp(content_types[i].extension, extension) == 0) {
             return content_types[i].type;
         }

@@ -118,7 +118,9 @@ void upgrade_service_raise(void *context, struct rpc_call *call, struct bytes me
         forwarder_add_hint(requests->peers->forwarder, call);
         peers_refuse_call(requests->peers, call, "");
     } else {
-        version = version != 0 ? version : default_target_version(requests->core);
+        if (version == 0) {
+            version = default_target_version(requests->core);
+        }
         if (core_may_raise_version(requests->core, version, &error)) {
             propose(requests, call, version);
         } else {

@@ -199,8 +199,11 @@ static void trace_command(const struct command_hook *hook, uint32_t command_inde
     struct call_trace *trace = rpc_call_trace(call);
     struct trace_context caller;
     bool is_separate_trace = has_own_trace(trace, command->trace_id, &caller);
-    if (trace == NULL && is_separate_trace && (trace = new_trace(traces, call)) != NULL) {
-        rpc_call_set_trace(call, trace);
+    if (trace == NULL && is_separate_trace) {
+        trace = new_trace(traces, call);
+        if (trace != NULL) {
+            rpc_call_set_trace(call, trace);
+        }
     }
     if (trace == NULL) {
         return;
@@ -214,9 +217,11 @@ static void trace_command(const struct command_hook *hook, uint32_t command_inde
         return;
     }
     record_command(traced, command);
-    traced->role = is_separate_trace       ? TRACED_IN_OWN_TRACE
-                   : trace_hook->is_single ? TRACED_IN_CALL_SPAN
-                                           : TRACED_IN_CHILD_SPAN;
+    if (is_separate_trace) {
+        traced->role = TRACED_IN_OWN_TRACE;
+    } else {
+        traced->role = trace_hook->is_single ? TRACED_IN_CALL_SPAN : TRACED_IN_CHILD_SPAN;
+    }
     const struct trace_context *parent_span = is_separate_trace ? &caller : &trace->context;
     traced->context = tracer_span(traces->tracer, parent_span);
     memcpy(traced->parent_span, parent_span->span_id, TRACE_SPAN_BYTES);
@@ -243,7 +248,8 @@ void call_trace_result(struct call_trace *trace, const struct ledger_result *res
     traced->has_result = true;
     traced->verdict = result->verdict;
     traced->log_index = result->log_index;
-    traced->rows = has_changed ? (traced->lines > 0 ? traced->lines : 1) : 0;
+    uint32_t rows_if_changed = traced->lines > 0 ? traced->lines : 1;
+    traced->rows = has_changed ? rows_if_changed : 0;
     traced->reserved = -1; /* unknown, unless the result has a stock level */
     if (result->has_stock) {
         traced->has_stock = true;

@@ -44,10 +44,13 @@ void hot_skus_add(struct hot_skus *hot, struct bytes sku)
             slot->orders++;
             return;
         }
-        coldest = slot->orders < coldest->orders ? slot : coldest;
+        if (slot->orders < coldest->orders) {
+            coldest = slot;
+        }
     }
     coldest->hash = hash.high;
-    coldest->inherited = coldest->orders++;
+    coldest->inherited = coldest->orders;
+    coldest->orders++;
     coldest->length = (uint8_t)sku.len;
     memcpy(coldest->sku, sku.data, sku.len);
 }
@@ -66,7 +69,10 @@ static void consider(struct hot_skus *hot, const struct slot *slot)
     if (at == HOT_SKUS) {
         return;
     }
-    hot->count += hot->count < HOT_SKUS;
+    if (hot->count < HOT_SKUS) {
+        hot->count++;
+    }
+    /* Make room at `at`. If the list was full, its last SKU drops out. */
     memmove(&hot->hottest[at + 1], &hot->hottest[at],
             (hot->count - 1 - at) * sizeof hot->hottest[0]);
     struct hot_sku *found = &hot->hottest[at];

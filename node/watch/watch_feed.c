@@ -55,12 +55,16 @@ static bool send_change(struct watch *watch, const struct watch_change *change)
     const uint8_t *events = batch->events.data + change->event_at;
     bool crosses =
         change->crossing != 0 && watch_wants_change(watch->request, change->crossing, order_id);
-    watch->change_sent &= !ledger_position_is_before(watch->next, change->at);
+    if (ledger_position_is_before(watch->next, change->at)) {
+        watch->change_sent = false; /* the flag referred to an earlier position */
+    }
     watch->next = change->at;
-    if (!watch->change_sent && watch_wants_change(watch->request, change->op, order_id) &&
-        !send_event(watch, crosses ? change->at : after, crosses, watch->expiring,
-                    bytes_of(events, change->event_len))) {
-        return false;
+    if (!watch->change_sent && watch_wants_change(watch->request, change->op, order_id)) {
+        const struct ledger_position resume_at = crosses ? change->at : after;
+        if (!send_event(watch, resume_at, crosses, watch->expiring,
+                        bytes_of(events, change->event_len))) {
+            return false;
+        }
     }
     watch->change_sent = true;
     return !crosses || send_event(watch, after, false, watch->expiring,
@@ -138,7 +142,8 @@ static bool visit_hold(void *context, struct bytes order_id, const struct order_
         }
     }
     set_hold_cursor(watch, text);
-    return ++hold_scan->holds < MAX_HOLDS_PER_CALL;
+    hold_scan->holds++;
+    return hold_scan->holds < MAX_HOLDS_PER_CALL;
 }
 
 static enum watch_feed_result feed_holds(struct watch *watch, struct error *error)
@@ -209,11 +214,12 @@ enum watch_feed_result watch_feed(struct watch *watch, struct error *error)
 {
     uint64_t now_ms = core_now_ms(watch->requests->core);
     enum watch_feed_result result = feed_changes(watch, error);
-    enum watch_feed_result holds = WATCH_CAUGHT_UP;
     if ((result == WATCH_HAS_MORE || result == WATCH_CAUGHT_UP) &&
         is_hold_check_due(watch, now_ms)) {
-        holds = feed_holds(watch, error);
-        result = holds == WATCH_CAUGHT_UP ? result : holds;
+        enum watch_feed_result holds = feed_holds(watch, error);
+        if (holds != WATCH_CAUGHT_UP) {
+            result = holds;
+        }
     }
     if ((result == WATCH_HAS_MORE || result == WATCH_CAUGHT_UP) && is_idle(watch, now_ms) &&
         !send_position(watch, result == WATCH_CAUGHT_UP)) {

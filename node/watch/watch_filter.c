@@ -43,7 +43,8 @@ static bool check_expiring_ahead(const Holdfast__V1__WatchRequest *request,
                                  int64_t *expiring_lead_ms, struct error *error)
 {
     const Google__Protobuf__Duration *ahead = request->expiring_ahead;
-    const int64_t max_ms = INT64_C(86400000) * LIMIT_TTL_DAYS;
+    const int64_t day_ms = INT64_C(24) * 60 * 60 * 1000;
+    const int64_t max_ms = day_ms * LIMIT_TTL_DAYS;
     *expiring_lead_ms = 0;
     if (ahead != NULL && !proto_duration_from(ahead->seconds, ahead->nanos, "expiring_ahead",
                                               expiring_lead_ms, error)) {

@@ -16,7 +16,8 @@ static bool read_number(const char **text, uint64_t max, uint64_t *number)
 {
     const char *at = *text;
     uint64_t value = 0;
-    if (*at < '0' || *at > '9' || (at[0] == '0' && at[1] >= '0' && at[1] <= '9')) {
+    bool has_leading_zero = at[0] == '0' && at[1] >= '0' && at[1] <= '9';
+    if (*at < '0' || *at > '9' || has_leading_zero) {
         return false;
     }
     for (; *at >= '0' && *at <= '9'; at++) {
@@ -42,13 +43,18 @@ static bool read_parts(const char *text, struct watch_position *position)
     memcpy(cluster, text, CLUSTER_DIGITS);
     position->cluster_id = strtoull(cluster, NULL, 16);
     text += CLUSTER_DIGITS + 1;
-    if (!read_number(&text, LIMIT_RAFT_NUMBER, &position->next.index) || *text++ != '.' ||
-        !read_number(&text, UINT32_MAX, &sub)) {
+    if (!read_number(&text, LIMIT_RAFT_NUMBER, &position->next.index) || *text != '.') {
+        return false;
+    }
+    text++;
+    if (!read_number(&text, UINT32_MAX, &sub)) {
         return false;
     }
     position->next.sub = (uint32_t)sub;
     position->change_sent = *text == '+';
-    text += position->change_sent;
+    if (position->change_sent) {
+        text++;
+    }
     position->expiring = *text == '.' ? text + 1 : text;
     struct error ignored;
     return *text == '\0' || (*text == '.' && position->expiring[0] != '\0' &&

@@ -129,7 +129,10 @@ static void fail_status(void *object, const struct reply_failure *failure)
     status->attempts = failure->attempts;
 }
 
-const struct reply_shape REPLY_STATUS = {sizeof(hf_status), true, decode_status, fail_status,
+const struct reply_shape REPLY_STATUS = {.size = sizeof(hf_status),
+                                         .is_read = true,
+                                         .decode = decode_status,
+                                         .set_failure = fail_status,
                                          .marks_resent = false};
 
 static void fill_verification(hf_verification *verification, struct arena *arena,
@@ -181,8 +184,11 @@ static void fail_verification(void *object, const struct reply_failure *failure)
     verification->attempts = failure->attempts;
 }
 
-const struct reply_shape REPLY_VERIFICATION = {sizeof(hf_verification), true, decode_verification,
-                                               fail_verification, .marks_resent = false};
+const struct reply_shape REPLY_VERIFICATION = {.size = sizeof(hf_verification),
+                                               .is_read = true,
+                                               .decode = decode_verification,
+                                               .set_failure = fail_verification,
+                                               .marks_resent = false};
 
 static hf_verdict decode_snapshot(void *object, struct bytes reply, uint32_t attempts,
                                   struct error *error)
@@ -215,8 +221,11 @@ static void fail_snapshot(void *object, const struct reply_failure *failure)
 }
 
 /* Taking a second snapshot is harmless, so the call counts as a read. */
-const struct reply_shape REPLY_SNAPSHOT = {sizeof(hf_snapshot), true, decode_snapshot,
-                                           fail_snapshot, .marks_resent = false};
+const struct reply_shape REPLY_SNAPSHOT = {.size = sizeof(hf_snapshot),
+                                           .is_read = true,
+                                           .decode = decode_snapshot,
+                                           .set_failure = fail_snapshot,
+                                           .marks_resent = false};
 
 static hf_verdict decode_fence(void *object, struct bytes reply, uint32_t attempts,
                                struct error *error)
@@ -249,7 +258,10 @@ static void fail_fence(void *object, const struct reply_failure *failure)
 }
 
 /* Lifting a fence twice is harmless, so the call counts as a read. */
-const struct reply_shape REPLY_FENCE = {sizeof(hf_fence), true, decode_fence, fail_fence,
+const struct reply_shape REPLY_FENCE = {.size = sizeof(hf_fence),
+                                        .is_read = true,
+                                        .decode = decode_fence,
+                                        .set_failure = fail_fence,
                                         .marks_resent = false};
 
 /* ---- changes to the cluster ---- */
@@ -292,8 +304,11 @@ static void fail_membership(void *object, const struct reply_failure *failure)
     membership->shared_options = "";
 }
 
-const struct reply_shape REPLY_MEMBERSHIP = {sizeof(hf_membership), false, decode_membership,
-                                             fail_membership, .marks_resent = false};
+const struct reply_shape REPLY_MEMBERSHIP = {.size = sizeof(hf_membership),
+                                             .is_read = false,
+                                             .decode = decode_membership,
+                                             .set_failure = fail_membership,
+                                             .marks_resent = false};
 
 static hf_verdict decode_leadership(void *object, struct bytes reply, uint32_t attempts,
                                     struct error *error)
@@ -330,8 +345,11 @@ static void fail_leadership(void *object, const struct reply_failure *failure)
     leadership->leader_client_address = "";
 }
 
-const struct reply_shape REPLY_LEADERSHIP = {sizeof(hf_leadership), false, decode_leadership,
-                                             fail_leadership, .marks_resent = false};
+const struct reply_shape REPLY_LEADERSHIP = {.size = sizeof(hf_leadership),
+                                             .is_read = false,
+                                             .decode = decode_leadership,
+                                             .set_failure = fail_leadership,
+                                             .marks_resent = false};
 
 static hf_verdict decode_upgrade(void *object, struct bytes reply, uint32_t attempts,
                                  struct error *error)
@@ -365,7 +383,10 @@ static void fail_upgrade(void *object, const struct reply_failure *failure)
     upgrade->attempts = failure->attempts;
 }
 
-const struct reply_shape REPLY_UPGRADE = {sizeof(hf_upgrade), false, decode_upgrade, fail_upgrade,
+const struct reply_shape REPLY_UPGRADE = {.size = sizeof(hf_upgrade),
+                                          .is_read = false,
+                                          .decode = decode_upgrade,
+                                          .set_failure = fail_upgrade,
                                           .marks_resent = false};
 
 static hf_verdict decode_time_confirmation(void *object, struct bytes reply, uint32_t attempts,
@@ -401,6 +422,8 @@ static void fail_time_confirmation(void *object, const struct reply_failure *fai
     confirmation->attempts = failure->attempts;
 }
 
-const struct reply_shape REPLY_TIME_CONFIRMATION = {sizeof(hf_time_confirmation), false,
-                                                    decode_time_confirmation,
-                                                    fail_time_confirmation, .marks_resent = false};
+const struct reply_shape REPLY_TIME_CONFIRMATION = {.size = sizeof(hf_time_confirmation),
+                                                    .is_read = false,
+                                                    .decode = decode_time_confirmation,
+                                                    .set_failure = fail_time_confirmation,
+                                                    .marks_resent = false};

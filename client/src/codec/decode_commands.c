@@ -171,8 +171,11 @@ static void fail_result(void *object, const struct reply_failure *failure)
     fail_one(object, failure, arena_copy_string(object_arena(object), failure->message));
 }
 
-const struct reply_shape REPLY_RESULT = {sizeof(struct result_object), false, decode_result,
-                                         fail_result, .marks_resent = true};
+const struct reply_shape REPLY_RESULT = {.size = sizeof(struct result_object),
+                                         .is_read = false,
+                                         .decode = decode_result,
+                                         .set_failure = fail_result,
+                                         .marks_resent = true};
 
 hf_result *decode_prepare_results(hf_results *results, size_t count)
 {
@@ -254,8 +257,13 @@ static void fail_results(void *object, const struct reply_failure *failure)
     }
 }
 
-const struct reply_shape REPLY_RESULTS_OF_ONE = {sizeof(struct results_object), false,
-                                                 decode_results_of_one, fail_results,
+const struct reply_shape REPLY_RESULTS_OF_ONE = {.size = sizeof(struct results_object),
+                                                 .is_read = false,
+                                                 .decode = decode_results_of_one,
+                                                 .set_failure = fail_results,
                                                  .marks_resent = true};
-const struct reply_shape REPLY_RESULTS = {sizeof(struct results_object), false, decode_results,
-                                          fail_results, .marks_resent = true};
+const struct reply_shape REPLY_RESULTS = {.size = sizeof(struct results_object),
+                                          .is_read = false,
+                                          .decode = decode_results,
+                                          .set_failure = fail_results,
+                                          .marks_resent = true};

@@ -37,7 +37,10 @@ int64_t decode_timestamp_ms(const Google__Protobuf__Timestamp *timestamp)
 
 int64_t decode_duration_ms(const Google__Protobuf__Duration *duration)
 {
-    return duration != NULL ? duration->seconds * 1000 + (duration->nanos + 999999) / 1000000 : 0;
+    if (duration == NULL) {
+        return 0;
+    }
+    return duration->seconds * 1000 + (duration->nanos + 999999) / 1000000; /* rounded up */
 }
 
 const char *decode_text(struct arena *arena, const char *text)

@@ -27,7 +27,7 @@ static void fill_one_warehouse(void *object, const void *source, struct arena *a
 {
     const hf_v1_get_warehouse_response *response = source;
     hf_warehouse_list *list = object;
-    list->count = response->verdict == HF_OK;
+    list->count = response->verdict == HF_OK ? 1 : 0;
     list->items = fill_warehouse_array(arena, &response->warehouse, list->count);
     list->next_page_token = "";
 }
@@ -39,7 +39,7 @@ static void fill_one_count(void *object, const void *source, struct arena *arena
 {
     const hf_v1_get_count_response *response = source;
     hf_count_list *list = object;
-    list->count = response->verdict == HF_OK;
+    list->count = response->verdict == HF_OK ? 1 : 0;
     list->items = fill_count_array(arena, &response->count, list->count);
     list->next_page_token = "";
 }
@@ -59,7 +59,7 @@ static void fill_one_transfer(void *object, const void *source, struct arena *ar
 {
     const hf_v1_get_transfer_response *response = source;
     hf_transfer_list *list = object;
-    list->count = response->verdict == HF_OK;
+    list->count = response->verdict == HF_OK ? 1 : 0;
     list->items = fill_transfer_array(arena, &response->transfer, list->count);
     list->next_page_token = "";
     object_set_messages(object, &response->transfer);
@@ -178,8 +178,11 @@ bool decode_event(hf_event *event, struct bytes message, struct error *error)
     struct arena *arena = object_arena(event);
     const Holdfast__V1__WatchEvent *unpacked =
         decode_unpack_into(arena, &holdfast__v1__watch_event__descriptor, message, error);
-    if (unpacked == NULL || unpacked->position[0] == '\0') {
-        return unpacked != NULL && error_set(error, "an event has no position");
+    if (unpacked == NULL) {
+        return false;
+    }
+    if (unpacked->position[0] == '\0') {
+        return error_set(error, "an event has no position");
     }
     const hf_v1_watch_event *decoded =
         decode_message(arena, sizeof *decoded, decode_v1_watch_event, unpacked);
@@ -229,5 +232,8 @@ static void fail_identity(void *object, const struct reply_failure *failure)
     identity->user = "";
 }
 
-const struct reply_shape REPLY_IDENTITY = {sizeof(hf_identity), true, decode_identity,
-                                           fail_identity, .marks_resent = false};
+const struct reply_shape REPLY_IDENTITY = {.size = sizeof(hf_identity),
+                                           .is_read = true,
+                                           .decode = decode_identity,
+                                           .set_failure = fail_identity,
+                                           .marks_resent = false};

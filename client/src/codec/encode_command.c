@@ -189,7 +189,9 @@ static void build_schemas(void)
                 bool is_needed =
                     field == FIELD_settings || is_required(&commands->fields[i], number);
                 schema->accepted |= bit;
-                schema->needed |= is_needed ? bit : 0;
+                if (is_needed) {
+                    schema->needed |= bit;
+                }
             }
         }
     }
