@@ -47,8 +47,7 @@ struct authenticator {
     uint64_t warned_ms; /* time of the last warning by warn_cluster_access_control_off; 0 if none */
     uv_async_t wake;
     uv_mutex_t lock;
-    struct cached_caller
-        *completed_lookups; /* completed lookups, newest first; protected by `lock` */
+    struct cached_caller *completed_lookups; /* newest first; protected by `lock` */
     void (*closed)(void *context);
     void *closed_context;
 };
@@ -67,6 +66,7 @@ static void audit_denial(struct authenticator *authenticator, const struct rpc_c
                          const char *what, enum rpc_status status, const char *why)
 {
     const struct cached_caller *cached_caller = rpc_call_caller(call);
+    /* Space for an error message, plus the status name before it. */
     char outcome[sizeof((struct error *)0)->text + 40];
     snprintf(outcome, sizeof outcome, "%s: %s", rpc_status_name(status), why);
     audit_log_refusal(&authenticator->audit,
@@ -325,10 +325,15 @@ bool authenticator_admit(struct authenticator *authenticator, struct rpc_call *c
         rpc_call_set_caller(call, cached_caller_retain(cached_caller));
     }
     if (cached_caller != NULL && !cached_caller->has_result) {
+        /* A valid method call is admitted now, and waits for the lookup in authenticator_dispatch.
+         * If its message turns out to be invalid, the fallback status RPC_OK makes the server call
+         * this function again. */
         if (target->method != SIZE_MAX && !target->is_refused) {
             rpc_call_set_fallback_denial(call, &(struct rpc_denial){.status = RPC_OK});
             return true;
         }
+        /* Any other request waits here. Returning false with RPC_OK defers the decision to
+         * resume_call. */
         (void)suspend_call(cached_caller, call, requested_path(call, target));
         denial->status = RPC_OK;
         return false;

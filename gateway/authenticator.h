@@ -3,10 +3,10 @@
  *
  * A call passes through two steps:
  * - authenticator_admit runs when the request headers arrive. It accepts or rejects a caller whose
- * identity is cached. For any other caller, it asks the cluster to identify the credentials.
+ *   identity is cached. For any other caller, it asks the cluster to identify the credentials.
  * - authenticator_dispatch runs when the request message arrives. It waits for the cluster's answer
- * if necessary, and then invokes the `on_authenticated` callback with a client that acts as the
- * caller.
+ *   if necessary, and then invokes the `on_authenticated` callback with a client that acts as the
+ *   caller.
  *
  * This module does not check roles. The node that executes a command authorizes it with the
  * caller's credentials, and records the caller in the history. The gateway only ensures that

@@ -75,8 +75,8 @@ struct cached_caller {
 };
 
 struct caller_cache {
-    struct cached_caller
-        *slots[CALLER_CACHE_SLOTS]; /* indexed by a hash of credentials and address */
+    /* Indexed by a hash of the credentials and the address. */
+    struct cached_caller *slots[CALLER_CACHE_SLOTS];
 };
 
 /* Returns the entry for these credentials, even if its result has expired. Returns NULL if there is

@@ -284,7 +284,7 @@ static void finish_stop_if_idle(void *context)
         return;
     }
     gateway->state = GATEWAY_CLOSED;
-    gateway->pending_closes = 4;
+    gateway->pending_closes = 4; /* the timer, `probed`, the jobs and the tracer */
     /* Close the callers' delegated clients before their parent, gateway->client. */
     if (gateway->authenticator != NULL) {
         gateway->pending_closes++;

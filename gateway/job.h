@@ -5,8 +5,8 @@
  * A handler works in one of two ways:
  * - A non-blocking handler runs on the event-loop thread and calls job_send or job_read. Its
  *   `answer` callback runs on libholdfast's thread, so the callback must not block either.
- * - A blocking handler, whose method has `is_blocking` set, runs in the thread pool. It may make
- * any number of blocking libholdfast calls.
+ * - A blocking handler, whose method has `is_blocking` set, runs in the thread pool. It may
+ *   make any number of blocking libholdfast calls.
  *
  * Every job must be completed exactly once, with job_reply, job_fail, job_refuse or one of their
  * variants. The job owns its input and all memory from job_alloc until it is completed.

@@ -101,6 +101,7 @@ static uint64_t clock_ms(void)
 const hf_call_options *job_options(struct job *job)
 {
     uint64_t now_ms = clock_ms();
+    /* After the deadline, use 1 ms, because 0 would select the default timeout. */
     job->options.timeout_ms =
         job->deadline_at_ms > now_ms ? (uint32_t)(job->deadline_at_ms - now_ms) : 1;
     return &job->options;

@@ -196,6 +196,7 @@ static void retry_or_end(struct call *call, struct attempt_end last, const char 
         if (pause_ms > ELECTION_PAUSE_MS && awaits_election(call, last)) {
             pause_ms = ELECTION_PAUSE_MS;
         }
+        /* A pause of 0 means that too little time is left for another attempt. */
         if (pause_ms > 0) {
             begin_pause(call, pause_ms);
             return;
@@ -263,8 +264,8 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
         }
         update_read_batching(call, outcome);
     }
-    endpoints_end(&dispatch->connections.endpoints,
-                  call->endpoint); /* last, because the entry may be evicted once it is idle */
+    /* This comes after the updates above, because the entry may be evicted once it is idle. */
+    endpoints_end(&dispatch->connections.endpoints, call->endpoint);
 
     if (last.class == ATTEMPT_ANSWERED) {
         end(call, verdict);

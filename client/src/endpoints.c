@@ -132,7 +132,8 @@ size_t endpoints_find_or_add(struct endpoints *endpoints, const char *address,
     if (index != ENDPOINT_NONE) {
         struct endpoint *entry = &endpoints->items[index];
         if (origin < entry->origin) {
-            /* For example, the target of a single-node call turns out to be the leader. */
+            /* Origins are ordered from most to least trusted, and an entry keeps the most trusted
+             * one. For example, the target of a single-node call may turn out to be the leader. */
             entry->origin = origin;
         }
         return index;

@@ -26,6 +26,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* Ordered from most to least trusted. */
 enum endpoint_origin {
     ENDPOINT_CONFIGURED, /* configured by the application; never evicted */
     ENDPOINT_LEADER,     /* from a leader hint; may be evicted if the table is full */

@@ -95,6 +95,8 @@ const char *gather_encode(const struct call *first, struct buffer *out)
     return are_stocks ? METHOD_PATH(batch_get_stock) : METHOD_PATH(execute);
 }
 
+/* Skips the value of a field with this wire type. Returns false if the value is truncated or the
+ * type is unknown. */
 static bool skip(struct bytes *in, uint64_t type)
 {
     uint64_t len = type == WIRE_FIXED64 ? 8 : type == WIRE_FIXED32 ? 4 : 0;

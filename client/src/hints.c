@@ -39,7 +39,7 @@ static const char *read_id(const struct rpc_outcome *outcome, const char *name, 
 
 /* Reads the cluster id from a Status reply, and returns false if there is none. A probe requests
  * Status only from nodes of older releases, which always encode the id first, as field 1 with 16
- * digits. */
+ * digits. Such a reply begins with two bytes: the tag 0x0a and the length 0x10. */
 static bool read_status_cluster_id(const struct rpc_outcome *outcome,
                                    char cluster[CLUSTER_ID_DIGITS + 1])
 {
@@ -76,6 +76,8 @@ static void end_probe(struct probe *probe, bool is_verified)
     free(probe);
 }
 
+/* Returns true if the target's expected identity, which begins with a cluster id, belongs to
+ * `cluster`. */
 static bool is_expected(const struct probe *probe, const char *cluster)
 {
     const char *identity = entry_at(probe->hints, probe->target)->identity;
@@ -173,6 +175,8 @@ static bool is_retired(const struct hints *hints, const char *cluster)
     return cluster[0] != '\0' && strstr(hints->retired, cluster) != NULL;
 }
 
+/* Inserts the cluster id at the front of the retired list. If the list is full, the oldest id is
+ * dropped. */
 static void retire(struct hints *hints, const char *cluster)
 {
     if (cluster[0] == '\0' || is_retired(hints, cluster)) {
@@ -215,6 +219,7 @@ static void probe_earlier_hints(struct hints *hints, size_t failed)
 {
     for (size_t i = 0; i < hints->connections->endpoints.count; i++) {
         if (i != failed && entry_at(hints, i)->identity[0] != '\0') {
+            /* The identity is known, so the probe needs no separate source. */
             probe_if_due(hints, i, i);
         }
     }

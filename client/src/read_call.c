@@ -30,6 +30,7 @@ hf_verdict read_call_sized(hf_client *client, const struct read_method *method, 
                            const hf_call_options *options, void *out)
 {
     struct error error;
+    /* The first member of every request struct is its size. */
     size_t size = given != NULL ? *(const size_t *)given : 0;
     if (size < sizeof size) {
         error_set(&error, "request is NULL or has no size; set its size to sizeof the struct");

@@ -19,10 +19,10 @@
 #define START_TIMEOUT_MS 60000
 
 struct hf_test_node {
-    pid_t pid;  /* 0: not running */
-    int input;  /* the pipe to the node's standard input; -1: none */
-    int output; /* the pipe from the node's standard output; -1: none */
-    char address[LIMIT_ADDRESS_BYTES + 2];
+    pid_t pid;                             /* 0: not running */
+    int input;                             /* the pipe to the node's standard input; -1: none */
+    int output;                            /* the pipe from the node's standard output; -1: none */
+    char address[LIMIT_ADDRESS_BYTES + 2]; /* with space for a newline and a NUL */
     hf_client *client;
 };
 
@@ -50,6 +50,7 @@ static int spawn(hf_test_node *node, char *const *arguments, int input, int outp
 static bool start(hf_test_node *node, const char *program, const char *const *options,
                   struct error *error)
 {
+    /* The three extra elements are the program, --ephemeral and the final NULL. */
     const char *arguments[MAX_OPTIONS + 3] = {program, "--ephemeral"};
     for (size_t i = 0; options != NULL && options[i] != NULL; i++) {
         if (i == MAX_OPTIONS) {

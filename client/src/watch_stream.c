@@ -210,6 +210,8 @@ static void on_timer(uv_timer_t *timer)
         pthread_mutex_lock(&watch->lock);
         bool expects_events = watch->requested > 0;
         pthread_mutex_unlock(&watch->lock);
+        /* Silence counts only if events were requested. Canceling makes on_done retry on another
+         * node. */
         if (expects_events && silent_ms >= SILENCE_MS) {
             rpc_client_cancel(watch->call);
         } else {
@@ -243,8 +245,8 @@ static void begin(struct hf_watch *watch)
     int rc = uv_timer_init(background_dispatch(watch->background)->loop, &watch->timer);
     assert(rc == 0);
     watch->timer.data = watch;
-    atomic_fetch_add(&watch->references,
-                     1); /* the stream's reference, released when its timer is closed */
+    /* The stream's reference, which is released when its timer is closed. */
+    atomic_fetch_add(&watch->references, 1);
     watch->stream = (struct background_stream){.close = on_client_closing, .context = watch};
     TAILQ_INSERT_TAIL(streams, &watch->stream, link);
     if (count_streams(streams) > LIMIT_CLIENT_WATCHES) {

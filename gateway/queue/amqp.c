@@ -172,6 +172,8 @@ static bool handle_delivery(struct amqp *broker, const amqp_basic_deliver_t *del
     return true;
 }
 
+/* Marks the message with this delivery tag as confirmed. If `multiple` is set, also marks all
+ * earlier messages. */
 static void handle_confirm(struct amqp *broker, const amqp_basic_ack_t *ack)
 {
     uint8_t *open = broker->unconfirmed.data;
@@ -309,6 +311,7 @@ static bool dead_letter(struct broker *connection, const struct broker_message *
     const struct amqp_message *amqp_message = (const struct amqp_message *)message;
     const struct broker_outgoing_message post = {
         .exchange = "", .key = queue, .body = buffer_bytes(&message->body)};
+    /* Space for the original headers and the two that are added. */
     amqp_table_entry_t *entries =
         memory_alloc(((size_t)amqp_message->headers.num_entries + 2) * sizeof *entries);
     int count = 0;
@@ -402,6 +405,7 @@ static bool connect_to(struct amqp *broker, const struct broker_address *address
 
 static bool consume(struct amqp *broker, const char *queue, struct error *error)
 {
+    /* The three flags are no_local, no_ack and exclusive. */
     amqp_basic_consume(broker->connection, CHANNEL, text(queue), amqp_empty_bytes, false, false,
                        false, amqp_empty_table);
     return amqp_check_last(broker->connection, "queue", queue, error);

@@ -60,6 +60,8 @@ static amqp_table_entry_t single_consumer_argument(void)
 static int declare_queue(amqp_connection_state_t connection, const char *name, bool is_passive,
                          amqp_table_t arguments, bool *is_idle, struct error *error)
 {
+    /* A passive declaration only checks for existence. The flags after it are durable, exclusive
+     * and auto_delete. */
     const amqp_queue_declare_ok_t *queue = amqp_queue_declare(
         connection, CHANNEL, amqp_cstring_bytes(name), is_passive, true, false, false, arguments);
     *is_idle = queue != NULL && queue->message_count == 0 && queue->consumer_count == 0;
@@ -78,6 +80,7 @@ static bool create_queue(amqp_connection_state_t connection, const char *name, b
                  (amqp_field_value_t){.kind = AMQP_FIELD_KIND_I32, .value.i32 = INT32_MAX}),
         single_consumer_argument(),
     };
+    /* The last entry is included only for a single consumer. */
     const amqp_table_t arguments = {single_consumer ? 3 : 2, entries};
     return declare_queue(connection, name, false, arguments, is_idle, error) == DECLARED;
 }
@@ -117,6 +120,7 @@ bool amqp_ensure_queue(amqp_connection_state_t connection, const char *name, boo
 static int declare_exchange(amqp_connection_state_t connection, const char *name, bool is_passive,
                             struct error *error)
 {
+    /* The flags after is_passive are durable, auto_delete and internal. */
     amqp_exchange_declare(connection, CHANNEL, amqp_cstring_bytes(name),
                           amqp_cstring_bytes("topic"), is_passive, true, false, false,
                           amqp_empty_table);

@@ -15,6 +15,7 @@
 
 #define PROGRAM "holdfast-gateway"
 
+/* The columns are name, kind, has_lines, may_repeat, done, failed and time. */
 static const struct event_action actions[] = {
     {"sell", HF_DEDUCT_NOW, true, false, "StockDeducted", "StockDeductFailed",
      .time = TIME_IF_MAPPED},
@@ -42,6 +43,7 @@ static const struct event_action actions[] = {
 };
 #define ACTION_COUNT (sizeof actions / sizeof *actions)
 
+/* The default mappings, as pairs of an event name and an action name. */
 static const char defaults[][2][20] = {
     {"OrderCreated", "sell"},      {"OrderCanceled", "cancel"},      {"OrderClosed", "cancel"},
     {"inventory_lock", "hold"},    {"inventory_release", "release"}, {"order_timeout", "give-back"},

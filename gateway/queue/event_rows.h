@@ -21,9 +21,11 @@ struct event_action {
     bool may_repeat;      /* an order may have several such events, each with its own lines */
     const char *done;     /* name of the event to publish on success */
     const char *failed;   /* name of the event to publish on refusal; NULL to publish none */
+    /* Whether the event's time is read. A `time=` mapping in the row always makes it required.
+     * Without one, TIME_IF_MAPPED ignores the time. */
     enum event_time { TIME_IF_MAPPED, TIME_OPTIONAL, TIME_REQUIRED } time;
     bool is_on_stock; /* the event applies to one stock level rather than to an order */
-    bool confirms;
+    bool confirms;    /* the command also confirms the hold that it creates */
 };
 
 enum event_field {

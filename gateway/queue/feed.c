@@ -47,8 +47,8 @@ struct feed {
     char *position; /* the last confirmed position; "" if there is none yet */
     /* A confirmed position that the broker has not delivered back yet, or NULL. */
     char *awaited_position;
-    struct buffer
-        pending_position; /* position of the last change published but not yet confirmed */
+    /* The position of the last change that was published but not yet confirmed. */
+    struct buffer pending_position;
     uint64_t published;   /* number of changes published but not yet confirmed */
     uint64_t stored_ms;   /* when a position was last confirmed */
     bool is_after_gap;    /* `position` is unusable, so watch from the oldest change */
@@ -229,6 +229,7 @@ static bool become_publisher(struct feed *feed, struct error *error)
         return false;
     }
     set_position(feed, feed->position);
+    /* Acknowledge everything before the fresh copy, which must stay in the queue. */
     return broker_acknowledge(feed->broker, number - 1, error);
 }
 
@@ -270,6 +271,8 @@ static bool open_watch(struct feed *feed, struct error *error)
     options.from_oldest = feed->is_after_gap;
     hf_watch_close(feed->watch);
     feed->watch = hf_watch_open(feed->worker->client, &options);
+    /* If the position is rejected, report_gap sets is_after_gap, so the second attempt starts at
+     * the oldest change. */
     if (feed->watch == NULL && !feed->is_after_gap) {
         return report_gap(feed, hf_last_error(), error) && open_watch(feed, error);
     }
@@ -279,6 +282,7 @@ static bool open_watch(struct feed *feed, struct error *error)
 
 static bool handle_watch_event(struct feed *feed, const hf_event *event, struct error *error)
 {
+    /* An event without a change is skipped, unless it gives the feed its first usable position. */
     bool is_first =
         (*feed->position == '\0' || feed->is_after_gap) && feed->pending_position.len == 0;
     if (!outgoing_is_change(event) && (!is_first || *event->position == '\0')) {
@@ -317,6 +321,7 @@ static bool publish_changes(struct feed *feed, struct error *error)
     bool ok = true;
     for (int i = 0; i < FEED_BATCH && ok && has_more; i++) {
         hf_event *event;
+        /* After the first event, wait only 1 ms. A timeout of 0 would select the default. */
         hf_verdict verdict = hf_watch_next(feed->watch, i == 0 ? BROKER_POLL_MS : 1, &event);
         feed->watch_responded = verdict == HF_OK;
         has_more = verdict == HF_OK && outgoing_is_change(event);

@@ -53,6 +53,7 @@ struct intake {
 /* Logs a denied topic, once per topic in the lifetime of the process. */
 static void on_denied(void *context, const char *topic)
 {
+    /* The topics that were already logged, as consecutive NUL-terminated strings. */
     struct buffer *logged = &((struct worker *)context)->denied_topics;
     for (size_t at = 0; at < logged->len; at += strlen((const char *)logged->data + at) + 1) {
         if (strcmp((const char *)logged->data + at, topic) == 0) {
@@ -81,7 +82,7 @@ static bool open_source(struct intake *intake, struct error *error)
         const struct event_row *row = &options->events.items[i];
         if (row->queue != NULL) {
             queues[topology.queue_count++] = row->queue;
-        } else if (row->action->kind != 0) {
+        } else if (row->action->kind != 0) { /* the action is not "ignore" */
             bindings[topology.binding_count++] = (struct broker_binding){
                 options->events_exchange, row->key != NULL ? row->key : row->name};
         }
@@ -166,7 +167,7 @@ static bool read_events(struct intake *intake, struct error *error)
             if (!dead_letter(intake, message, why.text, error)) {
                 return false;
             }
-        } else if (event->row->action->kind == 0) {
+        } else if (event->row->action->kind == 0) { /* the action is "ignore" */
             event_free(event);
         } else {
             intake->event_messages[intake->event_count] = message;
@@ -178,6 +179,8 @@ static bool read_events(struct intake *intake, struct error *error)
 
 /* ---- executing a batch ---- */
 
+/* Returns true if the ledger decided every command. A negative verdict is an error of the call
+ * instead. */
 static bool all_have_verdicts(const hf_results *results)
 {
     for (size_t i = 0; i < results->count; i++) {

@@ -71,8 +71,8 @@ struct kafka {
     bool is_login_refused;
     void (*on_denied)(void *context, const char *topic);
     void *context;
-    struct error why;
-    struct buffer name;
+    struct error why;   /* the reason for is_lost, or the last connection error */
+    struct buffer name; /* scratch space for a topic name */
 };
 
 /* ---- librdkafka callbacks ---- */
@@ -154,6 +154,8 @@ static void on_rebalance(rd_kafka_t *consumer, rd_kafka_resp_err_t what,
 {
     struct kafka *kafka = opaque;
     bool is_assignment = what == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS;
+    /* The partitions are lost if the new assignment is empty, or if they were revoked
+     * involuntarily. */
     bool is_assignment_lost =
         is_assignment ? partitions->cnt == 0 : rd_kafka_assignment_lost(consumer) != 0;
     if (is_assignment) {
@@ -342,6 +344,7 @@ static enum broker_outcome confirm(struct broker *broker, int timeout_ms, struct
         uint64_t now_ms = uv_hrtime() / 1000000;
         kafka->wait_started_ms = kafka->wait_started_ms != 0 ? kafka->wait_started_ms : now_ms;
         rd_kafka_flush(kafka->producer, timeout_ms);
+        /* A delivery report during the flush resets wait_started_ms to 0. */
         if (kafka->wait_started_ms != 0 && now_ms - kafka->wait_started_ms > BROKER_TIMEOUT_MS) {
             mark_lost(kafka, "timed out waiting for Kafka to acknowledge messages",
                       "check that the gateway's topics have leaders and enough in-sync replicas");
@@ -577,6 +580,7 @@ static bool open_consumer(struct kafka *kafka, const struct broker_address *addr
     snprintf(name, sizeof name, "holdfast-gateway-%lld%03ld", (long long)now.tv_sec,
              now.tv_nsec / 1000000);
     kafka->is_exclusive = kafka_queue_is_topic(topology);
+    /* A NULL name ends the list, so client.id is set only for an exclusive queue. */
     const struct property properties[] = {{"group.id", topology->queue},
                                           {"enable.auto.commit", "false"},
                                           {"auto.offset.reset", "earliest"},

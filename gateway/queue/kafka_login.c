@@ -16,7 +16,7 @@
 #include "base/bytes.h"
 #include "base/limits.h"
 
-#define LIBRDKAFKA_SCRAM_FIX_VERSION 0x02060100
+#define LIBRDKAFKA_SCRAM_FIX_VERSION 0x02060100 /* 2.6.1 */
 #define SETTING_BYTES                4096
 #define REPLY_BYTES                  1024
 #define MAX_ITERATIONS               100000 /* Kafka allows at most 16,384 */
@@ -104,6 +104,7 @@ static BIO *connect_to(const struct settings *settings, const char *server)
 
 /* ---- Kafka's requests ---- */
 
+/* Appends `value` as a big-endian number of `bytes` bytes. */
 static void put_number(struct buffer *out, size_t value, size_t bytes)
 {
     while (bytes-- > 0) {
@@ -139,6 +140,7 @@ static int send_request(BIO *bio, size_t api, struct bytes field, char text[REPL
 {
     const size_t length_bytes = api == SASL_HANDSHAKE ? 2 : 4;
     struct buffer request = {0};
+    /* The request's size. The next three lines write its header of 10 bytes. */
     put_number(&request, 10 + length_bytes + field.len, 4);
     put_number(&request, api, 2);
     put_number(&request, api == SASL_HANDSHAKE, 2); /* version */
@@ -154,6 +156,7 @@ static int send_request(BIO *bio, size_t api, struct bytes field, char text[REPL
     }
     /* The reply's fields, with their sizes in bytes: correlation id (4), error code (2), nullable
      * error message (2 + n), SASL message (4 + n). */
+    /* The fixed-size parts total 12 bytes. A length of UINT16_MAX means a null message. */
     const size_t message_len = get_number(reply + 6, 2);
     const size_t start = 12 + (message_len == UINT16_MAX ? 0 : message_len);
     text[0] = '\0';
@@ -172,6 +175,8 @@ static void append_base64(struct buffer *out, const uint8_t *data, int len)
     buffer_append(out, text, (size_t)EVP_EncodeBlock(text, data, len));
 }
 
+/* Builds SCRAM's client-first message, "n,,n=USER,r=NONCE". In the user name, = and the comma are
+ * escaped. */
 static bool append_client_first(struct buffer *out, const char *user)
 {
     uint8_t nonce[24];
@@ -229,6 +234,7 @@ static bool append_client_final(struct buffer *out, const struct settings *setti
     }
     uint8_t salt[REPLY_BYTES];
     const long iterations = strtol(iterations_at + 3, NULL, 10);
+    /* EVP_DecodeBlock counts one byte too many for each = that pads the base64 salt. */
     const int padding = (iterations_at[-1] == '=') + (iterations_at[-2] == '=');
     const int salt_len = EVP_DecodeBlock(salt, (const unsigned char *)salt_at + 3,
                                          (int)(iterations_at - salt_at - 3)) -
@@ -237,6 +243,7 @@ static bool append_client_final(struct buffer *out, const struct settings *setti
         return false;
     }
     struct buffer transcript = {0};
+    /* "biws" is "n,," in base64. It is followed by the challenge's "r=NONCE". */
     buffer_printf(out, "c=biws,%.*s", (int)(salt_at - challenge), challenge);
     buffer_append(&transcript, first.data + 3, first.len - 3); /* without "n,," */
     buffer_printf(&transcript, ",%s,", challenge);

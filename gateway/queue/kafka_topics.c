@@ -112,6 +112,8 @@ static bool find_missing(rd_kafka_t *handle, const struct required_topics *requi
 static rd_kafka_NewTopic_t *new_topic_spec(const char *name, bool is_compacted)
 {
     char why[256];
+    /* The numbers are the partition count and the replication factor. -1 selects the broker's
+     * default. */
     rd_kafka_NewTopic_t *topic =
         rd_kafka_NewTopic_new(name, is_compacted ? 1 : -1, -1, why, sizeof why);
     if (is_compacted && topic != NULL) {

@@ -79,6 +79,8 @@ void outgoing_free(struct outgoing *outgoing)
 
 /* ---- results of events ---- */
 
+/* Lists the lines of a command. Warehouse 0 in a command means the default warehouse, which is
+ * reported as 1. */
 static json_t *requested_lines(const hf_command *command)
 {
     json_t *lines = json_array();

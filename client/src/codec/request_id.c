@@ -43,6 +43,7 @@ static void install_fork_handler(void)
 static void refill_id_cache(int64_t now_ms)
 {
     pthread_once(&once, install_fork_handler);
+    /* Without the fork handler, a child would inherit unused ids, so none are kept. */
     id_cache.left = has_fork_handler ? CACHED_IDS : 1;
     id_cache.at_ms = now_ms;
     size_t bytes = id_cache.left * REQUEST_ID_LENGTH;
@@ -58,6 +59,7 @@ void request_id_make(char id[REQUEST_ID_LENGTH + 1], int64_t now_ms)
     }
     const uint8_t *random = id_cache.ids[--id_cache.left];
     for (size_t i = 0; i < REQUEST_ID_LENGTH; i++) {
+        /* The low 5 bits of each byte select one of the 32 characters. */
         id[i] = alphabet[random[i] & 31];
     }
     id[REQUEST_ID_LENGTH] = '\0';

@@ -9,7 +9,8 @@
 #include "holdfast/holdfast.h"
 #include "rpc/protobuf_wire.h"
 
-/* The maximum size of a request. It leaves space to append `resent` within LIMIT_MESSAGE_BYTES. */
+/* The maximum size of a request. It leaves 3 bytes to append the `resent` field within
+ * LIMIT_MESSAGE_BYTES. */
 #define ENCODE_MAX_BYTES (LIMIT_MESSAGE_BYTES - 3)
 
 /* A message being encoded. Input strings may have any length, so bytes beyond the size limit are
@@ -66,6 +67,7 @@ static inline size_t begin_part(struct message *message, uint32_t number)
     return message->size;
 }
 
+/* Ends a nested message: writes its length, as a varint of 7 bits per byte, before its contents. */
 static inline void end_part(struct message *message, size_t start_offset)
 {
     size_t len = message->size - start_offset;
