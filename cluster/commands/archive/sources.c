@@ -83,6 +83,9 @@ static int rank_of(const struct source *source)
     return source->node_id == 0 ? 2 : source->is_leader;
 }
 
+/* Rebuilds the list of sources from the probes, ordered by rank. The member with the highest commit
+ * index supplies the membership. A node that is not a member is dropped, unless it was
+ * configured. */
 static void update_sources(struct archiver_state *state, struct probe *probes, size_t count)
 {
     const hf_status *newest_status = NULL;

@@ -110,6 +110,7 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
             "looks like a total row; remove it, or use --exact-ids if it is a SKU");
     }
     row.sku = id_table_add(&run->skus, sku);
+    /* SKUs are numbered in the order of `rows`, so this SKU already has a row. Merge into it. */
     if (row.sku < run->row_count) {
         struct row *first = &run->rows[row.sku];
         if (row.warehouse != 0 && first->warehouse != 0 && row.warehouse != first->warehouse) {
@@ -270,6 +271,9 @@ static void drop_line(struct run *run, struct part *part, size_t at, const char 
     run->rows[at].line = run->rows[last].line;
 }
 
+/* Drops the lines that the ledger refused. The result has only one message, which explains stale
+ * lines only if the verdict is HF_COUNT_STALE. The first failed line is always dropped, so that
+ * each retry makes progress. */
 static void drop_failed(struct run *run, struct part *part, const hf_result *result)
 {
     for (size_t i = 0; i < result->failed_line_count; i++) {
@@ -303,6 +307,7 @@ static bool drop_ambiguous_lines(struct run *run)
         answered = counted_time_find_moved(run->file->cli, run->rows[part->first].counted_at_ms,
                                            run->opened_at_ms, run->warehouse,
                                            run->lines + part->first, part->count, moved);
+        /* Iterate backwards, because drop_line moves the last line into the gap. */
         for (size_t k = part->count; answered && k > 0; k--) {
             if (moved[k - 1]) {
                 drop_line(run, part, part->first + k - 1,

@@ -37,6 +37,7 @@ static void tabulate_count(struct table *table, const hf_count *count)
 
 static const char *count_id; /* NULL lists all counts */
 
+/* Set by print_count, for the totals that `count show` prints last. */
 static bool has_counted_lines;
 
 static hf_verdict fetch_counts(struct cli *cli, const char *token, void *page)

@@ -112,6 +112,7 @@ static bool check_counted_time(struct cli *cli)
     if (request.counted_at_ms == 0) {
         return true;
     }
+    /* A line of `holdfast batch` is only collected, so it cannot query the ledger. */
     if (cli->collector != NULL) {
         return !counted_time_is_minute(request.counted_at_ms) ||
                cli_fail(cli, EXIT_CODE_USAGE,
@@ -260,6 +261,8 @@ static void post(struct cli *cli)
     const char *given = cli->request_id;
     char id[LIMIT_ID_BYTES + 16];
     unsigned step = 1;
+    /* change_run_request returns true while lines remain to be posted. The commands after the first
+     * get the request ids ID-2, ID-3 and so on. */
     while (change_run_request(cli, &request) && request.command.line_count == 0) {
         if (given != NULL) {
             snprintf(id, sizeof id, "%s-%u", given, ++step);

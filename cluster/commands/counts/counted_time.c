@@ -16,7 +16,8 @@
 
 bool take_counted_time(struct cli *cli, const char *text, int64_t *time_ms)
 {
-    /* Values such as "10m" and "today" are too imprecise for a time of counting. */
+    /* Accepts "now", a time with a colon, or a plain number. Values such as "10m" and "today" are
+     * too imprecise for a time of counting. */
     bool is_precise_enough = text == NULL || strcmp(text, "now") == 0 ||
                              strchr(text, ':') != NULL || text[strspn(text, "0123456789")] == '\0';
     return is_precise_enough
@@ -49,6 +50,7 @@ static bool compare_times(struct cli *cli, int64_t from_ms, int64_t to_ms, const
     for (int i = 0; i < 2 && verdict == HF_OK; i++) {
         verdict = CLI_CALL(
             cli, hf_list_past_stock(cli->client, times[i], keys, count, 0, "", NULL, &lists[i]));
+        /* HF_INVALID_ARGUMENT is not a failure: the history of that time may have been purged. */
         if (verdict != HF_OK && verdict != HF_INVALID_ARGUMENT) {
             cli_fail_call(cli, verdict, lists[i]->message, NULL);
         }

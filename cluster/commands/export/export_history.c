@@ -367,6 +367,7 @@ static void write_all(struct export *export)
         cli_note(export->cli, "changes after %s and up to %s may be missing: they were purged",
                  state->after, readable_time(state->purged_until_ms, time));
     }
+    /* A restore advances the log index by RESTORED_LOG_GAP, so a gap of that size reveals one. */
     if (state->position.log_index != 0 &&
         export->first_index >= state->position.log_index + RESTORED_LOG_GAP) {
         cli_note(export->cli,

@@ -172,6 +172,7 @@ static bool take_exported(struct reader *reader, const struct table_file *file, 
                           struct error *error)
 {
     struct exported_line line = {.backordered = backordered};
+    /* `index` is first set to the creation time, which a queue index then overwrites. */
     int64_t index = 0;
     int64_t sub = 0;
     if (!take_time(file, HOLD_SINCE, &index, error) ||
@@ -307,7 +308,8 @@ static void merge_row(struct hold_list *list, const struct row *row, const struc
 }
 
 /* Merges a row's export-only columns into its order line. An edited export may have several rows
- * for one line. */
+ * for one line. Their backordered units are summed. The other values come from the last row with
+ * backordered units, or from the last row if none has any. */
 static void merge_exported(struct exported_line *line, const struct exported_line *row)
 {
     int64_t earlier = line->backordered;
@@ -343,6 +345,7 @@ static void report_layout(const struct import *import, const struct table_file *
     char now[READABLE_BYTES];
     struct error note;
     error_set(&note, "times without a zone are read as %s (change this with --zone)",
+              /* The last word of a formatted time is its zone. */
               strrchr(readable_time(import->now_ms, now), ' ') + 1);
     import_report_columns(import, file, has_times ? note.text : NULL);
 }

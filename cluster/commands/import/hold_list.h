@@ -11,8 +11,8 @@
 #include "import.h"
 
 struct held_order {
-    uint64_t line; /* the file line of the order's first row */
-    size_t first_line;
+    uint64_t line;     /* the file line of the order's first row */
+    size_t first_line; /* the index of the order's first line in hold_list.lines */
     size_t line_count;
     uint32_t row_count;
     int64_t end_ms; /* the latest expiry time of its rows; 0 if none has one */

@@ -42,6 +42,8 @@ struct feed {
 #define NOTE(feed, line_errors, row, ...)                                                          \
     stock_list_add_error((feed)->list, (feed)->import, &(feed)->line_errors, (row), __VA_ARGS__)
 
+/* Returns the outcome of a row that changes its level. Rows added by --zero-missing have no
+ * line. */
 static enum outcome change_of(const struct stock_row *row)
 {
     return row->line == 0 ? OUTCOME_ZEROED : OUTCOME_CHANGED;
@@ -63,6 +65,7 @@ static struct hash128 request_id_of(const struct feed *feed, size_t item, bool i
     const struct stock_row *row = &feed->list->rows[item];
     uint64_t import = hash128_of(bytes_of_string(feed->id)).low;
     if (feed->list->is_sorted && row->line != 0) {
+        /* Each row has two consecutive ids: one for its SetStock and one for its SetPolicy. */
         return (struct hash128){.high = import, .low = 2 * (uint64_t)item + is_policy};
     }
     hf_stock_key key = stock_list_key(feed->list, item);
@@ -215,6 +218,8 @@ static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
 
 /* ---- the feed ---- */
 
+/* Checks that the ledger version supports feeds. An unknown version (0) is accepted. The settings
+ * are requested only to detect an unreachable cluster. Returns false after reporting a failure. */
 static bool check_version(const struct import *import)
 {
     struct cli *cli = import->cli;
@@ -254,6 +259,7 @@ static void print_summary(const struct feed *feed, size_t lines, double seconds)
     };
     size_t count = sizeof statistics / sizeof *statistics;
     if (!feed->import->dry_run) {
+        /* Only a dry run has "undetermined" rows. Replace that entry with "seconds". */
         statistics[count - 2] = statistics[count - 1];
         count--;
     }

@@ -152,6 +152,7 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
     } else if (result->verdict != HF_OK) {
         record_refusal(run, attempt.item, result);
     } else if (result->replayed && result->attempts == 1) {
+        /* The first attempt was already a replay, so an earlier run created the order. */
         run->unchanged++;
     } else {
         run->held++;
@@ -287,6 +288,7 @@ static void print_summary(const struct holds_import *run, double seconds)
         {"seconds", seconds, 3},
     };
     size_t count = sizeof statistics / sizeof *statistics;
+    /* A dry run omits the last entry, the duration. */
     summary_print(run->import->cli, statistics, run->import->dry_run ? count - 1 : count);
 }
 

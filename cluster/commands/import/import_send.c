@@ -1,7 +1,7 @@
 /*
  * import_send.c - sends the commands of an import. See import_send.h.
  *
- * There are CALLS slots. Each slot fills a call with the next items and sends it. The call's
+ * There are SLOT_COUNT slots. Each slot fills a call with the next items and sends it. The call's
  * callback then sends the next call, until no items remain.
  *
  * If a call fails, the first failure is recorded, and each slot stops after its current call. The

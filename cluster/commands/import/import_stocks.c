@@ -117,6 +117,8 @@ static bool must_exist(const struct stocks_import *run, size_t item)
     return overwrites(run, item) && run->list.rows[item].version > 0 && !run->was_empty;
 }
 
+/* Returns true if this attempt may only create the stock level. A row that may overwrite also tries
+ * that first, unless its level must exist. */
 static bool is_create_only(const struct stocks_import *run, struct attempt attempt)
 {
     return !overwrites(run, attempt.item) || (attempt.try == 1 && !must_exist(run, attempt.item));
@@ -164,6 +166,8 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
 static enum outcome outcome_of(const hf_result *result)
 {
     const hf_stock *stock = result->stock;
+    /* A replay on the first attempt comes from an earlier run. A command that changes nothing
+     * leaves the level's last_index behind the command's own log index. */
     bool applied_earlier = result->replayed && result->attempts == 1;
     bool is_unmodified =
         !result->replayed && stock != NULL && stock->last_index != result->log_index;
@@ -374,6 +378,8 @@ static bool handle_probe_result(void *user, struct attempt attempt, const hf_res
     const struct probe *probe = user;
     probe->run->was_applied[probe->rows[attempt.item]] =
         result->verdict == HF_OK && result->replayed;
+    /* Follow the same sequence of request ids as a real import, which does not retry a command that
+     * is pending approval. */
     return result->verdict == HF_AWAITS_APPROVAL || !is_replayed_refusal(attempt, result);
 }
 
@@ -433,6 +439,7 @@ static bool check_version(struct stocks_import *run)
     }
     unsigned version = import_ledger_version(run->import->cli, IMPORT_ID_VERSION);
     import_id_make(run->import, run->list.content, run->id_text);
+    /* Version 0 means that no node reported one. The ledger is then assumed to be up to date. */
     run->id = version == 0 || version >= IMPORT_ID_VERSION ? run->id_text : NULL;
     run->supports_policies = version == 0 || version >= IMPORT_POLICY_VERSION;
     return run->supports_policies || first_with_policy == NULL ||

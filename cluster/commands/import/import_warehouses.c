@@ -21,7 +21,7 @@
 enum column {
     COLUMN_WAREHOUSE,
     COLUMN_ENABLED,
-    COLUMN_NAME, /* the first of the TEXTS text columns */
+    COLUMN_NAME, /* the first of the TEXT_COLUMNS text columns */
     COLUMN_ADDRESS,
     COLUMN_CONTACT,
     COLUMN_KIND,
@@ -50,6 +50,7 @@ struct warehouse_row {
     uint64_t line;
     uint32_t warehouse;
     bool enabled;
+    /* The name, address, contact and kind, in that order. */
     char *texts[TEXT_COLUMNS]; /* NULL if the cell is empty or missing */
 };
 

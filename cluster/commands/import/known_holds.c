@@ -71,6 +71,9 @@ static bool is_partly_imported(const struct holds_import *run, size_t item, cons
     if (run->list.exported == NULL || !held->allows_backorder) {
         return false;
     }
+    /* Both lists of lines are sorted, and `found` counts the order's lines that have been matched.
+     * Each line must still be fully open, and have either all of its units or all but the
+     * backordered ones. */
     for (size_t at = held->first_line; at < held->first_line + held->line_count; at++) {
         const hf_line *wanted = &run->list.lines[at];
         const hf_order_line *line = found < order->line_count ? &order->lines[found] : NULL;

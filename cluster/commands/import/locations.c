@@ -45,6 +45,8 @@ bool locations_check_given(const char *given, struct error *error)
 
 enum match { MATCH_NONE, MATCH_EXACT, MATCH_OTHER_CASE, MATCH_AMBIGUOUS };
 
+/* Looks up a name in --location. An exact match wins. Matches that differ in case are ambiguous if
+ * they name different warehouses. */
 static enum match find_mapping(const char *given, struct bytes wanted, uint32_t *warehouse)
 {
     enum match match = MATCH_NONE;
@@ -102,6 +104,8 @@ static bool refuse_second_location(const struct table_file *file, const char *fi
     return table_file_add_location(file, error);
 }
 
+/* Resolves a name that has not occurred before. Tries --location, then the registered names, then
+ * the name as a number, and finally the rule for a single location (see locations_find). */
 static bool resolve(struct locations *locations, const struct table_file *file, const char *name,
                     uint32_t *warehouse, struct error *error)
 {

@@ -28,6 +28,8 @@ static void append_heading(struct buffer *text, struct bytes name)
     buffer_append(text, name.data, (size_t)bytes_shown_len(name, SHOWN_NAME_BYTES));
 }
 
+/* Lists the columns that are read, or those that are not. A list longer than NOTE_BYTES is split
+ * into several notes. */
 static void report_names(const struct import *import, const struct table_file *file, bool read)
 {
     struct column_names names = table_file_names(file);
@@ -116,6 +118,7 @@ static bool check_limits(const struct table_file *file, uint32_t rows, uint64_t 
         return true;
     }
     struct mallinfo2 heap = mallinfo2();
+    /* The bytes in use on the heap, plus those in blocks that malloc mapped separately. */
     if (heap.uordblks + heap.hblkhd > budget) {
         error_set(error,
                   "the rows exceed the limit of %" PRIu64 " MiB of memory (a third of what the "

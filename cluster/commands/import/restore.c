@@ -72,6 +72,7 @@ static void wrap_level(struct wrapping *wrapping, const hf_v1_stock *stock,
 {
     int64_t extra_units = temporary_units(stock, need);
     int64_t limit = stock->backordered + need.backordered;
+    /* A SetStock also reactivates a retired level. */
     if (extra_units > 0 || stock->retired) {
         hf_request *set =
             append_command(&wrapping->setup, HF_SET_STOCK, stock->sku, stock->warehouse);
@@ -136,6 +137,8 @@ static hf_verdict wrap_warehouses(struct wrapping *wrapping, const struct restor
     return verdict;
 }
 
+/* Describes the refusal of a batch. The command that caused it has the same verdict as the
+ * batch. */
 static void explain(const hf_results *results, struct error *why)
 {
     const hf_result *result = results->items;
@@ -188,6 +191,7 @@ static hf_verdict wrap_and_execute(const struct restoration *restoration, struct
             wrap_level(&wrapping, hf_stock_message_at(levels, i), needs_of(restoration)[i]);
         }
     }
+    /* Complete the batch in `setup`: the caller's commands follow, and then the cleanup. */
     buffer_append_bytes(&wrapping.setup, buffer_bytes(&restoration->requests));
     buffer_append_bytes(&wrapping.setup, buffer_bytes(&wrapping.cleanup));
     verdict = verdict == HF_OK ? execute(cli, &wrapping.setup, why) : verdict;

@@ -23,6 +23,7 @@ static size_t row_of(const struct pass *pass, struct attempt attempt)
     return ((const size_t *)(const void *)pass->rows.data)[attempt.item];
 }
 
+/* Returns the units that the step marks. For STEP_RETIRE, returns 1 if the row is retired. */
 static int64_t amount_of(const struct stock_row *row, enum step step)
 {
     return step == STEP_DAMAGED      ? row->damaged

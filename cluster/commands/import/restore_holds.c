@@ -28,6 +28,7 @@ static int compare_numbers(uint64_t a, uint64_t b)
     return (a > b) - (a < b);
 }
 
+/* Orders the steps for held units first, by item, and then the backorders, by queue position. */
 static int compare_steps(const void *a, const void *b, void *user)
 {
     const struct holds_import *run = user;
@@ -133,6 +134,7 @@ static bool send_steps(struct holds_import *run, const struct step *steps, size_
         free(lines[--added]);
     }
     update_restored(run, steps, count, verdict == HF_OK);
+    /* A verdict below HF_OK is a failed call, and one above it is a refusal. */
     if (verdict <= HF_OK) {
         return verdict == HF_OK;
     }

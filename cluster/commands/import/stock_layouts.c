@@ -11,6 +11,8 @@
 #include "shop_columns.h"
 
 /* clang-format off */
+/* Column definitions. `own` is Holdfast's name for the column, and any further arguments are other
+ * systems' names. NONE is a column that the layout does not have. */
 #define NONE                {.name = "", .optional = true}
 #define REQUIRED(own, ...)  {.name = (own), SHOP_COLUMN(__VA_ARGS__)}
 #define OPTIONAL(own, ...)  {.name = (own), .optional = true, SHOP_COLUMN(__VA_ARGS__)}

@@ -95,6 +95,7 @@ static struct hash128 hash_of_row(const struct stock_row *row, struct bytes key)
 {
     const int64_t numbers[] = {row->on_hand, row->version, row->policy.low_stock_threshold,
                                row->policy.safety_stock, row->policy.backorder_limit};
+    /* Hash all five numbers, or only on_hand and version. */
     size_t count = import_policy_is_nonzero(row->policy) ? 5 : 2;
     struct hash128 hash = hash128_of_pair(key, bytes_of(numbers, count * sizeof *numbers));
     /* A feed row also hashes its time and all policy values, because clearing a policy differs from
@@ -262,6 +263,8 @@ static bool has_quantity(const struct table_file *file)
     return !is_blank(table_file_text(file, quantity_column(file)));
 }
 
+/* Returns true if the row is tracked and has a quantity. With a column per location, selects the
+ * first location that has one, or else the last. */
 static bool has_any_quantity(struct reader *reader)
 {
     for (size_t i = 0; i < reader->location_count; i++) {
@@ -442,6 +445,8 @@ static void report_layout(const struct reader *reader)
     if (reader->list->is_feed) {
         char time[READABLE_BYTES];
         bool has_column = table_file_column_name(reader->file, STOCK_AS_OF) != NULL;
+        /* With an as_of column, only the zone is shown, which is the last word of a formatted
+         * time. */
         readable_time(has_column ? reader->import->now_ms : reader->import->as_of_ms, time);
         buffer_printf(&text,
                       has_column ? "%sit is a feed, and times without a zone are read as %s"

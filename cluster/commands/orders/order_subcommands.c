@@ -249,6 +249,7 @@ const struct subcommand order_return_subcommand = {
     .sends = HF_RETURN_ORDER,
 };
 
+/* Prints one field of an order, or nothing if the value is NULL or empty. */
 static void print_order_field(const char *name, const char *value)
 {
     struct buffer line = {0};

@@ -83,6 +83,8 @@ static void write_pages(struct report_output *output, void *context)
     uint64_t shown = 0;
     query->kind = view->kind;
     while (pages_next(&pages)) {
+        /* With --totals no rows are wanted, but one is requested, because the totals come with a
+         * page. */
         uint64_t left = wanted > shown ? wanted - shown : 1;
         hf_v1_get_report_response *page;
         query->max_rows = left < LIMIT_REPORT_ROWS ? (int32_t)left : LIMIT_REPORT_ROWS;

@@ -62,6 +62,7 @@ static void collect_change(const hf_v1_report_row *row)
 {
     const hf_v1_reorder_advice *advice = row->reorder;
     int64_t safety_stock_increase = advice->suggested_safety_stock - advice->safety_stock;
+    /* A value of -1 leaves that part of the policy unchanged. */
     const struct import_policy policy = {
         .low_stock_threshold = advice->suggested_low_stock_threshold,
         .safety_stock = safety_stock_increase != 0 ? advice->suggested_safety_stock : -1,
@@ -144,9 +145,11 @@ static bool check(struct cli *cli)
     if (service_level != NULL) {
         char *end;
         double percent = strtod(service_level, &end);
+        /* The negated range check also rejects NaN. */
         if (*end != '\0' || !(percent >= 50 && percent <= 99.99)) {
             return cli_usage_error(cli, "--service-level must be a percentage from 50 to 99.99");
         }
+        /* The maximum is written out, so that rounding in the division cannot exceed it. */
         report_options.request.service_level = percent < 99.99 ? percent / 100 : 0.9999;
     }
     return report_check_period(cli);

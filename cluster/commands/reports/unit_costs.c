@@ -31,6 +31,7 @@ static bool read_cost(const struct table_file *file, uint64_t *cost, struct erro
                                  "is not a cost; write it like 1234.50, without a sign, a "
                                  "currency or thousands separators");
     }
+    /* A cost such as "1,234" is ambiguous. "0,234" and "1234,567" are not. */
     if (decimals == 3 && text.data[whole] == ',' && whole <= 3 && text.data[0] != '0') {
         return table_file_refuse(file, COLUMN_COST, error,
                                  "may have a decimal comma or a thousands separator; write it "
@@ -107,6 +108,7 @@ const char *money_text(money amount, char text[MONEY_TEXT_BYTES])
 {
     char *at = text + MONEY_TEXT_BYTES - 1;
     int decimals = DECIMALS;
+    /* Drop trailing zeros, and then write the digits from right to left. */
     for (; decimals > SHOWN_DECIMALS && amount % 10 == 0; decimals--) {
         amount /= 10;
     }

@@ -10,6 +10,8 @@ int condition_choice = -1;
 bool has_condition;
 static int from_choice = -1;
 
+/* Converts an index in condition_names, which is in the order of the enum. An option that was not
+ * given (-1) yields the unspecified condition, which precedes HF_V1_CONDITION_SELLABLE. */
 static hf_v1_condition condition_of(int choice)
 {
     return (hf_v1_condition)(HF_V1_CONDITION_SELLABLE + choice);

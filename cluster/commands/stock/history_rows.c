@@ -40,6 +40,7 @@ void history_rows_end(struct history_rows *rows)
 {
     const struct cli *cli = rows->cli;
     char time[READABLE_BYTES];
+    /* An empty history still gets its headings. */
     if (cli->output == OUTPUT_TABLE && cli->exit_code == EXIT_CODE_DONE &&
         !rows->table.heading_written) {
         table_flush(&rows->table);
