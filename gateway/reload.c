@@ -19,6 +19,8 @@ void gateway_reload(struct gateway *gateway, struct gateway_options *options, in
     struct error error;
     if (gateway_options_read(&fresh, argc, argv, &error) == OPTIONS_RUN &&
         log_file_open(fresh.log_file, &error)) {
+        /* Only these options can change at run time. Swapping leaves the old strings in `fresh`,
+         * which is freed below. */
         swap_text(&options->log_file, &fresh.log_file);
         swap_text(&options->host_names, &fresh.host_names);
         swap_text(&options->trace_to, &fresh.trace_to);

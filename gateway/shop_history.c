@@ -10,7 +10,8 @@
 #define IDS_PER_LOG_ENTRY 100000 /* greater than the number of changes in any log entry */
 
 /* Returns false for history rows that change neither on_hand nor reserved: alerts, order
- * confirmations and changes of condition (marks). */
+ * confirmations and changes of condition (marks). The alerts are HF_OP_LOW_STOCK and all higher
+ * values. */
 static bool is_change(hf_history_op op)
 {
     return op != HF_OP_CONFIRM && op != HF_OP_MARK && op < HF_OP_LOW_STOCK;
@@ -92,6 +93,7 @@ static bool scan_to_page(struct job *job, const hf_history_filter *filter, size_
         if (verdict != HF_OK) {
             job_refuse(job, verdict, ledger_page->message);
         }
+        /* The appended rows point into the ledger page, so `history` must keep it. */
         if (appended) {
             history->ledger_pages[history->ledger_page_count++] = ledger_page;
         } else {

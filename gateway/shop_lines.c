@@ -22,6 +22,7 @@ void shop_line_reserve(struct job *job, const struct shop_line *line, int64_t tt
 bool shop_line_is_reserved(struct job *job, const hf_result *result)
 {
     hf_verdict verdict = shop_order_verdict(result, HF_STATE_ACTIVE);
+    /* The verdicts differ if the command succeeded but the order is no longer active. */
     if (verdict != result->verdict) {
         job_refuse(job, verdict, hf_verdict_text(verdict));
     } else if (verdict != HF_OK) {
@@ -49,6 +50,7 @@ bool shop_line_check(struct job *job, const struct shop_line *line)
  * retries a replayed refusal under a new request id. */
 #define MAX_ATTEMPTS 16
 
+/* A refusal is any verdict of the ledger except HF_OK. Negative values are client errors. */
 static bool is_replayed_refusal(const hf_result *result)
 {
     return result->verdict > 0 && result->verdict != HF_OK && result->replayed;
@@ -75,6 +77,8 @@ static hf_verdict send_line(struct job *job, hf_request request, const struct sh
 
 bool shop_line_close(struct job *job, hf_command_kind kind, const struct shop_line *line)
 {
+    /* The request id can vary only for a single line, and only if the caller gave no idempotency
+     * key. */
     bool may_retry = line->sku[0] != '\0' && job_key(job) == NULL;
     hf_request request = HF_REQUEST(kind);
     hf_result *result;
@@ -95,6 +99,7 @@ bool shop_line_close(struct job *job, hf_command_kind kind, const struct shop_li
 
 /* ---- finding the quantity ---- */
 
+/* Returns the order's line for the SKU in warehouse 1, the default warehouse, or NULL. */
 static const hf_order_line *find_line(const hf_order *order, const char *sku)
 {
     for (size_t i = 0; i < order->line_count; i++) {

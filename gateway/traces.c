@@ -54,7 +54,7 @@ void traces_end(struct tracer *tracer, void *trace)
         .parent = memcmp(traced->parent_span, no_parent, sizeof no_parent) != 0
                       ? traced->parent_span
                       : NULL,
-        .name = traced->path + 1,
+        .name = traced->path + 1, /* without the leading slash */
         .kind = TRACE_SERVER,
         .began_ns = traced->began_ns + offset_ns,
         .ended_ns = uv_hrtime() + offset_ns,

@@ -56,7 +56,7 @@ static struct bytes read_address(struct reader *in)
         return (struct bytes){NULL, 0};
     }
     struct bytes address = read_raw(in, (size_t)(end - in->next));
-    read_u8(in);
+    read_u8(in); /* skip the NUL */
     return address;
 }
 
@@ -89,6 +89,7 @@ bool configuration_is_valid(struct bytes encoded, struct error *why)
     if (voters == 0) {
         return error_set(why, "the configuration has no voter");
     }
+    /* Only the zeros that pad the data to a multiple of 8 bytes may remain. */
     size_t padding = (8 - (encoded.len - reader_left(&in)) % 8) % 8;
     bool zeros = reader_left(&in) == padding;
     while (zeros && reader_left(&in) > 0) {

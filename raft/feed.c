@@ -249,6 +249,8 @@ static bool write_new_entries(struct replica *replica, const struct raft_update 
     if (source_count == 0 && count == 1 && update->entries.batch[0].type == RAFT_BARRIER) {
         write_libraft_entries(replica, update);
     } else {
+        /* libraft skips the leading entries that the log already has. It must return all the
+         * others. */
         uint64_t skipped = source_count > 0 ? index - source[0]->index : 0;
         if (source_count == 0 || index < source[0]->index || skipped + count != source_count) {
             return error_set(error,

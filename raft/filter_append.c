@@ -14,7 +14,7 @@
  * yet know that it is committed. The change is committed nevertheless, since a leader starts a
  * change only after the previous one has committed (dissertation, section 4.1). Once the preceding
  * part has been accepted, the local log is known to match the leader's up to that point, so the
- * earlier change can be reported (receive.c, settle_before).
+ * earlier change can be reported (receive.c, settle_earlier_changes).
  *
  * Commit index. Each part's leader_commit is capped at the part's last index. Whenever
  * leader_commit exceeds its commit index, libraft sets the commit index to min(leader_commit, last
@@ -74,7 +74,7 @@ void filter_append_skip_trimmed(struct peer_message *append, uint64_t first_inde
 {
     uint64_t prev = append->append_entries.prev_log_index;
     if (prev + 1 > first_index || prev >= snapshot_index) {
-        return;
+        return; /* the previous entry is not trimmed, or is the snapshot's own */
     }
     struct entry **entries = append->append_entries.entries;
     size_t count = append->append_entries.entry_count;
@@ -94,5 +94,6 @@ void filter_append_skip_trimmed(struct peer_message *append, uint64_t first_inde
 
 void filter_append_drop_entries(struct peer_message *append)
 {
+    /* This frees only the entries and sets their count to 0. The other fields stay valid. */
     peer_message_free(append);
 }

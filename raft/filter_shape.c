@@ -36,6 +36,8 @@ static bool request_vote_is_valid(uint64_t peer_id, const struct peer_message *m
             why, "invalid vote request: it has term %" PRIu64 " and was sent in term %" PRIu64,
             message->request_vote.term, message->sent_term);
     }
+    /* A candidate's log can contain only entries from terms before the one that it campaigns
+     * for. */
     if (!is_plausible(message->request_vote.term) ||
         !is_plausible(message->request_vote.last_log_index) ||
         message->request_vote.last_log_term >= message->request_vote.term) {
@@ -108,7 +110,8 @@ static bool append_entries_result_is_valid(const struct peer_message *message, s
 {
     uint64_t rejected = message->append_entries_result.rejected;
     uint64_t last = message->append_entries_result.last_log_index;
-    /* The reply's term may be higher than the term of the request, but never lower. */
+    /* The reply's term may be higher than the term of the request, but never lower. A rejection
+     * must name a last index below the rejected one. */
     if (!is_plausible(message->append_entries_result.term) ||
         message->append_entries_result.term < message->sent_term || !is_plausible(rejected) ||
         !is_plausible(last) || (rejected != 0 && last >= rejected)) {

@@ -87,6 +87,7 @@ bool filter_reply_is_current(const struct peer_message *reply,
     if (context->state != REPLICA_LEADER) {
         return false;
     }
+    /* A higher term must reach libraft, so that this leader steps down. */
     if (reply->append_entries_result.term > context->current_term) {
         return true;
     }

@@ -60,6 +60,7 @@ static void add_moment(struct replica *replica, uint64_t ms, uint64_t commit_ind
     if (commit_index > freshness->commit_index) {
         freshness->commit_index = commit_index;
     }
+    /* Slot 0 keeps the oldest moment. Each newer moment overwrites slot 1. */
     size_t slot = freshness->waiting_count == 0 ? 0 : 1;
     freshness->waiting[slot] = (struct replica_moment){ms, freshness->commit_index, replica->term};
     freshness->waiting_count = slot + 1;
@@ -93,6 +94,7 @@ static uint64_t confirmed_ms(const struct replica *replica)
     if (PLANTED(AGE_OF_OLD_ECHO)) {
         return replica->now_ms;
     }
+    /* In descending order, the first count / 2 + 1 voters are a majority. */
     qsort(echoed_ms, count, sizeof echoed_ms[0], compare_descending);
     return echoed_ms[count / 2];
 }
@@ -134,6 +136,7 @@ void replica_freshness_on_append(struct replica *replica, const struct peer_mess
         add_moment(replica, replica->now_ms, append->append_entries.leader_commit);
         return;
     }
+    /* Ignore an echo from an earlier run, and one for which E - A would not be positive. */
     if (clock->echo_ms <= replica->now_ms && clock->echo_ms > clock->confirmed_ago_ms) {
         add_moment(replica, clock->echo_ms - clock->confirmed_ago_ms,
                    append->append_entries.leader_commit);

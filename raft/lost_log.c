@@ -61,7 +61,7 @@ static bool step_down(struct replica *replica, uint64_t peer_id, struct error *e
 {
     struct raft_message message = {
         .type = RAFT_REQUEST_VOTE,
-        .request_vote = {.version = 2,
+        .request_vote = {.version = 2, /* libraft's message format */
                          .term = replica->lost_term + 1,
                          .candidate_id = peer_id,
                          .disrupt_leader = true},
@@ -77,6 +77,8 @@ bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t t
 {
     /* An entry of a later term proves nothing if this replica helped to elect its leader. */
     uint64_t proven_term = replica->has_voted ? replica->term_before_vote : durable_term(replica);
+    /* Ignore a report of a loss that is already known or already repaired, or whose term is
+     * invalid. */
     if (term <= replica->lost_term || term < proven_term || term >= LIMIT_RAFT_NUMBER) {
         return true;
     }
@@ -111,10 +113,12 @@ bool replica_check_repeated_append(struct replica *replica, const struct peer_me
     struct replica_repeated_append *repeated = &replica->repeated;
     uint64_t prev_index = append->append_entries.prev_log_index;
     uint64_t echo_ms = append->append_entries.clock.echo_ms;
+    /* Only a rejected append can reveal a loss. Otherwise stop tracking. */
     if (!replica->rejected || replica->install.in_progress) {
         repeated->term = 0;
         return true;
     }
+    /* If this append differs from the tracked one, start counting again. */
     if (repeated->term != replica->term || repeated->prev_index != prev_index ||
         repeated->echo_ms != echo_ms) {
         *repeated = (struct replica_repeated_append){

@@ -20,6 +20,7 @@
 #include "configuration.h"
 #include "replica_internal.h"
 
+/* Returns the position of the member with this id, or `count` if there is none. */
 static size_t find_id(const struct replica_member *members, size_t count, uint64_t id)
 {
     size_t i = 0;

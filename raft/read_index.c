@@ -50,6 +50,7 @@
 
 void replica_reads_open(struct replica *replica, uint32_t seed)
 {
+    /* Each seed gets its own range of 2^32 round numbers. */
     replica->reads.number = (uint64_t)seed << 32;
     replica->reads.next_round = 1;
 }

@@ -22,7 +22,8 @@
 #include "replica_internal.h"
 
 /* The slots of the write queue that a follower leaves free in case it becomes the leader. A leader
- * needs them for its in-flight entries, libraft's no-op and the barrier. */
+ * needs them for its in-flight entries, libraft's no-op and the barrier. The 8 extra slots cover
+ * the last two, with a margin. */
 #define WRITES_KEPT_FREE (LIMIT_INFLIGHT_ENTRIES + 8)
 _Static_assert(WRITES_KEPT_FREE < LIMIT_LOG_WRITES, "a follower must be able to write too");
 
@@ -126,7 +127,7 @@ static bool receive_append_entries(struct replica *replica, uint64_t peer_id,
         return true;
     }
     if (replica->state == REPLICA_LEADER && append->append_entries.term == replica->term) {
-        return true;
+        return true; /* ignore a second leader in this term */
     }
     if (!filter_append_matches_cluster(append, replica->cluster_id)) {
         replica->refused_count++;
@@ -278,12 +279,14 @@ bool replica_receive_message(struct replica *replica, uint64_t peer_id,
     case PEER_APPEND_ENTRIES:
         return receive_append_entries(replica, peer_id, message, error);
     case PEER_REQUEST_VOTE:
+        /* A replica that may not vote ignores the request. */
         return replica->abstains || replica_has_lost_entries(replica) ||
                receive_request_vote(replica, peer_id, message, error);
     case PEER_REQUEST_VOTE_RESULT:
     case PEER_APPEND_ENTRIES_RESULT:
         return receive_reply(replica, peer, message, error);
     case PEER_TIMEOUT_NOW:
+        /* A replica that is unfit to lead ignores the request. */
         return replica->is_halted || replica_has_lost_entries(replica) ||
                receive_timeout_now(replica, peer_id, message, error);
     case PEER_INSTALL_SNAPSHOT:

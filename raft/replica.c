@@ -206,6 +206,7 @@ uint64_t replica_next_ms(const struct replica *replica)
     return reads_ms < replica->timer_ms ? reads_ms : replica->timer_ms;
 }
 
+/* Returns the number of entries that this leader has appended in its term but not yet applied. */
 static size_t inflight_entries(const struct replica *replica)
 {
     uint64_t done = replica->applied_index + 1 > replica->own_first_index

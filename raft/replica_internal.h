@@ -60,7 +60,7 @@ struct replica_reads {
     bool wanted;         /* a local read has joined the next round */
     bool in_progress;
     uint64_t own_round; /* the owner's number for the round in flight; 0 if no local read joined */
-    uint64_t asked_ms;
+    uint64_t asked_ms;  /* when the requests for the round in flight were last sent */
     /* Leader only: the round in flight. */
     uint64_t index; /* commit index when the round was sent */
     uint64_t voters[LIMIT_NODES];
@@ -199,13 +199,16 @@ struct replica {
 
     /* State of lost_log.c. */
     uint64_t lost_term;
-    bool has_voted;            /* or campaigned, since the start or the last repair */
-    uint64_t term_before_vote; /* of the last durable entry at the first such vote */
+    /* has_voted is true if the replica has voted or campaigned since it started, or since its log
+     * last caught up. term_before_vote is the term of the last durable entry at the first such
+     * vote. */
+    bool has_voted;
+    uint64_t term_before_vote;
     struct replica_repeated_append repeated;
 
-    uint64_t timer_ms;
-    uint64_t last_timeout_ms;
-    uint64_t last_append_ms; /* when an AppendEntries was last sent to any peer */
+    uint64_t timer_ms;        /* when the next TIMEOUT event is due */
+    uint64_t last_timeout_ms; /* when the last TIMEOUT event was fed */
+    uint64_t last_append_ms;  /* when an AppendEntries was last sent to any peer */
 
     struct replica_peer peers[LIMIT_PEERS_KNOWN];
     struct replica_reads reads;

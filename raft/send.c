@@ -51,6 +51,7 @@ struct replica_peer *replica_peer_slot(struct replica *replica, uint64_t peer_id
     return vacant;
 }
 
+/* Read requests are left out, because their replies do not depend on `asked` (filter_term.c). */
 static bool is_request(enum peer_message_type type)
 {
     return type == PEER_REQUEST_VOTE || type == PEER_APPEND_ENTRIES || type == PEER_TIMEOUT_NOW ||

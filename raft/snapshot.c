@@ -119,6 +119,7 @@ bool replica_can_snapshot(const struct replica *replica)
 bool replica_term_of(struct replica *replica, uint64_t index, uint64_t *term, struct error *error)
 {
     struct entry *entry;
+    /* The limit of 1 byte does no harm, because at least one entry is always read. */
     if (replica_entries_get(replica, index, 1, 1, &entry, error) == 0) {
         return false;
     }
@@ -149,6 +150,7 @@ static bool feed_snapshot(struct replica *replica, const struct replica_snapshot
     size_t position = settled_position_at(replica, snapshot->index);
     struct entry *configuration = replica->settled[position];
     uint64_t kept = replica->limits.trailing_entries;
+    /* Keep fewer trailing entries if they would include damaged ones (replica_discard_entries). */
     if (snapshot->index > replica->discarded_index && replica->discarded_index != 0 &&
         snapshot->index - replica->discarded_index < kept) {
         kept = snapshot->index - replica->discarded_index;

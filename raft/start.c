@@ -230,6 +230,8 @@ static bool check_snapshot(const struct replica_disk *disk, struct error *error)
     const struct entry *next_entry = entry_at(disk, snapshot->index + 1);
     bool is_consistent = (snapshot_entry == NULL || snapshot_entry->term == snapshot->term) &&
                          (next_entry == NULL || next_entry->term >= snapshot->term);
+    /* If the log still has the snapshot's configuration entry, that entry must be an ENTRY_CHANGE
+     * with the same data. No other ENTRY_CHANGE may follow it up to the snapshot's index. */
     for (uint64_t i = first_index_of(disk); is_consistent && i <= snapshot->index; i++) {
         const struct entry *entry = entry_at(disk, i);
         bool is_snapshot_configuration = i == snapshot->configuration_index;
@@ -247,8 +249,8 @@ static bool check_snapshot(const struct replica_disk *disk, struct error *error)
                                       snapshot->index, snapshot->term);
 }
 
-/* Sets *lone to true if this replica is the only voter in the latest configuration (rule 11). That
- * configuration comes from the log, or from the snapshot if the log contains none. */
+/* Sets *is_sole_voter to true if this replica is the only voter in the latest configuration (rule
+ * 11). That configuration comes from the log, or from the snapshot if the log contains none. */
 static bool check_sole_voter(const struct replica *replica, const struct replica_disk *disk,
                              bool *is_sole_voter, struct error *error)
 {
@@ -404,7 +406,8 @@ static bool start_log(struct replica *replica, const struct replica_disk *disk, 
     if (is_sole_voter && !replica_has_lost_entries(replica) && !PLANTED(LONE_VOTER_KEEPS_TERM)) {
         term++;
         vote = replica->id;
-        replica->has_voted = true; /* in every term of its log, so term_before_vote stays 0 */
+        /* A sole voter has voted in every term of its log, so term_before_vote stays 0. */
+        replica->has_voted = true;
     }
     if (term != replica->stored_term || vote != replica->stored_vote) {
         if (!replica->env.store_hard_state(replica->env.context, term, vote, error)) {
@@ -456,6 +459,8 @@ bool replica_start_from(struct replica *replica, const struct replica_disk *disk
                          ", but there is no log on disk: " ADVICE_NODE_LOST,
                          disk->applied_index);
     }
+    /* The node is new. A joining node starts with an empty log, and an initial member creates entry
+     * 1. */
     if (replica->bootstrap.len == 0) {
         return start_log(replica, disk, false, error);
     }

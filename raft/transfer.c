@@ -136,6 +136,8 @@ bool replica_transfer_step(struct replica *replica, struct error *error)
     if (transfer->to == 0) {
         return true;
     }
+    /* Once libraft runs the transfer, it decides when the transfer ends. Until then, the deadline
+     * does. */
     bool has_ended =
         transfer->begun ? raft_transferee(&replica->raft) == 0
                         : replica->now_ms >= transfer->deadline_ms && !PLANTED(TRANSFER_NEVER_ENDS);

@@ -41,6 +41,7 @@ void worker_gap(struct worker *worker);
 /* Reports a broker failure, then sleeps. The delay doubles with each consecutive failure, up to
  * BROKER_PAUSE_MAX_MS. */
 void worker_back_off(struct worker *worker, const struct error *error);
+/* Adds to the totals in worker->counts. */
 void worker_count(struct worker *worker, uint64_t done, uint64_t unreadable);
 /* Returns the time on the monotonic clock, in milliseconds. */
 uint64_t worker_now_ms(void);
@@ -53,6 +54,7 @@ void worker_pause(struct worker *worker, uint64_t ms);
 bool worker_confirm(struct worker *worker, struct broker *broker, struct broker *other,
                     struct error *error);
 
+/* The `serve` functions of the two workers. */
 bool intake_serve(struct worker *worker, struct error *error);
 bool feed_serve(struct worker *worker, struct error *error);
 

@@ -37,6 +37,7 @@ static Inventory__LockFailItem **failed_items(struct job *job, const hf_result *
 static char *lock_message(struct job *job, const hf_result *result, hf_verdict *verdict)
 {
     *verdict = shop_order_verdict(result, HF_STATE_ACTIVE);
+    /* Negative values are client errors, such as HF_UNREACHABLE. */
     if (*verdict < 0) {
         job_refuse_result(job, result);
         return NULL;

@@ -23,6 +23,8 @@
 static hf_request make_put_request(struct job *job, const Inventory__WarehouseInfo *in,
                                    uint32_t number, bool enabled)
 {
+    /* fill_warehouse splits the field at its last separator. A name that contains the separator
+     * therefore needs another one appended, even if there is no phone number. */
     bool is_contact_alone = *in->phone == '\0' && strstr(in->contact, PHONE_SEPARATOR) == NULL;
     hf_request request = HF_REQUEST(HF_PUT_WAREHOUSE);
     request.command.warehouse = number;
@@ -55,6 +57,7 @@ static void fill_warehouse(struct job *job, const hf_warehouse *from, Inventory_
     out->address = job_text(job, "%s", from->address);
     out->contact = job_text(job, "%s", from->contact);
     out->status = from->enabled;
+    /* The phone number follows the last separator. */
     for (char *at = out->contact; (at = strstr(at, PHONE_SEPARATOR)) != NULL; at++) {
         separator = at;
     }
@@ -105,8 +108,8 @@ static hf_verdict try_create(struct job *job, const Inventory__WarehouseInfo *in
     hf_request retire_placeholder = HF_REQUEST(HF_RETIRE_SKU);
     create_placeholder.command.sku = retire_placeholder.command.sku = PLACEHOLDER_SKU;
     create_placeholder.command.warehouse = retire_placeholder.command.warehouse = number;
-    create_placeholder.command.has_expected_version =
-        true; /* version 0: the stock level must not exist yet */
+    /* The expected version is 0, so the stock level must not exist yet. */
+    create_placeholder.command.has_expected_version = true;
     const hf_request requests[] = {create_placeholder, retire_placeholder,
                                    make_put_request(job, in, number, true)};
     return hf_execute_atomic(job_client(job), requests, 3, NULL, 0, job_options(job), results);
@@ -127,7 +130,7 @@ void inventory_create_warehouse(struct job *job, const void *input)
     }
     if (verdict == HF_OK) {
         out.id = shop_int32(number);
-        out.status = 1;
+        out.status = 1; /* enabled */
         job_reply(job, &out);
     } else {
         job_refuse(job, verdict, results->items[0].message);

@@ -72,7 +72,7 @@ static void list_stocks(struct job *job, bool low_only)
     }
     hf_stock_filter filter = HF_STOCK_FILTER;
     hf_verdict verdict = HF_OK;
-    filter.warehouse = 1;
+    filter.warehouse = 1; /* this API uses only the default warehouse */
     filter.low_only = low_only;
     listing.out.page = listing.page.number;
     listing.out.page_size = listing.page.size;

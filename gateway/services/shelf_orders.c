@@ -49,6 +49,7 @@ static void close_line(struct job *job, hf_command_kind kind)
 {
     const Shelf__CloseRequest *in = job_input(job);
     struct shop_line line = {in->order_id, in->product_id, in->quantity};
+    /* A product without a quantity means all units of that product that the order still holds. */
     bool is_whole_line = in->product_id[0] != '\0' && in->quantity == 0;
     if (!shop_line_check(job, &line) ||
         (is_whole_line && !shop_line_find_quantity(job, kind, &line))) {
@@ -118,6 +119,8 @@ void shelf_cleanup_expired(struct job *job, const void *input)
         hf_free(page);
     }
     if (verdict == HF_OK) {
+        /* A scan that reached the last page covers the whole period. Otherwise it covers only the
+         * time since the oldest row that it read. */
         out.since = shop_time(&since, token == NULL ? filter.since_ms : since_ms);
         job_reply(job, &out);
     }

@@ -49,6 +49,7 @@ static void get(struct job *job, const void *input)
 
 /* ---- availability checks ---- */
 
+/* A quantity of 0 or less checks for one unit. */
 static void fill_check(struct job *job, const hf_stock *stock, int64_t quantity,
                        Shelf__CheckResponse *out)
 {
@@ -97,6 +98,8 @@ static int64_t *sum_by_product(struct job *job, const Shelf__CheckBatchRequest *
         demands[i] = (struct demand){item->product_id, item->quantity > 0 ? item->quantity : 1, i};
     }
     qsort(demands, in->n_items, sizeof *demands, compare_demands);
+    /* Each run of equal products is demands[first] to demands[end - 1]. Sum the run, saturating at
+     * INT64_MAX, and then give the sum to each of its items. */
     for (size_t first = 0, end = 0; first < in->n_items;) {
         int64_t sum = 0;
         for (; end < in->n_items && compare_demands(&demands[first], &demands[end]) == 0; end++) {
@@ -126,6 +129,7 @@ static void on_batch_checked(struct job *job, const hf_stock_list *stocks)
     job_reply(job, &out);
 }
 
+/* Reads the products of `items`, followed by those of `product_ids`, which have no quantity. */
 static void check_batch(struct job *job, const void *input)
 {
     const Shelf__CheckBatchRequest *in = input;
@@ -168,7 +172,9 @@ static void create(struct job *job, const void *input)
     hf_request requests[] = {HF_REQUEST(HF_SET_STOCK), HF_REQUEST(HF_SET_POLICY)};
     hf_results *results;
     requests[0].command.sku = in->product_id;
+    /* The API accepts the initial quantity under either of two names. */
     requests[0].command.quantity = in->initial_stock != 0 ? in->initial_stock : in->available_stock;
+    /* The expected version is 0, so the stock level must not exist yet. */
     requests[0].command.has_expected_version = true;
     requests[1].command.sku = in->product_id;
     requests[1].has_low_stock_threshold = true;
@@ -179,6 +185,8 @@ static void create(struct job *job, const void *input)
     hf_verdict verdict =
         hf_execute_atomic(job_client(job), requests, 2, key, key != NULL ? HF_UNDATED : 0,
                           job_options(job), &results);
+    /* If the batch failed, report the command that caused the failure. The other command has the
+     * verdict HF_BATCH_REFUSED. */
     const hf_result *refused = &results->items[0];
     if (refused->verdict == HF_OK || refused->verdict == HF_BATCH_REFUSED) {
         refused = &results->items[1];

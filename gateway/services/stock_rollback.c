@@ -52,6 +52,7 @@ static bool parse_items(struct rollback *rollback, const Inventory__OrderStockRe
                      "items[%zu]: sku_id and quantity must be at least 1", i);
             return false;
         }
+        /* This API uses only warehouse 1, the default warehouse. */
         rollback->lines[i] = (hf_line){shop_sku(rollback->job, item->sku_id), 1, item->quantity};
     }
     if (in->n_items == 0) {
@@ -95,6 +96,8 @@ static hf_order *close_and_read_order(struct rollback *rollback)
     struct job *job = rollback->job;
     hf_command release = {.kind = HF_RELEASE, .order_id = rollback->order_id};
     hf_result *closed;
+    /* A refusal by the ledger is ignored, because it means that there is nothing to release. Only a
+     * client error, which is negative, fails the job. */
     if (hf_call(job_client(job), &release, job_options(job), &closed) < 0) {
         job_refuse_result(job, closed);
         hf_free(closed);
@@ -114,6 +117,8 @@ static hf_order *close_and_read_order(struct rollback *rollback)
 
 /* ---- returning the items ---- */
 
+/* Builds the command that returns one line. Its request id is a hash of the order, the SKU and the
+ * idempotency key, if any, so the ledger recognizes a retry. */
 static hf_request return_request(struct rollback *rollback, const hf_line *line)
 {
     hf_request request = HF_REQUEST(HF_RETURN_ORDER);
@@ -134,7 +139,7 @@ static hf_request return_request(struct rollback *rollback, const hf_line *line)
 
 /* Sends a return command for each line, and records the lines that the ledger refuses. Does nothing
  * if an earlier line has failed. If the commands cannot be executed, fails the job and returns
- * false. */
+ * false. `sold` holds the quantity to report as sold for each refused line; NULL reports 0. */
 static bool return_lines(struct rollback *rollback, const hf_line *lines, const int64_t *sold,
                          size_t count)
 {
@@ -152,6 +157,7 @@ static bool return_lines(struct rollback *rollback, const hf_line *lines, const 
     }
     hf_verdict verdict =
         hf_execute_requests(job_client(job), requests, count, job_options(job), &results);
+    /* A positive verdict comes from the ledger, and a negative one is a client error. */
     for (size_t i = 0; i < results->count && verdict > 0; i++) {
         hf_verdict line_verdict = results->items[i].verdict;
         /* An idempotency mismatch means that the SKU was already returned with a different

@@ -99,7 +99,7 @@ static void check_stock(struct job *job, const void *input)
     hf_availability *found;
     hf_verdict verdict = hf_check_stock(job_client(job), lines_of(job, in->items, in->n_items),
                                         in->n_items, job_options(job), &found);
-    if (verdict < 0) {
+    if (verdict < 0) { /* a client error, not a verdict of the ledger */
         job_refuse(job, verdict, found->message);
     } else {
         stock_reply(job, verdict, found->failed_lines, found->failed_line_count);

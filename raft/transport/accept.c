@@ -8,8 +8,8 @@
  *
  * Invariants:
  * - At most LIMIT_UNIDENTIFIED_PEERS connections are pending. Each has a deadline and a receive
- * buffer that is only large enough for a hello. If the limit is reached, a new connection evicts
- * the oldest.
+ *   buffer that is only large enough for a hello. If the limit is reached, a new connection evicts
+ *   the oldest.
  * - A peer has at most one incoming message connection, its newest. Messages from an older
  *   connection never follow those from a newer one (rule 5).
  * - Each message is attributed to the node that the connection's hello identified (rule 15).
@@ -144,7 +144,8 @@ static bool is_from_ancestor_cluster(const struct transport *transport, const st
 }
 
 /* Builds the answer to a hello. A connection that lacks the required TLS is not sent this node's
- * identity. */
+ * identity. An empty `refusal` accepts the connection. removed_index is 0 unless the node is
+ * refused because it was removed. */
 static struct frame *answer(const struct connection *connection, const struct hello *theirs,
                             const char *refusal, uint64_t removed_index)
 {
@@ -233,6 +234,8 @@ static void establish_bulk(struct connection *connection, struct peer *peer,
     send_acceptance(connection, peer, theirs);
 }
 
+/* Returns true if the hello's connection is older than the peer's latest one of the same
+ * purpose. */
 static bool is_older(const struct peer *peer, const struct hello *hello)
 {
     return hello->purpose == HELLO_BULK
@@ -355,7 +358,8 @@ static void pending_on_end(struct connection *connection, enum connection_end ho
 
 /* Handles a client that uses HTTP or unexpected TLS, and probably meant to reach the client port.
  * Sends an error in the client's protocol, with an explanation if the protocol allows one. The
- * connection then stays open until the client closes it or the deadline passes. */
+ * connection then stays open until the client closes it or the deadline passes. Returns false if
+ * the protocol is not recognized. */
 static bool pending_on_other_protocol(struct connection *connection, struct bytes input)
 {
     static const char *const protocol_names[] = {
@@ -385,8 +389,8 @@ static bool pending_on_other_protocol(struct connection *connection, struct byte
     return true;
 }
 
-/* Reports a TLS failure. If the connection was already refused, it is closed without another
- * report. */
+/* Reports a TLS failure and returns true. If the connection was already refused, returns false,
+ * which closes it without another report. */
 static bool pending_on_tls_failure(struct connection *connection, const char *reason)
 {
     char who[128];
@@ -434,6 +438,7 @@ static void on_connection(uv_stream_t *listener, int status)
         struct connection *oldest = TAILQ_FIRST(&transport->pending);
         connection_fail(oldest, CONNECTION_PROTOCOL_ERROR,
                         "too many connections are waiting for a handshake");
+        /* Reporting the eviction ran a callback, which may have closed the transport. */
         if (transport->closing) {
             connection_close(connection);
             return;

@@ -81,8 +81,10 @@ static bool handle_answer(struct peer *peer, const struct frame_content *content
         return true;
     }
     bool accepted = dial_accepts(peer, &content->hello, error);
+    /* Stop if the peer is not accepted, or if a callback has closed the transport, which ends the
+     * connection. */
     if (connection->ended || !accepted) {
-        return accepted; /* if the connection has ended, a callback closed the transport */
+        return accepted;
     }
     struct frame *request_frame = bulk->request_frame;
     bulk->request_frame = NULL;
@@ -138,6 +140,7 @@ bool bulk_send_request(struct peer *peer, struct frame *request_frame)
         bulk->deadline_ms = now_ms(peer) + PEER_BULK_IDLE_MS;
         return connection_send(bulk->outgoing, request_frame);
     }
+    /* While the connection is being opened, the new request replaces the waiting one. */
     if (bulk->state != BULK_NONE) {
         frame_free(bulk->request_frame);
         bulk->request_frame = request_frame;

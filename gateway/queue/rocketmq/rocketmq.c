@@ -27,6 +27,8 @@
 static bool dispatch_frame(struct rocketmq *mq, size_t server, const struct rocketmq_frame *frame,
                            struct error *error)
 {
+    /* Ignore requests from the broker. Request numbers start at 1, so a response with the number 0
+     * must not match a `ping` or `pull` that is unset. */
     if (!frame->is_response || frame->number == 0) {
         return true;
     }
@@ -207,6 +209,8 @@ static bool open_consumer(struct rocketmq *mq, const struct broker_topology *top
 {
     struct timespec now;
     clock_gettime(CLOCK_REALTIME, &now);
+    /* The client id begins with the time in milliseconds, so the oldest member sorts first. The
+     * second part distinguishes members that connect in the same millisecond. */
     snprintf(mq->client, sizeof mq->client, "%016llx-%08lx",
              (unsigned long long)now.tv_sec * 1000 + (unsigned long long)now.tv_nsec / 1000000,
              (unsigned long)now.tv_nsec ^ (unsigned long)(uintptr_t)mq);
@@ -231,6 +235,8 @@ static bool open_consumer(struct rocketmq *mq, const struct broker_topology *top
     }
     mq->was_idle = count == 0;
     mq->routes_refreshed_at = rocketmq_now_s();
+    /* A group whose own topic is empty has no marker yet, so it is new. An exclusive group needs no
+     * initialization. */
     return rocketmq_refresh_routes(mq, error) && rocketmq_send_heartbeats(mq, error) &&
            (mq->is_exclusive || count > 0 || init_group(mq, own_topic, error));
 }

@@ -45,6 +45,9 @@ static char *copy_text(struct bytes text)
     return copy;
 }
 
+/* Queues a pulled message for rocketmq_receive, and takes ownership of its body. An initialization
+ * marker is not delivered. It shares the number of the previous message, so its offset is committed
+ * along with that message. */
 static void enqueue_message(struct rocketmq *mq, size_t source, struct rocketmq_stored *stored)
 {
     const struct source *from = &mq->sources[source];
@@ -95,6 +98,7 @@ bool rocketmq_handle_pull_response(struct rocketmq *mq, size_t source,
             return false;
         }
         bytes += stored.body.len;
+        /* If the size limit cuts the response short, the next pull resumes after this message. */
         if (bytes >= PULL_BYTES && rest.len > 0) {
             next = stored.offset + 1;
         }
@@ -248,6 +252,8 @@ static bool pull(struct rocketmq *mq, struct source *source, struct error *error
     if (source->next < 0 && !init_source_offset(mq, source, error)) {
         return false;
     }
+    /* sysFlag 6 combines two bits: 2 allows long polling, and 4 means that the request carries its
+     * own subscription. */
     json_t *fields = json_pack(
         "{s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s}", "consumerGroup", mq->group,
         "topic", mq->topics[source->topic].name, "queueId", rocketmq_format_number(source->queue),

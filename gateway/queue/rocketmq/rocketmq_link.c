@@ -178,6 +178,7 @@ static bool write_all(const struct rocketmq_link *link, struct bytes bytes, stru
 bool rocketmq_link_send(struct rocketmq_link *link, enum rocketmq_code code, json_t *fields,
                         struct bytes body, int32_t *number, struct error *error)
 {
+    /* Request numbers run from 1 to INT32_MAX and then wrap around. 0 is never used. */
     link->last_number = link->last_number % INT32_MAX + 1;
     *number = link->last_number;
     if (*link->address->user != '\0') {
@@ -215,6 +216,7 @@ int64_t rocketmq_frame_number(const struct rocketmq_frame *frame, const char *na
     return text != NULL ? strtoll(text, NULL, 10) : -1;
 }
 
+/* Parses a frame. `encoded` begins after the length field, with the header format. */
 static bool parse_frame(const struct rocketmq_link *link, struct bytes encoded,
                         struct rocketmq_frame *frame, struct error *error)
 {

@@ -10,6 +10,7 @@
 
 #include <zlib.h>
 
+/* Bits in a message's system flags. A compression kind of 0 also means zlib. */
 #define COMPRESSED       0x1
 #define BORN_HOST_IPV6   0x10
 #define STORE_HOST_IPV6  0x20
@@ -22,6 +23,7 @@ struct reader {
     bool is_truncated;
 };
 
+/* Consumes `len` bytes. If fewer are left, sets is_truncated and returns empty bytes. */
 static struct bytes take(struct reader *reader, size_t len)
 {
     static const uint8_t none[8] = {0};
@@ -65,17 +67,21 @@ bool rocketmq_message_decode(struct bytes *rest, struct rocketmq_stored *stored,
 {
     struct reader outer = {.rest = *rest};
     uint64_t size = take_number(&outer, 4);
+    /* The size includes its own 4 bytes. A smaller size is invalid, so SIZE_MAX makes `take`
+     * fail. */
     struct reader reader = {.rest = take(&outer, size >= 4 ? size - 4 : SIZE_MAX)};
-    take(&reader, 4 + 4 + 4 + 4);
+    take(&reader, 4 + 4 + 4 + 4); /* magic, checksum, queue id, flag */
     int64_t offset = (int64_t)take_number(&reader, 8);
-    take(&reader, 8);
+    take(&reader, 8); /* physical offset */
     uint32_t flags = (uint32_t)take_number(&reader, 4);
+    /* Skip the creation time and producer address, then the storage time and broker address. */
     take(&reader, 8 + ((flags & BORN_HOST_IPV6) != 0 ? 20 : 8));
     take(&reader, 8 + ((flags & STORE_HOST_IPV6) != 0 ? 20 : 8));
-    take(&reader, 4 + 8);
+    take(&reader, 4 + 8); /* redelivery count, transaction offset */
     struct bytes body = take(&reader, take_number(&reader, 4));
     struct bytes topic = take(&reader, take_number(&reader, 1));
     struct bytes properties = take(&reader, take_number(&reader, 2));
+    /* An offset of INT64_MAX is refused because callers add 1 to it. */
     if (outer.is_truncated || reader.is_truncated || offset < 0 || offset == INT64_MAX) {
         return error_set(error, "received a malformed message from RocketMQ");
     }
@@ -126,6 +132,8 @@ static void put_number(struct buffer *buffer, uint64_t value, int len)
     }
 }
 
+/* A message in a batch has these fields: size (4), magic (4), checksum (4), flag (4), body (4 + n),
+ * properties (2 + n). */
 void rocketmq_message_add(struct buffer *batch, struct bytes body, struct bytes properties)
 {
     put_number(batch, 4 + 4 + 4 + 4 + 4 + body.len + 2 + properties.len, 4);

@@ -86,7 +86,7 @@ struct rocketmq {
     void *context;
     char client[40];   /* client id in the consumer group */
     bool is_exclusive; /* the group reads a single topic with a single queue */
-    bool was_idle;
+    bool was_idle; /* the group's own topic had never held a message when the connection opened */
     time_t members_checked_at;    /* time of the last check of the group's members */
     time_t heartbeat_at;          /* time of the last group heartbeat */
     time_t routes_refreshed_at;   /* time of the last route refresh */
@@ -144,9 +144,12 @@ bool rocketmq_acknowledge(struct broker *broker, uint64_t number, struct error *
 bool rocketmq_handle_send_response(struct rocketmq *mq, size_t server,
                                    const struct rocketmq_frame *frame, struct error *error);
 enum broker_outcome rocketmq_confirm(struct broker *broker, int timeout_ms, struct error *error);
+/* Sends all batches and waits for their confirmation. Fails after BROKER_TIMEOUT_MS. */
 bool rocketmq_confirm_all(struct broker *broker, struct error *error);
+/* Adds a message to the queue's batch. If the batch is full, first calls rocketmq_confirm_all. */
 bool rocketmq_add_to_batch(struct rocketmq *mq, struct send_queue *send_queue, struct bytes body,
                            struct bytes properties, struct error *error);
+/* Returns "<exchange>.<stream>", the key of the stream's topic. The caller frees it. */
 char *rocketmq_stream_key(const char *exchange, const char *stream);
 bool rocketmq_publish(struct broker *broker, const struct broker_outgoing_message *post,
                       struct error *error);

@@ -18,6 +18,9 @@ static bool send_batch(struct rocketmq *mq, struct send_queue *send_queue, struc
 {
     struct timespec now;
     clock_gettime(CLOCK_REALTIME, &now);
+    /* The protocol abbreviates the field names: a = producer group, b = topic, c = default topic
+     * (RocketMQ's template TBW102), d = default queue count, e = queue id, f = system flags, g =
+     * creation time, h = flag, i = properties, j = redelivery count, k = unit mode, m = batch. */
     json_t *fields = json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s}", "a",
                                "holdfast", "b", mq->topics[send_queue->topic].name, "c", "TBW102",
                                "d", "4", "e", rocketmq_format_number(send_queue->queue), "f", "0",
@@ -52,6 +55,8 @@ enum broker_outcome rocketmq_confirm(struct broker *broker, int timeout_ms, stru
 {
     struct rocketmq *mq = (struct rocketmq *)broker;
     size_t unconfirmed = 0;
+    /* The first pass sends the waiting batches and polls for responses. The second sends the
+     * batches that those responses have unblocked, and counts what is still unconfirmed. */
     for (int pass = 0; pass < 2; pass++) {
         unconfirmed = 0;
         for (size_t i = 0; i < mq->send_queue_count; i++) {
@@ -81,6 +86,8 @@ bool rocketmq_confirm_all(struct broker *broker, struct error *error)
     return outcome == BROKER_DONE;
 }
 
+/* Picks one of the topic's queues by the hash of the subject, or returns NULL if it has none. The
+ * queues of a topic are adjacent in mq->send_queues. */
 static struct send_queue *choose_send_queue(const struct rocketmq *mq, const char *topic,
                                             const char *subject)
 {
@@ -131,6 +138,8 @@ bool rocketmq_publish(struct broker *broker, const struct broker_outgoing_messag
                       struct error *error)
 {
     struct rocketmq *mq = (struct rocketmq *)broker;
+    /* An empty exchange addresses the queue named by `key`. Such a message must not overtake
+     * earlier messages, so those are confirmed first. */
     bool is_to_queue = *post->exchange == '\0';
     if (is_to_queue && !rocketmq_confirm_all(broker, error)) {
         return false;

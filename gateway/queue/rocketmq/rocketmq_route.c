@@ -160,6 +160,7 @@ static bool create_on_broker(const struct broker_address *address, const char *s
     snprintf(queues, sizeof queues, "%d", count);
     struct rocketmq_frame response;
     struct rocketmq_link *link = rocketmq_link_open(server, address, error);
+    /* TBW102 is RocketMQ's template topic, and "perm" 6 is MAY_READ | MAY_WRITE. */
     json_t *fields =
         json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:s}", "topic", topic, "defaultTopic",
                   "TBW102", "readQueueNums", queues, "writeQueueNums", queues, "perm", "6",

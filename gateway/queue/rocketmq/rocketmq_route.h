@@ -7,7 +7,7 @@
 
 #include "rocketmq_link.h"
 
-#define ROCKETMQ_SERVERS 64
+#define ROCKETMQ_SERVERS 64 /* maximum number of brokers */
 
 /* A master broker that hosts a topic, and the number of the topic's queues on it. */
 struct rocketmq_route_entry {
@@ -30,6 +30,7 @@ char *rocketmq_name(const char *name);
 
 /* Parses a name server's response. Returns false if it is not a valid route. */
 bool rocketmq_route_read(struct bytes response, struct rocketmq_route *route);
+/* Fetches a topic's route. If the topic does not exist, succeeds with an empty route. */
 bool rocketmq_route_find(struct rocketmq_link *name_server, const char *topic,
                          struct rocketmq_route *route, struct error *error);
 

@@ -44,6 +44,7 @@ static size_t find_server(struct rocketmq *mq, const char *name, struct error *e
     server.control_link = rocketmq_link_open(name, mq->address, error);
     server.data_link =
         server.control_link != NULL ? rocketmq_link_open(name, mq->address, error) : NULL;
+    /* The server is stored even if connecting failed, so that closing `mq` frees it. */
     mq->servers = memory_realloc(mq->servers, (mq->server_count + 1) * sizeof server);
     mq->servers[mq->server_count++] = server;
     return server.data_link != NULL ? mq->server_count - 1 : SIZE_MAX;
@@ -237,7 +238,8 @@ static bool check_access(struct rocketmq *mq, struct topic *topic, const char *s
 }
 
 /* A route changes when a topic gets more queues or more brokers, or when one of its brokers comes
- * back. */
+ * back. Fails if access to a topic is denied and none of the shop's topics is usable. An exclusive
+ * group has one fixed queue, so it has nothing to refresh. */
 bool rocketmq_refresh_routes(struct rocketmq *mq, struct error *error)
 {
     bool ok = true;

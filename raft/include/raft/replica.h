@@ -34,6 +34,7 @@
 struct replica;
 
 enum replica_state { REPLICA_FOLLOWER = 1, REPLICA_CANDIDATE = 2, REPLICA_LEADER = 3 };
+/* A standby receives the log, but does not count toward a majority. */
 enum replica_role { REPLICA_VOTER = 1, REPLICA_STANDBY = 2 };
 
 struct replica_member {
