@@ -93,10 +93,11 @@ static void run_threads(int signals, const struct listening *listening)
         serve_until_stopped(signals, listening);
     }
     archiver_stop(&archiver);
+    /* Give the log thread, which starts first, time to store its last segment. */
     int64_t until_ms = archiver_now_ms() + LAST_SEGMENT_MS;
     while (started > 0 && !atomic_load(&archiver.has_stream_ended) &&
            archiver_now_ms() < until_ms) {
-        poll(NULL, 0, POLL_MS / 10);
+        poll(NULL, 0, POLL_MS / 10); /* a short sleep */
     }
     atomic_store(&archiver.is_cancelled, true);
     while (started > 0) {

@@ -68,7 +68,8 @@ bool archiver_sleep_until(struct archiver *archiver, int64_t monotonic_ms)
                                    .tv_nsec = monotonic_ms % 1000 * 1000000};
     pthread_mutex_lock(&archiver->lock);
     while (!atomic_load(&archiver->is_stopping) &&
-           pthread_cond_timedwait(&archiver->changed, &archiver->lock, &until) == 0) {
+           pthread_cond_timedwait(&archiver->changed, &archiver->lock, &until) ==
+               0) { /* Woken before the time, so wait again. */
     }
     pthread_mutex_unlock(&archiver->lock);
     return !atomic_load(&archiver->is_stopping);

@@ -39,7 +39,8 @@ struct sources {
     size_t count;
 };
 
-/* Identifies the cluster that is being archived. See struct archive_timeline for the members. */
+/* Identifies the cluster that is being archived. The witness is one node's registration, which
+ * distinguishes clusters that have the same id. See struct archive_timeline for the members. */
 struct identity {
     uint64_t timeline; /* 0 until a timeline is chosen */
     uint64_t witness_node_id;
@@ -127,8 +128,7 @@ void archiver_stop(struct archiver *archiver);
 
 /* Counts the failure, and logs it unless the task has logged a failure recently. */
 void archiver_task_failed(struct archiver *archiver, enum task task, const struct error *error);
-/* Logs and counts damage that the archiver can work around. `remedy` is appended to the message,
- * and describes the remedy. */
+/* Logs and counts damage that the archiver can work around. `remedy` is appended to the message. */
 void archiver_found_damage(struct archiver *archiver, const struct error *damage,
                            const char *remedy);
 void archiver_task_succeeded(struct archiver *archiver, enum task task);
@@ -146,7 +146,7 @@ static inline bool archiver_has_base(const struct archiver_state *state)
 static inline uint64_t archiver_reader_id(const struct archiver *archiver,
                                           const struct identity *identity)
 {
-    return (archiver->destination_hash ^ identity->creator) | 1;
+    return (archiver->destination_hash ^ identity->creator) | 1; /* never 0 */
 }
 
 /* Returns the first index of the timeline's last gapless run of entries, or 0 if it has no log. */

@@ -55,6 +55,7 @@ static bool is_acceptable(const struct archiver *archiver, const struct archive_
     }
     const struct archive_timeline *timeline =
         archive_catalog_find(catalog, cluster_id_of(log->cluster_id));
+    /* A timeline has a sequence number once its origin, which identifies the cluster, is stored. */
     if (timeline != NULL && timeline->sequence != 0) {
         const struct identity identity = identity_of(timeline);
         return !is_other_cluster(&identity, timeline->last_index + 1, log) ||
@@ -89,7 +90,7 @@ static const hf_log *choose_node(const struct archiver *archiver,
         if (is_acceptable(archiver, catalog, &queries[i], &why)) {
             best = best == NULL || log->applied_index > best->applied_index ? log : best;
         } else if (error->kind != ERROR_PRECONDITION) {
-            *error = why;
+            *error = why; /* report the last error, unless an earlier one is permanent */
         }
     }
     if (denied == archiver->endpoints.count) {
@@ -142,6 +143,8 @@ static bool note_last(void *context, const struct archive_entry *entry, struct e
     return true;
 }
 
+/* Fills in `attachment` from the timeline's last entry. If there is none, or it is damaged,
+ * archiving starts a new run. */
 static bool resume_timeline(struct archiver *archiver, const struct archive_timeline *timeline,
                             struct attachment *attachment, struct error *error)
 {

@@ -94,7 +94,7 @@ static bool store_chunk(struct base_copy *copy, struct bytes data, struct hash12
         bool is_intact = archive_chunk_get(copy->archiver->base_store, *hash, &stored, error);
         buffer_free(&stored);
         if (is_intact) {
-            /* The chunk is already stored. A damaged one is replaced by the upload below. */
+            /* No upload is needed. A damaged chunk is instead replaced below. */
             return true;
         }
     }
@@ -131,6 +131,8 @@ static bool copy_file(struct copy_attempt *copy_attempt, uint32_t number, struct
     return true;
 }
 
+/* Reuses the chunks of an identical file in the previous base backup. Returns false if there is no
+ * such file. An identity of 0 means that the file cannot be shared. */
 static bool try_share_file(struct copy_attempt *copy_attempt, uint32_t number)
 {
     const struct base_copy *copy = copy_attempt->copy;
@@ -224,6 +226,7 @@ static bool verify(struct copy_attempt *copy_attempt, struct error *error)
 {
     struct base_copy *copy = copy_attempt->copy;
     struct archive_store *store = copy->archiver->base_store;
+    /* archive_base_verify skips files that are marked as verified. */
     mark_shared_files(copy_attempt, true);
     bool are_copies_intact = archive_base_verify(store, &copy_attempt->manifest, NULL, NULL, error);
     mark_shared_files(copy_attempt, false);

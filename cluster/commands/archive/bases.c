@@ -265,6 +265,7 @@ static bool take_base(struct bases *bases, struct error *error)
                                (bases->failing_since_ms == 0 ||
                                 archiver_now_ms() - bases->failing_since_ms < SAME_NODE_WAIT_MS);
     error_set(error, "no node is reachable");
+    /* Go through the sources twice: first for the previous node only, then for all others. */
     for (size_t i = 0; i < 2 * sources->count && !atomic_load(&bases->archiver->is_stopping); i++) {
         const struct source *source = &sources->items[i % sources->count];
         bool is_same = source->node_id == bases->previous_node_id;

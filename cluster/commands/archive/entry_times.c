@@ -1,6 +1,8 @@
 /* entry_times.c - computes the ledger time after each log entry. See entry_times.h. */
 #include "entry_times.h"
 
+/* Returns the ledger time after `entry`. The node reports it for its last applied entry. For
+ * earlier entries, it is derived from the timestamps by the rules in entry_times.h. */
 static int64_t time_after(const struct entry_times *times, const hf_log *log,
                           const hf_log_entry *entry, uint64_t index, bool has_previous)
 {

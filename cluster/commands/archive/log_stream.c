@@ -67,6 +67,7 @@ static hf_verdict read_log(struct stream *stream, const char *endpoint, uint64_t
 {
     const struct archiver *archiver = stream->archiver;
     const hf_call_options options = {.timeout_ms = NODE_TIMEOUT_MS};
+    /* Ask the node to retain its log from the last stored entry, or else from this read. */
     const hf_log_hold hold = {archiver_reader_id(archiver, &stream->attachment.identity),
                               stream->batch.previous.index != 0 ? stream->batch.previous.index
                                                                 : from_index};
@@ -113,6 +114,7 @@ static enum outcome check_reply(const struct stream *stream, const char *endpoin
     return READ_OK;
 }
 
+/* Parses 32 hexadecimal digits, with the high half first. */
 static struct hash128 parse_digest(const char *text)
 {
     char high[17];
@@ -166,6 +168,7 @@ static enum outcome process_reply(struct stream *stream, const char *endpoint, u
     }
     stream->source[0] = '\0';
     error_set(error, "%s is not up to date with a leader; see: holdfast cluster status", endpoint);
+    /* Entries from a stale node are still committed, so they count as progress. */
     return log->entry_count > 0 ? READ_OK : READ_STALE;
 }
 
@@ -312,6 +315,7 @@ static void add_to_merged(struct stream *stream)
     }
 }
 
+/* Stores the pending steps, last first, and removes each from the buffer once it is stored. */
 static bool store_steps(struct stream *stream, struct error *error)
 {
     struct buffer *steps = &stream->times.steps;
@@ -463,7 +467,7 @@ void *log_stream_run(void *argument)
         } else {
             archiver_task_failed(archiver, TASK_LOG, &error);
             next_ms = archiver_now_ms() + RETRY_MS;
-            is_last = atomic_load(&archiver->is_stopping);
+            is_last = atomic_load(&archiver->is_stopping); /* do not retry during shutdown */
         }
         archiver_sleep_until(archiver, next_ms);
     }
