@@ -84,10 +84,11 @@ static void run_threads(int signals, const struct listening *listening)
     pthread_t threads[sizeof thread_functions / sizeof thread_functions[0]];
     size_t started = 0;
     int code = 0;
-    while (started < sizeof thread_functions / sizeof thread_functions[0] &&
-           (code = pthread_create(&threads[started], NULL, thread_functions[started], &archiver)) ==
-               0) {
-        started++;
+    while (code == 0 && started < sizeof threads / sizeof threads[0]) {
+        code = pthread_create(&threads[started], NULL, thread_functions[started], &archiver);
+        if (code == 0) {
+            started++;
+        }
     }
     if (code == 0) {
         serve_until_stopped(signals, listening);

@@ -65,9 +65,12 @@ static void add_range(struct table *table, const struct archive_timeline *timeli
     uint64_t bases = 0;
     for (size_t i = 0; i < timeline->base_count; i++) {
         uint64_t index = timeline->bases[i].index;
-        bases += index >= range->first_index && index <= range->last_index;
+        if (index >= range->first_index && index <= range->last_index) {
+            bases++;
+        }
     }
-    if (timeline->predecessor != 0 && range == timeline->ranges) {
+    bool is_first_range = range == &timeline->ranges[0];
+    if (timeline->predecessor != 0 && is_first_range) {
         snprintf(origin, sizeof origin, "restored from %s",
                  timeline_text(timeline->predecessor, id));
     }

@@ -90,7 +90,9 @@ void archiver_task_failed(struct archiver *archiver, enum task task, const struc
     bool is_changed = strcmp(last->text, error->text) != 0;
     struct archiver_state *state = archiver_lock(archiver);
     state->errors[task]++;
-    state->damage_count += error->kind == ERROR_DAMAGED;
+    if (error->kind == ERROR_DAMAGED) {
+        state->damage_count++;
+    }
     archiver_unlock(archiver);
     if (last->text[0] == '\0' || elapsed_ms >= (is_changed ? REPEAT_CHANGED_MS : REPEAT_MS)) {
         cli_note(archiver->cli, "%s failed%s: %s", task_names[task],
@@ -122,8 +124,13 @@ uint64_t timeline_run_first_index(const struct archive_timeline *timeline)
     uint64_t last = 0;
     for (size_t i = 0; i < timeline->segment_count; i++) {
         const struct archive_segment *segment = &timeline->segments[i];
-        first = first == 0 || segment->first_index > last + 1 ? segment->first_index : first;
-        last = segment->last_index > last ? segment->last_index : last;
+        bool starts_run = first == 0 || segment->first_index > last + 1;
+        if (starts_run) {
+            first = segment->first_index;
+        }
+        if (segment->last_index > last) {
+            last = segment->last_index;
+        }
     }
     return first;
 }

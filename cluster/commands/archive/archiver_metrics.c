@@ -73,8 +73,10 @@ static bool read_request(int fd, char request[REQUEST_BYTES], int64_t until_ms)
 {
     size_t len = 0;
     while (strstr(request, "\r\n\r\n") == NULL) {
-        ssize_t got =
-            wait_for(fd, POLLIN, until_ms) ? read(fd, request + len, REQUEST_BYTES - 1 - len) : 0;
+        if (!wait_for(fd, POLLIN, until_ms)) {
+            return false;
+        }
+        ssize_t got = read(fd, request + len, REQUEST_BYTES - 1 - len);
         if (got <= 0) {
             return false;
         }

@@ -86,9 +86,13 @@ static const hf_log *choose_node(const struct archiver *archiver,
     for (size_t i = 0; i < archiver->endpoints.count; i++) {
         const hf_log *log = queries[i].log;
         struct error why;
-        denied += log->verdict == HF_DENIED;
+        if (log->verdict == HF_DENIED) {
+            denied++;
+        }
         if (is_acceptable(archiver, catalog, &queries[i], &why)) {
-            best = best == NULL || log->applied_index > best->applied_index ? log : best;
+            if (best == NULL || log->applied_index > best->applied_index) {
+                best = log;
+            }
         } else if (error->kind != ERROR_PRECONDITION) {
             *error = why; /* report the last error, unless an earlier one is permanent */
         }
@@ -109,7 +113,10 @@ static bool store_fork(struct archiver *archiver, const struct archive_catalog *
     int64_t left_ms = log->ledger_time_ms;
     for (size_t i = 0; i < count; i++) {
         const hf_ancestor *ancestor = &log->ancestors[i];
-        left_ms = ancestor->left_at_ms != 0 ? ancestor->left_at_ms : left_ms;
+        /* An ancestor without a time gets the time of the one before it in the list. */
+        if (ancestor->left_at_ms != 0) {
+            left_ms = ancestor->left_at_ms;
+        }
         ancestors[i] = (struct archive_ancestor){cluster_id_of(ancestor->cluster_id),
                                                  ancestor->known_index, left_ms};
     }
@@ -187,8 +194,11 @@ static bool attach_to(struct archiver *archiver, const struct archive_catalog *c
     struct archive_timeline timeline =
         found != NULL ? *found
                       : (struct archive_timeline){.id = id, .last_index = log->applied_index};
-    if (timeline.sequence == 0 && !((found != NULL || store_fork(archiver, catalog, log, error)) &&
-                                    store_origin(archiver, catalog, log, &timeline, error))) {
+    if (found == NULL && !store_fork(archiver, catalog, log, error)) {
+        return false;
+    }
+    bool has_origin = timeline.sequence != 0;
+    if (!has_origin && !store_origin(archiver, catalog, log, &timeline, error)) {
         return false;
     }
     return resume_timeline(archiver, &timeline, attachment, error);

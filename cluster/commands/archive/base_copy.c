@@ -36,15 +36,18 @@ static bool set_base_time(struct copy_attempt *copy_attempt, struct error *error
     const hf_call_options options = {.timeout_ms = NODE_TIMEOUT_MS};
     bool is_found = false;
     bool may_retry = true;
-    for (int i = 0;
-         !is_found && may_retry && i < ATTEMPTS && (i == 0 || pause_briefly(copy_attempt)); i++) {
+    for (int i = 0; !is_found && may_retry && i < ATTEMPTS; i++) {
+        if (i > 0 && !pause_briefly(copy_attempt)) {
+            break;
+        }
         hf_log *log;
         if (hf_read_log(copy_attempt->client, copy->endpoint, 0, NULL, &options, &log) != HF_OK) {
-            may_retry = node_call_failed(copy->endpoint, log->verdict, log->message, error);
+            node_call_failed(copy->endpoint, log->verdict, log->message, error);
+            may_retry = false;
         } else if (is_other_cluster(&copy->identity, copy->base.index, log) ||
                    copy->base.index < copy->min_index) {
-            may_retry = error_set(error, "%s belongs to another cluster, or was rolled back",
-                                  copy->endpoint);
+            error_set(error, "%s belongs to another cluster, or was rolled back", copy->endpoint);
+            may_retry = false;
         } else if (log->applied_index < copy->base.index) {
             error_set(error, "%s has stopped applying entries", copy->endpoint);
         } else {

@@ -110,12 +110,14 @@ static void note_divergence(const struct bases *bases, const struct archive_time
     struct error reason;
     bool has_diverged = !archive_require_default(&bases->catalog, &reason);
     if (!has_diverged && current != timeline) {
+        bool is_current_later =
+            current > timeline; /* the catalog's array is in order of creation */
         has_diverged = true;
         error_set(
             &reason,
             "a restore uses the %s timeline %016" PRIx64 " by default, not this cluster's. If "
             "this cluster is the one in service, run: holdfast archive abandon %s %016" PRIx64 "%s",
-            current > timeline ? "later" : "earlier", current->id,
+            is_current_later ? "later" : "earlier", current->id,
             archive_store_name(archiver->base_store),
             timeline->is_abandoned ? timeline->id : current->id,
             timeline->is_abandoned ? " --undo" : "");
@@ -152,8 +154,9 @@ static bool load_latest_base(struct bases *bases, const struct archive_timeline 
     for (size_t i = 0; complete && i < bases->previous.file_count; i++) {
         complete = archive_chunks_require(&bases->chunks, &bases->previous.files[i], error);
     }
-    if (complete &&
-        (latest->index != bases->damaged.index || latest->taken_ms != bases->damaged.taken_ms)) {
+    bool is_known_damaged =
+        latest->index == bases->damaged.index && latest->taken_ms == bases->damaged.taken_ms;
+    if (complete && !is_known_damaged) {
         *base = *latest;
     } else if (!complete && error->kind == ERROR_DAMAGED) {
         report_damaged_base(bases, latest, error);
@@ -202,10 +205,13 @@ static bool review(struct bases *bases, struct error *error)
     state->checked_ms = checked_ms;
     if (state->identity.timeline == id) {
         state->base = base;
-        state->durable_index = timeline->base_count > 0 ? state->durable_index : 0;
+        if (timeline->base_count == 0) {
+            state->durable_index = 0;
+        }
         state->base_seen_ms = bases->ages_advanced_ms - age_ms;
-        state->run_first_index =
-            run_first_index > state->run_first_index ? run_first_index : state->run_first_index;
+        if (run_first_index > state->run_first_index) {
+            state->run_first_index = run_first_index;
+        }
         bases->state = *state;
     }
     archiver_unlock(bases->archiver);
@@ -224,7 +230,8 @@ static bool check_startup_base(struct bases *bases, struct error *error)
         }
         report_damaged_base(bases, &bases->state.base, error);
         bases->damaged = bases->state.base;
-        bases->state.base = archiver_lock(archiver)->base = (struct archive_base){0};
+        bases->state.base = (struct archive_base){0};
+        archiver_lock(archiver)->base = bases->state.base;
         archiver_unlock(archiver);
     }
     bases->has_checked_startup_base = true;
@@ -269,7 +276,9 @@ static bool take_base(struct bases *bases, struct error *error)
     for (size_t i = 0; i < 2 * sources->count && !atomic_load(&bases->archiver->is_stopping); i++) {
         const struct source *source = &sources->items[i % sources->count];
         bool is_same = source->node_id == bases->previous_node_id;
-        if (source->node_id == 0 || is_same != (i < sources->count)) {
+        bool is_first_pass = i < sources->count;
+        bool belongs_to_pass = is_first_pass ? is_same : !is_same;
+        if (source->node_id == 0 || !belongs_to_pass) {
             continue;
         }
         struct base_copy copy = {.archiver = bases->archiver,
@@ -329,9 +338,12 @@ static void prune(struct bases *bases, bool has_new_base)
         archive_catalog_free(&bases->catalog);
     }
     advance_ages(bases);
-    if ((has_new_base &&
-         !(archive_catalog_load(archiver->base_store, &bases->catalog, &error) &&
-           archive_divergence_find(archiver->base_store, &bases->catalog, &error))) ||
+    bool has_catalog = true;
+    if (has_new_base) { /* reload the catalog, so that it includes the new base backup */
+        has_catalog = archive_catalog_load(archiver->base_store, &bases->catalog, &error) &&
+                      archive_divergence_find(archiver->base_store, &bases->catalog, &error);
+    }
+    if (!has_catalog ||
         !archive_prune(archiver->base_store, &bases->catalog, &retention, &pruned, &error)) {
         if (!atomic_load(&archiver->is_stopping)) {
             archiver_task_failed(archiver, TASK_PRUNE, &error);
@@ -370,7 +382,9 @@ void *bases_run(void *argument)
     struct bases bases = {.archiver = archiver};
     const struct archiver_state *state = &bases.state;
     int64_t period_ms = REVIEW_INTERVALS * archiver->interval_ms;
-    period_ms = period_ms < MAX_REVIEW_MS ? period_ms : MAX_REVIEW_MS;
+    if (period_ms > MAX_REVIEW_MS) {
+        period_ms = MAX_REVIEW_MS;
+    }
     int64_t review_ms =
         archiver_now_ms() + (period_ms < FIRST_REVIEW_MS ? period_ms : FIRST_REVIEW_MS);
     int64_t retry_ms = FIRST_RETRY_MS;
@@ -388,11 +402,14 @@ void *bases_run(void *argument)
             archiver_task_succeeded(archiver, TASK_BASE);
             bases.failing_since_ms = 0;
             retry_ms = FIRST_RETRY_MS;
-            review_ms = archiver_now_ms() < review_ms ? review_ms : archiver_now_ms() + period_ms;
+            if (archiver_now_ms() >= review_ms) {
+                review_ms = archiver_now_ms() + period_ms;
+            }
         } else if (!atomic_load(&archiver->is_stopping)) {
             archiver_task_failed(archiver, TASK_BASE, &error);
-            bases.failing_since_ms =
-                bases.failing_since_ms != 0 ? bases.failing_since_ms : archiver_now_ms();
+            if (bases.failing_since_ms == 0) {
+                bases.failing_since_ms = archiver_now_ms();
+            }
             next_ms = archiver_now_ms() + retry_ms;
             retry_ms = 2 * retry_ms < MAX_RETRY_MS ? 2 * retry_ms : MAX_RETRY_MS;
         }

@@ -16,9 +16,11 @@ static int64_t time_after(const struct entry_times *times, const hf_log *log,
     }
     bool has_stamp_dropped =
         has_previous && entry->term == times->stamp_term && entry->time_ms < times->stamp_ms;
-    return entry->time_ms > times->last_ms || has_stamp_dropped || has_node_time_dropped
-               ? entry->time_ms
-               : times->last_ms;
+    bool is_set_back = has_stamp_dropped || has_node_time_dropped;
+    if (is_set_back || entry->time_ms > times->last_ms) {
+        return entry->time_ms;
+    }
+    return times->last_ms;
 }
 
 bool entry_times_is_step(const struct entry_times *times, const hf_log *log,

@@ -160,7 +160,9 @@ static enum outcome process_reply(struct stream *stream, const char *endpoint, u
          * among the unread entries. */
         int64_t unread_ms = stream->is_caught_up ? 0 : log->ledger_time_ms - stream->times.last_ms;
         int64_t complete_ms = requested_ms - (int64_t)log->age_ms - llabs(unread_ms);
-        stream->complete_ms = complete_ms > stream->complete_ms ? complete_ms : stream->complete_ms;
+        if (complete_ms > stream->complete_ms) {
+            stream->complete_ms = complete_ms;
+        }
     }
     if (log->age_known && log->age_ms <= STALE_MS) {
         snprintf(stream->source, sizeof stream->source, "%s", endpoint);
@@ -229,6 +231,14 @@ static bool should_accept_gap(struct stream *stream, bool have_all_answered)
            (have_all_answered || archiver_now_ms() - stream->trimmed_since_ms >= GAP_WAIT_MS);
 }
 
+/* Returns the outcome's bit in a mask of outcomes. */
+static unsigned bit_of(enum outcome outcome)
+{
+    return 1u << outcome;
+}
+
+/* Reads from the first node that can continue the log. Tries the last up-to-date node first (i ==
+ * 0), and then the other sources in order. */
 static bool read_from_any(struct stream *stream, struct error *error)
 {
     struct archiver_state state;
@@ -248,20 +258,23 @@ static bool read_from_any(struct stream *stream, struct error *error)
             stream->has_streamed = true;
             return true;
         }
-        if (seen < 1u << outcome) {
+        bool is_highest_so_far = bit_of(outcome) > seen;
+        if (is_highest_so_far) {
             *error = why;
         }
-        seen |= 1u << outcome;
+        seen |= bit_of(outcome);
         if (atomic_load(&stream->archiver->is_cancelled)) {
             return false;
         }
     }
     stream->source[0] = '\0';
-    stream->needs_attach |= (seen & 1u << READ_OTHER_CLUSTER) != 0;
+    if ((seen & bit_of(READ_OTHER_CLUSTER)) != 0) {
+        stream->needs_attach = true;
+    }
     /* The list of nodes may be incomplete until a node has responded to sources.c, which discovers
      * the other members. */
-    bool have_all_answered = seen == 1u << READ_TRIMMED && state.sources.items[0].node_id != 0;
-    if ((seen & 1u << READ_TRIMMED) != 0 && should_accept_gap(stream, have_all_answered)) {
+    bool have_all_answered = seen == bit_of(READ_TRIMMED) && state.sources.items[0].node_id != 0;
+    if ((seen & bit_of(READ_TRIMMED)) != 0 && should_accept_gap(stream, have_all_answered)) {
         start_new_run(stream);
         stream->is_caught_up = false;
         return true;
@@ -310,7 +323,8 @@ static void add_to_merged(struct stream *stream)
         archive_batch_reset(&stream->merged, batch->previous);
     }
     archive_batch_append(&stream->merged, batch);
-    if (++stream->merged_parts == MERGED_PARTS || stream->merged.entries.len >= FULL_BATCH_BYTES) {
+    stream->merged_parts++;
+    if (stream->merged_parts == MERGED_PARTS || stream->merged.entries.len >= FULL_BATCH_BYTES) {
         store_merged(stream);
     }
 }
@@ -459,7 +473,9 @@ void *log_stream_run(void *argument)
         is_last = atomic_load(&archiver->is_stopping);
         if (copy_once(&stream, &error)) {
             archiver_task_succeeded(archiver, TASK_LOG);
-            next_ms = stream.is_caught_up ? next_ms : 0;
+            if (!stream.is_caught_up) {
+                next_ms = 0; /* continue without a pause */
+            }
         } else if (is_fatal(&stream, &error)) {
             cli_fail(archiver->cli, EXIT_CODE_REFUSED, "%s", error.text);
             archiver_stop(archiver);
