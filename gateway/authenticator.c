@@ -57,9 +57,10 @@ struct authenticator {
 static const char *requested_path(const struct rpc_call *call,
                                   const struct rpc_request_target *target)
 {
-    return target->method != SIZE_MAX ? rpc_call_path(call)
-           : target->page != NULL     ? target->page->path
-                                      : "no method";
+    if (target->method != SIZE_MAX) {
+        return rpc_call_path(call);
+    }
+    return target->page != NULL ? target->page->path : "no method";
 }
 
 static void audit_denial(struct authenticator *authenticator, const struct rpc_call *call,
@@ -102,6 +103,20 @@ static void warn_cluster_access_control_off(struct authenticator *authenticator,
     }
 }
 
+static enum rpc_status rejection_status(hf_verdict verdict)
+{
+    switch ((int)verdict) {
+    case HF_UNAUTHENTICATED:
+        return RPC_UNAUTHENTICATED;
+    case HF_DENIED:
+        return RPC_PERMISSION_DENIED;
+    case HF_OVERLOADED:
+        return RPC_RESOURCE_EXHAUSTED;
+    default:
+        return RPC_UNAVAILABLE;
+    }
+}
+
 static void store_result(struct authenticator *authenticator, struct cached_caller *cached_caller,
                          const hf_identity *identity)
 {
@@ -117,11 +132,7 @@ static void store_result(struct authenticator *authenticator, struct cached_call
         cached_caller->expires_ms = now_ms + ACCEPTED_TTL_MS;
         return;
     }
-    cached_caller->status = is_authenticated                          ? RPC_OK
-                            : identity->verdict == HF_UNAUTHENTICATED ? RPC_UNAUTHENTICATED
-                            : identity->verdict == HF_DENIED          ? RPC_PERMISSION_DENIED
-                            : identity->verdict == HF_OVERLOADED      ? RPC_RESOURCE_EXHAUSTED
-                                                                      : RPC_UNAVAILABLE;
+    cached_caller->status = is_authenticated ? RPC_OK : rejection_status(identity->verdict);
     error_set(&cached_caller->why, "%s", identity->message);
     if (is_authenticated) {
         snprintf(cached_caller->name, sizeof cached_caller->name, "%s", identity->user);
@@ -229,9 +240,11 @@ static bool read_token(const struct authenticator *authenticator, const char *na
 {
     char path[PATH_MAX];
     struct error why;
-    int len = authenticator->config.tokens != NULL && name[0] != '.' && strchr(name, '/') == NULL
-                  ? snprintf(path, sizeof path, "%s/%s", authenticator->config.tokens, name)
-                  : 0;
+    /* The name must not select a hidden file, or a file outside the directory. */
+    if (authenticator->config.tokens == NULL || name[0] == '.' || strchr(name, '/') != NULL) {
+        return false;
+    }
+    int len = snprintf(path, sizeof path, "%s/%s", authenticator->config.tokens, name);
     if (len <= 0 || len >= (int)sizeof path || (access(path, F_OK) != 0 && errno == ENOENT)) {
         return false;
     }

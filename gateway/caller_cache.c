@@ -25,7 +25,8 @@ void call_credentials_read(const struct rpc_call *call, struct credentials *out)
     if (authorization != NULL) {
         bool is_token = strncasecmp(authorization, scheme, sizeof scheme - 1) == 0;
         out->kind = is_token ? CREDENTIALS_TOKEN : CREDENTIALS_MALFORMED;
-        out->text = bytes_trim(bytes_of_string(authorization + (is_token ? sizeof scheme - 1 : 0)));
+        size_t scheme_len = is_token ? sizeof scheme - 1 : 0;
+        out->text = bytes_trim(bytes_of_string(authorization + scheme_len));
     } else if (subject != NULL && subject_common_name(subject, out->name)) {
         out->kind = CREDENTIALS_CERTIFICATE;
         out->text = bytes_of_string(out->name);

@@ -442,15 +442,14 @@ struct gateway *gateway_start(uv_loop_t *loop, const struct gateway_options *opt
     struct gateway *gateway = memory_zalloc(sizeof *gateway);
     gateway->loop = loop;
     gateway->started_ms = wall_ms();
-    gateway->client = gateway_tls_open(options, &gateway->tls, error) &&
-                              authenticator_check(options->client_tokens, options->audit_log, error)
-                          ? cluster_client_open(options, error)
-                          : NULL;
-    gateway->server =
-        gateway->client != NULL &&
-                cluster_token_open(&gateway->token, gateway->client, options->token_file, error)
-            ? open_server(gateway, options, error)
-            : NULL;
+    if (gateway_tls_open(options, &gateway->tls, error) &&
+        authenticator_check(options->client_tokens, options->audit_log, error)) {
+        gateway->client = cluster_client_open(options, error);
+    }
+    if (gateway->client != NULL &&
+        cluster_token_open(&gateway->token, gateway->client, options->token_file, error)) {
+        gateway->server = open_server(gateway, options, error);
+    }
     if (gateway->server == NULL) {
         hf_client_close(gateway->client);
         free_gateway(gateway);

@@ -239,6 +239,7 @@ static bool parse_server_tls(struct gateway_options *options, struct raw_options
     static const char *const modes[] = {"off", "accept", "require"};
     raw_options_set_default(raw_options, OPTION_TLS, modes[0], "default");
     const char *mode = raw_options->value[OPTION_TLS];
+    /* `modes` is indexed by enum gateway_tls. The search starts at GATEWAY_TLS_OFF, which is 0. */
     while (options->tls <= GATEWAY_TLS_REQUIRE && strcasecmp(mode, modes[options->tls]) != 0) {
         options->tls++;
     }
@@ -275,16 +276,20 @@ static bool parse_cluster_credentials(struct gateway_options *options,
     options->tls_cert = raw_options_copy(raw_options, OPTION_TLS_CERT);
     options->tls_key = raw_options_copy(raw_options, OPTION_TLS_KEY);
     options->token_file = raw_options_copy(raw_options, OPTION_TOKEN_FILE);
-    return options->tls_ca != NULL || (options->tls_cert == NULL && options->tls_key == NULL) ||
-           error_set(
-               error, "%s requires --tls-ca",
-               raw_options->where[options->tls_cert != NULL ? OPTION_TLS_CERT : OPTION_TLS_KEY]);
+    if (options->tls_ca != NULL || (options->tls_cert == NULL && options->tls_key == NULL)) {
+        return true;
+    }
+    enum option_name given = options->tls_cert != NULL ? OPTION_TLS_CERT : OPTION_TLS_KEY;
+    return error_set(error, "%s requires --tls-ca", raw_options->where[given]);
 }
 
 static bool check_exchange(const struct raw_options *raw_options, int option, struct error *error)
 {
     const char *name = raw_options->value[option];
-    size_t len = name != NULL ? strlen(name) : 1;
+    if (name == NULL) {
+        return true;
+    }
+    size_t len = strlen(name);
     return (len >= 1 && len <= LIMIT_ID_BYTES) ||
            error_set(error, "%s: the name must be 1 to %d bytes long", raw_options->where[option],
                      LIMIT_ID_BYTES);

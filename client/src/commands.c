@@ -30,8 +30,8 @@ static hf_verdict call(hf_client *client, const struct given_commands *given,
         bool encoded = encode_commands(&request.call->request, given, &defaults, request.object,
                                        object_arena(request.object), &request.error);
         request_check(&request, encoded);
-        path = encoded ? encode_commands_path(given) : NULL;
         if (encoded) {
+            path = encode_commands_path(given);
             allow_batching(request.call, given);
         }
     }

@@ -399,7 +399,9 @@ static void send_batch(struct dispatch *dispatch, struct gather *gather)
     for (struct call *call = call_batch->first; call != NULL; call = call->next) {
         guest = call->guest; /* the same for all calls in a batch */
         uint64_t call_until_ms = begin_attempt(call, index, now_ms);
-        until_ms = call_until_ms < until_ms ? call_until_ms : until_ms;
+        if (call_until_ms < until_ms) {
+            until_ms = call_until_ms;
+        }
     }
     struct buffer request = {0};
     struct rpc_metadata metadata[GUEST_METADATA + HINTS_METADATA];
@@ -434,8 +436,11 @@ static void on_gather_timer(uv_timer_t *timer)
 
 void dispatch_flush(struct dispatch *dispatch)
 {
-    if (!dispatch->connections.closing && send_held_back(dispatch, GATHER_MAX_IN_FLIGHT) &&
-        !uv_is_active((uv_handle_t *)&dispatch->gather_timer)) {
+    if (dispatch->connections.closing) {
+        return;
+    }
+    bool any_held_back = send_held_back(dispatch, GATHER_MAX_IN_FLIGHT);
+    if (any_held_back && !uv_is_active((uv_handle_t *)&dispatch->gather_timer)) {
         int rc = uv_timer_start(&dispatch->gather_timer, on_gather_timer, GATHER_WAIT_MS, 0);
         assert(rc == 0);
     }
@@ -467,11 +472,11 @@ static void attempt(struct call *call)
     }
     if (call->only_endpoint == NULL) {
         const struct endpoints *endpoints = &dispatch->connections.endpoints;
-        send_to(call,
-                call->uses_any_node
-                    ? endpoints_choose_any(endpoints, random_next(&dispatch->random), now_ms)
-                    : endpoints_choose(endpoints, now_ms),
-                now_ms, on_attempt_done);
+        size_t chosen =
+            call->uses_any_node
+                ? endpoints_choose_any(endpoints, random_next(&dispatch->random), now_ms)
+                : endpoints_choose(endpoints, now_ms);
+        send_to(call, chosen, now_ms, on_attempt_done);
         return;
     }
     struct error error;

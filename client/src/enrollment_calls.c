@@ -135,9 +135,9 @@ hf_verdict hf_commit_enrollment(hf_client *client, const char *endpoint, const c
         message.cluster_id = (char *)(uintptr_t)cluster_id;
         message.node_id = node_id;
         request_pin_endpoint(&request, endpoint);
-        request_check(&request, cluster_id != NULL
-                                    ? encode(&request, &message.base)
-                                    : error_set(&request.error, "cluster_id is NULL"));
+        bool encoded = cluster_id != NULL ? encode(&request, &message.base)
+                                          : error_set(&request.error, "cluster_id is NULL");
+        request_check(&request, encoded);
     }
     return request_wait(&request, METHOD_PATH(commit_enrollment), options, out);
 }

@@ -99,12 +99,25 @@ const char *gather_encode(const struct call *first, struct buffer *out)
  * type is unknown. */
 static bool skip(struct bytes *in, uint64_t type)
 {
-    uint64_t len = type == WIRE_FIXED64 ? 8 : type == WIRE_FIXED32 ? 4 : 0;
-    if (type == WIRE_VARINT) {
-        return read_varint(in, &len);
+    uint64_t len = 0;
+    switch (type) {
+    case WIRE_VARINT:
+        return read_varint(in, &len); /* the value is discarded */
+    case WIRE_FIXED64:
+        len = 8;
+        break;
+    case WIRE_FIXED32:
+        len = 4;
+        break;
+    case WIRE_BYTES:
+        if (!read_varint(in, &len)) {
+            return false;
+        }
+        break;
+    default:
+        return false;
     }
-    if ((type == WIRE_BYTES && !read_varint(in, &len)) || len > in->len ||
-        (len == 0 && type != WIRE_BYTES)) {
+    if (len > in->len) {
         return false;
     }
     *in = bytes_of(in->data + len, in->len - len);
@@ -116,7 +129,8 @@ bool gather_next_result(struct bytes *response, struct bytes *result)
     uint64_t head;
     while (response->len > 0 && read_varint(response, &head)) {
         if (head != (FIELD_RESULTS << 3 | WIRE_BYTES)) {
-            if (!skip(response, head & 7)) {
+            uint64_t wire_type = head & 7;
+            if (!skip(response, wire_type)) {
                 return false; /* an unknown field is truncated or malformed */
             }
             continue;

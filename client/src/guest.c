@@ -40,7 +40,7 @@ static bool check_address(const char *address, struct error *error)
     size_t len = strlen(address);
     bool is_printable = len >= 1 && len <= LIMIT_ADDRESS_BYTES;
     for (size_t i = 0; is_printable && i < len; i++) {
-        is_printable = address[i] > 0x20 && address[i] < 0x7f;
+        is_printable = address[i] > ' ' && address[i] <= '~';
     }
     return is_printable ||
            error_set(error, "guest.address must be 1 to %d ASCII characters without spaces",

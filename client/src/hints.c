@@ -245,7 +245,9 @@ void hints_learn(struct hints *hints, size_t index, const struct rpc_outcome *ou
     if (has_failed) {
         /* The endpoint stays verified if its error includes the cluster id. Such an error comes
          * from the expected node, for example during an election. */
-        entry->is_verified &= cluster[0] != '\0';
+        if (cluster[0] == '\0') {
+            entry->is_verified = false;
+        }
         probe_earlier_hints(hints, index);
     }
 }

@@ -35,8 +35,9 @@ static const char *encode_keys(struct request *request, const hf_stock_key *keys
     }
     const hf_v1_get_stock_request one = {.sku = keys->sku, .warehouse = keys->warehouse};
     const hf_v1_batch_get_stock_request many = {.keys = keys, .keys_count = count};
-    if (count == 1 ? read_encode(request, &READ_GET_STOCK, &one, options)
-                   : read_encode(request, &READ_BATCH_GET_STOCK, &many, options)) {
+    bool encoded = count == 1 ? read_encode(request, &READ_GET_STOCK, &one, options)
+                              : read_encode(request, &READ_BATCH_GET_STOCK, &many, options);
+    if (encoded) {
         decode_prepare_stocks(request->object, keys, count);
     }
     /* A read is batched only if it is linearizable and has no min_log_index. */
@@ -94,7 +95,9 @@ hf_verdict hf_find_stock(hf_client *client, const hf_stock_filter *filter, uint3
 {
     const hf_stock_filter all = HF_STOCK_FILTER;
     struct error error;
-    filter = filter != NULL ? filter : &all;
+    if (filter == NULL) {
+        filter = &all;
+    }
     if (!check_size(filter->size, sizeof all, "HF_STOCK_FILTER", &error)) {
         return read_call_refuse(client, &error, &REPLY_STOCK_PAGE, out);
     }
@@ -163,8 +166,10 @@ hf_verdict hf_check_order(hf_client *client, const hf_order_check *check,
                           const hf_call_options *options, hf_availability **out)
 {
     struct error error;
-    if (!check_size(check != NULL ? check->size : 0, sizeof *check, "HF_ORDER_CHECK", &error) ||
-        !(check->line_count > 0 || error_set(&error, "no lines"))) {
+    size_t size = check != NULL ? check->size : 0;
+    bool is_valid = check_size(size, sizeof *check, "HF_ORDER_CHECK", &error) &&
+                    (check->line_count > 0 || error_set(&error, "no lines"));
+    if (!is_valid) {
         return read_call_refuse(client, &error, &REPLY_AVAILABILITY, out);
     }
     const hf_v1_check_stock_request read = {.lines = check->lines,
@@ -263,7 +268,9 @@ hf_verdict hf_list_orders(hf_client *client, const hf_order_filter *filter, uint
 {
     const hf_order_filter all = HF_ORDER_FILTER;
     struct error error;
-    filter = filter != NULL ? filter : &all;
+    if (filter == NULL) {
+        filter = &all;
+    }
     if (!check_size(filter->size, sizeof all, "HF_ORDER_FILTER", &error)) {
         return read_call_refuse(client, &error, &REPLY_ORDERS, out);
     }
@@ -306,7 +313,9 @@ hf_verdict hf_find_history(hf_client *client, const hf_history_filter *filter, u
 {
     const hf_history_filter all = HF_HISTORY_FILTER;
     struct error error;
-    filter = filter != NULL ? filter : &all;
+    if (filter == NULL) {
+        filter = &all;
+    }
     if (!check_size(filter->size, sizeof all, "HF_HISTORY_FILTER", &error)) {
         return read_call_refuse(client, &error, &REPLY_HISTORY, out);
     }
@@ -330,7 +339,9 @@ hf_verdict hf_sum_history(hf_client *client, const hf_history_filter *filter, ui
 {
     const hf_history_filter all = HF_HISTORY_FILTER;
     struct error error;
-    filter = filter != NULL ? filter : &all;
+    if (filter == NULL) {
+        filter = &all;
+    }
     if (!check_size(filter->size, sizeof all, "HF_HISTORY_FILTER", &error)) {
         return read_call_refuse(client, &error, &REPLY_HISTORY_SUMS, out);
     }

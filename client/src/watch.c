@@ -52,7 +52,9 @@ static struct hf_watch *watch_new(hf_client *client)
 static bool begin(struct hf_watch *watch, const hf_watch_options *options, struct error *error)
 {
     const hf_watch_options from_now = HF_WATCH_OPTIONS;
-    options = options != NULL ? options : &from_now;
+    if (options == NULL) {
+        options = &from_now;
+    }
     if (watch->background == NULL) {
         return error_set(error, "client is NULL: hf_client_open failed or was not called");
     }

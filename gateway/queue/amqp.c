@@ -99,11 +99,14 @@ static bool read_content_frame(struct amqp *broker, uint8_t type, amqp_frame_t *
     if (status != AMQP_STATUS_OK) {
         return amqp_fail(error, "incomplete message", status);
     }
-    return frame->frame_type == type ||
-           (frame->frame_type == AMQP_FRAME_METHOD
-                ? amqp_fail_closed(error, "incomplete message", &frame->payload.method)
-                : error_set(error, "incomplete message: received frame type %d, expected %d",
-                            frame->frame_type, type));
+    if (frame->frame_type == type) {
+        return true;
+    }
+    if (frame->frame_type == AMQP_FRAME_METHOD) {
+        return amqp_fail_closed(error, "incomplete message", &frame->payload.method);
+    }
+    return error_set(error, "incomplete message: received frame type %d, expected %d",
+                     frame->frame_type, type);
 }
 
 static void copy_properties(struct amqp_message *amqp_message,
@@ -176,14 +179,16 @@ static bool handle_delivery(struct amqp *broker, const amqp_basic_deliver_t *del
  * earlier messages. */
 static void handle_confirm(struct amqp *broker, const amqp_basic_ack_t *ack)
 {
-    uint8_t *open = broker->unconfirmed.data;
+    uint8_t *is_pending = broker->unconfirmed.data;
     uint64_t end = ack->delivery_tag - broker->confirmed_before;
     if (ack->delivery_tag <= broker->confirmed_before || end > broker->unconfirmed.len) {
         return;
     }
     for (uint64_t at = ack->multiple ? 0 : end - 1; at < end; at++) {
-        broker->unconfirmed_count -= open[at];
-        open[at] = 0;
+        if (is_pending[at] != 0) {
+            broker->unconfirmed_count--;
+            is_pending[at] = 0;
+        }
     }
 }
 
@@ -391,16 +396,19 @@ static bool connect_to(struct amqp *broker, const struct broker_address *address
                &dead_peer_timeout_ms, sizeof dead_peer_timeout_ms);
     broker->is_connected = true;
     amqp_set_rpc_timeout(broker->connection, &timeout);
-    return amqp_check_reply(error, "the broker refused the login",
-                            amqp_login(broker->connection, address->vhost, 0,
-                                       AMQP_DEFAULT_FRAME_SIZE, BROKER_HEARTBEAT_S,
-                                       AMQP_SASL_METHOD_PLAIN, address->user, address->password)) &&
-           (amqp_channel_open(broker->connection, CHANNEL),
-            amqp_check_reply(error, "cannot open a channel",
-                             amqp_get_rpc_reply(broker->connection))) &&
-           (amqp_confirm_select(broker->connection, CHANNEL),
-            amqp_check_reply(error, "cannot enable publisher confirms",
-                             amqp_get_rpc_reply(broker->connection)));
+    amqp_rpc_reply_t login =
+        amqp_login(broker->connection, address->vhost, 0, AMQP_DEFAULT_FRAME_SIZE,
+                   BROKER_HEARTBEAT_S, AMQP_SASL_METHOD_PLAIN, address->user, address->password);
+    if (!amqp_check_reply(error, "the broker refused the login", login)) {
+        return false;
+    }
+    amqp_channel_open(broker->connection, CHANNEL);
+    if (!amqp_check_reply(error, "cannot open a channel", amqp_get_rpc_reply(broker->connection))) {
+        return false;
+    }
+    amqp_confirm_select(broker->connection, CHANNEL);
+    return amqp_check_reply(error, "cannot enable publisher confirms",
+                            amqp_get_rpc_reply(broker->connection));
 }
 
 static bool consume(struct amqp *broker, const char *queue, struct error *error)

@@ -27,9 +27,11 @@ static amqp_socket_t *new_tls_socket(amqp_connection_state_t connection,
     assert(socket != NULL); /* fails only if out of memory */
     amqp_ssl_socket_set_ssl_versions(socket, AMQP_TLSv1_2, AMQP_TLSvLATEST);
     expect_host(socket, address->host);
-    if (tls->authorities != NULL
-            ? amqp_ssl_socket_set_cacert(socket, tls->authorities) != AMQP_STATUS_OK
-            : SSL_CTX_set_default_verify_paths(amqp_ssl_socket_get_context(socket)) != 1) {
+    bool has_authorities =
+        tls->authorities != NULL
+            ? amqp_ssl_socket_set_cacert(socket, tls->authorities) == AMQP_STATUS_OK
+            : SSL_CTX_set_default_verify_paths(amqp_ssl_socket_get_context(socket)) == 1;
+    if (!has_authorities) {
         error_set(error, "%s: no CA certificate in PEM format found",
                   tls->authorities != NULL ? tls->authorities : "the system trust store");
         return NULL;

@@ -20,7 +20,8 @@ static bool has_scheme(const char *url, const char *scheme, bool *has_tls)
         return false;
     }
     *has_tls = url[len] == 's';
-    return strncmp(url + len + *has_tls, "://", 3) == 0;
+    size_t scheme_len = *has_tls ? len + 1 : len;
+    return strncmp(url + scheme_len, "://", 3) == 0;
 }
 
 struct broker_address *broker_address_parse(const char *url, struct error *error)

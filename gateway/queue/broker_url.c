@@ -8,12 +8,19 @@
 
 /* ---- parts of a URL ---- */
 
+/* Returns -1 if the character is not a hexadecimal digit. */
 static int hex_digit_value(char character)
 {
-    static const char digits[] = "0123456789abcdef";
-    const char *found =
-        character != '\0' ? strchr(digits, character >= 'A' ? character | 0x20 : character) : NULL;
-    return found != NULL ? (int)(found - digits) : -1;
+    if (character >= '0' && character <= '9') {
+        return character - '0';
+    }
+    if (character >= 'a' && character <= 'f') {
+        return character - 'a' + 10;
+    }
+    if (character >= 'A' && character <= 'F') {
+        return character - 'A' + 10;
+    }
+    return -1;
 }
 
 char *broker_url_decode(struct bytes text)
@@ -26,7 +33,8 @@ char *broker_url_decode(struct bytes text)
         if (character == '%') {
             int high = i + 2 < text.len ? hex_digit_value((char)text.data[i + 1]) : -1;
             int low = high >= 0 ? hex_digit_value((char)text.data[i + 2]) : -1;
-            ok = low >= 0 && high + low > 0;
+            bool is_nul = high == 0 && low == 0;
+            ok = low >= 0 && !is_nul;
             character = (char)(high * 16 + low);
             i += 2;
         }
@@ -59,6 +67,7 @@ static bool parse_hosts(struct broker_address *address, struct bytes hosts, cons
         struct bytes host = broker_url_split(rest, ',', &rest);
         struct address parsed;
         struct buffer text = {0};
+        /* A host that ends with ] is an IPv6 address without a port. */
         bool has_port = host.len > 0 && memchr(host.data, ':', host.len) != NULL &&
                         host.data[host.len - 1] != ']';
         buffer_append_bytes(&text, host);
@@ -77,9 +86,11 @@ static bool parse_hosts(struct broker_address *address, struct bytes hosts, cons
 bool broker_url_parse(struct broker_address *address, const char *url, const char *port,
                       struct error *error)
 {
-    struct bytes rest = bytes_of_string(strstr(url, "://") + 3);
+    struct bytes after_scheme = bytes_of_string(strstr(url, "://") + strlen("://"));
     struct bytes settings;
-    struct bytes authority = broker_url_split(broker_url_split(rest, '?', &settings), '/', &rest);
+    struct bytes path;
+    struct bytes before_settings = broker_url_split(after_scheme, '?', &settings);
+    struct bytes authority = broker_url_split(before_settings, '/', &path);
     /* Split at the last @. A host name cannot contain one, so an earlier @ is an unescaped part of
      * the password. */
     const uint8_t *end = authority.len > 0 ? memrchr(authority.data, '@', authority.len) : NULL;
@@ -94,7 +105,7 @@ bool broker_url_parse(struct broker_address *address, const char *url, const cha
      * Otherwise parts of the password would be parsed as a port and as properties, and be quoted in
      * error messages. */
     bool has_stray_at_sign = address->settings != NULL && strchr(address->settings, '@') != NULL;
-    if (rest.len > 0 || address->user == NULL || address->password == NULL || hosts.len == 0 ||
+    if (path.len > 0 || address->user == NULL || address->password == NULL || hosts.len == 0 ||
         has_stray_at_sign) {
         return broker_url_refuse(address->protocol->scheme, port, error);
     }

@@ -200,7 +200,9 @@ static bool parse_time(struct event *event, const json_t *root, int64_t *time_ms
     enum event_time time_rule =
         event->row->fields[EVENT_TIME] != NULL ? TIME_REQUIRED : event->row->action->time;
     const json_t *value = find_field(event, unwrap_envelope(root), EVENT_TIME);
-    value = value != NULL ? value : find_field(event, root, EVENT_TIME);
+    if (value == NULL) {
+        value = find_field(event, root, EVENT_TIME);
+    }
     *time_ms = 0;
     if (time_rule == TIME_IF_MAPPED || value == NULL) {
         return time_rule != TIME_REQUIRED ||
@@ -330,6 +332,21 @@ static bool parse_subject(struct event *event, const json_t *data, struct error 
     return !action->has_lines || parse_lines(event, data, error);
 }
 
+/* Returns the first id that is set: in the event, in its envelope, or in the message's metadata. A
+ * member named "id" counts only in an envelope. Returns "" if there is no id. */
+static const char *find_event_id(struct event *event, const struct event_source *source,
+                                 const json_t *root, const json_t *data)
+{
+    const char *id = id_text(event, find_field(event, data, EVENT_ID));
+    if (*id == '\0') {
+        id = id_text(event, find_field(event, root, EVENT_ID));
+    }
+    if (*id == '\0' && root != data) {
+        id = id_text(event, json_object_get(root, "id"));
+    }
+    return *id != '\0' ? id : source->id;
+}
+
 static bool build_request(struct event *event, const struct event_source *source,
                           const json_t *root, struct error *error)
 {
@@ -344,10 +361,7 @@ static bool build_request(struct event *event, const struct event_source *source
         (has_condition && !parse_condition(event, data, error))) {
         return false;
     }
-    const char *id = id_text(event, find_field(event, data, EVENT_ID));
-    id = *id == '\0' ? id_text(event, find_field(event, root, EVENT_ID)) : id;
-    id = *id == '\0' && root != data ? id_text(event, json_object_get(root, "id")) : id;
-    id = *id == '\0' ? source->id : id;
+    const char *id = find_event_id(event, source, root, data);
     if (action->is_on_stock && *id == '\0' && time_ms == 0) {
         return error_set(
             error,
@@ -364,17 +378,22 @@ bool event_read(struct event *event, const struct event_rows *rows,
     json_error_t why;
     *event = (struct event){0};
     json_t *root = json_loadb((const char *)body.data, body.len, 0, &why);
+    if (root == NULL) {
+        return error_set(error, "the body is not a JSON object: %s", why.text);
+    }
     if (!json_is_object(root)) {
         json_decref(root);
-        return error_set(error, "the body is not a JSON object%s%s", root == NULL ? ": " : "",
-                         root == NULL ? why.text : "");
+        return error_set(error, "the body is not a JSON object");
     }
     event->owned_json = json_array();
     json_array_append_new(event->owned_json, root);
     event->row = find_row(rows, source, root);
-    bool ok = event->row == NULL
-                  ? fail_unknown_event(source, root, error)
-                  : event->row->action->kind == 0 || build_request(event, source, root, error);
+    bool ok = true;
+    if (event->row == NULL) {
+        ok = fail_unknown_event(source, root, error);
+    } else if (event->row->action->kind != 0) { /* the action is not "ignore" */
+        ok = build_request(event, source, root, error);
+    }
     if (!ok) {
         event_free(event);
     }

@@ -57,26 +57,20 @@ static const char *const field_names[EVENT_FIELDS] = {
 
 /* ---- names ---- */
 
-static char next_letter(const char **at)
+static const char *skip_separators(const char *text)
 {
-    while (**at == '_' || **at == '-') {
-        (*at)++;
-    }
-    char letter = (char)tolower((unsigned char)**at);
-    *at += letter != '\0';
-    return letter;
+    return text + strspn(text, "_-");
 }
 
 bool event_names_equal(const char *a, const char *b)
 {
-    char letter;
-    do {
-        letter = next_letter(&a);
-        if (letter != next_letter(&b)) {
-            return false;
-        }
-    } while (letter != '\0');
-    return true;
+    a = skip_separators(a);
+    b = skip_separators(b);
+    while (*a != '\0' && tolower((unsigned char)*a) == tolower((unsigned char)*b)) {
+        a = skip_separators(a + 1);
+        b = skip_separators(b + 1);
+    }
+    return *a == '\0' && *b == '\0';
 }
 
 static struct event_row *find_name(const struct event_rows *rows, const char *name)
@@ -185,9 +179,12 @@ static bool fail_unknown_action(const char *name, struct error *error)
 
 static bool parse_net_of(struct event_row *row, const char *value, struct error *error)
 {
-    bool *flag = strcmp(value, "confirmed") == 0    ? &row->net_of_confirmed
-                 : strcmp(value, "unsellable") == 0 ? &row->net_of_unsellable
-                                                    : NULL;
+    bool *flag = NULL;
+    if (strcmp(value, "confirmed") == 0) {
+        flag = &row->net_of_confirmed;
+    } else if (strcmp(value, "unsellable") == 0) {
+        flag = &row->net_of_unsellable;
+    }
     if (flag == NULL || row->action->kind != HF_SET_STOCK) {
         return error_set(
             error, "net-of applies only to the action set, and takes confirmed or unsellable");
@@ -202,18 +199,45 @@ static bool check_options(const struct event_row *row, struct error *error)
     hf_request request = HF_REQUEST(row->action->kind);
     bool is_mark = row->action->kind == HF_MARK_STOCK;
     bool is_return = row->action->kind == HF_RETURN_ORDER;
-    const char *unused = row->fields[EVENT_TIME] != NULL && !event_time_set(&request, 0) ? "time"
-                         : row->fields[EVENT_CONDITION] != NULL && !is_mark && !is_return
-                             ? "condition"
-                         : row->as != NULL && !is_mark && !is_return            ? "as"
-                         : row->fields[EVENT_FROM] != NULL && !is_mark          ? "from"
-                         : row->fields[EVENT_DESTINATION] != NULL && !is_return ? "destination"
-                                                                                : NULL;
+    bool takes_time = event_time_set(&request, 0);
+    bool takes_condition = is_mark || is_return;
+    const char *unused = NULL;
+    if (row->fields[EVENT_TIME] != NULL && !takes_time) {
+        unused = "time";
+    } else if (row->fields[EVENT_CONDITION] != NULL && !takes_condition) {
+        unused = "condition";
+    } else if (row->as != NULL && !takes_condition) {
+        unused = "as";
+    } else if (row->fields[EVENT_FROM] != NULL && !is_mark) {
+        unused = "from";
+    } else if (row->fields[EVENT_DESTINATION] != NULL && !is_return) {
+        unused = "destination";
+    }
     if (unused != NULL) {
         return error_set(error, "the action %s does not take %s=", row->action->name, unused);
     }
     return row->as == NULL ||
            event_condition_read(row->as, &request.condition, &request.discard, error);
+}
+
+/* Returns the member of the row that stores the option, or NULL if the name is unknown. */
+static char **find_option_slot(struct event_row *row, const char *name)
+{
+    if (strcmp(name, "key") == 0) {
+        return &row->key;
+    }
+    if (strcmp(name, "queue") == 0) {
+        return &row->queue;
+    }
+    if (strcmp(name, "as") == 0) {
+        return &row->as;
+    }
+    for (size_t i = 0; i < EVENT_FIELDS; i++) {
+        if (strcmp(name, field_names[i]) == 0) {
+            return &row->fields[i];
+        }
+    }
+    return NULL;
 }
 
 /* Parses one option, such as "key=order.paid". */
@@ -223,15 +247,10 @@ static bool parse_option(struct event_row *row, char *word, struct error *error)
     char **option_slot = NULL;
     if (value != NULL) {
         *value++ = '\0';
-        option_slot = strcmp(word, "key") == 0 ? &row->key : option_slot;
         if (strcmp(word, "net-of") == 0) {
             return parse_net_of(row, value, error);
         }
-        option_slot = strcmp(word, "queue") == 0 ? &row->queue : option_slot;
-        option_slot = strcmp(word, "as") == 0 ? &row->as : option_slot;
-        for (size_t i = 0; i < EVENT_FIELDS; i++) {
-            option_slot = strcmp(word, field_names[i]) == 0 ? &row->fields[i] : option_slot;
-        }
+        option_slot = find_option_slot(row, word);
     }
     if (option_slot == NULL || *value == '\0' || strlen(value) > LIMIT_ID_BYTES) {
         return error_set(

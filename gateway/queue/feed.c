@@ -217,9 +217,14 @@ static bool replace_missing_position(struct feed *feed, struct error *error)
 static bool become_publisher(struct feed *feed, struct error *error)
 {
     uint64_t number = 0;
-    if (!wait_for_position(feed, error) ||
-        (*feed->position == '\0' && !read_to_end(feed, &number, error)) ||
-        (*feed->position == '\0' && !replace_missing_position(feed, error))) {
+    if (!wait_for_position(feed, error)) {
+        return false;
+    }
+    /* Each of the next two steps may fill in an empty position. */
+    if (*feed->position == '\0' && !read_to_end(feed, &number, error)) {
+        return false;
+    }
+    if (*feed->position == '\0' && !replace_missing_position(feed, error)) {
         return false;
     }
     if (*feed->position == '\0') {
@@ -359,8 +364,9 @@ static bool store_position(struct feed *feed, struct error *error)
     worker_count(feed->worker, feed->published, 0);
     feed->published = 0;
     set_position(feed, pending_position);
-    feed->awaited_position =
-        feed->awaited_position != NULL ? feed->awaited_position : memory_strdup(feed->position);
+    if (feed->awaited_position == NULL) {
+        feed->awaited_position = memory_strdup(feed->position);
+    }
     buffer_clear(&feed->pending_position);
     return true;
 }

@@ -250,7 +250,9 @@ static bool record_topic_denial(struct kafka *kafka, const char *topic, struct e
         if (strcmp(entry->topic, topic) == 0) {
             entry->err = RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED;
         }
-        readable += entry->err == 0;
+        if (entry->err == 0) {
+            readable++;
+        }
     }
     if (kafka->on_denied != NULL) {
         kafka->on_denied(kafka->context, topic);
@@ -282,8 +284,9 @@ static enum broker_outcome receive(struct broker *broker, int timeout_ms,
         outcome = BROKER_DONE;
     } else if (message != NULL && message->rkt != NULL &&
                message->err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED) {
-        kafka->is_lost |=
-            !record_topic_denial(kafka, rd_kafka_topic_name(message->rkt), &kafka->why);
+        if (!record_topic_denial(kafka, rd_kafka_topic_name(message->rkt), &kafka->why)) {
+            kafka->is_lost = true;
+        }
     } else if (message != NULL && !is_harmless(message->err)) {
         mark_lost(kafka, "cannot read messages", rd_kafka_message_errstr(message));
     }
@@ -342,7 +345,9 @@ static enum broker_outcome confirm(struct broker *broker, int timeout_ms, struct
     struct kafka *kafka = (struct kafka *)broker;
     if (kafka->unconfirmed > 0 && !kafka->is_lost) {
         uint64_t now_ms = uv_hrtime() / 1000000;
-        kafka->wait_started_ms = kafka->wait_started_ms != 0 ? kafka->wait_started_ms : now_ms;
+        if (kafka->wait_started_ms == 0) {
+            kafka->wait_started_ms = now_ms;
+        }
         rd_kafka_flush(kafka->producer, timeout_ms);
         /* A delivery report during the flush resets wait_started_ms to 0. */
         if (kafka->wait_started_ms != 0 && now_ms - kafka->wait_started_ms > BROKER_TIMEOUT_MS) {
@@ -445,7 +450,9 @@ static bool dead_letter(struct broker *broker, const struct broker_message *mess
     add_header(headers, DEAD_LETTER_KEY, message->key);
     add_header(headers, DEAD_LETTER_FROM, (const char *)from.data);
     buffer_free(&from);
-    body.len = body.len > DEAD_LETTER_BYTES ? DEAD_LETTER_BYTES : body.len;
+    if (body.len > DEAD_LETTER_BYTES) {
+        body.len = DEAD_LETTER_BYTES;
+    }
     return produce((struct kafka *)broker, queue, bytes_of_string(message->key), body, headers,
                    error);
 }
@@ -516,14 +523,14 @@ static rd_kafka_t *new_handle(struct kafka *kafka, const struct broker_address *
 {
     char why[256];
     rd_kafka_conf_t *conf = kafka_conf(address, error);
-    for (; conf != NULL && properties->name != NULL; properties++) {
+    if (conf == NULL) {
+        return NULL;
+    }
+    for (; properties->name != NULL; properties++) {
         if (!kafka_conf_set(conf, properties->name, properties->value, error)) {
             rd_kafka_conf_destroy(conf);
             return NULL;
         }
-    }
-    if (conf == NULL) {
-        return NULL;
     }
     rd_kafka_conf_set_opaque(conf, kafka);
     rd_kafka_conf_set_log_cb(conf, NULL);

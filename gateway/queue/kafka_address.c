@@ -39,9 +39,12 @@ static bool set_login(rd_kafka_conf_t *conf, const struct broker_address *addres
                       struct error *error)
 {
     bool has_user = *address->user != '\0';
-    const char *protocol = address->has_tls ? has_user ? "sasl_ssl" : "ssl"
-                           : has_user       ? "sasl_plaintext"
-                                            : "plaintext";
+    const char *protocol;
+    if (address->has_tls) {
+        protocol = has_user ? "sasl_ssl" : "ssl";
+    } else {
+        protocol = has_user ? "sasl_plaintext" : "plaintext";
+    }
     return kafka_conf_set(conf, "security.protocol", protocol, error) &&
            set_if_given(conf, "ssl.ca.location", address->tls.authorities, error) &&
            set_if_given(conf, "ssl.certificate.location", address->tls.certificate, error) &&

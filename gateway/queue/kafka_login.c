@@ -49,6 +49,15 @@ static void read_setting(const rd_kafka_conf_t *conf, const char *name, char val
 
 /* ---- the connection ---- */
 
+/* Loads the CA file, or the system trust store if `path` is empty. */
+static bool load_authorities(SSL_CTX *context, const char *path)
+{
+    if (path[0] == '\0') {
+        return SSL_CTX_set_default_verify_paths(context) == 1;
+    }
+    return SSL_CTX_load_verify_file(context, path) == 1;
+}
+
 /* Creates a TLS filter that verifies `host`. The key's passphrase is set to "", so that OpenSSL
  * never prompts for one at the terminal. */
 static BIO *new_tls(const struct settings *settings, const char *host)
@@ -58,13 +67,11 @@ static BIO *new_tls(const struct settings *settings, const char *host)
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER, NULL);
     SSL_CTX_set_default_passwd_cb_userdata(context, (char[]){""});
     const bool is_ip = X509_VERIFY_PARAM_set1_ip_asc(expected, host) == 1;
-    bool is_ready =
-        (is_ip || X509_VERIFY_PARAM_set1_host(expected, host, 0) == 1) &&
-        (settings->authorities[0] != '\0' ? SSL_CTX_load_verify_file(context, settings->authorities)
-                                          : SSL_CTX_set_default_verify_paths(context)) == 1 &&
-        (settings->certificate[0] == '\0' ||
-         (SSL_CTX_use_certificate_chain_file(context, settings->certificate) == 1 &&
-          SSL_CTX_use_PrivateKey_file(context, settings->key, SSL_FILETYPE_PEM) == 1));
+    bool is_ready = (is_ip || X509_VERIFY_PARAM_set1_host(expected, host, 0) == 1) &&
+                    load_authorities(context, settings->authorities) &&
+                    (settings->certificate[0] == '\0' ||
+                     (SSL_CTX_use_certificate_chain_file(context, settings->certificate) == 1 &&
+                      SSL_CTX_use_PrivateKey_file(context, settings->key, SSL_FILETYPE_PEM) == 1));
     BIO *tls = is_ready ? BIO_new_ssl(context, 1) : NULL;
     SSL *ssl = NULL;
     if (tls != NULL && !is_ip && BIO_get_ssl(tls, &ssl) == 1) {
@@ -139,12 +146,13 @@ static bool read_all(BIO *bio, uint8_t *data, size_t len)
 static int send_request(BIO *bio, size_t api, struct bytes field, char text[REPLY_BYTES])
 {
     const size_t length_bytes = api == SASL_HANDSHAKE ? 2 : 4;
+    const size_t version = api == SASL_HANDSHAKE ? 1 : 0;
     struct buffer request = {0};
     /* The request's size. The next three lines write its header of 10 bytes. */
     put_number(&request, 10 + length_bytes + field.len, 4);
     put_number(&request, api, 2);
-    put_number(&request, api == SASL_HANDSHAKE, 2); /* version */
-    put_number(&request, 0, 4 + 2);                 /* correlation id, empty client id */
+    put_number(&request, version, 2);
+    put_number(&request, 0, 4 + 2); /* correlation id, empty client id */
     put_number(&request, field.len, length_bytes);
     buffer_append_bytes(&request, field);
     uint8_t reply[REPLY_BYTES];
@@ -235,7 +243,13 @@ static bool append_client_final(struct buffer *out, const struct settings *setti
     uint8_t salt[REPLY_BYTES];
     const long iterations = strtol(iterations_at + 3, NULL, 10);
     /* EVP_DecodeBlock counts one byte too many for each = that pads the base64 salt. */
-    const int padding = (iterations_at[-1] == '=') + (iterations_at[-2] == '=');
+    int padding = 0;
+    if (iterations_at[-1] == '=') {
+        padding++;
+    }
+    if (iterations_at[-2] == '=') {
+        padding++;
+    }
     const int salt_len = EVP_DecodeBlock(salt, (const unsigned char *)salt_at + 3,
                                          (int)(iterations_at - salt_at - 3)) -
                          padding;
@@ -304,7 +318,8 @@ void kafka_login_explain(const rd_kafka_conf_t *conf, const char *reason, struct
     read_setting(conf, "ssl.key.location", settings->key);
     const bool has_bug = rd_kafka_version() < LIBRDKAFKA_SCRAM_FIX_VERSION &&
                          strncmp(settings->mechanism, "SCRAM-", strlen("SCRAM-")) == 0;
-    switch (has_bug ? try_login(settings) : LOGIN_REFUSED) {
+    const enum login login = has_bug ? try_login(settings) : LOGIN_REFUSED;
+    switch (login) {
     case LOGIN_ACCEPTED:
         error_set(error,
                   "the user name and password are correct, but librdkafka %s cannot log in to "

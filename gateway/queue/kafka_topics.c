@@ -100,10 +100,14 @@ static bool find_missing(rd_kafka_t *handle, const struct required_topics *requi
         missing[i] = true;
         for (int k = 0; k < cluster_metadata->topic_cnt; k++) {
             const rd_kafka_metadata_topic_t *topic = &cluster_metadata->topics[k];
-            missing[i] &= topic->partition_cnt == 0 ||
-                          strcmp(topic->topic, (const char *)required_topics->names[i].data) != 0;
+            if (topic->partition_cnt != 0 &&
+                strcmp(topic->topic, (const char *)required_topics->names[i].data) == 0) {
+                missing[i] = false;
+            }
         }
-        *count += missing[i];
+        if (missing[i]) {
+            (*count)++;
+        }
     }
     rd_kafka_metadata_destroy(cluster_metadata);
     return true;
@@ -174,7 +178,9 @@ static bool create_missing(rd_kafka_t *handle, const struct required_topics *req
         if (missing[i]) {
             topics[count] = new_topic_spec((const char *)required_topics->names[i].data,
                                            i == required_topics->compacted);
-            count += topics[count] != NULL;
+            if (topics[count] != NULL) {
+                count++;
+            }
         }
     }
     bool ok = create(handle, topics, count, error);
@@ -273,7 +279,9 @@ static bool check_initialized(rd_kafka_t *consumer, const char *group_topic, boo
     rd_kafka_topic_partition_list_t *query = rd_kafka_topic_partition_list_new(1);
     rd_kafka_topic_partition_list_add(query, group_topic, 0);
     rd_kafka_resp_err_t status = rd_kafka_committed(consumer, query, BROKER_TIMEOUT_MS);
-    status = status != 0 ? status : query->elems[0].err;
+    if (status == 0) {
+        status = query->elems[0].err;
+    }
     *is_initialized = query->elems[0].offset >= 0;
     rd_kafka_topic_partition_list_destroy(query);
     return status == 0 || fail(error, "cannot fetch committed offsets from Kafka", status);
@@ -319,11 +327,13 @@ static bool commit_start_offsets(rd_kafka_t *consumer, const rd_kafka_topic_part
                                  const char *group_topic, struct error *error)
 {
     rd_kafka_resp_err_t status = 0;
-    for (int is_group_topic = 0; is_group_topic <= 1 && status == 0; is_group_topic++) {
+    for (int pass = 0; pass < 2 && status == 0; pass++) {
+        const bool wants_group_topic = pass == 1;
         rd_kafka_topic_partition_list_t *subset = rd_kafka_topic_partition_list_new(all->cnt);
         for (int i = 0; i < all->cnt; i++) {
             const rd_kafka_topic_partition_t *entry = &all->elems[i];
-            if ((strcmp(entry->topic, group_topic) == 0) == is_group_topic) {
+            const bool is_group_topic = strcmp(entry->topic, group_topic) == 0;
+            if (is_group_topic == wants_group_topic) {
                 rd_kafka_topic_partition_list_add(subset, entry->topic, entry->partition)->offset =
                     entry->offset;
             }

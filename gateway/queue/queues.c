@@ -90,7 +90,9 @@ void worker_connected(struct worker *worker)
 void worker_count(struct worker *worker, uint64_t done, uint64_t unreadable)
 {
     uv_mutex_lock(&worker->queues->lock);
-    worker->is_recovering &= done == 0;
+    if (done > 0) {
+        worker->is_recovering = false;
+    }
     worker->counts.done += done;
     worker->counts.unreadable += unreadable;
     uv_mutex_unlock(&worker->queues->lock);
@@ -119,14 +121,19 @@ void worker_pause(struct worker *worker, uint64_t ms)
 bool worker_confirm(struct worker *worker, struct broker *broker, struct broker *other,
                     struct error *error)
 {
-    enum broker_outcome outcome;
     int left_ms = BROKER_TIMEOUT_MS; /* counts down only during shutdown */
-    do {
-        outcome = broker_confirm(broker, BROKER_POLL_MS, error);
-        left_ms -= worker_is_stopping(worker) ? BROKER_POLL_MS : 0;
-    } while (outcome == BROKER_TIMED_OUT && left_ms > 0 &&
-             (other == NULL || broker_keep_alive(other, error)));
-    return outcome == BROKER_DONE;
+    for (;;) {
+        enum broker_outcome outcome = broker_confirm(broker, BROKER_POLL_MS, error);
+        if (worker_is_stopping(worker)) {
+            left_ms -= BROKER_POLL_MS;
+        }
+        if (outcome != BROKER_TIMED_OUT || left_ms <= 0) {
+            return outcome == BROKER_DONE;
+        }
+        if (other != NULL && !broker_keep_alive(other, error)) {
+            return false;
+        }
+    }
 }
 
 void worker_back_off(struct worker *worker, const struct error *error)

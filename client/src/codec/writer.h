@@ -83,17 +83,22 @@ static inline void end_part(struct message *message, size_t start_offset)
     uint8_t *at = message->out->data + message->out->len - len;
     memmove(at + extra_bytes, at, len);
     message->out->len += extra_bytes;
-    for (at--; extra_bytes > 0; extra_bytes--, len >>= 7) {
-        *at++ = (uint8_t)(len | 0x80);
+    uint8_t *varint = at - 1; /* the byte that begin_part reserved */
+    for (size_t i = 0; i < extra_bytes; i++) {
+        varint[i] = (uint8_t)(len | 0x80);
+        len >>= 7;
     }
-    *at = (uint8_t)len;
+    varint[extra_bytes] = (uint8_t)len;
 }
 
 /* Writes a Timestamp or a Duration, which have the same fields. The nanos are never negative, even
  * before 1970. */
 static inline void put_time(struct message *message, uint32_t number, int64_t ms)
 {
-    int64_t seconds = ms / 1000 - (ms % 1000 < 0);
+    int64_t seconds = ms / 1000;
+    if (ms % 1000 < 0) {
+        seconds--;
+    }
     size_t start_offset = begin_part(message, number);
     put_number(message, 1, (uint64_t)seconds);
     put_number(message, 2, (uint64_t)((ms - seconds * 1000) * 1000000));
