@@ -31,9 +31,12 @@ bool parse_timeline(struct cli *cli, const char *text, uint64_t *id)
 
 bool fail_with_archive_error(struct cli *cli, const struct error *error)
 {
-    enum exit_code code = error->kind == ERROR_DAMAGED ? EXIT_CODE_REFUSED
-                          : error->kind == ERROR_OTHER ? EXIT_CODE_UNREACHED
-                                                       : EXIT_CODE_USAGE;
+    enum exit_code code = EXIT_CODE_USAGE;
+    if (error->kind == ERROR_DAMAGED) {
+        code = EXIT_CODE_REFUSED;
+    } else if (error->kind == ERROR_OTHER) {
+        code = EXIT_CODE_UNREACHED;
+    }
     return cli_fail(cli, code, "%s", error->text);
 }
 

@@ -76,11 +76,16 @@ static void add_members(struct sources *sources, const hf_status *newest_status)
     }
 }
 
+enum rank { RANK_FOLLOWER, RANK_LEADER, RANK_NO_RESPONSE };
+
 /* Returns a node's rank as a source, where lower is better. Followers come first, then the leader,
  * which has the most work, and then nodes that did not respond. */
-static int rank_of(const struct source *source)
+static enum rank rank_of(const struct source *source)
 {
-    return source->node_id == 0 ? 2 : source->is_leader;
+    if (source->node_id == 0) {
+        return RANK_NO_RESPONSE;
+    }
+    return source->is_leader ? RANK_LEADER : RANK_FOLLOWER;
 }
 
 /* Rebuilds the list of sources from the probes, ordered by rank. The member with the highest commit
@@ -107,7 +112,7 @@ static void update_sources(struct archiver_state *state, struct probe *probes, s
         }
     }
     state->sources.count = 0;
-    for (int rank = 0; rank <= 2; rank++) {
+    for (enum rank rank = RANK_FOLLOWER; rank <= RANK_NO_RESPONSE; rank++) {
         for (const struct probe *probe = probes; probe < probes + count; probe++) {
             const struct source *source = &probe->source;
             if (rank_of(source) == rank && (source->is_configured || newest_status == NULL ||

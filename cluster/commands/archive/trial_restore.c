@@ -26,6 +26,8 @@
  * also leaves a sixth of the usable space, because Kubernetes may evict pods below 15%. */
 #define HEADROOM_BYTES   (2 * DISK_RESERVE_BYTES)
 #define HEADROOM_DIVISOR 6
+/* The number of directories that nftw may keep open at once. */
+#define OPEN_DIRECTORIES_MAX 16
 
 /* ---- the directory ---- */
 
@@ -39,7 +41,8 @@ static int remove_one(const char *path, const struct stat *status, int kind, str
 
 static void remove_directory(const struct trial_restore *trial, const char *path)
 {
-    if (nftw(path, remove_one, 16, FTW_DEPTH | FTW_PHYS) != 0 && errno != ENOENT) {
+    if (nftw(path, remove_one, OPEN_DIRECTORIES_MAX, FTW_DEPTH | FTW_PHYS) != 0 &&
+        errno != ENOENT) {
         cli_note(trial->cli, "warning: cannot remove %s: %s", path, strerror(errno));
     }
 }
@@ -82,15 +85,21 @@ static void remove_abandoned(const struct trial_restore *trial, const char *pare
     closedir(listing);
 }
 
+static const char *scratch_parent(const struct trial_restore *trial)
+{
+    const char *temporary = getenv("TMPDIR");
+    if (trial->scratch != NULL) {
+        return trial->scratch;
+    }
+    return temporary != NULL && temporary[0] != '\0' ? temporary : "/var/tmp";
+}
+
 /* Creates and locks a temporary directory, and writes its name to `path`. Returns the descriptor
  * that holds the lock, or -1 on failure. */
 static int make_directory(const struct trial_restore *trial, char path[PATH_MAX],
                           struct error *error)
 {
-    const char *temporary = getenv("TMPDIR");
-    const char *parent = trial->scratch != NULL                      ? trial->scratch
-                         : temporary != NULL && temporary[0] != '\0' ? temporary
-                                                                     : "/var/tmp";
+    const char *parent = scratch_parent(trial);
     remove_abandoned(trial, parent);
     snprintf(path, PATH_MAX, "%s/" DIRECTORY_PREFIX "XXXXXX", parent);
     int fd = mkdtemp(path) != NULL ? open_directory(path) : -1;
@@ -186,7 +195,10 @@ bool trial_restore_run(struct trial_restore *trial, const struct archive_point *
 {
     char program[PATH_MAX];
     char directory[PATH_MAX];
-    int lock = find_program(trial, program, error) ? make_directory(trial, directory, error) : -1;
+    if (!find_program(trial, program, error)) {
+        return false;
+    }
+    int lock = make_directory(trial, directory, error);
     if (lock < 0) {
         return false;
     }

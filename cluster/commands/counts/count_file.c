@@ -118,15 +118,18 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
                                      "differs from line %" PRIu64 "; a count is for one warehouse",
                                      first->line);
         }
-        first->warehouse = row.warehouse != 0 ? row.warehouse : first->warehouse;
+        if (row.warehouse != 0) {
+            first->warehouse = row.warehouse;
+        }
         if (row.counted > LIMIT_QUANTITY - first->counted) {
             return table_file_refuse(file, COLUMN_COUNTED, error,
                                      "exceeds the maximum quantity when added to line %" PRIu64,
                                      first->line);
         }
         first->counted += row.counted;
-        first->counted_at_ms =
-            row.counted_at_ms < first->counted_at_ms ? row.counted_at_ms : first->counted_at_ms;
+        if (row.counted_at_ms < first->counted_at_ms) {
+            first->counted_at_ms = row.counted_at_ms;
+        }
         return true;
     }
     if (run->row_count == run->capacity) {
@@ -266,7 +269,8 @@ static void drop_line(struct run *run, struct part *part, size_t at, const char 
     import_add_error(&run->import, &run->refused, run->rows[at].line, "%.*s%s", (int)name.len,
                      (const char *)name.data, why);
     buffer_free(&name);
-    size_t last = part->first + --part->count;
+    part->count--;
+    size_t last = part->first + part->count;
     run->lines[at] = run->lines[last];
     run->rows[at].line = run->rows[last].line;
 }

@@ -21,8 +21,10 @@ hf_verdict count_missing(struct cli *cli, const char *count_id, bool scan_until_
         pages_accept(&pages, verdict, page);
         missing->count += (int64_t)page->count;
         missing->more = pages.more;
-        pages.more =
-            pages.more && (page_number < PAGES_MAX || (scan_until_found && missing->count == 0));
+        bool must_continue = scan_until_found && missing->count == 0;
+        if (page_number >= PAGES_MAX && !must_continue) {
+            pages.more = false;
+        }
         error_set(message, "%s", page->message);
     }
     return verdict;

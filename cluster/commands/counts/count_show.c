@@ -51,8 +51,11 @@ static void print_count(struct table *table, const void *page, size_t at)
 {
     const hf_count_list *list = page;
     has_counted_lines = list->items[at].totals.counted > 0;
-    table != NULL ? tabulate_count(table, &list->items[at])
-                  : PRINT_JSON(render_count_with_totals, &list->items[at]);
+    if (table != NULL) {
+        tabulate_count(table, &list->items[at]);
+    } else {
+        PRINT_JSON(render_count_with_totals, &list->items[at]);
+    }
 }
 
 static void report_count_not_found(struct cli *cli, hf_verdict verdict)
@@ -96,9 +99,13 @@ static void tabulate_counted(struct table *table, const hf_v1_counted_line *line
     table_text(table,
                line->counted_at_ms != 0 ? readable_local_time(line->counted_at_ms, time) : "");
     table_text(table, line->actor);
-    table_text(table, line->posted  ? "posted"
-                      : line->stale ? "changed since counted; recount"
-                                    : "");
+    if (line->posted) {
+        table_text(table, "posted");
+    } else if (line->stale) {
+        table_text(table, "changed since counted; recount");
+    } else {
+        table_text(table, "");
+    }
 }
 
 /* The totals of the variance report. The sums saturate at INT64_MAX. */
@@ -118,9 +125,12 @@ static bool to_count;
 
 static hf_verdict fetch_lines(struct cli *cli, const char *token, void *page)
 {
-    hf_count_lines which = to_count         ? HF_LINES_TO_COUNT
-                           : only_different ? HF_LINES_DIFFERENT
-                                            : HF_LINES_COUNTED;
+    hf_count_lines which = HF_LINES_COUNTED;
+    if (to_count) {
+        which = HF_LINES_TO_COUNT;
+    } else if (only_different) {
+        which = HF_LINES_DIFFERENT;
+    }
     const hf_v1_list_count_lines_request list = {.size = sizeof list,
                                                  .page_size = LIMIT_PAGE_ROWS,
                                                  .page_token = token,
@@ -132,10 +142,18 @@ static hf_verdict fetch_lines(struct cli *cli, const char *token, void *page)
 static void print_line(struct table *table, const void *page, size_t at)
 {
     const hf_v1_counted_line *line = ((const hf_v1_list_count_lines_response *)page)->items[at];
-    sums.different += line->difference != 0;
-    add_saturating(line->difference > 0 ? &sums.surplus : &sums.shortage,
-                   line->difference > 0 ? line->difference : -line->difference);
-    table != NULL ? tabulate_counted(table, line) : PRINT_JSON(render_counted_line, line);
+    if (line->difference > 0) {
+        sums.different++;
+        add_saturating(&sums.surplus, line->difference);
+    } else if (line->difference < 0) {
+        sums.different++;
+        add_saturating(&sums.shortage, -line->difference);
+    }
+    if (table != NULL) {
+        tabulate_counted(table, line);
+    } else {
+        PRINT_JSON(render_counted_line, line);
+    }
 }
 
 static void print_totals(void)

@@ -168,7 +168,9 @@ static void run_submit(struct cli *cli)
                                        : "missing quantities: specify SKU=N or --file FILE");
     } else if (has_lines) {
         bool is_now = counted_at_text == NULL || strcmp(counted_at_text, "now") == 0;
-        request.counted_at_ms = is_now ? 0 : request.counted_at_ms; /* 0 means ledger time */
+        if (is_now) {
+            request.counted_at_ms = 0; /* 0 means ledger time */
+        }
         submit_operands(cli);
     } else {
         count_file_submit(&(struct counted_file){.cli = cli,

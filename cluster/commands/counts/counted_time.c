@@ -72,12 +72,17 @@ bool counted_time_find_moved(struct cli *cli, int64_t time_ms, int64_t opened_ms
      * second. */
     int64_t from_ms = is_minute ? time_ms : time_ms + SECOND_MS - 1;
     int64_t to_ms = is_minute ? time_ms + MINUTE_MS - 1 : from_ms;
-    to_ms = opened_ms > to_ms ? opened_ms : to_ms;
+    if (opened_ms > to_ms) {
+        to_ms = opened_ms;
+    }
     /* No check is needed for a time more than a minute before the count was opened, because the
      * ledger refuses such a time. */
     bool skips_check = from_ms >= to_ms || time_ms < opened_ms - MINUTE_MS;
     memset(moved, 0, count * sizeof *moved);
-    for (size_t first = 0; !skips_check && first < count; first += LIMIT_PAGE_ROWS) {
+    if (skips_check) {
+        return true;
+    }
+    for (size_t first = 0; first < count; first += LIMIT_PAGE_ROWS) {
         size_t part = count - first < LIMIT_PAGE_ROWS ? count - first : LIMIT_PAGE_ROWS;
         for (size_t i = 0; i < part; i++) {
             keys[i] = (hf_stock_key){lines[first + i].sku, warehouse};

@@ -69,8 +69,12 @@ void export_read_stocks(struct export *export,
         export_show_progress(export);
         hf_verdict verdict = CLI_CALL(cli, list_stocks(export, pages.token, &page));
         if (pages_accept(&pages, verdict, page)) {
-            export->first_index = is_first ? page->log_index : export->first_index;
-            pages.more = take(export, page) && pages.more;
+            if (is_first) {
+                export->first_index = page->log_index;
+            }
+            if (!take(export, page)) {
+                pages.more = false;
+            }
         }
     }
 }

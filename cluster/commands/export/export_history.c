@@ -68,8 +68,8 @@ struct history_export {
     bool done;
     const char *after; /* the earlier export to continue from, or NULL */
     struct history_position position;
-    int64_t
-        purged_until_ms; /* changes after `position` were purged up to this time; 0 if none were */
+    /* Changes after `position` were purged up to this time; 0 if none were. */
+    int64_t purged_until_ms;
 };
 
 struct history_page {

@@ -57,17 +57,26 @@ static bool take_row(const struct table_file *file, struct history_position *pos
     return true;
 }
 
+static bool take_rows(struct table_file *file, struct history_position *position,
+                      struct error *error)
+{
+    for (;;) {
+        enum table_outcome outcome = table_file_next(file, error);
+        if (outcome != TABLE_FILE_ROW) {
+            return outcome == TABLE_FILE_END;
+        }
+        if (!take_row(file, position, error)) {
+            return false;
+        }
+    }
+}
+
 bool history_position_read(const char *path, struct history_position *position, struct error *error)
 {
     const struct table_form form = {.exact_ids = true, .guarded_ids = true};
     struct table_file *file = table_file_open(path, columns, &form, error);
-    enum table_outcome outcome = TABLE_FILE_FAILED;
     *position = (struct history_position){0};
-    if (file != NULL) {
-        while ((outcome = table_file_next(file, error)) == TABLE_FILE_ROW &&
-               take_row(file, position, error)) {
-        }
-    }
+    bool is_read = file != NULL && take_rows(file, position, error);
     table_file_close(file);
-    return outcome == TABLE_FILE_END;
+    return is_read;
 }

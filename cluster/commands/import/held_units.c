@@ -32,9 +32,13 @@ static void add_orders(struct held_units *held, const struct hold_list *list)
             const hf_line *line = &list->lines[order->first_line + k];
             struct held_stock *stock =
                 find_or_add(held, bytes_of_string(line->sku), line->warehouse);
-            stock->line = stock->units == 0 ? order->line : stock->line;
+            if (stock->units == 0) {
+                stock->line = order->line;
+            }
             /* Stop adding above the limit to avoid overflow. The stock list refuses such a sum. */
-            stock->units += stock->units <= LIMIT_QUANTITY ? line->quantity : 0;
+            if (stock->units <= LIMIT_QUANTITY) {
+                stock->units += line->quantity;
+            }
         }
     }
 }

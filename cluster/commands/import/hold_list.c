@@ -97,8 +97,8 @@ static bool parse_expiry(const struct reader *reader, const struct table_file *f
     int64_t ttl_ms = reader->import->ttl_ms;
     struct bytes ttl = table_file_text(file, HOLD_TTL);
     if (is_confirmed(file)) {
-        *hold_expiry = (struct hold_expiry){
-            .ttl_ms = 1}; /* a placeholder, so that it is not skipped as expired */
+        /* The duration is a placeholder, so that the order is not skipped as expired. */
+        *hold_expiry = (struct hold_expiry){.ttl_ms = 1};
         return true;
     }
     if (!take_time(file, HOLD_SINCE, &since_ms, error) ||
@@ -141,8 +141,12 @@ static struct held_order *add_row(struct reader *reader, struct bytes order, uin
     if (row.order == previous_count) {
         *held = (struct held_order){.line = line};
     }
-    held->end_ms = hold_expiry.end_ms > held->end_ms ? hold_expiry.end_ms : held->end_ms;
-    held->ttl_ms = hold_expiry.ttl_ms > held->ttl_ms ? hold_expiry.ttl_ms : held->ttl_ms;
+    if (hold_expiry.end_ms > held->end_ms) {
+        held->end_ms = hold_expiry.end_ms;
+    }
+    if (hold_expiry.ttl_ms > held->ttl_ms) {
+        held->ttl_ms = hold_expiry.ttl_ms;
+    }
     held->is_assumed = held->is_assumed || hold_expiry.is_assumed;
     if (list->row_count == reader->row_capacity) {
         reader->row_capacity = reader->row_capacity == 0 ? 4096 : reader->row_capacity * 2;
@@ -198,23 +202,24 @@ static bool take_line(struct reader *reader, const struct order_fields *order_fi
         !table_file_number(file, first + LINE_QUANTITY, 1, LIMIT_QUANTITY, &row.quantity, error) ||
         !locations_read(reader->import->locations, file, first + LINE_WAREHOUSE, &row.warehouse,
                         error) ||
-        (table_file_text(file, first + LINE_BACKORDERED).len > 0 &&
-         !table_file_number(file, first + LINE_BACKORDERED, 0, row.quantity, &backordered,
-                            error))) {
+        !take_optional(file, first + LINE_BACKORDERED, row.quantity, &backordered, error)) {
         return false;
     }
     row.exported = reader->exported.len / sizeof(struct exported_line);
     if (hold_table_is_export(file) && !take_exported(reader, file, backordered, error)) {
         return false;
     }
-    row.warehouse = row.warehouse == 0 ? 1 : row.warehouse;
+    if (row.warehouse == 0) {
+        row.warehouse = 1; /* the default warehouse */
+    }
     row.sku = id_table_add(&reader->list->skus, sku);
     struct held_order *parent_order =
         add_row(reader, order_fields->order, order_fields->line, order_fields->hold_expiry, row);
     parent_order->allows_backorder |= backordered > 0;
     parent_order->is_confirmed |= is_confirmed(file);
     parent_order->may_have_backordered |= table_file_text(file, first + LINE_BACKORDERED).len > 0;
-    if (++parent_order->row_count > ORDER_ROWS_MAX) {
+    parent_order->row_count++;
+    if (parent_order->row_count > ORDER_ROWS_MAX) {
         error_refuse(error, ERROR_BROKEN, "order %.*s exceeds the limit of %d rows; split it",
                      bytes_shown_len(order_fields->order, 100),
                      (const char *)order_fields->order.data, ORDER_ROWS_MAX);
@@ -248,7 +253,9 @@ static bool take_lines(struct reader *reader, const struct order_fields *order_f
         }
         good = outcome == TABLE_FILE_ROW && take_line(reader, order_fields, list, 0, error);
     }
-    reader->list->left_out += lines.len == 0;
+    if (lines.len == 0) {
+        reader->list->left_out++;
+    }
     table_file_close(list);
     buffer_free(&lines);
     return good || table_file_add_location(file, error);
@@ -297,10 +304,15 @@ static void merge_row(struct hold_list *list, const struct row *row, const struc
     struct held_order *order = &list->orders[row->order];
     if (before != NULL && compare_rows(row, before, list) == 0) {
         int64_t *sum = &list->lines[list->line_count - 1].quantity;
-        *sum += *sum <= LIMIT_QUANTITY ? row->quantity : 0; /* cannot overflow; see check_orders */
+        /* Stop adding above the limit to avoid overflow. check_orders refuses such a sum. */
+        if (*sum <= LIMIT_QUANTITY) {
+            *sum += row->quantity;
+        }
         return;
     }
-    order->first_line = order->line_count == 0 ? list->line_count : order->first_line;
+    if (order->line_count == 0) {
+        order->first_line = list->line_count;
+    }
     order->line_count++;
     list->lines[list->line_count++] = (hf_line){.sku = id_table_text(&list->skus, row->sku),
                                                 .warehouse = row->warehouse,
@@ -313,7 +325,9 @@ static void merge_row(struct hold_list *list, const struct row *row, const struc
 static void merge_exported(struct exported_line *line, const struct exported_line *row)
 {
     int64_t earlier = line->backordered;
-    *line = row->backordered > 0 || earlier == 0 ? *row : *line;
+    if (row->backordered > 0 || earlier == 0) {
+        *line = *row;
+    }
     line->backordered = earlier <= LIMIT_QUANTITY ? earlier + row->backordered : earlier;
 }
 

@@ -101,7 +101,9 @@ static const char *net_of;
 static bool take_net_of(struct cli *cli)
 {
     for (const char *at = net_of; at != NULL; at = strchr(at, ',')) {
-        at += *at == ',';
+        if (*at == ',') {
+            at++;
+        }
         struct bytes word = bytes_of(at, strcspn(at, ","));
         if (bytes_equal(word, BYTES_LITERAL("confirmed"))) {
             import.net_of_confirmed = true;
@@ -120,10 +122,13 @@ static bool take_as_of(struct cli *cli)
 {
     struct error error;
     int64_t now_ms = clock_wall_ms();
-    bool good =
-        as_of == NULL || (moment_parse(as_of, MOMENT_PAST, now_ms, &import.as_of_ms, &error) &&
-                          (import.as_of_ms <= now_ms + IMPORT_AHEAD_MS ||
-                           error_set(&error, "is in the future; check the time zone (--zone)")));
+    if (as_of == NULL) {
+        return true;
+    }
+    bool good = moment_parse(as_of, MOMENT_PAST, now_ms, &import.as_of_ms, &error);
+    if (good && import.as_of_ms > now_ms + IMPORT_AHEAD_MS) {
+        good = error_set(&error, "is in the future; check the time zone (--zone)");
+    }
     return good || cli_fail(cli, EXIT_CODE_USAGE, "--as-of \"%s\" %s", as_of, error.text);
 }
 

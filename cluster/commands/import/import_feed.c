@@ -66,7 +66,7 @@ static struct hash128 request_id_of(const struct feed *feed, size_t item, bool i
     uint64_t import = hash128_of(bytes_of_string(feed->id)).low;
     if (feed->list->is_sorted && row->line != 0) {
         /* Each row has two consecutive ids: one for its SetStock and one for its SetPolicy. */
-        return (struct hash128){.high = import, .low = 2 * (uint64_t)item + is_policy};
+        return (struct hash128){.high = import, .low = 2 * (uint64_t)item + (is_policy ? 1 : 0)};
     }
     hf_stock_key key = stock_list_key(feed->list, item);
     const uint64_t parts[] = {import, is_policy, key.warehouse, (uint64_t)row->as_of_ms};
@@ -140,7 +140,10 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
         return handle_level_result(feed, attempt, result);
     }
     if (result->verdict == HF_OK) {
-        *outcome = *outcome == OUTCOME_UNCHANGED && !result->replayed ? OUTCOME_CHANGED : *outcome;
+        /* This is the result of the row's SetPolicy. */
+        if (*outcome == OUTCOME_UNCHANGED && !result->replayed) {
+            *outcome = OUTCOME_CHANGED;
+        }
     } else if (result->verdict == HF_AWAITS_APPROVAL) { /* a retry would request approval again */
         *outcome = OUTCOME_REFUSED;
         NOTE(feed, refused, attempt.item, "is pending approval: %s", result->message);
@@ -230,13 +233,15 @@ static bool check_version(const struct import *import)
         cli_fail_call(cli, verdict, settings->message, NULL);
     }
     hf_free(settings);
-    unsigned version = is_answered ? import_ledger_version(cli, IMPORT_ID_VERSION) : 0;
-    return is_answered &&
-           (version == 0 || version >= IMPORT_ID_VERSION ||
-            cli_fail(cli, EXIT_CODE_REFUSED,
-                     "a feed requires ledger version %d, but the cluster is at version %u; run "
-                     "holdfast cluster upgrade; nothing was changed",
-                     IMPORT_ID_VERSION, version));
+    if (!is_answered) {
+        return false;
+    }
+    unsigned version = import_ledger_version(cli, IMPORT_ID_VERSION);
+    return version == 0 || version >= IMPORT_ID_VERSION ||
+           cli_fail(cli, EXIT_CODE_REFUSED,
+                    "a feed requires ledger version %d, but the cluster is at version %u; run "
+                    "holdfast cluster upgrade; nothing was changed",
+                    IMPORT_ID_VERSION, version);
 }
 
 static void print_summary(const struct feed *feed, size_t lines, double seconds)
@@ -273,7 +278,9 @@ static void warn_if_unapplied(const struct feed *feed, size_t lines)
     const struct import *import = feed->import;
     size_t stale = 0;
     for (size_t i = 0; i < lines; i++) {
-        stale += feed->outcomes[i] == OUTCOME_STALE;
+        if (feed->outcomes[i] == OUTCOME_STALE) {
+            stale++;
+        }
     }
     stdout_flush();
     if (lines == 0) {

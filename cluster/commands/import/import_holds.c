@@ -67,10 +67,13 @@ static struct hash128 order_hash(const struct hold_list *list, const struct held
                                  const char *id)
 {
     struct buffer text = {0};
-    buffer_printf(&text, "%" PRId64 " %" PRId64 "%s", order->end_ms, order->ttl_ms,
-                  order->is_confirmed       ? " confirmed"
-                  : order->allows_backorder ? " waits"
-                                            : "");
+    const char *kind = "";
+    if (order->is_confirmed) {
+        kind = " confirmed";
+    } else if (order->allows_backorder) {
+        kind = " waits";
+    }
+    buffer_printf(&text, "%" PRId64 " %" PRId64 "%s", order->end_ms, order->ttl_ms, kind);
     for (size_t i = 0; i < order->line_count; i++) {
         const hf_line *line = &list->lines[order->first_line + i];
         buffer_printf(&text, "\n%" PRId64 " %" PRIu32 " %s", line->quantity, line->warehouse,
@@ -90,7 +93,9 @@ hf_request hold_request(const struct holds_import *run, size_t item, bool allows
     if (!allows_backorder && left_ms > run->longest_ttl_ms) {
         left_ms = run->longest_ttl_ms; /* the maximum for an order without backorders */
     }
-    left_ms = left_ms > 0 ? left_ms : 1; /* the hold may have expired during the import */
+    if (left_ms <= 0) {
+        left_ms = 1; /* the hold expired during the import */
+    }
     request.allow_backorder = allows_backorder;
     request.confirm = order->is_confirmed;
     request.command.order_id = live_order_id(run, item);

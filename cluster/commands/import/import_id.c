@@ -18,6 +18,9 @@ void import_id_make(const struct import *import, struct hash128 content, char id
 void import_print_summary(const struct import *import, const struct statistic *statistics,
                           size_t count, const char *id)
 {
-    summary_print_with(import->cli, statistics, count - import->dry_run, "import_id",
-                       import->dry_run ? NULL : id);
+    if (import->dry_run) {
+        summary_print_with(import->cli, statistics, count - 1, "import_id", NULL);
+    } else {
+        summary_print_with(import->cli, statistics, count, "import_id", id);
+    }
 }

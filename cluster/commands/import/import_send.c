@@ -31,8 +31,8 @@ struct run {
     const struct sending *sending;
     struct completion completion;
     size_t next; /* the first item that no slot has taken */
-    struct buffer
-        requeued; /* a stack of struct attempt: items to retry, or that did not fit in a call */
+    /* A stack of struct attempt: items to retry, or that did not fit in a call. */
+    struct buffer requeued;
     size_t finished_items;
     bool failed;
     hf_verdict failure_verdict;
@@ -63,8 +63,11 @@ static bool next_attempt(struct run *run, struct attempt *attempt)
         return true;
     }
     *attempt = (struct attempt){.item = run->next, .try = 1};
-    run->next += run->next < run->sending->count;
-    return attempt->item < run->sending->count;
+    if (run->next >= run->sending->count) {
+        return false;
+    }
+    run->next++;
+    return true;
 }
 
 static void format_request_id(char id[ID_BYTES], struct hash128 content_hash, uint32_t try)

@@ -36,8 +36,8 @@ struct stocks_import {
     uint64_t changed;
     uint64_t unchanged;
     struct line_errors refused;
-    struct line_errors
-        changes; /* notes on predicted changes, and on changes since an earlier run */
+    /* Notes on predicted changes, and on changes since an earlier run. */
+    struct line_errors changes;
 };
 
 /* ---- messages ---- */
@@ -182,9 +182,13 @@ static enum outcome outcome_of(const hf_result *result)
 
 static void count(struct stocks_import *run, enum outcome outcome)
 {
-    run->created += outcome == OUTCOME_CREATED;
-    run->changed += outcome == OUTCOME_CHANGED;
-    run->unchanged += outcome == OUTCOME_UNCHANGED;
+    if (outcome == OUTCOME_CREATED) {
+        run->created++;
+    } else if (outcome == OUTCOME_CHANGED) {
+        run->changed++;
+    } else if (outcome == OUTCOME_UNCHANGED) {
+        run->unchanged++;
+    }
 }
 
 static void refuse_with_verdict(struct stocks_import *run, size_t item, const hf_result *result)
@@ -216,9 +220,10 @@ static bool handle_policy_result(struct stocks_import *run, struct attempt attem
 static bool finish_stock(struct stocks_import *run, struct attempt attempt, enum outcome outcome)
 {
     struct import_policy policy = run->list.rows[attempt.item].policy;
-    bool sends_policy = run->supports_policies &&
-                        (is_create_only(run, attempt) ? import_policy_is_nonzero(policy)
-                                                      : import_policy_is_specified(policy));
+    /* A new stock level starts with a policy of zeros, so zeros need not be sent for it. */
+    bool has_policy = is_create_only(run, attempt) ? import_policy_is_nonzero(policy)
+                                                   : import_policy_is_specified(policy);
+    bool sends_policy = run->supports_policies && has_policy;
     if (sends_policy) {
         run->outcomes[attempt.item] = outcome;
     } else {

@@ -174,11 +174,16 @@ static bool import_one(struct transfers_import *run, uint32_t number)
     struct error why;
     error_set(&why, "another transfer with this id is in transit");
     hf_verdict verdict = look_up(cli, id, false);
-    verdict = verdict == HF_TRANSFER_STATE ? look_up(cli, id, true) : verdict;
-    run->unchanged += verdict == HF_OK;
-    if (verdict == HF_TRANSFER_STATE) {
+    if (verdict == HF_TRANSFER_STATE) { /* not among the open transfers, so try the closed ones */
+        verdict = look_up(cli, id, true);
+    }
+    if (verdict == HF_OK) {
+        run->unchanged++;
+    } else if (verdict == HF_TRANSFER_STATE) { /* not imported yet */
         verdict = run->import->dry_run ? HF_OK : ship(cli, id, transfer_at(run, number), &why);
-        run->created += verdict == HF_OK;
+        if (verdict == HF_OK) {
+            run->created++;
+        }
     }
     if (verdict > HF_OK) {
         import_add_error(run->import, &run->refused, transfer_at(run, number)->line,

@@ -69,15 +69,11 @@ struct warehouses_import {
 
 static bool take_enabled(const struct table_file *file, bool *enabled, struct error *error)
 {
-    static const char *const words[] = {"1", "yes", "true", "0", "no", "false"};
-    const size_t count = sizeof words / sizeof *words;
     struct bytes cell = table_file_text(file, COLUMN_ENABLED);
-    size_t i = 0;
-    while (i < count && !cell_is_name(cell, words[i])) {
-        i++;
-    }
-    *enabled = i < count / 2;
-    return i < count || table_file_refuse(file, COLUMN_ENABLED, error, "must be yes or no");
+    *enabled = cell_is_name(cell, "1") || cell_is_name(cell, "yes") || cell_is_name(cell, "true");
+    return *enabled || cell_is_name(cell, "0") || cell_is_name(cell, "no") ||
+           cell_is_name(cell, "false") ||
+           table_file_refuse(file, COLUMN_ENABLED, error, "must be yes or no");
 }
 
 static bool take_text(const struct table_file *file, size_t column, char **text,
@@ -203,9 +199,12 @@ static bool import_row(struct warehouses_import *run, const struct warehouse_row
     cli_call_begin(cli);
     hf_verdict verdict =
         cli_call_end(cli, hf_get_warehouse(cli->client, row->warehouse, NULL, &list));
-    bool good = verdict >= 0 && apply_row(run, row, verdict == HF_OK ? &list->items[0] : NULL);
+    bool good = false;
     if (verdict < 0) {
         cli_fail_call(cli, verdict, list->message, NULL);
+    } else {
+        const hf_warehouse *existing = verdict == HF_OK ? &list->items[0] : NULL;
+        good = apply_row(run, row, existing);
     }
     hf_free(list);
     return good;

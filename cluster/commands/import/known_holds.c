@@ -80,8 +80,11 @@ static bool is_partly_imported(const struct holds_import *run, size_t item, cons
         struct exported_line *exported = &run->list.exported[at];
         bool line_exists = line != NULL && line->warehouse == wanted->warehouse &&
                            strcmp(line->sku, wanted->sku) == 0;
-        found += line_exists;
-        exported->restored = exported->planned = line_exists ? line->open : 0;
+        if (line_exists) {
+            found++;
+        }
+        exported->restored = line_exists ? line->open : 0;
+        exported->planned = exported->restored;
         if ((line_exists && line->open != line->reserved) ||
             (exported->restored != wanted->quantity &&
              exported->restored != wanted->quantity - exported->backordered)) {
@@ -99,10 +102,15 @@ static void classify_order(void *user, size_t item, const hf_order *order)
     bool is_later = would_extend_hold(run, live_order(run, item), order);
     bool is_imported = strcmp(order->reason, IMPORT_REASON) == 0;
     existing->state = order->state;
-    existing->what = order->state != HF_STATE_ACTIVE && (is_later || !is_imported) ? EXISTING_CLOSED
-                     : !has_same_lines(run, item, order) ? EXISTING_DIFFERENT
-                     : is_later                          ? EXISTING_NEEDS_EXTENSION
-                                                         : EXISTING_SAME;
+    if (order->state != HF_STATE_ACTIVE && (is_later || !is_imported)) {
+        existing->what = EXISTING_CLOSED;
+    } else if (!has_same_lines(run, item, order)) {
+        existing->what = EXISTING_DIFFERENT;
+    } else if (is_later) {
+        existing->what = EXISTING_NEEDS_EXTENSION;
+    } else {
+        existing->what = EXISTING_SAME;
+    }
     if (existing->what == EXISTING_DIFFERENT && is_imported &&
         is_partly_imported(run, item, order)) {
         existing->what = EXISTING_PARTIAL;
@@ -159,7 +167,9 @@ bool handle_existing_holds(struct holds_import *run, uint64_t log_index)
             run->live[kept++] = run->live[i];
         }
     }
-    run->live_count = answered ? kept : run->live_count;
+    if (answered) {
+        run->live_count = kept;
+    }
     free(found.existing);
     return answered;
 }

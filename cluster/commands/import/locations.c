@@ -26,7 +26,7 @@ static bool next_mapping(const char **list, struct bytes *name, uint32_t *wareho
     unsigned long long number = strtoull(equals + 1, &end, 10);
     *name = bytes_trim(bytes_of(*list, (size_t)(equals - *list)));
     *warehouse = (uint32_t)number;
-    *list = end + (*end == ',');
+    *list = *end == ',' ? end + 1 : end;
     return name->len > 0 && number >= 1 && number <= UINT32_MAX && (*end == ',' || *end == '\0');
 }
 

@@ -42,15 +42,22 @@ static void visit(struct search *search, const hf_v1_stock *stock)
         return;
     }
     bool is_stocked = has_units(search->import, stock);
-    search->stocked += is_stocked;
+    if (is_stocked) {
+        search->stocked++;
+    }
     if (!id_table_find(&list->skus, sku, &found)) {
         const struct stock_row row = {
             .version = -1, .policy = IMPORT_POLICY_NONE, .as_of_ms = search->import->as_of_ms};
         stock_list_add(list, sku, stock->warehouse, &row);
-        search->missing += is_stocked;
-    } else if (is_stocked && !stock_keys_find(&list->keys, stock->sku, stock->warehouse, &found) &&
-               search->kept++ == 0) {
-        error_set(&search->first_kept, "%s in warehouse %" PRIu32, stock->sku, stock->warehouse);
+        if (is_stocked) {
+            search->missing++;
+        }
+    } else if (is_stocked && !stock_keys_find(&list->keys, stock->sku, stock->warehouse, &found)) {
+        if (search->kept == 0) {
+            error_set(&search->first_kept, "%s in warehouse %" PRIu32, stock->sku,
+                      stock->warehouse);
+        }
+        search->kept++;
     }
 }
 
@@ -58,7 +65,7 @@ static bool visit_all(struct search *search)
 {
     struct cli *cli = search->import->cli;
     struct pages pages = pages_of(cli, NULL);
-    bool is_complete = false;
+    bool is_read = false;
     hf_stock_filter filter = HF_STOCK_FILTER;
     if (search->warehouses.count == 1) { /* no need to read the other warehouses */
         filter.warehouse = stock_keys_at(&search->warehouses, 0).warehouse;
@@ -67,12 +74,12 @@ static bool visit_all(struct search *search)
         hf_stock_list *page;
         hf_verdict verdict = CLI_CALL(
             cli, hf_find_stock(cli->client, &filter, LIMIT_PAGE_ROWS, pages.token, NULL, &page));
-        is_complete = pages_accept(&pages, verdict, page);
-        for (size_t i = 0; is_complete && i < page->count; i++) {
+        is_read = pages_accept(&pages, verdict, page);
+        for (size_t i = 0; is_read && i < page->count; i++) {
             visit(search, hf_stock_message_at(page, i));
         }
     }
-    return is_complete;
+    return is_read;
 }
 
 static bool check_missing_share(const struct search *search)

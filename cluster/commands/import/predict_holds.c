@@ -81,10 +81,21 @@ static void predict_order(struct holds_import *run, size_t item, struct stocks *
     for (size_t i = 0; i < order->line_count; i++) {
         uint32_t stock = stock_index_of(stocks, &lines[i]);
         int64_t available = stocks->available[stock] - lines[i].quantity;
-        stocks->available[stock] = available > 0 ? available : 0;
-        stocks->backorderable[stock] += available < 0 ? available : 0;
+        if (available >= 0) {
+            stocks->available[stock] = available;
+        } else { /* the missing units are backordered */
+            stocks->available[stock] = 0;
+            stocks->backorderable[stock] += available;
+        }
     }
     run->held++;
+}
+
+/* Returns the units that line `at` of an export still has to hold. May be negative. */
+static int64_t units_to_hold(const struct hold_list *list, size_t at)
+{
+    const struct exported_line *exported = &list->exported[at];
+    return list->lines[at].quantity - exported->backordered - exported->restored;
 }
 
 /* Simulates one order of an export. The order is refused only if a stock level is missing, or would
@@ -93,20 +104,23 @@ static void predict_order(struct holds_import *run, size_t item, struct stocks *
 static void predict_exported_order(struct holds_import *run, size_t item, struct stocks *stocks)
 {
     const struct held_order *order = live_order(run, item);
-    for (int is_second_pass = 0; is_second_pass <= 1; is_second_pass++) {
-        for (size_t at = order->first_line; at < order->first_line + order->line_count; at++) {
-            const struct exported_line *exported = &run->list.exported[at];
-            const hf_line *line = &run->list.lines[at];
-            uint32_t stock = stock_index_of(stocks, line);
-            int64_t held = line->quantity - exported->backordered - exported->restored;
-            int64_t reservable = stocks->unheld[stock] + exported->overcommitted;
-            if (is_second_pass) {
-                stocks->unheld[stock] -= held > 0 ? held : 0;
-            } else if (stocks->available[stock] < 0 || (held > 0 && held > reservable)) {
-                refuse_hold_line(run, item, line, stocks->available[stock] >= 0,
-                                 reservable > 0 ? reservable : 0);
-                return;
-            }
+    size_t end = order->first_line + order->line_count;
+    for (size_t at = order->first_line; at < end; at++) {
+        const hf_line *line = &run->list.lines[at];
+        uint32_t stock = stock_index_of(stocks, line);
+        int64_t held = units_to_hold(&run->list, at);
+        int64_t reservable = stocks->unheld[stock] + run->list.exported[at].overcommitted;
+        bool exists = stocks->available[stock] >= 0;
+        if (!exists || (held > 0 && held > reservable)) {
+            refuse_hold_line(run, item, line, exists, reservable > 0 ? reservable : 0);
+            return;
+        }
+    }
+    for (size_t at = order->first_line; at < end; at++) {
+        uint32_t stock = stock_index_of(stocks, &run->list.lines[at]);
+        int64_t held = units_to_hold(&run->list, at);
+        if (held > 0) {
+            stocks->unheld[stock] -= held;
         }
     }
     run->held++;
@@ -128,7 +142,11 @@ bool predict_holds(struct holds_import *run)
     }
     bool answered = read_stock_levels(run, &stocks);
     for (size_t i = 0; answered && i < run->live_count; i++) {
-        (run->list.exported != NULL ? predict_exported_order : predict_order)(run, i, &stocks);
+        if (run->list.exported != NULL) {
+            predict_exported_order(run, i, &stocks);
+        } else {
+            predict_order(run, i, &stocks);
+        }
     }
     free(stocks.available);
     free(stocks.backorderable);

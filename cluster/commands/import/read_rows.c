@@ -137,25 +137,32 @@ bool import_read_rows(const struct import *import, struct table_file *file, row_
     struct unread_columns unread = {.is_started = false};
     uint64_t budget = memory_budget();
     struct error error;
-    enum table_outcome outcome;
     uint32_t rows = 0;
     bool stop = false;
     line_errors->printer = import->cli;
-    while (!stop && (outcome = table_file_next(file, &error)) != TABLE_FILE_END) {
+    while (!stop) {
+        enum table_outcome outcome = table_file_next(file, &error);
+        if (outcome == TABLE_FILE_END) {
+            break;
+        }
+        rows++;
         bool is_row = outcome == TABLE_FILE_ROW;
-        stop = outcome == TABLE_FILE_FAILED || !check_limits(file, ++rows, budget, &error) ||
+        stop = outcome == TABLE_FILE_FAILED || !check_limits(file, rows, budget, &error) ||
                (is_row && !unread_columns_check(&unread, file, &import->form->choices, &error));
         if (!stop && is_row && take(user, file, &error)) {
             continue;
         }
         if (import->cli->exit_code != EXIT_CODE_DONE) {
-            line_errors->printer =
-                NULL; /* a call to the cluster failed; the file is not at fault */
+            /* A call to the cluster failed, so the file is not at fault. */
+            line_errors->printer = NULL;
         }
-        stop = stop || error.kind == ERROR_BROKEN || line_errors->count + 1 == ERRORS_MAX;
+        bool is_last_error = line_errors->count + 1 == ERRORS_MAX;
+        stop = stop || error.kind == ERROR_BROKEN || is_last_error;
+        /* Only the first LINE_ERRORS_SHOWN errors are printed, but an error that is itself the
+         * reason for stopping must always be shown. */
         if (stop && line_errors->count >= LINE_ERRORS_SHOWN &&
             line_errors->count + 1 < ERRORS_MAX) {
-            cli_note(import->cli, "%s", error.text); /* the reason for stopping is always shown */
+            cli_note(import->cli, "%s", error.text);
         }
         line_errors_add(line_errors, table_file_line(file), error.text);
     }

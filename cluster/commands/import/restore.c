@@ -34,8 +34,12 @@ void restoration_need(struct restoration *restoration, const char *sku, uint32_t
     }
     struct restore_need *sum = &needs_of(restoration)[number];
     /* Stop adding above the limit to avoid overflow. The ledger refuses such a sum. */
-    sum->held += sum->held <= LIMIT_QUANTITY ? need.held : 0;
-    sum->backordered += sum->backordered <= LIMIT_QUANTITY ? need.backordered : 0;
+    if (sum->held <= LIMIT_QUANTITY) {
+        sum->held += need.held;
+    }
+    if (sum->backordered <= LIMIT_QUANTITY) {
+        sum->backordered += need.backordered;
+    }
 }
 
 void restoration_add(struct restoration *restoration, const hf_request *command)
@@ -61,10 +65,10 @@ static int64_t temporary_units(const hf_v1_stock *stock, struct restore_need nee
 {
     int64_t missing = stock->reserved + need.held - STOCK_SELLABLE(stock);
     int64_t extra_units = missing + stock->safety_stock + stock->backordered;
-    return need.held > 0 && missing <= need.overcommitted && extra_units > 0 &&
-                   extra_units <= LIMIT_QUANTITY - stock->on_hand
-               ? extra_units
-               : 0;
+    if (need.held <= 0 || missing > need.overcommitted) {
+        return 0;
+    }
+    return extra_units > 0 && extra_units <= LIMIT_QUANTITY - stock->on_hand ? extra_units : 0;
 }
 
 static void wrap_level(struct wrapping *wrapping, const hf_v1_stock *stock,
@@ -128,9 +132,12 @@ static hf_verdict wrap_warehouses(struct wrapping *wrapping, const struct restor
             if (!page->items[i].enabled && needs_units_in(restoration, warehouse)) {
                 hf_request *enable =
                     append_command(&wrapping->setup, HF_PUT_WAREHOUSE, NULL, warehouse);
-                enable->has_enabled = enable->enabled = true;
-                append_command(&wrapping->cleanup, HF_PUT_WAREHOUSE, NULL, warehouse)->has_enabled =
-                    true;
+                enable->has_enabled = true;
+                enable->enabled = true;
+                hf_request *disable =
+                    append_command(&wrapping->cleanup, HF_PUT_WAREHOUSE, NULL, warehouse);
+                disable->has_enabled = true;
+                disable->enabled = false;
             }
         }
     }
@@ -194,7 +201,9 @@ static hf_verdict wrap_and_execute(const struct restoration *restoration, struct
     /* Complete the batch in `setup`: the caller's commands follow, and then the cleanup. */
     buffer_append_bytes(&wrapping.setup, buffer_bytes(&restoration->requests));
     buffer_append_bytes(&wrapping.setup, buffer_bytes(&wrapping.cleanup));
-    verdict = verdict == HF_OK ? execute(cli, &wrapping.setup, why) : verdict;
+    if (verdict == HF_OK) {
+        verdict = execute(cli, &wrapping.setup, why);
+    }
     buffer_free(&wrapping.setup);
     buffer_free(&wrapping.cleanup);
     return verdict;

@@ -26,9 +26,10 @@ static size_t row_of(const struct pass *pass, struct attempt attempt)
 /* Returns the units that the step marks. For STEP_RETIRE, returns 1 if the row is retired. */
 static int64_t amount_of(const struct stock_row *row, enum step step)
 {
-    return step == STEP_DAMAGED      ? row->damaged
-           : step == STEP_INSPECTION ? row->inspection
-                                     : row->retired;
+    if (step == STEP_RETIRE) {
+        return row->retired ? 1 : 0;
+    }
+    return step == STEP_DAMAGED ? row->damaged : row->inspection;
 }
 
 static struct hash128 make(void *user, struct attempt attempt, hf_request *request)

@@ -34,14 +34,18 @@ static int compare_steps(const void *a, const void *b, void *user)
     const struct holds_import *run = user;
     const struct step *left = a;
     const struct step *right = b;
+    if (left->line == HELD_UNITS_STEP && right->line == HELD_UNITS_STEP) {
+        return compare_numbers(left->item, right->item);
+    }
     if (left->line == HELD_UNITS_STEP || right->line == HELD_UNITS_STEP) {
-        return left->line != right->line ? (left->line == HELD_UNITS_STEP ? -1 : 1)
-                                         : compare_numbers(left->item, right->item);
+        return left->line == HELD_UNITS_STEP ? -1 : 1;
     }
     const struct exported_line *one = &run->list.exported[left->line];
     const struct exported_line *other = &run->list.exported[right->line];
     int order = compare_numbers(one->queue_index, other->queue_index);
-    order = order != 0 ? order : compare_numbers(one->queue_sub, other->queue_sub);
+    if (order == 0) {
+        order = compare_numbers(one->queue_sub, other->queue_sub);
+    }
     return order != 0 ? order : compare_numbers(left->line, right->line);
 }
 
@@ -51,9 +55,11 @@ static struct step *list_steps(struct holds_import *run, size_t *count)
     struct buffer steps = {0};
     for (size_t item = 0; item < run->live_count; item++) {
         const struct held_order *order = live_order(run, item);
+        if (!order->needs_restoring) {
+            continue;
+        }
         bool needs_held_units = false;
-        for (size_t at = order->first_line;
-             order->needs_restoring && at < order->first_line + order->line_count; at++) {
+        for (size_t at = order->first_line; at < order->first_line + order->line_count; at++) {
             const struct exported_line *line = &run->list.exported[at];
             int64_t quantity = run->list.lines[at].quantity;
             needs_held_units = needs_held_units || line->restored < quantity - line->backordered;
@@ -111,7 +117,11 @@ static void update_restored(struct holds_import *run, const struct step *steps, 
         const struct held_order *order = live_order(run, steps[i].item);
         for (size_t at = order->first_line; at < order->first_line + order->line_count; at++) {
             struct exported_line *line = &run->list.exported[at];
-            line->restored = line->planned = is_applied ? line->planned : line->restored;
+            if (is_applied) {
+                line->restored = line->planned;
+            } else {
+                line->planned = line->restored;
+            }
         }
     }
 }
@@ -147,25 +157,38 @@ static bool send_steps(struct holds_import *run, const struct step *steps, size_
     return true;
 }
 
+/* Returns the index after the last step of the batch that starts at `first`. */
+static size_t batch_end(const struct holds_import *run, const struct step *steps, size_t first,
+                        size_t count)
+{
+    size_t lines = live_order(run, steps[first].item)->line_count;
+    size_t end = first + 1;
+    for (; end < count && end - first < BATCH_STEPS; end++) {
+        lines += live_order(run, steps[end].item)->line_count;
+        if (lines > BATCH_LINES) {
+            break;
+        }
+    }
+    return end;
+}
+
 bool restore_holds(struct holds_import *run)
 {
     size_t count;
     struct step *steps = list_steps(run, &count);
     bool good = true;
-    for (size_t first = 0, end = 0; good && first < count; first = end) {
-        size_t lines = live_order(run, steps[end++].item)->line_count;
-        for (; end < count && end - first < BATCH_STEPS; end++) {
-            lines += live_order(run, steps[end].item)->line_count;
-            if (lines > BATCH_LINES) {
-                break;
-            }
-        }
+    size_t first = 0;
+    while (good && first < count) {
+        size_t end = batch_end(run, steps, first, count);
         progress_show(first, count, "holds and backorders");
         good = send_steps(run, steps + first, end - first);
+        first = end;
     }
     progress_clear();
     for (size_t item = 0; item < run->live_count; item++) {
-        run->held += live_order(run, item)->needs_restoring;
+        if (live_order(run, item)->needs_restoring) { /* send_steps clears it for a refused order */
+            run->held++;
+        }
     }
     free(steps);
     return good;

@@ -128,7 +128,9 @@ static bool take_on_hand(struct reader *reader, struct bytes sku, uint32_t wareh
         (reader->adds_held && !take_optional(file, STOCK_HELD, LIMIT_QUANTITY, &held, error))) {
         return false;
     }
-    held += reader->held != NULL ? held_units_mark_listed(reader->held, sku, warehouse) : 0;
+    if (reader->held != NULL) {
+        held += held_units_mark_listed(reader->held, sku, warehouse);
+    }
     *on_hand += held;
     if (*on_hand < 0 && (reader->is_platform_export || reader->import->negative_as_zero)) {
         note_row(&reader->negative, file);
@@ -151,7 +153,9 @@ static bool take_conditions(const struct reader *reader, struct stock_row *row, 
     const struct table_file *file = reader->file;
     if (reader->layout->has_unavailable) {
         bool good = take_optional(file, STOCK_OTHER_EXTRA, LIMIT_QUANTITY, &row->inspection, error);
-        row->inspection = row->inspection < row->on_hand ? row->inspection : row->on_hand;
+        if (row->inspection > row->on_hand) {
+            row->inspection = row->on_hand;
+        }
         return good;
     }
     row->retired = cell_is_set(table_file_text(file, STOCK_RETIRED));
@@ -218,20 +222,28 @@ static bool add_level(struct reader *reader, struct bytes sku, uint32_t warehous
     return true;
 }
 
+static bool take_warehouse(const struct reader *reader, const struct location_column *location,
+                           uint32_t *warehouse, struct error *error)
+{
+    struct locations *locations = reader->import->locations;
+    if (location != NULL) {
+        return locations_find(locations, reader->file, location->name, warehouse, error);
+    }
+    return locations_read(locations, reader->file, STOCK_WAREHOUSE, warehouse, error);
+}
+
 /* Reads one stock level from the current row. `location` is NULL unless the file has a column per
  * location. */
 static bool take_level(struct reader *reader, const struct location_column *location,
                        struct error *error)
 {
     const struct table_file *file = reader->file;
-    struct locations *locations = reader->import->locations;
     struct stock_row row = {
         .line = table_file_line(file), .version = -1, .policy = IMPORT_POLICY_NONE};
     struct bytes sku;
     uint32_t warehouse;
     if (!table_file_id(file, STOCK_SKU, &sku, error) ||
-        !(location != NULL ? locations_find(locations, file, location->name, &warehouse, error)
-                           : locations_read(locations, file, STOCK_WAREHOUSE, &warehouse, error)) ||
+        !take_warehouse(reader, location, &warehouse, error) ||
         !take_on_hand(reader, sku, warehouse, &row.on_hand, error) ||
         !take_conditions(reader, &row, error) || !take_as_of(reader, &row.as_of_ms, error) ||
         !take_optional(file, STOCK_VERSION, INT64_MAX, &row.version, error) ||
@@ -431,14 +443,14 @@ static const char *quantity_name(const struct reader *reader)
 static void report_layout(const struct reader *reader)
 {
     const char *name = quantity_name(reader);
+    bool is_own_layout = &reader->layout->table == stock_layouts[0];
     struct buffer text = {0};
     if (reader->held != NULL) {
         buffer_printf(&text, "on_hand is %s plus the units held in %s", name, reader->held->name);
     } else if (reader->adds_held) {
         buffer_printf(&text, "on_hand is %s plus %s", name,
                       table_file_column_name(reader->file, STOCK_HELD));
-    } else if (!includes_held(name) && !reader->list->is_feed &&
-               &reader->layout->table != stock_layouts[0]) {
+    } else if (!includes_held(name) && !reader->list->is_feed && !is_own_layout) {
         buffer_printf(
             &text, "if %s excludes reserved units, pass the file of open holds with --held", name);
     }
@@ -448,10 +460,13 @@ static void report_layout(const struct reader *reader)
         /* With an as_of column, only the zone is shown, which is the last word of a formatted
          * time. */
         readable_time(has_column ? reader->import->now_ms : reader->import->as_of_ms, time);
-        buffer_printf(&text,
-                      has_column ? "%sit is a feed, and times without a zone are read as %s"
-                                 : "%sit is a feed as of %s",
-                      text.len > 0 ? "; " : "", has_column ? strrchr(time, ' ') + 1 : time);
+        const char *separator = text.len > 0 ? "; " : "";
+        if (has_column) {
+            buffer_printf(&text, "%sit is a feed, and times without a zone are read as %s",
+                          separator, strrchr(time, ' ') + 1);
+        } else {
+            buffer_printf(&text, "%sit is a feed as of %s", separator, time);
+        }
     }
     buffer_append(&text, "", 1);
     import_report_columns(reader->import, reader->file, text.len > 1 ? (char *)text.data : NULL);

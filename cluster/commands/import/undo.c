@@ -45,7 +45,9 @@ static bool undo_batch(struct cli *cli, hf_v1_undo_totals *totals)
     progress_clear();
     const hf_v1_undo_totals *reported = verdict == HF_OK ? hf_result_message(result)->undo : NULL;
     if (verdict == HF_OK) {
-        *totals = reported != NULL ? *reported : *totals;
+        if (reported != NULL) {
+            *totals = *reported;
+        }
         for (size_t i = 0; i < result->failed_line_count; i++) {
             report_skipped(cli, &result->failed_lines[i]);
         }

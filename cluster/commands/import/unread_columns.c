@@ -108,10 +108,28 @@ static bool is_unambiguous(const struct table_file *file, size_t column)
                                     bytes_of_string(name));
 }
 
+/* Returns true if the suspect's rule applies to this file. A rule that proposes an alternative for
+ * a column applies only if the layout has that column, and the file does not name it unambiguously.
+ */
+static bool rule_applies(const struct table_file *file, const struct suspect *suspect)
+{
+    const struct table_layout *layout = table_file_layout(file);
+    const struct rule *rule = suspect->rule;
+    if ((rule->kinds & (1u << layout->kind)) == 0) {
+        return false;
+    }
+    if (layout_is_platform(layout) && !rule->also_in_exports) {
+        return false;
+    }
+    if (rule->trigger == IF_VARYING || rule->trigger == IF_DIFFERENT) {
+        return suspect->column != TABLE_NO_CELL && !is_unambiguous(file, suspect->column);
+    }
+    return true;
+}
+
 static void find_suspects(struct unread_columns *unread, const struct table_file *file,
                           const struct column_choices *choices)
 {
-    const struct table_layout *layout = table_file_layout(file);
     struct column_names names = table_file_names(file);
     buffer_clear(&unread->suspects);
     for (size_t position = 0; position < names.count; position++) {
@@ -121,12 +139,7 @@ static void find_suspects(struct unread_columns *unread, const struct table_file
         }
         for (const struct rule *rule = rules; rule < rules + sizeof rules / sizeof *rules; rule++) {
             struct suspect suspect = {rule, position, column_of(file, rule->column)};
-            bool is_alternative = rule->trigger == IF_VARYING || rule->trigger == IF_DIFFERENT;
-            if ((rule->kinds & 1u << layout->kind) != 0 &&
-                (!layout_is_platform(layout) || rule->also_in_exports) &&
-                !(is_alternative &&
-                  (suspect.column == TABLE_NO_CELL || is_unambiguous(file, suspect.column))) &&
-                matches(rule->patterns, names.each[position])) {
+            if (rule_applies(file, &suspect) && matches(rule->patterns, names.each[position])) {
                 buffer_append(&unread->suspects, &suspect, sizeof suspect);
             }
         }

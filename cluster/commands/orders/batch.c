@@ -24,6 +24,8 @@
 #define MAX_FILE_BYTES ((size_t)4 * LIMIT_MESSAGE_BYTES)
 /* Parsing stops after this many invalid lines, to keep the error output readable. */
 #define MAX_BAD_LINES 10
+/* The size of one read from the file. */
+#define READ_BYTES (1 << 16)
 
 struct batch {
     struct cli *cli;
@@ -111,7 +113,9 @@ static bool read_command(struct batch *batch, char *line)
     snprintf(where, sizeof where, "holdfast batch: %s:%" PRIu32, batch->file, batch->line);
     const struct collector collector = {collect_request, batch, where, batch->cli};
     enum exit_code code = subcommand_run(entry, count - name_words, words + name_words, &collector);
-    batch->cli->exit_code = code != EXIT_CODE_DONE ? code : batch->cli->exit_code;
+    if (code != EXIT_CODE_DONE) {
+        batch->cli->exit_code = code;
+    }
     return code == EXIT_CODE_DONE;
 }
 
@@ -120,7 +124,9 @@ static char *terminate_line(char *line)
 {
     char *end = line + strcspn(line, "\n");
     char *next = *end == '\n' ? end + 1 : NULL;
-    end -= end > line && end[-1] == '\r';
+    if (end > line && end[-1] == '\r') {
+        end--;
+    }
     *end = '\0';
     return next;
 }
@@ -135,7 +141,9 @@ static bool read_commands(struct batch *batch)
         if (*first == '\0' || *first == '#') {
             continue;
         }
-        batch->bad_lines += !read_command(batch, line);
+        if (!read_command(batch, line)) {
+            batch->bad_lines++;
+        }
         if (batch->cli->exit_code == EXIT_CODE_UNREACHED) { /* a warehouse lookup failed */
             return false;
         }
@@ -162,17 +170,23 @@ static bool read_text(struct batch *batch, const char *path)
     struct input_file *input = input_file_open(path, &error);
     struct text_reader *text =
         input != NULL ? text_reader_open(input_file_read, input, NULL, &error) : NULL;
-    long len = text != NULL ? 1 : -1;
-    while (len > 0 && batch->text.len <= MAX_FILE_BYTES) {
-        len = text_reader_read(text, buffer_reserve(&batch->text, 1 << 16), 1 << 16, &error);
-        batch->text.len += len > 0 ? (size_t)len : 0;
+    bool has_failed = text == NULL;
+    bool is_at_end = false;
+    while (!has_failed && !is_at_end && batch->text.len <= MAX_FILE_BYTES) {
+        long len =
+            text_reader_read(text, buffer_reserve(&batch->text, READ_BYTES), READ_BYTES, &error);
+        has_failed = len < 0;
+        is_at_end = len == 0;
+        if (len > 0) {
+            batch->text.len += (size_t)len;
+        }
     }
     text_reader_close(text);
     input_file_close(input);
-    if (len < 0) {
+    if (has_failed) {
         return cli_fail(batch->cli, EXIT_CODE_USAGE, "%s: %s", batch->file, error.text);
     }
-    if (len > 0) {
+    if (!is_at_end) {
         return cli_fail(batch->cli, EXIT_CODE_USAGE, "%s exceeds the maximum size of a batch",
                         batch->file);
     }
@@ -247,7 +261,11 @@ static void send(struct batch *batch)
         report_failed_call(batch, results);
     } else {
         cli->exit_code = exit_code_of(verdict);
-        cli->output == OUTPUT_JSON ? print_json(results) : print_table(batch, results);
+        if (cli->output == OUTPUT_JSON) {
+            print_json(results);
+        } else {
+            print_table(batch, results);
+        }
     }
     hf_free(results);
 }

@@ -30,10 +30,13 @@ static void tabulate_order(struct table *table, const hf_v1_order *order)
     table_int(table, held);
     table_nonzero(table, backordered);
     table_int(table, sold);
-    table_text(table, order->state != HF_STATE_ACTIVE ? ""
-                      : order->confirmed_at_ms != 0
-                          ? "never"
-                          : readable_local_time(order->expires_at_ms, time));
+    if (order->state != HF_STATE_ACTIVE) {
+        table_text(table, "");
+    } else if (order->confirmed_at_ms != 0) {
+        table_text(table, "never");
+    } else {
+        table_text(table, readable_local_time(order->expires_at_ms, time));
+    }
     table_text(table, order->confirmed_at_ms != 0
                           ? readable_local_time(order->confirmed_at_ms, time)
                           : "");
@@ -63,8 +66,11 @@ static hf_verdict fetch_orders(struct cli *cli, const char *token, void *page)
 static void print_order(struct table *table, const void *page, size_t at)
 {
     const hf_v1_list_orders_response *list = page;
-    table != NULL ? tabulate_order(table, list->items[at])
-                  : PRINT_JSON(render_order, list->items[at]);
+    if (table != NULL) {
+        tabulate_order(table, list->items[at]);
+    } else {
+        PRINT_JSON(render_order, list->items[at]);
+    }
 }
 
 const struct subcommand order_list_subcommand = {

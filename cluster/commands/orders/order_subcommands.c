@@ -316,8 +316,11 @@ static void run_get(struct cli *cli)
     hf_verdict verdict =
         CLI_CALL(cli, hf_v1_get_order(cli->client, &get, &cli->reading.options, &reply));
     if (reply_accept(cli, verdict, reply)) {
-        cli->output == OUTPUT_JSON ? PRINT_JSON(render_get_order_response, reply)
-                                   : print_order_table(reply);
+        if (cli->output == OUTPUT_JSON) {
+            PRINT_JSON(render_get_order_response, reply);
+        } else {
+            print_order_table(reply);
+        }
     }
     hf_free(reply);
 }

@@ -76,7 +76,9 @@ static void collect_change(const hf_v1_report_row *row)
     if (stock_keys_add(&changes.levels, bytes_of_string(row->sku), row->warehouse) ==
         previous_count) {
         buffer_append(&changes.policies, &policy, sizeof policy);
-        changes.sold_out += row->available > 0 && safety_stock_increase >= row->available;
+        if (row->available > 0 && safety_stock_increase >= row->available) {
+            changes.sold_out++;
+        }
     }
 }
 
@@ -98,7 +100,11 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
 {
     hf_stock_key key = stock_keys_at(&changes.levels, (uint32_t)attempt.item);
     (void)user;
-    if (result->verdict != HF_OK && changes.refused++ == 0) {
+    if (result->verdict == HF_OK) {
+        return true;
+    }
+    changes.refused++;
+    if (changes.refused == 1) { /* only the first refusal is reported */
         cli_fail(changes.cli, EXIT_CODE_REFUSED,
                  "the policy of %s in warehouse %" PRIu32 " was refused: %s: %s", key.sku,
                  key.warehouse, hf_verdict_name(result->verdict), result->message);

@@ -33,7 +33,9 @@ static void add_level(struct valuation *sum, const char *sku, uint32_t warehouse
     }
     bool has_cost = unit_costs_find(&costs, sku, &cost);
     money value = cost * (uint64_t)on_hand;
-    sum->levels_without_cost += !has_cost;
+    if (!has_cost) {
+        sum->levels_without_cost++;
+    }
     sum->overflowed |= __builtin_add_overflow(sum->value, value, &sum->value);
     sum->overflowed |= __builtin_add_overflow(sum->units, has_cost ? on_hand : 0, &sum->units);
     if (report_options.totals_only) {
@@ -106,7 +108,11 @@ static void write_levels(struct report_output *output, void *context)
     struct pages pages = pages_of(cli, output->out);
     (void)context;
     while (pages_next(&pages)) {
-        (at_ms != 0 ? add_past_page : add_current_page)(&sum, &pages);
+        if (at_ms != 0) {
+            add_past_page(&sum, &pages);
+        } else {
+            add_current_page(&sum, &pages);
+        }
         if (output->table != NULL && output->table->cell_count > 0 && pages.more) {
             table_flush(output->table);
         }

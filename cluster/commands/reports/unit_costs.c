@@ -25,8 +25,8 @@ static bool read_cost(const struct table_file *file, uint64_t *cost, struct erro
     size_t whole = count_digits(text, 0);
     bool has_separator = whole < text.len && (text.data[whole] == '.' || text.data[whole] == ',');
     size_t decimals = has_separator ? count_digits(text, whole + 1) : 0;
-    if (whole + decimals == 0 || whole > WHOLE_DIGITS ||
-        whole + has_separator + decimals != text.len) {
+    size_t parsed_len = has_separator ? whole + 1 + decimals : whole;
+    if (whole + decimals == 0 || whole > WHOLE_DIGITS || parsed_len != text.len) {
         return table_file_refuse(file, COLUMN_COST, error,
                                  "is not a cost; write it like 1234.50, without a sign, a "
                                  "currency or thousands separators");
@@ -44,7 +44,9 @@ static bool read_cost(const struct table_file *file, uint64_t *cost, struct erro
     for (size_t i = 0; i < DECIMALS; i++) {
         *cost = 10 * *cost + (i < decimals ? (uint64_t)(text.data[whole + 1 + i] - '0') : 0);
     }
-    *cost += decimals > DECIMALS && text.data[whole + 1 + DECIMALS] >= '5';
+    if (decimals > DECIMALS && text.data[whole + 1 + DECIMALS] >= '5') {
+        *cost += 1; /* round up */
+    }
     return true;
 }
 
@@ -74,6 +76,19 @@ static bool take_row(struct unit_costs *costs, const struct table_file *file, st
     return true;
 }
 
+static bool take_rows(struct unit_costs *costs, struct table_file *file, struct error *error)
+{
+    for (;;) {
+        enum table_outcome outcome = table_file_next(file, error);
+        if (outcome != TABLE_FILE_ROW) {
+            return outcome == TABLE_FILE_END;
+        }
+        if (!take_row(costs, file, error)) {
+            return false;
+        }
+    }
+}
+
 bool unit_costs_read(struct unit_costs *costs, const char *path, const struct table_form *form,
                      struct error *error)
 {
@@ -82,12 +97,9 @@ bool unit_costs_read(struct unit_costs *costs, const char *path, const struct ta
         [COLUMN_COST] = {.name = "unit_cost", .also = COLUMN_NAMES("cost", "cost_per_item")},
         {.name = NULL}};
     struct table_file *file = table_file_open(path, columns, form, error);
-    enum table_outcome outcome = TABLE_FILE_FAILED;
-    while (file != NULL && (outcome = table_file_next(file, error)) == TABLE_FILE_ROW &&
-           take_row(costs, file, error)) {
-    }
+    bool is_read = file != NULL && take_rows(costs, file, error);
     table_file_close(file);
-    return outcome == TABLE_FILE_END;
+    return is_read;
 }
 
 bool unit_costs_find(const struct unit_costs *costs, const char *sku, money *cost)

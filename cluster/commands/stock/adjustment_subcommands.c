@@ -22,8 +22,11 @@ static hf_verdict fetch_adjustments(struct cli *cli, const char *token, void *pa
 static void print_adjustment(struct table *table, const void *page, size_t at)
 {
     const hf_v1_list_waiting_adjustments_response *list = page;
-    table != NULL ? tabulate_adjustment(table, list->items[at])
-                  : PRINT_JSON(render_waiting_adjustment, list->items[at]);
+    if (table != NULL) {
+        tabulate_adjustment(table, list->items[at]);
+    } else {
+        PRINT_JSON(render_waiting_adjustment, list->items[at]);
+    }
 }
 
 const struct subcommand stock_waiting_subcommand = {

@@ -97,8 +97,11 @@ static hf_verdict fetch_items(struct cli *cli, const char *token, void *page)
 static void print_item(struct table *table, const void *page, size_t at)
 {
     const hf_v1_search_items_response *found = page;
-    table != NULL ? tabulate_item(table, found->items[at])
-                  : PRINT_JSON(render_item, found->items[at]);
+    if (table != NULL) {
+        tabulate_item(table, found->items[at]);
+    } else {
+        PRINT_JSON(render_item, found->items[at]);
+    }
 }
 
 const struct subcommand item_search_subcommand = {
