@@ -45,11 +45,11 @@ void job_refuse(struct job *job, hf_verdict verdict, const char *message)
  * replaced, because it mentions ledger settings that the shop's services do not know. */
 static const char *message_of(const hf_result *result, bool conflicts)
 {
-    return result->verdict == HF_AWAITS_APPROVAL
-               ? "the adjustment is pending: a change of this size requires approval by a second "
-                 "person. Do not send it again"
-           : conflicts ? hf_verdict_text(result->verdict)
-                       : result->message;
+    if (result->verdict == HF_AWAITS_APPROVAL) {
+        return "the adjustment is pending: a change of this size requires approval by a second "
+               "person. Do not send it again";
+    }
+    return conflicts ? hf_verdict_text(result->verdict) : result->message;
 }
 
 /* For HF_ORDER_CONFLICT, `available` in a failed line is the quantity in the existing order. */

@@ -24,8 +24,11 @@ enum shop_change shop_change_of(const hf_history_row *row, int64_t *units)
     if (row->on_hand_change > 0) {
         return SHOP_ADD;
     }
-    if (row->on_hand_change < 0 || locked == 0) {
-        return row->on_hand_change < 0 ? SHOP_REDUCE : SHOP_ADD;
+    if (row->on_hand_change < 0) {
+        return SHOP_REDUCE;
+    }
+    if (locked == 0) {
+        return SHOP_ADD; /* a row that changes nothing counts as adding 0 units */
     }
     *units = -locked;
     return locked > 0 ? SHOP_LOCK : SHOP_UNLOCK;
@@ -47,7 +50,9 @@ static bool count_changes(struct job *job, const hf_history_filter *filter, int6
     for (size_t i = 0; verdict == HF_OK && i < sums->count; i++) {
         for (size_t k = 0; k < sums->items[i].kind_count; k++) {
             const hf_kind_sum *kind = &sums->items[i].kinds[k];
-            *total += is_change(kind->op) ? (int64_t)kind->count : 0;
+            if (is_change(kind->op)) {
+                *total += (int64_t)kind->count;
+            }
         }
     }
     if (verdict != HF_OK) {

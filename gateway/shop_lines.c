@@ -115,8 +115,13 @@ static const hf_order_line *find_line(const hf_order *order, const char *sku)
  * does not count as deducted if any of its units expired, nor as released if any were sold. */
 static bool is_already_closed(hf_command_kind kind, const hf_order_line *line)
 {
-    return line->open == 0 && (kind == HF_DEDUCT ? line->deducted > 0 && line->expired == 0
-                                                 : line->released > 0 && line->deducted == 0);
+    if (line->open != 0) {
+        return false;
+    }
+    if (kind == HF_DEDUCT) {
+        return line->deducted > 0 && line->expired == 0;
+    }
+    return line->released > 0 && line->deducted == 0;
 }
 
 /* Returns the quantity to deduct or release, or 0 for a retry. If no units are open and the call is
@@ -124,7 +129,10 @@ static bool is_already_closed(hf_command_kind kind, const hf_order_line *line)
  * reason. */
 static int64_t quantity_to_close(hf_command_kind kind, const hf_order_line *line)
 {
-    return line->open > 0 ? line->open : is_already_closed(kind, line) ? 0 : line->reserved;
+    if (line->open > 0) {
+        return line->open;
+    }
+    return is_already_closed(kind, line) ? 0 : line->reserved;
 }
 
 bool shop_line_find_quantity(struct job *job, hf_command_kind kind, struct shop_line *line)

@@ -16,9 +16,9 @@ static void on_marked_paid(struct job *job, const hf_results *results)
 {
     /* A retry may arrive after the order was shipped. */
     const hf_result *result = &results->items[0];
-    shop_reply_order(job, result,
-                     result->order_state == HF_STATE_DEDUCTED ? HF_STATE_DEDUCTED
-                                                              : HF_STATE_ACTIVE);
+    hf_order_state wanted =
+        result->order_state == HF_STATE_DEDUCTED ? HF_STATE_DEDUCTED : HF_STATE_ACTIVE;
+    shop_reply_order(job, result, wanted);
 }
 
 void shop_mark_paid(struct job *job, const char *order_id)

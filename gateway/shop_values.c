@@ -23,18 +23,30 @@ int64_t shop_id(const char *sku)
 
 int32_t shop_int32(int64_t value)
 {
-    return value > INT32_MAX ? INT32_MAX : value < INT32_MIN ? INT32_MIN : (int32_t)value;
+    if (value > INT32_MAX) {
+        return INT32_MAX;
+    }
+    return value < INT32_MIN ? INT32_MIN : (int32_t)value;
 }
 
 int64_t shop_page_size(int32_t wanted)
 {
-    return wanted <= 0 ? SHOP_PAGE_ROWS : wanted < SHOP_PAGE_MAX_ROWS ? wanted : SHOP_PAGE_MAX_ROWS;
+    if (wanted <= 0) {
+        return SHOP_PAGE_ROWS;
+    }
+    return wanted < SHOP_PAGE_MAX_ROWS ? wanted : SHOP_PAGE_MAX_ROWS;
 }
 
 int64_t shop_ms(int64_t seconds)
 {
-    const int64_t max = INT64_MAX / 2000;
-    return 1000 * (seconds > max ? max : seconds < -max ? -max : seconds);
+    /* Use only half of the range, so that callers can add to the result. */
+    const int64_t max = INT64_MAX / 2 / 1000;
+    if (seconds > max) {
+        seconds = max;
+    } else if (seconds < -max) {
+        seconds = -max;
+    }
+    return 1000 * seconds;
 }
 
 Google__Protobuf__Timestamp *shop_time(Google__Protobuf__Timestamp *time, int64_t ms)

@@ -220,9 +220,13 @@ static void reply_status(struct job *job, const hf_order *order)
     Google__Protobuf__Timestamp expires_at;
     Inventory__GoodsInvInfo *goods = job_alloc(job, order->line_count * sizeof *goods);
     out.ordersn = job_text(job, "%s", order->order_id);
-    out.status = order->state == HF_STATE_ACTIVE     ? LOCKED
-                 : order->state == HF_STATE_DEDUCTED ? SOLD
-                                                     : RELEASED;
+    if (order->state == HF_STATE_ACTIVE) {
+        out.status = LOCKED;
+    } else if (order->state == HF_STATE_DEDUCTED) {
+        out.status = SOLD;
+    } else {
+        out.status = RELEASED;
+    }
     out.locktime = shop_time(&locked_at, order->created_at_ms);
     out.confirmtime = shop_time(&sold_at, out.status == SOLD ? order->closed_at_ms : 0);
     out.expiretime = shop_time(&expires_at, out.status == LOCKED ? order->expires_at_ms : 0);

@@ -58,7 +58,8 @@ static void fill_warehouse(struct job *job, const hf_warehouse *from, Inventory_
     out->contact = job_text(job, "%s", from->contact);
     out->status = from->enabled;
     /* The phone number follows the last separator. */
-    for (char *at = out->contact; (at = strstr(at, PHONE_SEPARATOR)) != NULL; at++) {
+    for (char *at = strstr(out->contact, PHONE_SEPARATOR); at != NULL;
+         at = strstr(at + 1, PHONE_SEPARATOR)) {
         separator = at;
     }
     if (separator != NULL) {
@@ -126,7 +127,8 @@ void inventory_create_warehouse(struct job *job, const void *input)
     }
     while (verdict == HF_ALREADY_EXISTS) {
         hf_free(results);
-        verdict = try_create(job, &out, ++number, &results);
+        number++;
+        verdict = try_create(job, &out, number, &results);
     }
     if (verdict == HF_OK) {
         out.id = shop_int32(number);

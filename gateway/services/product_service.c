@@ -118,8 +118,15 @@ static void update_inventory(struct job *job, const void *input)
     }
     hf_request request = HF_REQUEST(sets ? HF_SET_STOCK : HF_ADJUST_STOCK);
     request.command.sku = in->product_id;
-    request.command.quantity = sets || adds ? in->quantity : -(int64_t)in->quantity;
-    request.command.reason = sets ? NULL : adds ? "RECEIVE" : "ADJUST";
+    if (sets) {
+        request.command.quantity = in->quantity;
+    } else if (adds) {
+        request.command.quantity = in->quantity;
+        request.command.reason = "RECEIVE";
+    } else {
+        request.command.quantity = -(int64_t)in->quantity;
+        request.command.reason = "ADJUST";
+    }
     request.command.actor = shop_actor(NULL);
     job_set_request_id(job, &request.command, NULL);
     job_send(job, &request, 1, on_updated);

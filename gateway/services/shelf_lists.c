@@ -23,11 +23,19 @@ struct page {
 static bool read_page(struct job *job, struct page requested, int32_t limit, int32_t offset,
                       struct page *page)
 {
-    int64_t size = requested.size > 0 ? requested.size : limit > 0 ? limit : SHOP_PAGE_ROWS;
+    int64_t size = SHOP_PAGE_ROWS;
+    if (requested.size > 0) {
+        size = requested.size;
+    } else if (limit > 0) {
+        size = limit;
+    }
     page->size = size < SHOP_PAGE_MAX_ROWS ? size : SHOP_PAGE_MAX_ROWS;
-    page->number = requested.number > 0 ? requested.number
-                   : offset > 0         ? offset / page->size + 1
-                                        : 1;
+    page->number = 1;
+    if (requested.number > 0) {
+        page->number = requested.number;
+    } else if (offset > 0) {
+        page->number = offset / page->size + 1;
+    }
     if (requested.number <= 0 && offset > 0 && offset % page->size != 0) {
         job_fail(job, RPC_INVALID_ARGUMENT, "offset is %d; it must be a multiple of limit (%lld)",
                  offset, (long long)page->size);
@@ -53,12 +61,13 @@ static void add_stocks_on_page(struct job *job, const hf_stock_list *ledger_page
 {
     Shelf__ListResponse *out = &listing->out;
     int64_t begin = (listing->page.number - 1) * listing->page.size;
-    for (size_t i = 0; i < ledger_page->count; i++, out->total++) {
+    for (size_t i = 0; i < ledger_page->count; i++) {
         if (out->total >= begin && out->total < begin + listing->page.size) {
             struct shelf_stock *stock = job_alloc(job, sizeof *stock);
             shelf_fill_stock(job, &ledger_page->items[i].stock, stock);
             out->items[out->n_items++] = &stock->stock;
         }
+        out->total++;
     }
 }
 
@@ -77,8 +86,8 @@ static void list_stocks(struct job *job, bool low_only)
     listing.out.page = listing.page.number;
     listing.out.page_size = listing.page.size;
     listing.out.items = job_alloc(job, (size_t)listing.page.size * sizeof(Shelf__Stock *));
-    for (const char *token = "";
-         verdict == HF_OK && token != NULL && listing.out.total < LIMIT_SHOP_LIST_ROWS;) {
+    const char *token = "";
+    while (verdict == HF_OK && token != NULL && listing.out.total < LIMIT_SHOP_LIST_ROWS) {
         hf_stock_list *ledger_page;
         verdict = hf_find_stock(job_client(job), &filter, LIMIT_PAGE_ROWS, token, job_options(job),
                                 &ledger_page);
@@ -131,6 +140,14 @@ static const char *operation_of(const hf_history_row *row, int64_t *quantity)
     }
 }
 
+static const char *reason_of(const hf_history_row *row)
+{
+    if (row->op == HF_OP_EXPIRE) {
+        return "expired";
+    }
+    return row->remark[0] != '\0' ? row->remark : row->reason;
+}
+
 struct shelf_log {
     Shelf__Log log;
     Google__Protobuf__Timestamp created_at;
@@ -157,10 +174,7 @@ static Shelf__Log *make_log(struct job *job, const hf_history_row *row,
     log->reserved_after = row->reserved_after;
     log->order_id = job_text(job, "%s", row->order_id);
     log->operator_ = job_text(job, "%s", row->actor);
-    log->reason = job_text(job, "%s",
-                           row->op == HF_OP_EXPIRE  ? "expired"
-                           : row->remark[0] != '\0' ? row->remark
-                                                    : row->reason);
+    log->reason = job_text(job, "%s", reason_of(row));
     log->created_at = shop_time(&entry->created_at, row->time_ms);
     return log;
 }

@@ -86,7 +86,9 @@ void shelf_mark_paid(struct job *job, const void *input)
 static void count_expired(const hf_history *page, int64_t *count, int64_t *since_ms)
 {
     for (size_t i = 0; i < page->count; i++) {
-        *count += page->rows[i].op == HF_OP_EXPIRE;
+        if (page->rows[i].op == HF_OP_EXPIRE) {
+            (*count)++;
+        }
         *since_ms = page->rows[i].time_ms;
     }
 }

@@ -56,7 +56,8 @@ static void fill_check(struct job *job, const hf_stock *stock, int64_t quantity,
     shelf__check_response__init(out);
     out->product_id = job_text(job, "%s", stock->sku);
     out->available_stock = stock->available;
-    out->available = stock->available >= (quantity > 0 ? quantity : 1);
+    int64_t wanted = quantity > 0 ? quantity : 1;
+    out->available = stock->available >= wanted;
 }
 
 static void on_checked(struct job *job, const hf_stock_list *stocks)
@@ -122,7 +123,8 @@ static void on_batch_checked(struct job *job, const hf_stock_list *stocks)
     out.n_items = stocks->count;
     out.items = job_alloc(job, stocks->count * sizeof(Shelf__CheckResponse *));
     for (size_t i = 0; i < stocks->count; i++) { /* an unknown product has zero stock */
-        fill_check(job, &stocks->items[i].stock, i < in->n_items ? quantities[i] : 0, &items[i]);
+        int64_t quantity = i < in->n_items ? quantities[i] : 0;
+        fill_check(job, &stocks->items[i].stock, quantity, &items[i]);
         out.all_available = out.all_available && items[i].available;
         out.items[i] = &items[i];
     }
@@ -182,9 +184,9 @@ static void create(struct job *job, const void *input)
     if (!job_apply_occurred_at(job, &requests[0])) {
         return;
     }
-    hf_verdict verdict =
-        hf_execute_atomic(job_client(job), requests, 2, key, key != NULL ? HF_UNDATED : 0,
-                          job_options(job), &results);
+    int64_t requested_at_ms = key != NULL ? HF_UNDATED : 0;
+    hf_verdict verdict = hf_execute_atomic(job_client(job), requests, 2, key, requested_at_ms,
+                                           job_options(job), &results);
     /* If the batch failed, report the command that caused the failure. The other command has the
      * verdict HF_BATCH_REFUSED. */
     const hf_result *refused = &results->items[0];

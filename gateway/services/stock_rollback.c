@@ -163,9 +163,10 @@ static bool return_lines(struct rollback *rollback, const hf_line *lines, const 
         /* An idempotency mismatch means that the SKU was already returned with a different
          * quantity. */
         if (line_verdict != HF_OK) {
-            record_failed_line(rollback, &lines[i], sold != NULL ? sold[i] : 0,
-                               line_verdict == HF_IDEMPOTENCY_MISMATCH ? HF_ORDER_RETURNED
-                                                                       : line_verdict);
+            hf_verdict reason =
+                line_verdict == HF_IDEMPOTENCY_MISMATCH ? HF_ORDER_RETURNED : line_verdict;
+            int64_t line_sold = sold != NULL ? sold[i] : 0;
+            record_failed_line(rollback, &lines[i], line_sold, reason);
         }
     }
     if (verdict < 0) {
@@ -194,9 +195,13 @@ static bool return_outstanding_lines(struct rollback *rollback, const hf_order *
                                                   sizeof *order->lines, compare_order_lines);
         int64_t sold = order_line != NULL ? order_line->deducted - order_line->returned : 0;
         bool may_be_retry = order_line != NULL && order_line->returned >= line.quantity;
-        if (order_line != NULL &&
-            (rollback->key != NULL ? order_line->deducted == 0 : sold == 0 || may_be_retry)) {
-            continue; /* nothing was sold, or the line was already returned */
+        /* Skip a line of which nothing was sold. Without a key, a SKU is returned only once, so
+         * also skip a line that was already returned. */
+        bool was_never_sold = order_line != NULL && order_line->deducted == 0;
+        bool has_nothing_to_return = order_line != NULL && (sold == 0 || may_be_retry);
+        bool is_skipped = rollback->key != NULL ? was_never_sold : has_nothing_to_return;
+        if (is_skipped) {
+            continue;
         }
         if (line.quantity <= sold) {
             rollback->lines[outstanding_count++] = line;

@@ -22,7 +22,8 @@
 #include "queue/broker_url.h"
 #include "rocketmq_parts.h"
 
-#define PING_S (BROKER_TIMEOUT_MS / 1000)
+#define DEFAULT_PORT ":9876" /* of a name server */
+#define PING_S       (BROKER_TIMEOUT_MS / 1000)
 
 static bool dispatch_frame(struct rocketmq *mq, size_t server, const struct rocketmq_frame *frame,
                            struct error *error)
@@ -158,11 +159,15 @@ static bool open_stream(struct rocketmq *mq, const struct broker_topology *topol
 static bool open_producer(struct rocketmq *mq, const struct broker_topology *topology,
                           struct error *error)
 {
-    return (topology->exchange == NULL || (open_stream(mq, topology, BROKER_ANSWERS, error) &&
-                                           open_stream(mq, topology, BROKER_CHANGES, error))) &&
-           (topology->publish_queue == NULL ||
-            rocketmq_ensure_topic(mq, rocketmq_add_topic(mq, topology->publish_queue, false),
-                                  error));
+    if (topology->exchange != NULL && (!open_stream(mq, topology, BROKER_ANSWERS, error) ||
+                                       !open_stream(mq, topology, BROKER_CHANGES, error))) {
+        return false;
+    }
+    if (topology->publish_queue == NULL) {
+        return true;
+    }
+    size_t topic = rocketmq_add_topic(mq, topology->publish_queue, false);
+    return rocketmq_ensure_topic(mq, topic, error);
 }
 
 /* Publishes a message tagged ROCKETMQ_INIT_MARKER to every queue of the topic that is named after
@@ -174,9 +179,10 @@ static bool publish_init_marker(struct rocketmq *mq, size_t own_topic, struct er
     bool ok = true;
     rocketmq_property_add(&properties, "TAGS", BYTES_LITERAL(ROCKETMQ_INIT_MARKER));
     for (size_t i = 0; i < mq->send_queue_count && ok; i++) {
-        ok = mq->send_queues[i].topic != own_topic ||
-             rocketmq_add_to_batch(mq, &mq->send_queues[i], BYTES_LITERAL("{}"),
-                                   buffer_bytes(&properties), error);
+        if (mq->send_queues[i].topic == own_topic) {
+            ok = rocketmq_add_to_batch(mq, &mq->send_queues[i], BYTES_LITERAL("{}"),
+                                       buffer_bytes(&properties), error);
+        }
     }
     buffer_free(&properties);
     return ok && rocketmq_confirm_all(&mq->broker, error);
@@ -272,9 +278,9 @@ static bool has_published(struct broker *broker, const struct broker_topology *t
 /* Parses the URL, which lists the name servers. */
 static bool parse(struct broker_address *address, const char *url, struct error *error)
 {
-    return broker_url_parse(address, url, ":9876", error) &&
+    return broker_url_parse(address, url, DEFAULT_PORT, error) &&
            (!address->has_tls || error_set(error, "TLS is not supported for RocketMQ")) &&
-           (address->settings == NULL || broker_url_refuse("rocketmq", ":9876", error));
+           (address->settings == NULL || broker_url_refuse("rocketmq", DEFAULT_PORT, error));
 }
 
 const struct broker_protocol rocketmq_protocol = {

@@ -54,7 +54,9 @@ static void enqueue_message(struct rocketmq *mq, size_t source, struct rocketmq_
     struct bytes tag = rocketmq_property(stored->properties, "TAGS");
     struct bytes id = rocketmq_property(stored->properties, "id");
     bool is_marker = bytes_equal(tag, BYTES_LITERAL(ROCKETMQ_INIT_MARKER));
-    mq->pulled_count += !is_marker;
+    if (!is_marker) {
+        mq->pulled_count++;
+    }
     struct pending_offset pending_offset = {mq->pulled_count, source, stored->offset + 1};
     buffer_append(&mq->pending_offsets, &pending_offset, sizeof pending_offset);
     if (is_marker) {
@@ -104,7 +106,9 @@ bool rocketmq_handle_pull_response(struct rocketmq *mq, size_t source,
         }
         enqueue_message(mq, source, &stored);
     }
-    from->next = next >= 0 ? next : from->next;
+    if (next >= 0) {
+        from->next = next;
+    }
     from->has_backlog =
         frame->code == ROCKETMQ_DONE && from->next < rocketmq_frame_number(frame, "maxOffset");
     return true;
@@ -207,11 +211,14 @@ static bool begin_position_queue(struct rocketmq *mq, struct error *error)
                                                  .id = LOST,
                                                  .body = BYTES_LITERAL(LOST)};
     int64_t end;
-    return init_source_offset(mq, source, error) &&
-           rocketmq_count_messages(mq, source->topic, &end, error) &&
-           (end == 0 || source->next < end ||
-            (rocketmq_publish(&mq->broker, &lost, error) &&
-             rocketmq_confirm_all(&mq->broker, error)));
+    if (!init_source_offset(mq, source, error) ||
+        !rocketmq_count_messages(mq, source->topic, &end, error)) {
+        return false;
+    }
+    if (end == 0 || source->next < end) {
+        return true; /* the queue was never written, or it still holds a position */
+    }
+    return rocketmq_publish(&mq->broker, &lost, error) && rocketmq_confirm_all(&mq->broker, error);
 }
 
 /* Checks whether this gateway is the group's oldest member on `server`, and so the active consumer.
@@ -232,9 +239,15 @@ static bool check_active_member(struct rocketmq *mq, struct server *server, stru
     json_t *member;
     json_array_foreach(json_object_get(parsed, "consumerIdList"), i, member)
     {
-        int order = json_is_string(member) ? strcmp(json_string_value(member), mq->client) : 1;
-        is_first &= order >= 0;
-        is_member |= order == 0;
+        if (!json_is_string(member)) {
+            continue;
+        }
+        int order = strcmp(json_string_value(member), mq->client);
+        if (order < 0) {
+            is_first = false;
+        } else if (order == 0) {
+            is_member = true;
+        }
     }
     json_decref(parsed);
     rocketmq_frame_free(&response);
@@ -243,8 +256,12 @@ static bool check_active_member(struct rocketmq *mq, struct server *server, stru
     if (was_active && !server->is_active) {
         return error_set(error, "queue lock lost; another gateway may be consuming now");
     }
-    return was_active || !server->is_active || !mq->is_exclusive ||
-           server != &mq->servers[mq->sources[0].server] || begin_position_queue(mq, error);
+    bool became_active = !was_active && server->is_active;
+    /* An exclusive group reads only the position queue, which is sources[0]. */
+    if (became_active && mq->is_exclusive && server == &mq->servers[mq->sources[0].server]) {
+        return begin_position_queue(mq, error);
+    }
+    return true;
 }
 
 static bool pull(struct rocketmq *mq, struct source *source, struct error *error)
@@ -270,12 +287,12 @@ static bool maintain_consumer(struct rocketmq *mq, struct error *error)
 {
     time_t now = rocketmq_now_s();
     bool ok = true;
-    const size_t servers = mq->server_count;
+    const size_t servers_before = mq->server_count;
     if (now - mq->routes_refreshed_at >= ROUTE_REFRESH_S) {
         mq->routes_refreshed_at = now;
         ok = rocketmq_refresh_routes(mq, error);
     }
-    if (ok && (now - mq->heartbeat_at >= HEARTBEAT_S || mq->server_count > servers)) {
+    if (ok && (now - mq->heartbeat_at >= HEARTBEAT_S || mq->server_count > servers_before)) {
         ok = rocketmq_send_heartbeats(mq, error);
     }
     if (ok && now - mq->members_checked_at >= MEMBER_CHECK_S) {
@@ -336,11 +353,13 @@ bool rocketmq_acknowledge(struct broker *broker, uint64_t number, struct error *
     for (size_t source = 0; source < mq->source_count && ok; source++) {
         int64_t commit_offset = -1;
         for (size_t i = 0; i < done; i++) {
-            commit_offset =
-                pending_offsets[i].source == source ? pending_offsets[i].next : commit_offset;
+            if (pending_offsets[i].source == source) {
+                commit_offset = pending_offsets[i].next;
+            }
         }
-        ok = commit_offset < 0 ||
-             rocketmq_set_offset(mq, &mq->sources[source], commit_offset, error);
+        if (commit_offset >= 0) {
+            ok = rocketmq_set_offset(mq, &mq->sources[source], commit_offset, error);
+        }
     }
     mq->pending_offsets.len = (count - done) * sizeof *pending_offsets;
     memmove(mq->pending_offsets.data, &pending_offsets[done], mq->pending_offsets.len);

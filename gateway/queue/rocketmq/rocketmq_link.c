@@ -27,6 +27,10 @@
 #define READ_BYTES  65536
 #define VERSION     395 /* RocketMQ 4.9.3; brokers check it only to detect consumers before 3.x */
 
+#define FORMAT_JSON        0
+#define HEADER_LENGTH_MASK 0xffffff /* the 3 bytes after the header format */
+#define FLAG_RESPONSE      1        /* a bit in the header's "flag" */
+
 struct rocketmq_link {
     int fd;
     int32_t last_number;
@@ -220,10 +224,14 @@ int64_t rocketmq_frame_number(const struct rocketmq_frame *frame, const char *na
 static bool parse_frame(const struct rocketmq_link *link, struct bytes encoded,
                         struct rocketmq_frame *frame, struct error *error)
 {
-    size_t len = encoded.len >= 4 ? get_u32(encoded.data) & 0xffffff : 0;
-    json_t *header = encoded.len >= 4 && encoded.data[0] == 0 && len <= encoded.len - 4
-                         ? json_loadb((const char *)encoded.data + 4, len, 0, NULL)
-                         : NULL;
+    size_t len = 0;
+    json_t *header = NULL;
+    if (encoded.len >= 4) {
+        len = get_u32(encoded.data) & HEADER_LENGTH_MASK;
+        if (encoded.data[0] == FORMAT_JSON && len <= encoded.len - 4) {
+            header = json_loadb((const char *)encoded.data + 4, len, 0, NULL);
+        }
+    }
     if (!json_is_object(header)) {
         json_decref(header);
         return error_set(error, "%s does not use the RocketMQ protocol", link->server);
@@ -233,7 +241,7 @@ static bool parse_frame(const struct rocketmq_link *link, struct bytes encoded,
     *frame = (struct rocketmq_frame){
         .code = (int)json_integer_value(json_object_get(header, "code")),
         .number = (int32_t)json_integer_value(json_object_get(header, "opaque")),
-        .is_response = (json_integer_value(json_object_get(header, "flag")) & 1) != 0,
+        .is_response = (json_integer_value(json_object_get(header, "flag")) & FLAG_RESPONSE) != 0,
         .fields = json_is_object(fields) ? json_incref(fields) : json_object()};
     snprintf(frame->remark, sizeof frame->remark, "%s", remark != NULL ? remark : "");
     buffer_append(&frame->body, encoded.data + 4 + len, encoded.len - 4 - len);

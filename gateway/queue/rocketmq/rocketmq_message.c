@@ -93,13 +93,17 @@ bool rocketmq_message_decode(struct bytes *rest, struct rocketmq_stored *stored,
 
 /* ---- properties ---- */
 
+/* The bytes that follow a property's name and its value. */
+#define NAME_END  "\1"
+#define VALUE_END "\2"
+
 struct bytes rocketmq_property(struct bytes properties, const char *name)
 {
     struct bytes wanted = bytes_of_string(name);
     while (properties.len > 0) {
-        const uint8_t *end = memchr(properties.data, 2, properties.len);
+        const uint8_t *end = memchr(properties.data, VALUE_END[0], properties.len);
         size_t len = end != NULL ? (size_t)(end - properties.data) : properties.len;
-        const uint8_t *separator = memchr(properties.data, 1, len);
+        const uint8_t *separator = memchr(properties.data, NAME_END[0], len);
         size_t name_len = separator != NULL ? (size_t)(separator - properties.data) : len;
         if (separator != NULL && bytes_equal(bytes_of(properties.data, name_len), wanted)) {
             return bytes_of(separator + 1, len - name_len - 1);
@@ -113,21 +117,21 @@ struct bytes rocketmq_property(struct bytes properties, const char *name)
 void rocketmq_property_add(struct buffer *properties, const char *name, struct bytes value)
 {
     buffer_append(properties, name, strlen(name));
-    buffer_append(properties, "\1", 1);
+    buffer_append(properties, NAME_END, 1);
     for (size_t i = 0; i < value.len; i++) {
-        if (value.data[i] != 1 && value.data[i] != 2) {
+        if (value.data[i] != NAME_END[0] && value.data[i] != VALUE_END[0]) {
             buffer_append(properties, &value.data[i], 1);
         }
     }
-    buffer_append(properties, "\2", 1);
+    buffer_append(properties, VALUE_END, 1);
 }
 
 /* ---- batches ---- */
 
 static void put_number(struct buffer *buffer, uint64_t value, int len)
 {
-    while (len-- > 0) {
-        uint8_t byte = (uint8_t)(value >> 8 * len);
+    for (int i = len - 1; i >= 0; i--) {
+        uint8_t byte = (uint8_t)(value >> (8 * i));
         buffer_append(buffer, &byte, 1);
     }
 }

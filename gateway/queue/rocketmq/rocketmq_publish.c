@@ -77,7 +77,8 @@ enum broker_outcome rocketmq_confirm(struct broker *broker, int timeout_ms, stru
 bool rocketmq_confirm_all(struct broker *broker, struct error *error)
 {
     enum broker_outcome outcome = BROKER_TIMED_OUT;
-    for (time_t end = rocketmq_now_s() + BROKER_TIMEOUT_MS / 1000; outcome == BROKER_TIMED_OUT;) {
+    const time_t end = rocketmq_now_s() + BROKER_TIMEOUT_MS / 1000;
+    while (outcome == BROKER_TIMED_OUT) {
         outcome = rocketmq_confirm(broker, BROKER_POLL_MS, error);
         if (outcome == BROKER_TIMED_OUT && rocketmq_now_s() > end) {
             return error_set(error, "timed out waiting for RocketMQ to acknowledge messages");
@@ -101,9 +102,11 @@ static struct send_queue *choose_send_queue(const struct rocketmq *mq, const cha
            mq->send_queues[end].topic == mq->send_queues[first].topic) {
         end++;
     }
-    return first == end
-               ? NULL
-               : &mq->send_queues[first + hash128_of(bytes_of_string(subject)).low % (end - first)];
+    if (first == end) {
+        return NULL;
+    }
+    uint64_t hash = hash128_of(bytes_of_string(subject)).low;
+    return &mq->send_queues[first + hash % (end - first)];
 }
 
 bool rocketmq_add_to_batch(struct rocketmq *mq, struct send_queue *send_queue, struct bytes body,
@@ -169,13 +172,17 @@ bool rocketmq_dead_letter(struct broker *broker, const struct broker_message *me
     struct buffer properties = {0};
     if (original_properties.len > 0 && original_properties.len <= DEAD_LETTER_PROPERTY_BYTES) {
         buffer_append_bytes(&properties, original_properties);
-        buffer_append(&properties, "\2",
-                      original_properties.data[original_properties.len - 1] != 2);
+        /* The last property may lack its terminator, the byte \2. */
+        if (original_properties.data[original_properties.len - 1] != '\2') {
+            buffer_append(&properties, "\2", 1);
+        }
     }
     rocketmq_property_add(&properties, DEAD_LETTER_REASON, bytes_of_string(why));
     rocketmq_property_add(&properties, DEAD_LETTER_KEY, bytes_of_string(message->key));
     rocketmq_property_add(&properties, DEAD_LETTER_FROM, buffer_bytes(&rocketmq_message->from));
-    body.len = body.len > DEAD_LETTER_BYTES ? DEAD_LETTER_BYTES : body.len;
+    if (body.len > DEAD_LETTER_BYTES) {
+        body.len = DEAD_LETTER_BYTES;
+    }
     bool ok = enqueue_for_topic((struct rocketmq *)broker, queue, message->key, body,
                                 buffer_bytes(&properties), error);
     buffer_free(&properties);

@@ -59,17 +59,19 @@ static json_t *read_json(struct bytes text)
     for (size_t i = 0; i < text.len; i++) {
         uint8_t current = text.data[i];
         uint8_t previous = i > 0 ? text.data[i - 1] : 0;
-        bool is_key = !is_in_string && isdigit(current) && (previous == '{' || previous == ',');
+        bool may_be_key = !is_in_string && isdigit(current) && (previous == '{' || previous == ',');
         size_t end = i;
-        while (is_key && end < text.len && isdigit(text.data[end])) {
+        while (may_be_key && end < text.len && isdigit(text.data[end])) {
             end++;
         }
-        if (is_key && end < text.len && text.data[end] == ':') {
+        if (may_be_key && end < text.len && text.data[end] == ':') {
             buffer_printf(&json, "\"%.*s\"", (int)(end - i), (const char *)text.data + i);
             i = end - 1;
             continue;
         }
-        is_in_string ^= current == '"' && previous != '\\';
+        if (current == '"' && previous != '\\') {
+            is_in_string = !is_in_string;
+        }
         buffer_append(&json, &current, 1);
     }
     json_t *parsed_json = json_loadb((const char *)json.data, json.len, 0, NULL);

@@ -139,7 +139,9 @@ static void add_sources(struct rocketmq *mq, size_t topic, size_t server, int qu
 {
     int existing = 0;
     for (size_t i = 0; i < mq->source_count; i++) {
-        existing += mq->sources[i].topic == topic && mq->sources[i].server == server;
+        if (mq->sources[i].topic == topic && mq->sources[i].server == server) {
+            existing++;
+        }
     }
     for (int i = existing; i < queues; i++) {
         mq->sources = memory_realloc(mq->sources, (mq->source_count + 1) * sizeof *mq->sources);
@@ -198,18 +200,21 @@ bool rocketmq_ensure_topic(struct rocketmq *mq, size_t topic, struct error *erro
     struct rocketmq_route route;
     const char *name = mq->topics[topic].name;
     const bool has_one_queue = mq->is_exclusive && mq->topics[topic].is_consumed;
-    const size_t send_queues = mq->send_queue_count;
-    bool ok = rocketmq_route_find(mq->name_server, name, &route, error) &&
-              (route.count > 0 || ((!has_one_queue || check_is_first_start(mq, topic, error)) &&
-                                   rocketmq_topic_create(mq->name_server, mq->address, name,
-                                                         has_one_queue, &route, error))) &&
-              apply_route(mq, topic, &route, true, error);
+    const size_t queues_before = mq->send_queue_count;
+    bool ok = rocketmq_route_find(mq->name_server, name, &route, error);
+    if (ok && route.count == 0) {
+        ok =
+            (!has_one_queue || check_is_first_start(mq, topic, error)) &&
+            rocketmq_topic_create(mq->name_server, mq->address, name, has_one_queue, &route, error);
+    }
+    ok = ok && apply_route(mq, topic, &route, true, error);
     rocketmq_route_free(&route);
-    if (ok && has_one_queue && (mq->send_queue_count != send_queues + 1 || mq->source_count != 1)) {
+    if (ok && has_one_queue &&
+        (mq->send_queue_count != queues_before + 1 || mq->source_count != 1)) {
         return error_set(error, "topic %s must have one queue on one broker, readable and writable",
                          name);
     }
-    return ok && (mq->send_queue_count > send_queues ||
+    return ok && (mq->send_queue_count > queues_before ||
                   error_set(error, "topic %s has no writable queue. Check its perm setting", name));
 }
 
@@ -244,22 +249,28 @@ bool rocketmq_refresh_routes(struct rocketmq *mq, struct error *error)
 {
     bool ok = true;
     const char *denied = NULL;
-    size_t usable_topics =
-        0; /* number of the shop's topics that are readable or do not exist yet */
-    for (size_t i = 0; i < mq->topic_count && ok && !mq->is_exclusive; i++) {
+    /* The number of the shop's topics that are readable or do not exist yet. */
+    size_t usable_topics = 0;
+    if (mq->is_exclusive) {
+        return true;
+    }
+    for (size_t i = 0; i < mq->topic_count && ok; i++) {
         struct topic *topic = &mq->topics[i];
         struct rocketmq_route route;
         if (!topic->is_consumed) {
             continue;
         }
-        ok = rocketmq_route_find(mq->name_server, topic->name, &route, error) &&
-             (route.count == 0 || topic->is_readable ||
-              check_access(mq, topic, route.items[0].server, error)) &&
-             (!topic->is_readable || apply_route(mq, i, &route, false, error));
+        ok = rocketmq_route_find(mq->name_server, topic->name, &route, error);
+        if (ok && route.count > 0 && !topic->is_readable) {
+            ok = check_access(mq, topic, route.items[0].server, error);
+        }
+        if (ok && topic->is_readable) {
+            ok = apply_route(mq, i, &route, false, error);
+        }
         if (route.count > 0 && !topic->is_readable) {
             denied = topic->name;
-        } else {
-            usable_topics += i != mq->group_topic;
+        } else if (i != mq->group_topic) {
+            usable_topics++;
         }
         rocketmq_route_free(&route);
     }
