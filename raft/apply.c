@@ -84,8 +84,12 @@ bool replica_apply_committed(struct replica *replica, struct error *error)
         uint64_t first = replica->applied_index + 1;
         uint64_t left = last_applicable_index(replica) - first + 1;
         size_t wanted = limits->apply_iteration_entries - replica->applied_entries;
-        wanted = wanted < APPLY_READ_ENTRIES ? wanted : APPLY_READ_ENTRIES;
-        wanted = left < wanted ? (size_t)left : wanted;
+        if (wanted > APPLY_READ_ENTRIES) {
+            wanted = APPLY_READ_ENTRIES;
+        }
+        if (wanted > left) {
+            wanted = (size_t)left;
+        }
         size_t count = replica_entries_get(replica, first, wanted,
                                            limits->apply_iteration_bytes - replica->applied_bytes,
                                            entries, error);
@@ -94,8 +98,9 @@ bool replica_apply_committed(struct replica *replica, struct error *error)
         }
         bool succeeded = true;
         for (size_t i = 0; i < count; i++) {
-            succeeded = succeeded &&
-                        (!can_continue || apply_entry(replica, entries[i], &can_continue, error));
+            if (succeeded && can_continue) {
+                succeeded = apply_entry(replica, entries[i], &can_continue, error);
+            }
             entry_release(entries[i]);
         }
         if (!succeeded) {

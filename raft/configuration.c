@@ -84,18 +84,20 @@ bool configuration_is_valid(struct bytes encoded, struct error *why)
         if (!check_server(servers, i, role, why)) {
             return false;
         }
-        voters += role == RAFT_VOTER;
+        if (role == RAFT_VOTER) {
+            voters++;
+        }
     }
     if (voters == 0) {
         return error_set(why, "the configuration has no voter");
     }
     /* Only the zeros that pad the data to a multiple of 8 bytes may remain. */
     size_t padding = (8 - (encoded.len - reader_left(&in)) % 8) % 8;
-    bool zeros = reader_left(&in) == padding;
-    while (zeros && reader_left(&in) > 0) {
-        zeros = read_u8(&in) == 0;
+    bool is_padding = reader_left(&in) == padding;
+    while (is_padding && reader_left(&in) > 0) {
+        is_padding = read_u8(&in) == 0;
     }
-    if (!zeros) {
+    if (!is_padding) {
         return error_set(why, "the configuration has trailing data");
     }
     return true;
@@ -158,7 +160,9 @@ size_t configuration_voter_count(const struct raft_configuration *configuration)
 {
     size_t voters = 0;
     for (unsigned i = 0; i < configuration->n; i++) {
-        voters += configuration->servers[i].role == RAFT_VOTER;
+        if (configuration->servers[i].role == RAFT_VOTER) {
+            voters++;
+        }
     }
     return voters;
 }

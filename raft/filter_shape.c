@@ -98,7 +98,7 @@ static bool append_entries_is_valid(const struct peer_message *message, struct e
     }
     for (size_t i = 0; i < count; i++) {
         const struct entry *entry = message->append_entries.entries[i];
-        if (!entry_is_valid(entry, ++index, last_term, term, why)) {
+        if (!entry_is_valid(entry, index + 1 + i, last_term, term, why)) {
             return false;
         }
         last_term = entry->term;

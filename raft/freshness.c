@@ -72,7 +72,7 @@ static int compare_descending(const void *a, const void *b)
 {
     uint64_t x = *(const uint64_t *)a;
     uint64_t y = *(const uint64_t *)b;
-    return x < y ? 1 : x > y ? -1 : 0;
+    return (x < y) - (x > y);
 }
 
 /* Returns the latest local time that a majority of the voters has echoed in this term, or 0 if no

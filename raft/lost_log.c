@@ -137,6 +137,8 @@ bool replica_check_repeated_append(struct replica *replica, const struct peer_me
 
 void replica_note_round_trip(struct replica *replica)
 {
-    replica->repeated.round_trips += replica->repeated.awaits_read_answer;
+    if (replica->repeated.awaits_read_answer) {
+        replica->repeated.round_trips++;
+    }
     replica->repeated.awaits_read_answer = false;
 }

@@ -123,7 +123,9 @@ static void complete_if_confirmed(struct replica *replica)
     struct replica_reads *reads = &replica->reads;
     size_t agreed = 0;
     for (size_t i = 0; i < reads->voter_count; i++) {
-        agreed += reads->agreed[i];
+        if (reads->agreed[i]) {
+            agreed++;
+        }
     }
     if (agreed <= reads->voter_count / 2 && !PLANTED(READ_UNCONFIRMED)) {
         return;
@@ -326,13 +328,15 @@ uint64_t replica_reads_next_ms(const struct replica *replica)
 {
     const struct replica_reads *reads = &replica->reads;
     bool leads = replica->state == REPLICA_LEADER;
-    if (leads ? !replica_barrier_is_applied(replica) : replica->leader_id == 0) {
+    bool can_send = leads ? replica_barrier_is_applied(replica) : replica->leader_id != 0;
+    if (!can_send) {
         return UINT64_MAX;
     }
     if (reads->in_progress) {
         return reads->asked_ms + replica->heartbeat_ms;
     }
-    return (leads ? has_queued_reads(replica) : reads->wanted) ? replica->now_ms : UINT64_MAX;
+    bool has_waiting_reads = leads ? has_queued_reads(replica) : reads->wanted;
+    return has_waiting_reads ? replica->now_ms : UINT64_MAX;
 }
 
 void replica_reads_fail(struct replica *replica)

@@ -27,6 +27,9 @@
 #define WRITES_KEPT_FREE (LIMIT_INFLIGHT_ENTRIES + 8)
 _Static_assert(WRITES_KEPT_FREE < LIMIT_LOG_WRITES, "a follower must be able to write too");
 
+/* The format of the messages fed to libraft, which distinguishes pre-votes from version 2 on. */
+#define LIBRAFT_MESSAGE_VERSION 2
+
 /* Returns true if so many entries are waiting for the disk that new ones must be dropped. */
 static bool backlog_is_full(const struct replica *replica)
 {
@@ -137,7 +140,9 @@ static bool receive_append_entries(struct replica *replica, uint64_t peer_id,
                                replica->snapshot.term);
     bool full = backlog_is_full(replica);
     if ((replica->install.in_progress || full) && append->append_entries.entry_count > 0) {
-        replica->dropped_count += full ? 1 : 0;
+        if (full) {
+            replica->dropped_count++;
+        }
         filter_append_drop_entries(append);
     }
     struct filter_append_cursor cursor = {0};
@@ -172,7 +177,7 @@ static bool receive_request_vote(struct replica *replica, uint64_t peer_id,
         .type = RAFT_REQUEST_VOTE,
         .request_vote =
             {
-                .version = 2,
+                .version = LIBRAFT_MESSAGE_VERSION,
                 .term = request->request_vote.term,
                 .candidate_id = request->request_vote.candidate_id,
                 .last_log_index = request->request_vote.last_log_index,
@@ -201,15 +206,15 @@ static struct filter_reply_context reply_context(const struct replica *replica,
 static bool receive_reply(struct replica *replica, struct replica_peer *peer,
                           const struct peer_message *reply, struct error *error)
 {
-    struct filter_reply_context asked = reply_context(replica, peer);
+    struct filter_reply_context context = reply_context(replica, peer);
     struct raft_message message = {0};
-    if (!filter_reply_is_current(reply, &asked)) {
+    if (!filter_reply_is_current(reply, &context)) {
         return true;
     }
     if (reply->type == PEER_REQUEST_VOTE_RESULT) {
         message.type = RAFT_REQUEST_VOTE_RESULT;
         message.request_vote_result = (struct raft_request_vote_result){
-            .version = 2, /* libraft distinguishes pre-votes from version 2 on */
+            .version = LIBRAFT_MESSAGE_VERSION,
             .term = reply->request_vote_result.term,
             .vote_granted = reply->request_vote_result.vote_granted,
             .pre_vote = reply->request_vote_result.pre_vote,
@@ -217,7 +222,7 @@ static bool receive_reply(struct replica *replica, struct replica_peer *peer,
     } else {
         message.type = RAFT_APPEND_ENTRIES_RESULT;
         message.append_entries_result = (struct raft_append_entries_result){
-            .version = 2,
+            .version = LIBRAFT_MESSAGE_VERSION,
             .term = reply->append_entries_result.term,
             .rejected = reply->append_entries_result.rejected,
             .last_log_index = reply->append_entries_result.last_log_index,
@@ -235,8 +240,8 @@ static bool receive_reply(struct replica *replica, struct replica_peer *peer,
 static bool receive_read_reply(struct replica *replica, const struct replica_peer *peer,
                                const struct peer_message *reply, struct error *error)
 {
-    struct filter_reply_context asked = reply_context(replica, peer);
-    if (!filter_reply_is_current(reply, &asked)) {
+    struct filter_reply_context context = reply_context(replica, peer);
+    if (!filter_reply_is_current(reply, &context)) {
         return true;
     }
     if (reply->type == PEER_READ_ANSWER) {

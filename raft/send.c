@@ -40,10 +40,10 @@ struct replica_peer *replica_peer_slot(struct replica *replica, uint64_t peer_id
         }
         /* Prefer a free slot, or else reuse that of a non-member. One of the two exists, because
          * there are at most LIMIT_NODES members. */
-        if (vacant == NULL || (vacant->id != 0 && peer->id == 0)) {
-            if (peer->id == 0 || !configuration_has(&replica->raft.configuration, peer->id)) {
-                vacant = peer;
-            }
+        bool is_first_free = peer->id == 0 && (vacant == NULL || vacant->id != 0);
+        if (is_first_free ||
+            (vacant == NULL && !configuration_has(&replica->raft.configuration, peer->id))) {
+            vacant = peer;
         }
     }
     assert(vacant != NULL);
@@ -139,10 +139,11 @@ static bool send_append_entries(struct replica *replica, uint64_t peer_id,
         size_t count = 0;
         if (end > prev_index) {
             size_t wanted = (size_t)(end - prev_index);
-            count = replica_entries_get(replica, prev_index + 1,
-                                        wanted < limits->append_entries ? wanted
-                                                                        : limits->append_entries,
-                                        limits->append_bytes, entries, error);
+            if (wanted > limits->append_entries) {
+                wanted = limits->append_entries;
+            }
+            count = replica_entries_get(replica, prev_index + 1, wanted, limits->append_bytes,
+                                        entries, error);
             if (count == 0 && error->kind != ERROR_DAMAGED) {
                 return false;
             }
@@ -174,8 +175,12 @@ static bool send_append_entries(struct replica *replica, uint64_t peer_id,
         }
         prev_index += count;
     } while (prev_index < end && sent_bytes < limits->append_iteration_bytes);
-    replica->split_count += frames > 1;
-    replica->cut_count += prev_index < end;
+    if (frames > 1) {
+        replica->split_count++;
+    }
+    if (prev_index < end) {
+        replica->cut_count++;
+    }
     return true;
 }
 

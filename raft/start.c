@@ -191,9 +191,10 @@ static bool check_initial_members(const struct replica *replica, const struct re
                                   struct error *error)
 {
     const struct entry *first = entry_at(disk, 1);
-    if (first == NULL ? disk->snapshot.index > 0
-                      : first->term == 1 && first->type == ENTRY_CHANGE &&
-                            replica_cluster_id(first->data) == replica->cluster_id) {
+    bool is_trimmed = first == NULL && disk->snapshot.index > 0;
+    bool matches = first != NULL && first->term == 1 && first->type == ENTRY_CHANGE &&
+                   replica_cluster_id(first->data) == replica->cluster_id;
+    if (is_trimmed || matches) {
         return true;
     }
     return error_set(error, "the log on disk was initialized with different members than those "
@@ -396,7 +397,9 @@ static bool start_log(struct replica *replica, const struct replica_disk *disk, 
         return false;
     }
     const struct entry *last = entry_at(disk, last_index_of(disk));
-    if ((last != NULL ? last->term : disk->snapshot.term) <= disk->lost_term) {
+    uint64_t last_term = last != NULL ? last->term : disk->snapshot.term;
+    /* Rule 16: a loss is repaired only once the log has an entry of a later term. */
+    if (last_term <= disk->lost_term) {
         replica->lost_term = disk->lost_term;
     }
     if (term <= replica->lost_term && !PLANTED(LOST_TAIL_KEEPS_TERM)) {

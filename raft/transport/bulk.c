@@ -32,9 +32,9 @@ static uint64_t now_ms(const struct peer *peer)
     return uv_now(peer->transport->loop);
 }
 
-static void enter_state(struct bulk *bulk, struct peer *peer, enum bulk_state state,
-                        uint64_t timeout_ms)
+static void enter_state(struct peer *peer, enum bulk_state state, uint64_t timeout_ms)
 {
+    struct bulk *bulk = &peer->bulk;
     bulk->state = state;
     bulk->deadline_ms = state == BULK_NONE ? NO_DEADLINE : now_ms(peer) + timeout_ms;
     transport_arm_timer(peer->transport);
@@ -57,15 +57,14 @@ static void clear_outgoing(struct peer *peer)
         frame_free(bulk->request_frame);
         bulk->request_frame = NULL;
     }
-    enter_state(bulk, peer, BULK_NONE, 0);
+    enter_state(peer, BULK_NONE, 0);
 }
 
 static void bulk_on_connect(struct connection *connection)
 {
     struct peer *peer = connection->owner;
     if (dial_send_hello(connection, HELLO_BULK)) {
-        enter_state(&peer->bulk, peer, BULK_AWAITING_ANSWER,
-                    dial_hello_timeout_ms(peer->transport));
+        enter_state(peer, BULK_AWAITING_ANSWER, dial_hello_timeout_ms(peer->transport));
     }
 }
 
@@ -89,7 +88,7 @@ static bool handle_answer(struct peer *peer, const struct frame_content *content
     struct frame *request_frame = bulk->request_frame;
     bulk->request_frame = NULL;
     connection_allow_full_frames(connection);
-    enter_state(bulk, peer, BULK_CONNECTED, PEER_BULK_IDLE_MS);
+    enter_state(peer, BULK_CONNECTED, PEER_BULK_IDLE_MS);
     bool queued = connection_send(connection, request_frame);
     assert(queued); /* only the hello was queued before, and it has been sent */
     return true;
@@ -153,7 +152,7 @@ bool bulk_send_request(struct peer *peer, struct frame *request_frame)
     }
     bulk->request_frame = request_frame;
     bulk->outgoing = connection_new(peer->transport, &dialled_handler, peer);
-    enter_state(bulk, peer, BULK_CONNECTING, PEER_CONNECT_TIMEOUT_MS);
+    enter_state(peer, BULK_CONNECTING, PEER_CONNECT_TIMEOUT_MS);
     if (connection_connect(bulk->outgoing, address) < 0) {
         /* Drop the request silently, because a send must not invoke callbacks. */
         connection_close(bulk->outgoing);
