@@ -165,7 +165,10 @@ class Copies(SafetyCase):
         self.assertRegex(restore.stderr, "block checksum mismatch.*an earlier base backup")
         self.assertEqual(facts_of(restore.stdout)["stocks"], "1001")
         self.assertRegex(self.command("check", status=1).stderr, r"(?s)block checksum mismatch.*but its latest point")
-        self.assertIn("block checksum mismatch", self.command("prune", "--keep", "1s", status=1).stderr)
+        tomorrow = Clock()
+        tomorrow.set(DAY)
+        prune = self.expect(read_archive("prune", self.archive, "--keep", "1s", env=tomorrow.env), 1)
+        self.assertIn("block checksum mismatch", prune.stderr)
         self.assertTrue(sound.exists())
 
         archiver = self.archiver(cluster)  # no base backup is due for a day
