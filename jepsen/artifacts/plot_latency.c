@@ -136,6 +136,7 @@ static void draw_quantile(struct plot *plot, const struct sample *samples, uint3
         }
         uint32_t at = i + (uint32_t)((double)(end - i - 1) * quantile + 0.5);
         double seconds = (samples[i].slice + 0.5) * plot->seconds / slices;
+        /* In an SVG path, M starts a line and L continues it. "h0" makes a lone point visible. */
         bool joined = last != UINT32_MAX && samples[i].slice == last + 1;
         buffer_printf(plot->out, "%s%.1f %.1f%s", joined ? "L" : "M", plot_x(plot, seconds),
                       plot_y(plot, samples[at].ms), joined ? "" : "h0");

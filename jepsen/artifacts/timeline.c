@@ -99,6 +99,8 @@ static void assign_rows(struct timeline *timeline)
 static void assign_columns(struct timeline *timeline)
 {
     const struct history *history = timeline->history;
+    /* `columns` and `last` (the last shown operation) are per process; `taken` is per column. A
+     * column of UINT32_MAX means that none is assigned yet. */
     uint32_t *columns = memory_alloc((history->processes.count + 1u) * sizeof *columns);
     uint32_t *last = memory_zalloc((history->processes.count + 1u) * sizeof *last);
     bool *taken = memory_zalloc((history->processes.count + 1u) * sizeof *taken);

@@ -117,6 +117,8 @@ static void check_duplicates(struct acknowledged *acknowledged)
         uint32_t name = by_request ? operation->request : operation->order;
         uint32_t namespace_index =
             by_request ? BY_REQUEST_ID : operation->function - (uint32_t)FUNCTION_RESERVE;
+        /* A retry of an order command cannot be told from a new command if it adds lines, may
+         * extend the hold, or belongs to an order that is changed in parts. */
         bool may_extend_hold = operation->function == FUNCTION_RESERVE &&
                                (operation->number != 0 || operation->other != NAME_NONE);
         if (!was_executed(operation) || name == NAME_NONE ||

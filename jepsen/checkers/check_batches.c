@@ -83,6 +83,7 @@ static void check_answers_at(struct batches *batches, uint32_t first, uint32_t e
         false; /* the whole request was refused, so every command has that verdict */
     for (uint32_t i = first; i < end; i++) {
         const struct operation *command = operation_at(batches, batches->parts[i].operation);
+        /* The first command appears once per response, so counting it counts the responses. */
         answers +=
             command->request == operation_at(batches, batches->parts[first].operation)->request;
         succeeded += command->verdict == HF_OK;
@@ -212,6 +213,8 @@ static void check_batch(struct batches *batches, uint32_t first, uint32_t end)
 {
     const struct history *history = batches->history;
     struct latest_row seen = {.operation = NAME_NONE};
+    /* Pass 0 finds the latest first row. Pass 1 reports a line whose first row is elsewhere. A
+     * missing row (index 0) counts only if the stock level's history was read that far. */
     for (int pass = 0; pass < 2; pass++) {
         for (uint32_t i = first; i < end; i++) {
             uint32_t at = batches->parts[i].operation;

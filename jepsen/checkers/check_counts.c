@@ -44,7 +44,7 @@ struct counts {
     uint32_t posting_count;
     /* State of the stock level that is being checked. */
     bool counted_twice; /* it appears in more than one count */
-    uint32_t reading;
+    uint32_t reading;   /* the operation that read its history */
     const struct history_row *rows;
     uint32_t row_count;
     int64_t *on_hand; /* quantity before each row, and after the last row */
@@ -153,6 +153,7 @@ static void window_of(const struct request_span *request_span, uint64_t until, u
 {
     uint64_t end =
         request_span->until < key_of_index(until) ? request_span->until : key_of_index(until);
+    /* The upper 32 bits of a key are its log index (log_order.h). */
     *first = (request_span->from + 1) >> 32;
     *last = end >> 32;
 }
@@ -191,12 +192,14 @@ static bool explains_posting(const struct counts *counts, const struct submissio
     uint64_t last;
     window_of(submission->request_span, log_index, &first, &last);
     uint32_t since = row_at(counts, last + 1);
+    /* A SetStock after the submission, or any change in a strict count, requires a refusal. */
     for (uint32_t i = since; i < row_at(counts, log_index); i++) {
         if (counts->rows[i].on_hand_change != 0 &&
             (counts->strict[submission->count] || counts->rows[i].op == HF_OP_SET)) {
             return false;
         }
     }
+    /* Try each position at which the submission may have taken effect. */
     for (uint32_t i = row_at(counts, first); i <= since; i++) {
         int64_t moved = counts->on_hand[at] - counts->on_hand[i] - count_corrections(counts, i, at);
         if (after == (submission->quantity + moved > 0 ? submission->quantity + moved : 0)) {
@@ -260,6 +263,7 @@ static bool check_count_rows(struct counts *counts, uint32_t first, uint32_t end
     return has_rows;
 }
 
+/* Returns whether the posting covers the stock level. A posting without lines covers all. */
 static bool names_stock(const struct counts *counts, const struct operation *post, uint32_t stock)
 {
     bool named = post->asked_count == 0;

@@ -56,6 +56,7 @@ void check_digests(struct check *check, const struct history *history,
         }
     }
     qsort(reads, count, sizeof *reads, by_index);
+    /* In a digest read, `number` is the node and `note` is the digest. */
     for (uint32_t i = 1; i < count; i++) {
         const struct operation *one = &history->operations.items[reads[i - 1].operation];
         const struct operation *other = &history->operations.items[reads[i].operation];

@@ -126,6 +126,8 @@ static void check_event(struct events *events, uint32_t at, const struct history
     const struct stock_facts *stock = &events->stocks[event->stock];
     const struct history_row *next =
         events->next < events->row_count ? events->rows[events->next] : NULL;
+    /* Negative if the expected row was skipped. Positive if the event is in no history that was
+     * read, which is a violation only if its stock level's history was read that far. */
     int compared = next != NULL ? compare_positions(next, event) : 1;
     if (events->last != NULL && compare_positions(events->last, event) >= 0) {
         report_violation(events, at, event, "told again, or not in order");

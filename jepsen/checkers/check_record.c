@@ -57,7 +57,7 @@ struct record {
     uint32_t *replaced; /* order -> the order whose units it took over, or NAME_NONE */
     /* State of the current stock level after the rows replayed so far. */
     uint32_t stock;
-    uint32_t reading;
+    uint32_t reading; /* the operation that read its history */
     bool found;
     int64_t on_hand;
     int64_t reserved;

@@ -22,7 +22,7 @@ _Static_assert(TOKEN_TEXT_BYTES == sizeof PREFIX + ENCODED_CHARS,
 void token_make(char token[TOKEN_TEXT_BYTES])
 {
     uint8_t random[RANDOM_BYTES];
-    char encoded[ENCODED_CHARS + 2];
+    char encoded[ENCODED_CHARS + 2]; /* with the padding '=' and a NUL */
     if (RAND_priv_bytes(random, sizeof random) != 1) {
         abort();
     }
@@ -54,7 +54,7 @@ void token_hash(struct bytes token, char hash[TOKEN_HASH_TEXT_BYTES])
 bool token_is_well_formed(const char *token)
 {
     const char *dot = strchr(token, '.');
-    if (dot != NULL) {
+    if (dot != NULL) { /* a JWT, which has exactly two dots */
         return strrchr(token, '.') != dot && strchr(dot + 1, '.') == strrchr(token, '.');
     }
     return strlen(token) == TOKEN_TEXT_BYTES - 1 && strncmp(token, PREFIX, sizeof PREFIX - 1) == 0;

@@ -178,6 +178,7 @@ char *format_subject(const X509 *certificate)
 {
     BIO *text = BIO_new(BIO_s_mem());
     char *data = NULL;
+    /* Print the subject with non-ASCII characters unescaped, then append a NUL. */
     if (text == NULL ||
         X509_NAME_print_ex(text, X509_get_subject_name(certificate), 0,
                            XN_FLAG_RFC2253 & ~(unsigned long)ASN1_STRFLGS_ESC_MSB) < 0 ||

@@ -56,6 +56,7 @@ bool trace_context_parse(struct bytes text, struct trace_context *context)
         return false;
     }
     context->is_sampled = (flags & 1) != 0;
+    /* Only versions after 0 may have further fields. */
     bool is_whole =
         text.len == TRACE_PARENT_BYTES || (version > 0 && at[TRACE_PARENT_BYTES] == '-');
     return is_whole && version != 0xff && !is_zero(context->trace_id, TRACE_ID_BYTES) &&

@@ -33,7 +33,7 @@ struct tracer {
     char *collector; /* NULL if tracing is disabled */
     uint64_t sample_threshold;
     struct random random;
-    struct random ids[2];
+    struct random ids[2]; /* one generator for each 64-bit half of a trace id */
 
     struct rpc_client *client;
     uv_timer_t timer;     /* runs while spans are queued */
@@ -331,6 +331,7 @@ struct tracer *tracer_open(uv_loop_t *loop, const char *service, const char *ins
     struct tracer *tracer = memory_zalloc(sizeof *tracer);
     uint64_t seeds[3];
     while (getrandom(seeds, sizeof seeds, 0) != sizeof seeds) {
+        /* Retry: a signal can interrupt the call. */
     }
     tracer->loop = loop;
     tracer->random = random_sequence(seeds[0], 0);
