@@ -83,7 +83,11 @@ static bool read_arguments(int argc, char **argv, struct arguments *arguments)
     };
     bool ok = true;
     int at = 0;
-    for (int c; ok && (c = getopt_long(argc, argv, "", options, &at)) != -1;) {
+    while (ok) {
+        int c = getopt_long(argc, argv, "", options, &at);
+        if (c == -1) {
+            break;
+        }
         const char *name = options[at].name;
         switch (c) {
         case 'e':

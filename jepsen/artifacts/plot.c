@@ -14,6 +14,7 @@
 #define CHAR_WIDTH      5.2 /* approximate width of a character in a lane's label */
 #define PLOT_AREA_WIDTH (WIDTH - LEFT - RIGHT)
 #define LEGEND_WIDTH    150
+#define AXIS_SLACK      1.0001 /* keeps the tick at the end of an axis despite rounding errors */
 
 const char *plot_outcome_colour(enum outcome outcome)
 {
@@ -77,11 +78,18 @@ double plot_x(const struct plot *plot, double seconds)
 
 double plot_y(const struct plot *plot, double value)
 {
-    double fraction =
-        plot->log ? (log10(value < plot->y_min ? plot->y_min : value) - log10(plot->y_min)) /
-                        (log10(plot->y_max) - log10(plot->y_min))
-                  : (value - plot->y_min) / (plot->y_max - plot->y_min);
-    return TOP + HEIGHT * (1 - (fraction > 1 ? 1 : fraction));
+    double fraction;
+    if (plot->log) {
+        double clamped = value < plot->y_min ? plot->y_min : value;
+        fraction =
+            (log10(clamped) - log10(plot->y_min)) / (log10(plot->y_max) - log10(plot->y_min));
+    } else {
+        fraction = (value - plot->y_min) / (plot->y_max - plot->y_min);
+    }
+    if (fraction > 1) {
+        fraction = 1;
+    }
+    return TOP + HEIGHT * (1 - fraction);
 }
 
 /* Returns a tick step that divides `y_max` into about `parts` intervals. The step is 1, 2 or 5
@@ -91,7 +99,13 @@ static double tick_step(double y_max, int parts)
     double rough = y_max / parts;
     double power = pow(10, floor(log10(rough)));
     double times = rough / power;
-    return power * (times <= 1 ? 1 : times <= 2 ? 2 : times <= 5 ? 5 : 10);
+    if (times <= 1) {
+        return power;
+    }
+    if (times <= 2) {
+        return power * 2;
+    }
+    return times <= 5 ? power * 5 : power * 10;
 }
 
 /* ---- faults ---- */
@@ -145,7 +159,9 @@ static void draw_faults(struct plot *plot)
         double width = plot_x(plot, (double)window->until_ns / 1e9) - from;
         const char *colour = lane_colour(lane);
         int top = TOP + HEIGHT + AXIS_HEIGHT + (int)lane * LANE_HEIGHT;
-        width = width < 1.5 ? 1.5 : width;
+        if (width < 1.5) {
+            width = 1.5; /* keep a brief fault visible */
+        }
         buffer_printf(plot->out, "<g><title>");
         plot_escape(plot->out, window->name);
         buffer_printf(plot->out, " %.1f s to %.1f s ", (double)window->from_ns / 1e9,
@@ -183,7 +199,7 @@ static void label_lanes(struct plot *plot)
 static void draw_x_axis(struct plot *plot)
 {
     double step = tick_step(plot->seconds, 10);
-    for (int i = 0; i * step <= plot->seconds * 1.0001; i++) {
+    for (int i = 0; i * step <= plot->seconds * AXIS_SLACK; i++) {
         double at = i * step;
         double x = plot_x(plot, at);
         buffer_printf(plot->out,
@@ -214,7 +230,7 @@ static void draw_y_axis(struct plot *plot, const char *unit)
     if (plot->log) {
         for (int decade = 0;; decade++) {
             double power = plot->y_min * pow(10, decade);
-            if (power > plot->y_max * 1.0001) {
+            if (power > plot->y_max * AXIS_SLACK) {
                 break;
             }
             draw_y_tick(plot, power, true);
@@ -224,7 +240,7 @@ static void draw_y_axis(struct plot *plot, const char *unit)
         }
     } else {
         double step = tick_step(plot->y_max, 6);
-        for (int i = 0; i * step <= plot->y_max * 1.0001; i++) {
+        for (int i = 0; i * step <= plot->y_max * AXIS_SLACK; i++) {
             draw_y_tick(plot, i * step, true);
         }
     }

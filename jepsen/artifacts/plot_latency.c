@@ -30,7 +30,10 @@ static double latency_ceiling_ms(const struct history *history)
 static uint32_t bucket_index(double fraction, uint32_t count)
 {
     double bucket = fraction * count;
-    return bucket < 0 ? 0 : bucket >= count ? count - 1 : (uint32_t)bucket;
+    if (bucket < 0) {
+        return 0;
+    }
+    return bucket >= count ? count - 1 : (uint32_t)bucket;
 }
 
 /* Draws the operations with this outcome, with at most one point per grid cell. */
@@ -146,6 +149,15 @@ static void draw_quantile(struct plot *plot, const struct sample *samples, uint3
     buffer_printf(plot->out, "\"/>\n");
 }
 
+/* Returns the number of time slices for a run of this length. */
+static uint32_t slice_count(double seconds)
+{
+    if (seconds < 30) {
+        return 60;
+    }
+    return seconds < 120 ? 120 : 200;
+}
+
 void plot_latency_quantiles(struct buffer *out, const struct history *history)
 {
     static const struct {
@@ -160,7 +172,7 @@ void plot_latency_quantiles(struct buffer *out, const struct history *history)
     uint32_t count;
     plot_begin(&plot, out, history, "Latency of answered operations, by time", "milliseconds (log)",
                MIN_LATENCY_MS, latency_ceiling_ms(history), true);
-    uint32_t slices = plot.seconds < 30 ? 60 : plot.seconds < 120 ? 120 : 200;
+    uint32_t slices = slice_count(plot.seconds);
     struct sample *samples = take_samples(&plot, slices, &count);
     for (uint32_t i = 0; i < QUANTILES; i++) {
         if (count > 0) {

@@ -12,6 +12,15 @@
 
 #define OUTCOMES 4
 
+/* Returns the number of time slices for a run of this length. */
+static uint32_t slice_count(double seconds)
+{
+    if (seconds < 30) {
+        return 60;
+    }
+    return seconds < 120 ? 120 : 200;
+}
+
 static uint32_t slice_of(const struct plot *plot, uint32_t slices, int64_t time_ns)
 {
     double place = (double)time_ns / 1e9 / plot->seconds * slices;
@@ -49,20 +58,26 @@ static double y_axis_max(const uint32_t *counts, uint32_t slices, uint32_t *high
         sorted[i] = 0;
         for (uint32_t outcome = 0; outcome < OUTCOMES; outcome++) {
             uint32_t count = counts[outcome * slices + i];
-            sorted[i] = count > sorted[i] ? count : sorted[i];
+            if (count > sorted[i]) {
+                sorted[i] = count;
+            }
         }
     }
     qsort(sorted, slices, sizeof *sorted, compare_counts);
     *highest = sorted[slices - 1];
     double p90 = sorted[slices * 9 / 10] > 0 ? sorted[slices * 9 / 10] : 1;
     free(sorted);
-    return *highest > 3 * p90 ? 2 * p90 : (*highest > 0 ? *highest : 1) * 1.05;
+    if (*highest > 3 * p90) {
+        return 2 * p90;
+    }
+    uint32_t peak = *highest > 0 ? *highest : 1;
+    return peak * 1.05; /* leave a margin above the peak */
 }
 
 void plot_rate(struct buffer *out, const struct history *history)
 {
     struct plot plot = {.seconds = history->end_ns > 0 ? (double)history->end_ns / 1e9 : 1};
-    uint32_t slices = plot.seconds < 30 ? 60 : plot.seconds < 120 ? 120 : 200;
+    uint32_t slices = slice_count(plot.seconds);
     double slice_seconds = plot.seconds / slices;
     uint32_t *counts = memory_zalloc((size_t)OUTCOMES * slices * sizeof *counts);
     for (uint32_t i = 0; i < history->operations.count; i++) {

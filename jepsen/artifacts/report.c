@@ -30,9 +30,10 @@ void report_print_checks(const struct analysis *analysis)
 
 static enum report_status status_of(enum check_verdict verdict)
 {
-    return verdict == CHECK_INVALID ? REPORT_INVALID
-           : verdict == CHECK_VALID ? REPORT_VALID
-                                    : REPORT_UNKNOWN;
+    if (verdict == CHECK_INVALID) {
+        return REPORT_INVALID;
+    }
+    return verdict == CHECK_VALID ? REPORT_VALID : REPORT_UNKNOWN;
 }
 
 static struct history *load(const char *directory, struct error *error)

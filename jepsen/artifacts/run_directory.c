@@ -50,7 +50,9 @@ static bool write_file(const char *directory, const char *name, struct bytes tex
     int saved_errno = errno;
     ok = close(file) == 0 && ok;
     if (!ok || rename(temporary, path) != 0) {
-        saved_errno = ok ? errno : saved_errno;
+        if (ok) {
+            saved_errno = errno; /* it was rename that failed */
+        }
         (void)unlink(temporary);
         return error_set(error, "%s: can't be written: %s", path, strerror(saved_errno));
     }
@@ -218,7 +220,10 @@ bool store_read_test(const char *directory, struct check_options *options, char 
 
 static const char *verdict_to_edn(enum check_verdict verdict)
 {
-    return verdict == CHECK_INVALID ? "false" : verdict == CHECK_UNKNOWN ? ":unknown" : "true";
+    if (verdict == CHECK_INVALID) {
+        return "false";
+    }
+    return verdict == CHECK_UNKNOWN ? ":unknown" : "true";
 }
 
 static void format_reason(struct buffer *out, const struct history *history,

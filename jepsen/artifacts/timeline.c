@@ -36,14 +36,22 @@ struct timeline {
 
 /* ---- selection and layout ---- */
 
+/* Selects an operation. It counts against `*remaining` unless it was already selected. */
+static void show(struct timeline *timeline, uint32_t operation, uint32_t *remaining)
+{
+    if (!timeline->shown[operation]) {
+        timeline->shown[operation] = true;
+        (*remaining)--;
+    }
+}
+
 static void show_around(struct timeline *timeline, uint32_t operation, uint32_t *remaining)
 {
     uint32_t count = timeline->history->operations.count;
     uint32_t from = operation > TIMELINE_AROUND ? operation - TIMELINE_AROUND : 0;
     uint32_t until = operation + TIMELINE_AROUND < count ? operation + TIMELINE_AROUND : count - 1;
     for (uint32_t i = from; i <= until && *remaining > 0; i++) {
-        *remaining -= !timeline->shown[i];
-        timeline->shown[i] = true;
+        show(timeline, i, remaining);
     }
 }
 
@@ -79,8 +87,7 @@ static void select_operations(struct timeline *timeline)
     show_faults(timeline, &remaining);
     for (uint32_t i = 0; i < history->operations.count && i < TIMELINE_FIRST && remaining > 0;
          i++) {
-        remaining -= !timeline->shown[i];
-        timeline->shown[i] = true;
+        show(timeline, i, &remaining);
     }
 }
 
@@ -90,7 +97,10 @@ static void assign_rows(struct timeline *timeline)
     for (uint32_t event = 0; event < history->events; event++) {
         uint32_t at = history->event_operations.items[event];
         timeline->row_of[event] = timeline->row_count;
-        timeline->row_count += at == NAME_NONE || timeline->shown[at];
+        bool is_fault = at == NAME_NONE;
+        if (is_fault || timeline->shown[at]) {
+            timeline->row_count++;
+        }
     }
 }
 
@@ -108,7 +118,9 @@ static void assign_columns(struct timeline *timeline)
     for (uint32_t i = 0; i < history->operations.count; i++) {
         uint32_t process = history->operations.items[i].process;
         uint32_t number = names_find(&history->processes, bytes_of(&process, sizeof process));
-        last[number] = timeline->shown[i] ? i : last[number];
+        if (timeline->shown[i]) {
+            last[number] = i;
+        }
     }
     for (uint32_t event = 0; event < history->events; event++) {
         uint32_t at = history->event_operations.items[event];

@@ -79,8 +79,8 @@ static void check_answers_at(struct batches *batches, uint32_t first, uint32_t e
     uint32_t succeeded = 0;
     uint32_t reasons = 0;
     uint32_t answers = 0;
-    bool request_refused =
-        false; /* the whole request was refused, so every command has that verdict */
+    /* Whether the whole request was refused, in which case every command has that verdict. */
+    bool request_refused = false;
     for (uint32_t i = first; i < end; i++) {
         const struct operation *command = operation_at(batches, batches->parts[i].operation);
         /* The first command appears once per response, so counting it counts the responses. */
@@ -151,7 +151,9 @@ static void collect_rows(struct batches *batches)
                     (struct first_row){row->order, stock, row->log_index};
             }
         }
-        *end = read->log_index > *end ? read->log_index : *end;
+        if (read->log_index > *end) {
+            *end = read->log_index;
+        }
     }
     qsort(batches->rows, batches->row_count, sizeof *batches->rows, by_order);
 }
@@ -197,7 +199,9 @@ static void find_creators(struct batches *batches)
         *creator = command->batch;
     }
     for (uint32_t i = 0; i < texts; i++) {
-        batches->creators[i] = has_other_creator[i] ? NAME_NONE : batches->creators[i];
+        if (has_other_creator[i]) {
+            batches->creators[i] = NAME_NONE;
+        }
     }
     free(has_other_creator);
 }
@@ -221,7 +225,10 @@ static void check_batch(struct batches *batches, uint32_t first, uint32_t end)
             const struct operation *command = operation_at(batches, at);
             bool creates_order = function_makes_order((enum event_function)command->function) &&
                                  batches->creators[command->order] == command->batch;
-            for (uint32_t k = 0; creates_order && k < command->asked_count; k++) {
+            if (!creates_order) {
+                continue;
+            }
+            for (uint32_t k = 0; k < command->asked_count; k++) {
                 uint32_t stock = history->lines.items[command->asked + k].stock;
                 uint64_t index = first_index(batches, command->order, stock);
                 if (pass == 0 && index > seen.log_index) {

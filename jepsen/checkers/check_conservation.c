@@ -69,9 +69,10 @@ static void find_reads(struct conservation *conservation)
     free(stocks);
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *read = operation_at(conservation, i);
-        for (uint32_t k = 0;
-             read->function == FUNCTION_READ_STOCK && !read->stale && k < read->answered_count;
-             k++) {
+        if (read->function != FUNCTION_READ_STOCK || read->stale) {
+            continue;
+        }
+        for (uint32_t k = 0; k < read->answered_count; k++) {
             uint32_t result = read->answered + k;
             struct account *account = &conservation->accounts[history->stocks.items[result].stock];
             if (account->read == NAME_NONE || key_of(read) >= account->read_key) {
@@ -120,7 +121,9 @@ static struct request *find_requests(const struct conservation *conservation)
             continue;
         }
         struct request *request = &requests[adjust->request];
-        request->first = request->first == NAME_NONE ? i : request->first;
+        if (request->first == NAME_NONE) {
+            request->first = i;
+        }
         if (adjust->outcome == OUTCOME_OK &&
             (request->success == NAME_NONE ||
              (operation_at(conservation, request->success)->replayed && !adjust->replayed))) {
@@ -181,7 +184,10 @@ static void exclude_transfers(struct conservation *conservation)
         const struct operation *transfer = operation_at(conservation, i);
         bool has_destination = function_is_transfer((enum event_function)transfer->function) &&
                                transfer->places > 0 && transfer->outcome != OUTCOME_FAILED;
-        for (uint32_t k = 0; has_destination && k < transfer->asked_count; k++) {
+        if (!has_destination) {
+            continue;
+        }
+        for (uint32_t k = 0; k < transfer->asked_count; k++) {
             uint32_t from = history->lines.items[transfer->asked + k].stock;
             conservation->accounts[from].uncertain = true;
             conservation->accounts[operation_stock_at(history, transfer, 0, k)].uncertain = true;
@@ -201,9 +207,13 @@ static void account_for_stock_commands(struct conservation *conservation)
     struct request *requests = find_requests(conservation);
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *adjust = operation_at(conservation, i);
-        if (adjust->function == FUNCTION_ADJUST_STOCK &&
-            (adjust->request == NAME_NONE ||
-             !account_for_request(conservation, &requests[adjust->request], adjust))) {
+        if (adjust->function != FUNCTION_ADJUST_STOCK) {
+            continue;
+        }
+        bool is_accounted_for =
+            adjust->request != NAME_NONE &&
+            account_for_request(conservation, &requests[adjust->request], adjust);
+        if (!is_accounted_for) {
             account_for_adjustment(conservation, adjust);
         }
     }
@@ -224,9 +234,9 @@ static void find_order_reads(struct conservation *conservation)
         if (read->function == FUNCTION_READ_ORDER && read->outcome == OUTCOME_OK && !read->stale &&
             conservation->orders[read->order].reserve != NAME_NONE) {
             uint32_t *last = &conservation->order_reads[read->order];
-            *last = *last == NAME_NONE || key_of(read) >= key_of(operation_at(conservation, *last))
-                        ? i
-                        : *last;
+            if (*last == NAME_NONE || key_of(read) >= key_of(operation_at(conservation, *last))) {
+                *last = i;
+            }
         }
     }
 }
@@ -377,9 +387,10 @@ static void account_for_line(struct conservation *conservation, uint32_t order,
 /* Returns the order that the command can create, or NAME_NONE. */
 static uint32_t created_order(const struct operation *command)
 {
-    return function_makes_order((enum event_function)command->function) ? command->order
-           : command->function == FUNCTION_RETURN_ORDER                 ? command->other
-                                                                        : NAME_NONE;
+    if (function_makes_order((enum event_function)command->function)) {
+        return command->order;
+    }
+    return command->function == FUNCTION_RETURN_ORDER ? command->other : NAME_NONE;
 }
 
 /* Accounts for the command's lines. If the ledger's choice of source is unknown, each line counts
@@ -390,9 +401,11 @@ static void account_for_lines(struct conservation *conservation, const struct op
     bool source_unknown = operation_is_sourced(reserve) && !reserve->placed;
     for (uint32_t i = 0; i < reserve->asked_count; i++) {
         struct history_line line = history->lines.items[reserve->asked + i];
-        for (uint32_t place = 0; source_unknown && place + 1 < reserve->places; place++) {
-            line.stock = operation_stock_at(history, reserve, place + 1, i);
-            account_for_line(conservation, created_order(reserve), &line);
+        if (source_unknown) {
+            for (uint32_t place = 1; place < reserve->places; place++) {
+                line.stock = operation_stock_at(history, reserve, place, i);
+                account_for_line(conservation, created_order(reserve), &line);
+            }
         }
         account_for_line(conservation, created_order(reserve),
                          &history->lines.items[reserve->asked + i]);
@@ -411,9 +424,9 @@ static void account_for_orders(struct conservation *conservation)
             continue;
         }
         const struct order_facts *facts = &conservation->orders[created_order(reserve)];
-        bool contributes = facts->uncertain || facts->partial
-                               ? reserve->outcome != OUTCOME_REFUSED || reserve->attempts > 1
-                               : facts->granted == i;
+        bool may_have_succeeded = reserve->outcome != OUTCOME_REFUSED || reserve->attempts > 1;
+        bool is_inexact = facts->uncertain || facts->partial;
+        bool contributes = is_inexact ? may_have_succeeded : facts->granted == i;
         if (contributes && facts->possible) {
             account_for_lines(conservation, reserve);
         }

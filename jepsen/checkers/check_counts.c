@@ -202,7 +202,9 @@ static bool explains_posting(const struct counts *counts, const struct submissio
     /* Try each position at which the submission may have taken effect. */
     for (uint32_t i = row_at(counts, first); i <= since; i++) {
         int64_t moved = counts->on_hand[at] - counts->on_hand[i] - count_corrections(counts, i, at);
-        if (after == (submission->quantity + moved > 0 ? submission->quantity + moved : 0)) {
+        int64_t corrected = submission->quantity + moved;
+        int64_t expected = corrected > 0 ? corrected : 0; /* on hand is never negative */
+        if (after == expected) {
             return true;
         }
     }

@@ -63,7 +63,9 @@ void check_digests(struct check *check, const struct history *history,
         if (one->log_index != other->log_index) {
             continue;
         }
-        compared += one->number != other->number;
+        if (one->number != other->number) {
+            compared++;
+        }
         if (one->note != other->note) {
             check_invalid(check, CHECK_NAMES(reads[i - 1].operation, reads[i].operation),
                           "two states at index %" PRIu64 ": nodes %" PRId64 " and %" PRId64,

@@ -21,7 +21,9 @@ static int64_t count_ineffective(const struct history *history)
         uint32_t value = history->faults.items[i].value;
         if (value != NAME_NONE && edn_parse(&edn, names_text(&history->texts, value), &unused)) {
             uint32_t packets = edn_get(&edn, 0, "packets");
-            count += packets != EDN_NONE && edn_at(&edn, packets)->number == 0;
+            if (packets != EDN_NONE && edn_at(&edn, packets)->number == 0) {
+                count++;
+            }
         }
     }
     edn_free(&edn);
@@ -35,7 +37,9 @@ static int64_t count_faults(const struct history *history)
     int64_t faults = 0;
     struct fault_window *windows = fault_windows(history, &count);
     for (uint32_t i = 0; i < count; i++) {
-        faults += !windows[i].moment;
+        if (!windows[i].moment) { /* a one-off action is not a fault */
+            faults++;
+        }
     }
     free(windows);
     int64_t ineffective = count_ineffective(history);
@@ -54,7 +58,9 @@ void check_enough(struct check *check, const struct history *history,
     uint64_t commands = 0;
     for (uint32_t i = 0; i < history->operations.count; i++) {
         outcomes[history->operations.items[i].outcome]++;
-        commands += operation_is_command(&history->operations.items[i]);
+        if (operation_is_command(&history->operations.items[i])) {
+            commands++;
+        }
     }
     int64_t answered = outcomes[OUTCOME_OK] + outcomes[OUTCOME_REFUSED];
     int64_t all = history->operations.count;

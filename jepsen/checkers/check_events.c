@@ -93,7 +93,9 @@ static void find_reads(struct events *events)
         const struct operation *read = operation_at(events, i);
         if (read->function == FUNCTION_READ_EVENTS && read->outcome == OUTCOME_OK) {
             events->reads[events->read_count++] = (struct read){read->order, i};
-            events->resumptions += read->resumed;
+            if (read->resumed) {
+                events->resumptions++;
+            }
         }
     }
     qsort(events->reads, events->read_count, sizeof *events->reads, by_consumer);
@@ -157,8 +159,7 @@ static void check_freshness(struct events *events, uint32_t at)
         events->rows[events->next]->log_index <=
             operation_at(events, last_acknowledged)->log_index) {
         report_violation(events, at, events->rows[events->next],
-                         "never told, though it says to be up to "
-                         "date");
+                         "never told, though it says to be up to date");
     }
 }
 

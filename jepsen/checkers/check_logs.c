@@ -100,7 +100,9 @@ static void scan_file(struct scan *scan, const char *path)
     for (ssize_t len; (len = getline(&line, &capacity, file)) >= 0; number++) {
         for (ssize_t i = 0; i < len; i++) {
             /* Replace NUL bytes, which would hide the rest of a torn line. */
-            line[i] = line[i] == '\0' ? ' ' : line[i];
+            if (line[i] == '\0') {
+                line[i] = ' ';
+            }
         }
         if (has_failure_message(scan, line)) {
             line[strcspn(line, "\n")] = '\0';

@@ -48,7 +48,10 @@ static uint64_t check_reported_stocks(const struct oversell *oversell)
         bool reports_stocks = operation->function == FUNCTION_READ_STOCK ||
                               operation->function == FUNCTION_SET_STOCK ||
                               operation->function == FUNCTION_ADJUST_STOCK;
-        for (uint32_t k = 0; reports_stocks && k < operation->answered_count; k++) {
+        if (!reports_stocks) {
+            continue;
+        }
+        for (uint32_t k = 0; k < operation->answered_count; k++) {
             const struct history_stock *stock = &history->stocks.items[operation->answered + k];
             struct bytes sku = history_sku(history, stock->stock);
             stocks_checked++;
@@ -74,7 +77,9 @@ static void account_for_returns(struct oversell *oversell)
         const struct operation *set = &history->operations.items[i];
         if (set->function == FUNCTION_SET_STOCK && set->outcome == OUTCOME_OK) {
             struct tally *tally = &oversell->tallies[operation_stock(history, set)];
-            tally->set = set->completed > tally->set ? set->completed : tally->set;
+            if (set->completed > tally->set) {
+                tally->set = set->completed;
+            }
         }
     }
     for (uint32_t i = 0; i < history->operations.count; i++) {
@@ -82,7 +87,10 @@ static void account_for_returns(struct oversell *oversell)
         bool may_be_returned = function_makes_order((enum event_function)reserve->function) &&
                                reserve->outcome != OUTCOME_FAILED &&
                                oversell->orders[reserve->order].returns;
-        for (uint32_t k = 0; may_be_returned && k < reserve->asked_count; k++) {
+        if (!may_be_returned) {
+            continue;
+        }
+        for (uint32_t k = 0; k < reserve->asked_count; k++) {
             const struct history_line *line = &history->lines.items[reserve->asked + k];
             struct tally *tally = &oversell->tallies[line->stock];
             tally->may_have_received += reserve->invoked < tally->set ? line->quantity : 0;
@@ -93,7 +101,10 @@ static void account_for_returns(struct oversell *oversell)
 /* Excludes both ends of a transfer from the replay, which does not track transferred units. */
 static void exclude_transfer(struct oversell *oversell, const struct operation *transfer)
 {
-    for (uint32_t i = 0; transfer->places > 0 && i < transfer->asked_count; i++) {
+    if (transfer->places == 0) {
+        return; /* it names no destination */
+    }
+    for (uint32_t i = 0; i < transfer->asked_count; i++) {
         uint32_t to = operation_stock_at(oversell->history, transfer, 0, i);
         oversell->tallies[to].uncertain = true;
         oversell->tallies[oversell->history->lines.items[transfer->asked + i].stock].uncertain =
@@ -211,7 +222,9 @@ void check_oversell(struct check *check, const struct history *history,
         if (operation->outcome != OUTCOME_OK || !operation_is_command(operation)) {
             continue;
         }
-        granted += function_makes_order((enum event_function)operation->function);
+        if (function_makes_order((enum event_function)operation->function)) {
+            granted++;
+        }
         if (function_is_order_command((enum event_function)operation->function)) {
             replay_order_command(&oversell, sorted[i]);
         } else if (operation->function == FUNCTION_SET_STOCK ||

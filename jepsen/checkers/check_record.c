@@ -32,8 +32,7 @@ struct holder {
     int64_t sold; /* net of returns */
     int64_t held;
     int64_t waiting;
-    uint64_t
-        queue_position; /* queue position: the row, counted from 1, at which it joined the queue */
+    uint64_t queue_position; /* the row, counted from 1, at which it joined the queue */
     /* `shrank_at_index` is the log index at which the order's backorder last shrank. `left` is the
      * number of units that were waiting before then. An order that replaces this one in the same
      * log entry inherits its queue position. */
@@ -177,7 +176,11 @@ static uint32_t compare_before(struct record *record, uint32_t at, uint64_t log_
         const struct read_result *read_result = &record->read_results[at++];
         bool is_stock_read =
             operation_at(record, read_result->operation)->function == FUNCTION_READ_STOCK;
-        (is_stock_read ? compare_stock : compare_order)(record, read_result);
+        if (is_stock_read) {
+            compare_stock(record, read_result);
+        } else {
+            compare_order(record, read_result);
+        }
         record->compared++;
     }
     return at;
@@ -241,14 +244,17 @@ static void check_order_row(struct record *record, const struct history_row *row
         units_taken > record->on_hand - record->reserved - others) {
         report_violation(record, row, NAME_NONE, "has units that others wait for");
     }
-    for (uint32_t i = 0; row->op == HF_OP_COVER && i < record->queue_count; i++) {
+    if (row->op != HF_OP_COVER) {
+        return;
+    }
+    for (uint32_t i = 0; i < record->queue_count; i++) {
         if (record->holders[record->queue[i]].queue_position < holder->queue_position) {
             report_violation(record, row, record->queue[i],
                              "is served before one that waits for longer:");
             break;
         }
     }
-    record->covered += row->op == HF_OP_COVER;
+    record->covered++;
 }
 
 static void apply_order_row(struct record *record, const struct history_row *row, uint64_t position)
@@ -260,7 +266,9 @@ static void apply_order_row(struct record *record, const struct history_row *row
         holder->shrank_at_index = row->log_index;
         holder->left = holder->waiting;
     }
-    holder->sold -= row->op == HF_OP_DEDUCT || row->op == HF_OP_RETURN ? row->on_hand_change : 0;
+    if (row->op == HF_OP_DEDUCT || row->op == HF_OP_RETURN) {
+        holder->sold -= row->on_hand_change;
+    }
     holder->held += row->reserved_change;
     holder->waiting += row->backordered_change;
     if (row->backordered_change < 0 && holder->waiting == 0) {
@@ -277,9 +285,10 @@ static int64_t max_shortage(const struct record *record, const struct history_ro
 {
     bool takes_over = row->order != NAME_NONE && record->replaced[row->order] != NAME_NONE;
     int64_t before = shortage(record);
-    return row->op == HF_OP_COUNT                             ? INT64_MAX
-           : takes_over && record->previous_shortage > before ? record->previous_shortage
-                                                              : before;
+    if (row->op == HF_OP_COUNT) {
+        return INT64_MAX; /* a stock count may cause any shortage */
+    }
+    return takes_over && record->previous_shortage > before ? record->previous_shortage : before;
 }
 
 static void apply_row(struct record *record, const struct history_row *row, uint64_t position)
@@ -336,10 +345,13 @@ static void find_replaced(struct record *record)
     memset(record->replaced, 0xff, (history->texts.count + 1u) * sizeof *record->replaced);
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *command = operation_at(record, i);
-        if (command->other != NAME_NONE) {
-            bool returns = command->function == FUNCTION_RETURN_ORDER;
-            record->replaced[returns ? command->other : command->order] =
-                returns ? command->order : command->other;
+        if (command->other == NAME_NONE) {
+            continue;
+        }
+        if (command->function == FUNCTION_RETURN_ORDER) {
+            record->replaced[command->other] = command->order;
+        } else {
+            record->replaced[command->order] = command->other;
         }
     }
 }

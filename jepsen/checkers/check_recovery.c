@@ -45,7 +45,9 @@ static int64_t last_command_time(const struct history *history)
         if (operation_is_command(operation)) {
             int64_t last_ns = operation->completed != HISTORY_NEVER ? operation->completed_ns
                                                                     : operation->invoked_ns;
-            until_ns = last_ns > until_ns ? last_ns : until_ns;
+            if (last_ns > until_ns) {
+                until_ns = last_ns;
+            }
         }
     }
     return until_ns;
@@ -170,7 +172,9 @@ static uint32_t check_storms(struct recovery *recovery)
         uint32_t faults = 0;
         for (uint32_t i = at; i < at + count; i++) {
             check_not_healthy(recovery->check, &recovery->windows[i]);
-            faults += !recovery->windows[i].moment;
+            if (!recovery->windows[i].moment) {
+                faults++;
+            }
         }
         if (faults > 0) {
             check_storm(recovery, last, faults);

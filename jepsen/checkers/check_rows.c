@@ -162,12 +162,13 @@ static void check_row(struct rows *rows, uint32_t reading, const struct history_
     if (is_automatic(row) || has_acknowledged_command(rows, row, stock)) {
         return;
     }
-    if (row->order != NAME_NONE ? rows->orders[row->order].uncertain : rows->uncertain[stock]) {
+    bool has_order = row->order != NAME_NONE;
+    bool uncertain = has_order ? rows->orders[row->order].uncertain : rows->uncertain[stock];
+    if (uncertain) {
         return;
     }
-    check_invalid(rows->check,
-                  CHECK_NAMES(reading, row->order != NAME_NONE ? rows->orders[row->order].reserve
-                                                               : NAME_NONE),
+    uint32_t reserve = has_order ? rows->orders[row->order].reserve : NAME_NONE;
+    check_invalid(rows->check, CHECK_NAMES(reading, reserve),
                   "the history has a %s at %" PRIu64 "/%" PRIu32 " that nobody was told of",
                   event_history_op_name((hf_history_op)row->op), row->log_index, row->sub);
 }

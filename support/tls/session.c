@@ -74,9 +74,12 @@ static int bio_write(BIO *bio, const char *data, size_t len, size_t *written)
 {
     struct tls_session *session = BIO_get_data(bio);
     BIO_clear_retry_flags(bio);
-    if (session->is_reading && ++session->control_writes > LIMIT_CONTROL_WRITES) {
-        error_set(&session->refusal, "the peer sent too many TLS key updates without data");
-        return 0;
+    if (session->is_reading) { /* a write during a read is a protocol response */
+        session->control_writes++;
+        if (session->control_writes > LIMIT_CONTROL_WRITES) {
+            error_set(&session->refusal, "the peer sent too many TLS key updates without data");
+            return 0;
+        }
     }
     buffer_append(session->out, data, len);
     *written = len;
@@ -284,7 +287,9 @@ static bool read_all(struct tls_session *session, struct buffer *plain, struct e
         session->is_reading = true;
         int result = SSL_read_ex(session->ssl, destination, SSL3_RT_MAX_PLAIN_LENGTH, &len);
         session->is_reading = false;
-        session->control_writes = len > 0 ? 0 : session->control_writes;
+        if (len > 0) {
+            session->control_writes = 0;
+        }
         plain->len += len;
         if (result != 1) {
             int why = SSL_get_error(session->ssl, result);

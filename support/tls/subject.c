@@ -2,7 +2,14 @@
 #include "tls/subject.h"
 
 #include <ctype.h>
+#include <string.h>
 #include <strings.h>
+
+static int hex_value(char digit)
+{
+    int lower = tolower((unsigned char)digit);
+    return lower > '9' ? lower - 'a' + 10 : lower - '0';
+}
 
 /* Consumes and returns the next character of a value. A backslash escapes one character, or
  * introduces two hexadecimal digits. */
@@ -27,7 +34,10 @@ bool subject_common_name(const char *subject, char name[LIMIT_ID_BYTES + 1])
     for (const char *at = subject; *at != '\0';) {
         bool is_name = strncasecmp(at, "CN=", 3) == 0;
         size_t len = 0;
-        at += is_name ? 3 : 0;
+        if (is_name) {
+            at += strlen("CN=");
+        }
+        /* An unescaped ',' or '+' ends the attribute. */
         while (*at != '\0' && *at != ',' && *at != '+') {
             char c = take_character(&at);
             if (is_name && (len == LIMIT_ID_BYTES || c == '\0')) {
@@ -41,7 +51,9 @@ bool subject_common_name(const char *subject, char name[LIMIT_ID_BYTES + 1])
             name[len] = '\0';
             return len > 0;
         }
-        at += *at != '\0';
+        if (*at != '\0') {
+            at++; /* skip the separator */
+        }
     }
     return false;
 }

@@ -28,9 +28,14 @@ void token_make(char token[TOKEN_TEXT_BYTES])
     }
     int length = EVP_EncodeBlock((unsigned char *)encoded, random, sizeof random);
     assert(length == ENCODED_CHARS + 1);
+    /* Convert to base64url: drop the padding, and replace the two characters that URLs reserve. */
     encoded[length - 1] = '\0';
-    for (char *letter = encoded; *letter != '\0'; letter++) {
-        *letter = (char)(*letter == '+' ? '-' : *letter == '/' ? '_' : *letter);
+    for (char *at = encoded; *at != '\0'; at++) {
+        if (*at == '+') {
+            *at = '-';
+        } else if (*at == '/') {
+            *at = '_';
+        }
     }
     memcpy(token, PREFIX, sizeof PREFIX - 1);
     memcpy(token + sizeof PREFIX - 1, encoded, ENCODED_CHARS + 1);

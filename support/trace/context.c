@@ -6,9 +6,16 @@
 
 #include <string.h>
 
+/* Returns the value of a lowercase hexadecimal digit, or -1 for any other character. */
 static int digit_of(uint8_t c)
 {
-    return c >= '0' && c <= '9' ? c - '0' : c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
+    if (c >= '0' && c <= '9') {
+        return c - '0';
+    }
+    if (c >= 'a' && c <= 'f') {
+        return c - 'a' + 10;
+    }
+    return -1;
 }
 
 /* Decodes `count` bytes. Returns false unless all digits are lowercase hexadecimal. */

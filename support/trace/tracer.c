@@ -25,6 +25,17 @@
 #define EXPORT_EVERY_MS   1000
 /* Timeout of the final export at shutdown. */
 #define LAST_EXPORT_MS 1000
+/* Sampling compares random numbers of this many bits, which is the precision of a double. */
+#define SAMPLE_BITS 53
+
+/* Field numbers of the OTLP messages that are encoded by hand. */
+enum {
+    EXPORT_REQUEST_RESOURCE_SPANS = 1,
+    RESOURCE_SPANS_RESOURCE = 1,
+    RESOURCE_SPANS_SCOPE_SPANS = 2,
+    SCOPE_SPANS_SCOPE = 1,
+    SCOPE_SPANS_SPANS = 2,
+};
 
 struct tracer {
     uv_loop_t *loop;
@@ -112,10 +123,10 @@ static void pack_process(struct tracer *tracer, const char *service, const char 
     fill_attributes(&packed, attributes, count);
     resource.n_attributes = count;
     resource.attributes = packed.list;
-    put_message(&tracer->resource, 1, &resource.base);
+    put_message(&tracer->resource, RESOURCE_SPANS_RESOURCE, &resource.base);
     scope.name = drop_const("holdfast");
     scope.version = drop_const(HOLDFAST_VERSION);
-    put_message(&tracer->scope, 1, &scope.base);
+    put_message(&tracer->scope, SCOPE_SPANS_SCOPE, &scope.base);
 }
 
 static void pack_span(struct buffer *out, const struct trace_span *span)
@@ -142,7 +153,7 @@ static void pack_span(struct buffer *out, const struct trace_span *span)
         status.message = drop_const(span->failure);
         message.status = &status;
     }
-    put_message(out, 2, &message.base);
+    put_message(out, SCOPE_SPANS_SPANS, &message.base);
 }
 
 /* Builds an ExportRequest with all queued spans. */
@@ -150,8 +161,8 @@ static struct buffer pack_request(const struct tracer *tracer)
 {
     struct buffer head = {0};
     struct buffer request = {0};
-    put_field_header(&head, 2, tracer->scope.len + tracer->queued.len);
-    put_field_header(&request, 1,
+    put_field_header(&head, RESOURCE_SPANS_SCOPE_SPANS, tracer->scope.len + tracer->queued.len);
+    put_field_header(&request, EXPORT_REQUEST_RESOURCE_SPANS,
                      tracer->resource.len + head.len + tracer->scope.len + tracer->queued.len);
     buffer_append_bytes(&request, buffer_bytes(&tracer->resource));
     buffer_append_bytes(&request, buffer_bytes(&head));
@@ -303,7 +314,8 @@ bool tracer_begin(struct tracer *tracer, struct bytes parent, struct trace_conte
     if (parent.len > 0 && trace_context_parse(parent, context)) {
         memcpy(parent_span_id_out, context->span_id, TRACE_SPAN_BYTES);
     } else {
-        context->is_sampled = random_next(&tracer->random) >> 11 < tracer->sample_threshold;
+        uint64_t draw = random_next(&tracer->random) >> (64 - SAMPLE_BITS);
+        context->is_sampled = draw < tracer->sample_threshold;
         if (context->is_sampled) {
             memset(parent_span_id_out, 0, TRACE_SPAN_BYTES);
             make_id(tracer, context->trace_id, TRACE_ID_BYTES);
@@ -345,7 +357,7 @@ struct tracer *tracer_open(uv_loop_t *loop, const char *service, const char *ins
 
 void tracer_set(struct tracer *tracer, const char *collector, double sample_fraction)
 {
-    tracer->sample_threshold = (uint64_t)(sample_fraction * (double)(UINT64_C(1) << 53));
+    tracer->sample_threshold = (uint64_t)(sample_fraction * (double)(UINT64_C(1) << SAMPLE_BITS));
     if (collector != NULL && tracer->collector != NULL &&
         strcmp(collector, tracer->collector) == 0) {
         return;
