@@ -50,6 +50,8 @@ static void set_process_state(struct nodes *nodes, struct node *node,
                               enum node_process_state process_state)
 {
     pthread_mutex_lock(&nodes->mutex);
+    /* If the node is being added or removed, the cached endpoint list is out of date. It is not
+     * freed here, because endpoint_lists owns it. */
     if ((node->process_state == NODE_ABSENT) != (process_state == NODE_ABSENT) ||
         process_state == NODE_GONE) {
         nodes->endpoints = NULL;
@@ -200,6 +202,8 @@ bool nodes_terminate(struct nodes *nodes, uint32_t id, struct error *error)
     }
     snprintf(line, sizeof line, "(the node had not ended %u ms after SIGTERM: SIGABRT)\n",
              nodes->end_timeout_ms);
+    /* Escalate to SIGABRT, then to SIGKILL. The expected signal stays SIGTERM, so that either exit
+     * is logged as a crash. */
     return write_file(node->log, O_APPEND, line, error) &&
            (signal_and_wait(nodes, node, SIGABRT, SIGTERM, ABORT_MS) ||
             kill_running(nodes, id, SIGTERM, error));

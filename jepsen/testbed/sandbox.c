@@ -118,6 +118,7 @@ static void run_init(int channel, const sigset_t *signals_before)
         (void)sigprocmask(SIG_SETMASK, signals_before, NULL);
         return;
     }
+    /* Always send the error. An empty text reports that the setup succeeded. */
     ssize_t sent = send(channel, &error, sizeof error, MSG_NOSIGNAL);
     (void)close(channel);
     _exit(run > 0 && sent == (ssize_t)sizeof error ? wait_for(run) : EXIT_FAILURE);

@@ -14,6 +14,7 @@
 
 #include "trade.h"
 
+/* Number of newest restocks that a client may repeat. */
 #define RECENT 32
 #define PARTS  3 /* number of distinct partial Deducts per order, each with its own request id */
 
@@ -82,6 +83,7 @@ static void deduct_part(struct idempotency *idempotency, struct client *client,
     snprintf(request, sizeof request, "d%" PRIx64 "-%" PRIu64 "-%" PRIu32, idempotency->seed,
              order->number, part);
     hf_line line = order->lines[part % order->line_count];
+    /* The normal quantity is at most the line's, and the conflicting one is above it. */
     line.quantity = 1 + (conflicting ? line.quantity : part % line.quantity);
     hf_command deduct = {.kind = HF_DEDUCT, .lines = &line, .line_count = 1, .request_id = request};
     shop_command(idempotency->shop, client, client_number, order, deduct);

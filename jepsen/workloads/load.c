@@ -18,7 +18,8 @@
 #include <string.h>
 #include <time.h>
 
-#define FLUSH_NS       INT64_C(1000000000)
+#define FLUSH_NS INT64_C(1000000000)
+/* A client that falls further behind its schedule than this does not catch up. */
 #define STALL_NS       INT64_C(100000000)
 #define CLIENT_STACK   ((size_t)1 << 20)
 #define TIMEOUT_MS_MAX 600000
@@ -64,6 +65,7 @@ static bool open_client(struct worker *worker)
         .timeout_ms = options->timeout_ms,
         .tls = options->tls,
         .resends = options->resends && worker->number % 2 == 1,
+        /* The low 8 bits hold the client number, which is below LOAD_CLIENTS. */
         .seed = (options->seed << 8) + worker->number,
     };
     atomic_store(&worker->client, client_open(&client, &worker->error));
@@ -104,6 +106,7 @@ static bool run_steps(struct worker *worker)
     struct client *client = atomic_load(&worker->client);
     uint32_t rate = rate_of(options);
     int64_t interval_ns = rate > 0 ? INT64_C(1000000000) * options->client_count / rate : 0;
+    /* Spread the first steps of the clients evenly over one interval. */
     int64_t due_ns = recorder_now_ns(options->recorder) +
                      interval_ns * worker->number / (int64_t)options->client_count;
     int64_t flush_ns = 0;

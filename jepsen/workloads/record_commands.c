@@ -91,6 +91,7 @@ static const char *name_of(const hf_request *request)
                                          : request->command.order_id;
 }
 
+/* Returns false for the commands that their order id alone makes idempotent. */
 static bool needs_request_id(const hf_request *request)
 {
     switch (request->command.kind) {
@@ -261,6 +262,7 @@ enum client_outcome client_request(struct client *client, const hf_request *give
     if (answer != NULL) {
         *answer = verdict > 0 ? result : NULL;
     }
+    /* A positive verdict is the ledger's response. A negative one means that there was none. */
     if (verdict > 0) {
         return record_result(client, &invocation, result);
     }

@@ -19,6 +19,7 @@
 #include "shop.h"
 
 enum {
+    /* Initial quantity of each shared stock level. */
     UNITS = 1000000,
     /* Minimum age of a report, so that none is in the future for a slow ledger clock. */
     LAG_MS = 10000,
@@ -43,6 +44,7 @@ enum stage {
     SPLIT_SHIPPED,
 };
 
+/* The warehouses that a split order draws on, in order of preference. */
 static const uint32_t sources[] = {2, 1};
 
 /* The order, transfer or other task that one client is working on. */
@@ -103,6 +105,7 @@ static int64_t next_report_time(struct shelf *shelf)
         atomic_compare_exchange_strong(&shelf->next_ms, &next_ms, elapsed_ms);
     }
     next_ms = atomic_fetch_add(&shelf->next_ms, 1);
+    /* Multiplying by an odd number, such as 167, permutes the offsets within a block of 256. */
     return shelf->start_ms + 1 + next_ms / 256 * 256 + next_ms * 167 % 256;
 }
 

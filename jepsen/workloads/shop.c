@@ -21,6 +21,7 @@
 
 uint32_t draw_below(struct random *random, uint32_t bound)
 {
+    /* Scales 32 random bits to the range, by computing bits * bound / 2^32. */
     return (uint32_t)((random_next(random) >> 32) * bound >> 32);
 }
 
@@ -64,6 +65,8 @@ uint32_t shop_draw_sku(const struct shop *shop, struct random *random)
     if (draw_permille(random, shop->shape.hot_permille)) {
         return 0;
     }
+    /* Draw a number in [0, 1) from 53 random bits, the precision of a double. Then search for the
+     * first SKU whose cumulative weight exceeds it. */
     double at = (double)(random_next(random) >> 11) / (double)(UINT64_C(1) << 53);
     uint32_t low = 0;
     uint32_t high = shop->shape.stock_count - 1;

@@ -92,6 +92,8 @@ static enum client_outcome send_saved(struct client *client,
     return client_request(client, &request, NULL);
 }
 
+/* Resends the saved request, and returns true if there was a response. After a retry with an
+ * unknown outcome, only reads an arbitrary SKU until the cluster responds again. */
 static bool resolve_by_retry(const struct shop *shop, struct client *client,
                              struct unresolved_command *unresolved_command)
 {

@@ -70,6 +70,7 @@ struct transfer {
 
 static struct transfer transfer_of(const struct transfers *transfers, uint64_t number)
 {
+    /* Flip a bit of the seed, so that transfer N and order N get different random numbers. */
     struct random random = random_sequence(transfers->seed ^ 1, number);
     struct transfer transfer = {.to = 1 + draw_below(&random, WAREHOUSES), .line_count = 1};
     uint32_t sku = shop_draw_sku(transfers->shop, &random);
@@ -78,6 +79,7 @@ static struct transfer transfer_of(const struct transfers *transfers, uint64_t n
     transfer.line_count += other != sku && draw_permille(&random, 400);
     for (uint32_t i = 0; i < transfer.line_count; i++) {
         transfer.lines[i].sku = shop_sku(transfers->shop, i == 0 ? sku : other);
+        /* The source is any warehouse but the destination. */
         transfer.lines[i].warehouse =
             1 + (transfer.to + draw_below(&random, WAREHOUSES - 1)) % WAREHOUSES;
         transfer.lines[i].quantity = 1 + draw_below(&random, 6);

@@ -69,6 +69,7 @@ static void note_progress(struct undone *undone, uint64_t number, uint32_t actio
     atomic_store(&undone->progress[number % RECENT], number * (ACTION_COUNT + 1) + actions);
 }
 
+/* Returns the number of actions sent for the order, or 0 if its entry belongs to another order. */
 static uint32_t progress_of(struct undone *undone, uint64_t number)
 {
     uint64_t noted = atomic_load(&undone->progress[number % RECENT]);
