@@ -108,6 +108,7 @@ static void decode(struct bytes content, int64_t clock_ms, struct archive_ages *
     sort_and_deduplicate(ages, true);
 }
 
+/* Loads the listed table unless one with a later clock is already loaded. Skips a damaged table. */
 static bool load_if_later(void *context, const struct archive_object *object, struct error *error)
 {
     const struct listing *listing = context;

@@ -13,6 +13,7 @@
  * `count` rounded up to a power of two, so it need not be stored. */
 static inline void *array_grow(void *items, size_t count, size_t item_size)
 {
+    /* True if `count` is 0 or a power of two. */
     bool is_full = (count & (count - 1)) == 0;
     return is_full ? memory_realloc(items, (count == 0 ? 1 : 2 * count) * item_size) : items;
 }

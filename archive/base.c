@@ -39,6 +39,7 @@ static bool decode_file(struct reader *in, struct archive_file *file)
     }
     memcpy(file->name, name.data, name.len);
     size_t count = archive_chunk_count(file->size);
+    /* The spare element avoids an allocation of zero bytes for an empty file. */
     file->chunks = memory_zalloc((count + 1) * sizeof *file->chunks);
     for (size_t i = 0; i < count; i++) {
         file->chunks[i] = read_hash(in);

@@ -27,6 +27,8 @@ static bool refuse_mismatch(const struct file_reader *reader, struct error *erro
                         reader->file->name, archive_store_name(reader->store));
 }
 
+/* Loads a chunk into reader->data. Chunks may be loaded in any order, but the CRC must be computed
+ * in file order, so a chunk is added to it only if it is the next one. */
 static bool load_chunk(struct file_reader *reader, size_t chunk, struct error *error)
 {
     const atomic_bool *cancelled = reader->store->cancelled;
@@ -95,6 +97,7 @@ static bool verify_file(struct archive_store *store, const struct archive_manife
     if (result == CHECK_DAMAGED) {
         error->kind = ERROR_DAMAGED;
     }
+    /* Complete the CRC with the chunks that the check did not read in order. */
     while (is_intact && reader.checksummed_chunks < archive_chunk_count(file->size)) {
         is_intact = load_chunk(&reader, reader.checksummed_chunks, error);
     }
@@ -117,12 +120,15 @@ bool archive_base_verify(struct archive_store *store, struct archive_manifest *m
         struct archive_file *file = &manifest->files[i % manifest->file_count];
         bool is_manifest = copy_check_is_manifest(file->name);
         struct error failure;
+        /* The MANIFEST is read even if it is already verified, because the check of the tables
+         * needs its contents. */
         if (is_manifest != (i < manifest->file_count) || (file->is_verified && !is_manifest)) {
             continue;
         }
         file->is_verified = verify_file(store, manifest, file, &check, &failure);
         if (!file->is_verified) {
             is_readable = failure.kind == ERROR_DAMAGED;
+            /* Report the first damage, unless a read failure ends the verification. */
             if (is_intact || !is_readable) {
                 *error = failure;
             }

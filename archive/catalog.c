@@ -80,6 +80,7 @@ static struct archive_timeline *find_or_add(struct archive_catalog *catalog, uin
 {
     const struct archive_timeline *found = archive_catalog_find(catalog, id);
     if (found != NULL) {
+        /* The same element as `found`, but not const. */
         return &catalog->timelines[found - catalog->timelines];
     }
     catalog->timelines =
@@ -93,6 +94,8 @@ static void raise_to(uint64_t *highest, uint64_t value)
     *highest = value > *highest ? value : *highest;
 }
 
+/* Returns true if this is the second listing, and the segment starts after everything that the
+ * first listing had of timeline `id`. See archive_catalog_load. */
 static bool is_beyond_first_listing(const struct loading *loading, uint64_t id,
                                     uint64_t first_index)
 {
@@ -167,6 +170,7 @@ static int compare_bases(const void *left, const void *right)
                                 : compare_u64((uint64_t)a->taken_ms, (uint64_t)b->taken_ms);
 }
 
+/* Orders segments by first index, then longest first, then by writer. */
 static int compare_segments(const void *left, const void *right)
 {
     const struct archive_segment *a = left;
@@ -197,6 +201,7 @@ static int compare_steps(const void *left, const void *right)
                        ((const struct archive_step *)right)->index);
 }
 
+/* Returns true if the timeline has a step with after < index <= up_to. */
 static bool has_step(const struct archive_timeline *timeline, uint64_t after, uint64_t up_to)
 {
     for (size_t i = 0; i < timeline->step_count; i++) {
@@ -284,6 +289,8 @@ static size_t extend_with_segments(const struct archive_timeline *timeline, size
     return next;
 }
 
+/* Builds the restorable ranges. A range starts at a base backup, and grows with each segment or
+ * base backup that follows it without a gap. The bases and segments must be sorted. */
 static void find_ranges(struct archive_timeline *timeline)
 {
     size_t next_segment = 0;

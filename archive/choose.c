@@ -23,6 +23,8 @@ static int compare_with_range(const struct archive_target *target,
     return (target->index > range->last_index) - (target->index < range->first_index);
 }
 
+/* Finds the latest range that contains the target, and the latest base backup at or before the
+ * target. Returns false if no range contains it. */
 static bool choose_in_timeline(const struct archive_timeline *timeline,
                                const struct archive_target *target, struct archive_point *point)
 {
@@ -47,6 +49,7 @@ static bool choose_in_timeline(const struct archive_timeline *timeline,
     return false;
 }
 
+/* Sets an error that explains why the timeline cannot restore the target, and returns false. */
 static bool refuse_target(const struct archive_timeline *timeline,
                           const struct archive_target *target, struct error *error)
 {
@@ -203,6 +206,7 @@ bool archive_point_use_earlier_base(struct archive_point *point)
     if (point->base == timeline->bases) {
         return false;
     }
+    /* Follow the log from the previous base backup. It must reach the current one. */
     uint64_t reached = point->base[-1].index;
     for (size_t i = 0; i < timeline->segment_count && reached < point->base->index; i++) {
         const struct archive_segment *segment = &timeline->segments[i];

@@ -84,6 +84,7 @@ static bool find_position(struct archive_store *store, const struct archive_time
     return true;
 }
 
+/* Returns an epoch by its number, from 0 to step_count. Epoch N ends just before step N. */
 static struct epoch epoch_at(const struct archive_timeline *timeline, size_t number)
 {
     const struct archive_step *steps = timeline->steps;
@@ -104,6 +105,7 @@ static struct epoch epoch_at(const struct archive_timeline *timeline, size_t num
     return epoch;
 }
 
+/* Collects the log indexes that `time_ms` could mean. More than one makes the time ambiguous. */
 static bool find_candidates(struct archive_store *store, const struct archive_timeline *timeline,
                             int64_t time_ms, struct candidates *candidates, struct error *error)
 {
@@ -123,6 +125,8 @@ static bool find_candidates(struct archive_store *store, const struct archive_ti
         }
         if (time_ms < epoch.set_back_to_ms) {
             add_candidate(candidates, position.index);
+            /* The rest of the epoch was stamped too late, so all of it may have been written before
+             * the wanted time. */
             if (position.next_ms > epoch.set_back_to_ms) {
                 add_candidate(candidates, epoch.last_index);
             }
@@ -153,6 +157,8 @@ static bool refuse_ambiguous(const struct archive_timeline *timeline, int64_t ti
     return false;
 }
 
+/* Searches the timelines, latest first, for the one that contains the time. Considers only the
+ * timeline that the target names or, if it names none, those that are not abandoned. */
 static bool choose_time(struct archive_store *store, const struct archive_catalog *catalog,
                         const struct archive_target *target, struct archive_point *point,
                         struct error *error)

@@ -45,6 +45,8 @@ static const char *path_of(const struct archive_store *store, const char *name, 
     return path;
 }
 
+/* Checks that the archive's directory itself is accessible. After ENOENT, this distinguishes a
+ * missing object from a missing destination. */
 static bool is_reachable(const struct archive_store *store, struct error *error)
 {
     char path[PATH_MAX];
@@ -75,6 +77,7 @@ static bool make_directory(const char *path, struct error *error)
     return errno == EEXIST || fail("create", path, error);
 }
 
+/* Creates the directories that lead to the object `name`. */
 static bool make_folders(const struct archive_store *store, const char *name, struct error *error)
 {
     char path[PATH_MAX];

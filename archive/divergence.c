@@ -119,9 +119,13 @@ static bool stop_at_late_command(void *context, const struct archive_entry *entr
     struct search *search = context;
     search->is_found =
         archive_entry_has_commands(entry) && is_late(&search->fork, entry->index, entry->time_ms);
+    /* Failing is the only way for a visitor to stop the read. check_divergence ignores this
+     * error. */
     return !search->is_found || error_set(error, "the search has ended");
 }
 
+/* Compares two timelines, and updates diverges_from and replaced_ms of `earlier`. A damaged object
+ * counts as divergence. Returns false only if the comparison fails for another reason. */
 static bool check_divergence(struct archive_store *store, struct archive_timeline *earlier,
                              const struct archive_timeline *later, struct error *error)
 {

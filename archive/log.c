@@ -24,6 +24,7 @@ bool archive_entry_has_commands(const struct archive_entry *entry)
 {
     struct reader in = reader_of(entry->data);
     read_raw(&in, COMMAND_COUNT_OFFSET);
+    /* An entry that is too short to hold a command count is assumed to have commands. */
     return entry->type == TYPE_COMMANDS && (read_u32(&in) != 0 || in.failed);
 }
 
@@ -149,6 +150,8 @@ static bool read_entry(struct reader *in, uint64_t index, struct archive_entry *
     return !in->failed;
 }
 
+/* Returns true if the entries decode completely, and agree with the last term and the first index
+ * in the segment's name. */
 static bool matches_name(struct bytes entries, const struct archive_segment *segment,
                          struct archive_link previous)
 {
@@ -209,6 +212,8 @@ struct replay {
 static bool replay_entry(void *context, const struct archive_entry *entry, struct error *error)
 {
     struct replay *replay = context;
+    /* Check that this segment continues the previous one. It describes that segment's last entry
+     * either by containing it too, or in the link at its start. */
     struct archive_link link =
         entry->index == replay->last.index ? archive_link_of(entry) : replay->previous;
     replay->has_visited = true;
@@ -222,6 +227,7 @@ static bool replay_entry(void *context, const struct archive_entry *entry, struc
     if (entry->index == replay->segment.last_index) {
         replay->last = archive_link_of(entry);
     }
+    /* Skip entries that were already visited, or that follow the end of the replay. */
     if (entry->index != replay->next_index || replay->is_done) {
         return true;
     }

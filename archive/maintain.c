@@ -31,6 +31,8 @@ bool archive_create(struct archive_store *store, struct error *error)
     struct buffer content = {0};
     bool exists = archive_store_get(store, NAME_MARKER, &content, error);
     buffer_free(&content);
+    /* ERROR_DAMAGED means that the marker is missing or damaged. It is then written, unless the
+     * destination contains foreign objects. */
     return exists || (error->kind == ERROR_DAMAGED &&
                       archive_store_list(store, "", refuse_foreign, store, error) &&
                       archive_store_put(store, NAME_MARKER, BYTES_LITERAL(MARKER_CONTENT), error));

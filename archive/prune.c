@@ -93,6 +93,8 @@ const struct archive_base *archive_latest_base(const struct archive_timeline *ti
 /* Returns the time since a segment or a base backup was last added to the timeline. */
 static int64_t idle_ms(struct archive_ages *ages, const struct archive_timeline *timeline)
 {
+    /* No object has this name. It is a key in the table of ages that changes whenever the log
+     * grows, so its age is the time since the last growth. */
     object_name end;
     snprintf(end, sizeof end, "end of %016" PRIx64 " at %" PRIu64, timeline->id,
              timeline->last_index);
@@ -106,6 +108,8 @@ static int64_t idle_ms(struct archive_ages *ages, const struct archive_timeline 
 
 /* ---- planning ---- */
 
+/* Returns true if the timeline may be pruned. struct archive_retention states the rules. A timeline
+ * is superseded if it precedes our own and no timelines have diverged. */
 static bool may_prune(const struct pruning *pruning, const struct archive_timeline *timeline)
 {
     const struct archive_retention *retention = pruning->retention;
@@ -169,6 +173,8 @@ static bool will_remove_base(const struct pruning *pruning, const struct plan *p
 
 /* ---- verifying the base backups to keep ---- */
 
+/* Checks that all chunks of a base backup exist, and marks them so that they are kept. If
+ * `should_verify` is set, also downloads and verifies them. */
 static bool check_kept_base(struct pruning *pruning, uint64_t timeline,
                             const struct archive_base *base, bool should_verify,
                             struct error *error)
@@ -270,6 +276,8 @@ static bool ignore_entry(void *context, const struct archive_entry *entry, struc
     return true;
 }
 
+/* Sets cover->replaces_parts if the covering segment is old enough and intact. Damage is saved in
+ * pruning->damage. Returns false only on other failures. */
 static bool check_cover(struct pruning *pruning, uint64_t timeline, struct cover *cover,
                         struct error *error)
 {
@@ -291,6 +299,7 @@ static bool check_cover(struct pruning *pruning, uint64_t timeline, struct cover
     return cover->replaces_parts;
 }
 
+/* Removes the segments that end before the index `kept_from`, and the duplicates among the rest. */
 static bool prune_segments(struct pruning *pruning, const struct archive_timeline *timeline,
                            uint64_t kept_from, struct error *error)
 {
@@ -373,6 +382,7 @@ bool archive_prune(struct archive_store *store, const struct archive_catalog *ca
 {
     struct pruning pruning = {
         .store = store, .catalog = catalog, .retention = retention, .pruned = pruned};
+    /* The spare element avoids an allocation of zero bytes for an empty archive. */
     struct plan *plans = memory_zalloc((catalog->timeline_count + 1) * sizeof *plans);
     *pruned = (struct archive_pruned){0};
     for (size_t i = 0; i < catalog->timeline_count; i++) {

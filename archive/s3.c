@@ -64,6 +64,7 @@ struct request {
 static size_t on_data(char *data, size_t size, size_t count, void *context)
 {
     struct buffer *response = context;
+    /* Returning 0 makes libcurl fail the request with CURLE_WRITE_ERROR. */
     if (size * count > ARCHIVE_OBJECT_BYTES - response->len) {
         return 0;
     }
@@ -104,6 +105,7 @@ static struct curl_slist *add_checksum(const struct s3 *s3, struct curl_slist *l
     unsigned char hash[EVP_MAX_MD_SIZE];
     char line[sizeof "Content-MD5: " + 2 * sizeof hash] = "Content-MD5: ";
     size_t len;
+    /* "-fips" lets OpenSSL use an MD5 implementation that is not FIPS-approved. */
     if (EVP_Q_digest(NULL, "MD5", "-fips", body.data, body.len, hash, &len) != 1) {
         return list; /* MD5 is disabled here; a bucket that requires it returns an error */
     }
@@ -300,6 +302,7 @@ static bool should_retry(const struct archive_store *store, const struct request
            request->code != CURLE_OPERATION_TIMEDOUT;
 }
 
+/* Sleeps in short steps, so that a cancellation ends the pause early. */
 static void pause_for(const struct archive_store *store, long ms)
 {
     const struct timespec step = {.tv_nsec = FIRST_PAUSE_MS * 1000000};
@@ -456,6 +459,7 @@ static bool list(struct archive_store *store, const char *folder, archive_visit_
         request.query = make_query(&query, token, listing.prefix, folder);
         listed = perform(store, &request, error) &&
                  s3_xml_parse(buffer_bytes(&request.response), &page, visit_key, &listing, error);
+        /* A truncated page must have a new continuation token, or the listing would never end. */
         bool is_stuck = page.next_token[0] == '\0' || strcmp(token, page.next_token) == 0;
         if (listed && (!page.is_listing || (page.is_truncated && is_stuck))) {
             listed = error_set(error, "cannot list %s: the response is not a ListObjectsV2 result",

@@ -169,6 +169,8 @@ static bool check_values(const struct s3_config *config, struct error *error)
                             "invalid region '%.64s': set AWS_REGION to a name such as eu-west-1",
                             config->region);
     }
+    /* An endpoint is an HTTP or HTTPS URL without a query ('?'), a fragment ('#') or a user
+     * ('@'). */
     return endpoint == NULL ||
            (is_visible_ascii(endpoint) && strpbrk(endpoint, "?#@") == NULL &&
             (strncmp(endpoint, "https://", 8) == 0 || strncmp(endpoint, "http://", 7) == 0)) ||
@@ -179,6 +181,8 @@ static bool check_values(const struct s3_config *config, struct error *error)
 static bool check_destination(const char *destination, struct bytes bucket, const char *prefix,
                               struct error *error)
 {
+    /* The prefix is empty or starts with '/'. No name may start with a dot, which also excludes
+     * "..". */
     bool is_valid = bucket.len > 0 && bucket.len <= MAX_BUCKET_BYTES && bucket.data[0] != '.' &&
                     (prefix[0] == '\0' || prefix[0] == '/') && strlen(prefix) <= MAX_PREFIX_BYTES &&
                     prefix[strspn(prefix, NAME_CHARACTERS "/")] == '\0' &&
@@ -201,6 +205,8 @@ static const char *host_of(const char *endpoint)
     return strstr(endpoint, "://") + strlen("://");
 }
 
+/* Returns true for an IPv6 address in brackets, or if only digits and dots precede the port or
+ * path. */
 static bool is_ip_address(const char *host)
 {
     return host[0] == '[' || strspn(host, "0123456789.") == strcspn(host, ":/");
@@ -284,6 +290,8 @@ bool s3_config_load(const char *destination, struct s3_config *config, struct er
         !load_credentials(config, error)) {
         return false;
     }
+    /* These fallbacks apply only if neither an AWS_* variable nor the credentials file set a
+     * value. */
     set_from_env(&config->ca_bundle, "SSL_CERT_FILE");
     set_if_unset(&config->region, BYTES_LITERAL("us-east-1"));
     set_if_unset(&config->addressing_style, BYTES_LITERAL("auto"));
@@ -293,6 +301,7 @@ bool s3_config_load(const char *destination, struct s3_config *config, struct er
     }
     config->bucket_url = make_bucket_url(config, bucket);
     config->prefix = memory_zalloc(strlen(prefix) + 1);
+    /* Turn "/PREFIX" into "PREFIX/". */
     if (prefix[0] != '\0') {
         snprintf(config->prefix, strlen(prefix) + 1, "%s/", prefix + 1);
     }

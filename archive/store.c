@@ -17,6 +17,7 @@ struct archive_store *archive_store_open(const char *destination, struct error *
 {
     size_t len = strlen(destination);
     bool is_bucket = strncmp(destination, "s3://", strlen("s3://")) == 0;
+    /* The length limit leaves space in a path for the object names that are appended to it. */
     if (len == 0 || len > PATH_MAX - 2 * ARCHIVE_NAME_BYTES ||
         (!is_bucket && strstr(destination, "://") != NULL)) {
         error_refuse(error, ERROR_ARGUMENT,
@@ -70,6 +71,8 @@ static bool strip_trailer(const struct archive_store *store, const char *name,
                           struct buffer *object, struct error *error)
 {
     size_t len = object->len;
+    /* If the object is too short for a trailer, the reader stays failed and the MAGIC check
+     * fails. */
     struct reader trailer = {.failed = true};
     if (len >= ARCHIVE_TRAILER_BYTES) {
         object->len -= ARCHIVE_TRAILER_BYTES;

@@ -49,6 +49,8 @@ static bool is_superseded(const struct archive_timeline *timeline,
     return is_covered;
 }
 
+/* Returns true if `catalog` shows that the object was pruned. Exactly one of `base` and `segment`
+ * is not NULL. */
 static bool is_pruned(const struct archive_catalog *catalog, uint64_t id,
                       const struct archive_base *base, const struct archive_segment *segment)
 {
@@ -69,6 +71,7 @@ static bool note_failure(struct verification *run, uint64_t id, const struct arc
     if (damage.kind != ERROR_DAMAGED) {
         return false;
     }
+    /* Try the catalog that was reloaded for an earlier failure first, to save a listing. */
     if (is_pruned(&run->reloaded, id, base, segment)) {
         return true;
     }
@@ -138,6 +141,8 @@ struct chain {
 static bool check_entry(void *context, const struct archive_entry *entry, struct error *error)
 {
     struct chain *chain = context;
+    /* Check that this segment agrees with chain->last. It describes that entry either by containing
+     * it too, or in the link at its start. */
     struct archive_link link =
         entry->index == chain->last.index ? archive_link_of(entry) : chain->previous;
     if (link.index != 0 && link.index == chain->last.index &&
