@@ -151,8 +151,8 @@ static bool read_file(struct archive_store *store, const struct archive_file *fi
             return false;
         }
         crc = crc32c(crc, data->data, data->len);
-        if (data->len != archive_chunk_size(file->size, i) ||
-            (i + 1 == count && crc != file->crc)) {
+        bool is_last = i + 1 == count;
+        if (data->len != archive_chunk_size(file->size, i) || (is_last && crc != file->crc)) {
             return error_refuse(error, ERROR_DAMAGED,
                                 "the chunks of %s in %s do not match the base backup's manifest",
                                 file->name, archive_store_name(store));

@@ -118,11 +118,12 @@ bool archive_base_verify(struct archive_store *store, struct archive_manifest *m
      * describes the tables. The second checks all other files. */
     for (size_t i = 0; is_readable && i < 2 * manifest->file_count; i++) {
         struct archive_file *file = &manifest->files[i % manifest->file_count];
+        bool is_first_pass = i < manifest->file_count;
         bool is_manifest = copy_check_is_manifest(file->name);
         struct error failure;
         /* The MANIFEST is read even if it is already verified, because the check of the tables
          * needs its contents. */
-        if (is_manifest != (i < manifest->file_count) || (file->is_verified && !is_manifest)) {
+        if (is_manifest != is_first_pass || (file->is_verified && !is_manifest)) {
             continue;
         }
         file->is_verified = verify_file(store, manifest, file, &check, &failure);

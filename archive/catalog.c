@@ -91,7 +91,9 @@ static struct archive_timeline *find_or_add(struct archive_catalog *catalog, uin
 
 static void raise_to(uint64_t *highest, uint64_t value)
 {
-    *highest = value > *highest ? value : *highest;
+    if (value > *highest) {
+        *highest = value;
+    }
 }
 
 /* Returns true if this is the second listing, and the segment starts after everything that the
@@ -243,13 +245,14 @@ static void recover_lost_steps(struct archive_timeline *timeline)
     }
 }
 
-/* Extends the range to include an entry. range->last_ms stays the latest time since the last
- * step. */
+/* Extends the range to include an entry. range->last_ms stays the latest time in the last epoch,
+ * which is the part of the log since the last step. */
 static void extend_to_entry(const struct archive_timeline *timeline, struct archive_range *range,
                             uint64_t index, int64_t time_ms)
 {
-    if (has_step(timeline, range->last_index, index) ||
-        (time_ms > range->last_ms && !has_step(timeline, index, range->last_index))) {
+    bool is_in_later_epoch = has_step(timeline, range->last_index, index);
+    bool is_in_earlier_epoch = has_step(timeline, index, range->last_index);
+    if (is_in_later_epoch || (time_ms > range->last_ms && !is_in_earlier_epoch)) {
         range->last_ms = time_ms;
     }
     raise_to(&range->last_index, index);

@@ -12,15 +12,29 @@
 
 #define MAX_NAMED_DIVERGENCES 4 /* as many as fit in an error message */
 
+/* A time can be both before and after a range in which ledger time was set back. That counts as
+ * inside. */
+static int comparison_result(bool is_before, bool is_after)
+{
+    if (is_before == is_after) {
+        return 0;
+    }
+    return is_before ? -1 : 1;
+}
+
 /* Returns a negative number if the target is before the range, 0 if it is inside, and a positive
  * number if it is after. */
 static int compare_with_range(const struct archive_target *target,
                               const struct archive_range *range)
 {
     if (target->time_ms != 0) {
-        return (target->time_ms > range->last_ms) - (target->time_ms < range->first_ms);
+        bool is_after = target->time_ms > range->last_ms;
+        bool is_before = target->time_ms < range->first_ms;
+        return comparison_result(is_before, is_after);
     }
-    return (target->index > range->last_index) - (target->index < range->first_index);
+    bool is_after = target->index > range->last_index;
+    bool is_before = target->index < range->first_index;
+    return comparison_result(is_before, is_after);
 }
 
 /* Finds the latest range that contains the target, and the latest base backup at or before the
@@ -126,7 +140,11 @@ static bool refuse_diverged(const struct archive_catalog *catalog, struct error 
     size_t count = 0;
     for (size_t i = 0; i < catalog->timeline_count; i++) {
         const struct archive_timeline *timeline = &catalog->timelines[i];
-        if (timeline->diverges_from != 0 && count++ < MAX_NAMED_DIVERGENCES) {
+        if (timeline->diverges_from == 0) {
+            continue;
+        }
+        count++;
+        if (count <= MAX_NAMED_DIVERGENCES) {
             buffer_printf(&list, "%s%016" PRIx64 " took commands after %016" PRIx64 " was created",
                           count > 1 ? "; " : "", timeline->id, timeline->diverges_from);
         }
@@ -168,15 +186,20 @@ bool archive_require_default(const struct archive_catalog *catalog, struct error
 bool archive_choose(const struct archive_catalog *catalog, const struct archive_target *target,
                     struct archive_point *point, struct error *error)
 {
-    if (target->timeline != 0 ? !archive_require_timeline(catalog, target->timeline, error)
-                              : !archive_require_default(catalog, error)) {
+    const struct archive_timeline *named = NULL;
+    if (target->timeline != 0) {
+        if (!archive_require_timeline(catalog, target->timeline, error)) {
+            return false;
+        }
+        named = archive_catalog_find(catalog, target->timeline);
+    } else if (!archive_require_default(catalog, error)) {
         return false;
     }
-    const struct archive_timeline *named =
-        target->timeline != 0 ? archive_catalog_find(catalog, target->timeline) : NULL;
     struct archive_target wanted = *target;
     if (wanted.index == 0 && wanted.time_ms == 0) {
-        named = named != NULL ? named : archive_current_timeline(catalog);
+        if (named == NULL) {
+            named = archive_current_timeline(catalog);
+        }
         wanted.index = named->last_index;
     }
     if (named != NULL) {

@@ -71,15 +71,17 @@ static bool find_position(struct archive_store *store, const struct archive_time
             continue;
         }
         if (segment->last_index <= epoch->last_index && segment->last_ms <= position->wanted_ms) {
-            position->time_ms =
-                segment->last_ms > position->time_ms ? segment->last_ms : position->time_ms;
+            if (segment->last_ms > position->time_ms) {
+                position->time_ms = segment->last_ms;
+            }
             continue;
         }
-        return archive_log_read_range(
-            store, timeline,
-            segment->first_index > epoch->first_index ? segment->first_index : epoch->first_index,
-            segment->last_index < epoch->last_index ? segment->last_index : epoch->last_index,
-            note_entry, position, error);
+        uint64_t first_index =
+            segment->first_index > epoch->first_index ? segment->first_index : epoch->first_index;
+        uint64_t last_index =
+            segment->last_index < epoch->last_index ? segment->last_index : epoch->last_index;
+        return archive_log_read_range(store, timeline, first_index, last_index, note_entry,
+                                      position, error);
     }
     return true;
 }
@@ -99,8 +101,9 @@ static struct epoch epoch_at(const struct archive_timeline *timeline, size_t num
         .set_back_to_ms = INT64_MAX,
     };
     for (size_t i = number; i < timeline->step_count; i++) {
-        epoch.set_back_to_ms =
-            steps[i].to_ms < epoch.set_back_to_ms ? steps[i].to_ms : epoch.set_back_to_ms;
+        if (steps[i].to_ms < epoch.set_back_to_ms) {
+            epoch.set_back_to_ms = steps[i].to_ms;
+        }
     }
     return epoch;
 }
@@ -173,7 +176,9 @@ static bool choose_time(struct archive_store *store, const struct archive_catalo
         const struct archive_timeline *timeline = &catalog->timelines[i];
         struct archive_target named = {.timeline = timeline->id, .time_ms = target->time_ms};
         struct candidates candidates = {0};
-        if (target->timeline != 0 ? timeline->id != target->timeline : timeline->is_abandoned) {
+        bool is_eligible =
+            target->timeline != 0 ? timeline->id == target->timeline : !timeline->is_abandoned;
+        if (!is_eligible) {
             continue;
         }
         if (timeline->lost_step_index != 0) {
@@ -203,11 +208,14 @@ static bool choose_time(struct archive_store *store, const struct archive_catalo
             return archive_choose(catalog, &named, point, error);
         }
     }
-    return has_steps ? error_refuse(error, ERROR_ARGUMENT,
-                                    "%s is before the start or after the end of the archive; "
-                                    "`holdfast archive list` shows what can be restored",
-                                    archive_time_text(target->time_ms, time))
-                     : archive_choose(catalog, target, point, error);
+    if (!has_steps) {
+        /* archive_choose explains why no timeline contains the time. */
+        return archive_choose(catalog, target, point, error);
+    }
+    return error_refuse(error, ERROR_ARGUMENT,
+                        "%s is before the start or after the end of the archive; "
+                        "`holdfast archive list` shows what can be restored",
+                        archive_time_text(target->time_ms, time));
 }
 
 /* A replaced timeline can contain entries with times after its replacement, because its nodes kept

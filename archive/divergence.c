@@ -35,7 +35,9 @@ bool archive_fork_store(struct archive_store *store, const struct archive_catalo
         const struct archive_timeline *timeline = &catalog->timelines[i];
         struct archive_ancestor ancestor = {.left_ms = created_ms};
         for (size_t at = 0; at < ancestor_count; at++) {
-            ancestor = ancestors[at].id == timeline->id ? ancestors[at] : ancestor;
+            if (ancestors[at].id == timeline->id) {
+                ancestor = ancestors[at];
+            }
         }
         write_u64(&content, timeline->id);
         write_u64(&content, ancestor.known_index);
@@ -78,7 +80,9 @@ static bool load_fork(struct archive_store *store, const struct archive_timeline
         struct fork stored = {.known_index = read_u64(&in)};
         stored.archived_index = read_u64(&in);
         stored.time_ms = read_i64(&in);
-        *fork = id == earlier->id ? stored : *fork;
+        if (id == earlier->id) {
+            *fork = stored;
+        }
     }
     buffer_free(&content);
     return is_read;
@@ -139,7 +143,8 @@ static bool check_divergence(struct archive_store *store, struct archive_timelin
                                earlier->last_index, stop_at_late_command, &search, error)) {
         return true;
     }
-    earlier->diverges_from = search.is_found || error->kind == ERROR_DAMAGED ? later->id : 0;
+    bool has_diverged = search.is_found || error->kind == ERROR_DAMAGED;
+    earlier->diverges_from = has_diverged ? later->id : 0;
     return earlier->diverges_from != 0;
 }
 

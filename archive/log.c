@@ -60,9 +60,10 @@ void archive_batch_add(struct archive_batch *batch, const struct archive_entry *
         write_u64(&batch->entries, entry->digest.high);
     }
     write_bytes32(&batch->entries, entry->data);
-    if (batch->count++ == 0) {
+    if (batch->count == 0) {
         batch->first_index = entry->index;
     }
+    batch->count++;
     batch->last = archive_link_of(entry);
     batch->last_ms = entry->time_ms;
 }
@@ -235,7 +236,8 @@ static bool replay_entry(void *context, const struct archive_entry *entry, struc
         replay->is_done = true;
         return true;
     }
-    replay->is_done = replay->next_index++ == replay->last_index;
+    replay->is_done = replay->next_index == replay->last_index;
+    replay->next_index++;
     return replay->visit(replay->context, entry, error);
 }
 
@@ -267,8 +269,8 @@ static const struct archive_segment *find_segment(const struct archive_timeline 
     for (size_t i = *cursor;
          i < timeline->segment_count && timeline->segments[i].first_index <= index; i++) {
         const struct archive_segment *segment = &timeline->segments[i];
-        if (segment->last_index >= (best != NULL ? best->last_index + 1 : index) &&
-            !is_unreadable(replay, segment)) {
+        uint64_t min_last_index = best != NULL ? best->last_index + 1 : index;
+        if (segment->last_index >= min_last_index && !is_unreadable(replay, segment)) {
             best = segment;
         }
     }

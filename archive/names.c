@@ -20,10 +20,20 @@
 #define CHUNK       FOLDER_CHUNKS "XX"
 #define CHECK       FOLDER_CHECKS "D"
 
+#define HEX_DIGITS   16
 #define INDEX_DIGITS 17
 /* The archiver never writes longer numbers. The limit ensures that sums of parsed numbers cannot
  * overflow. */
 #define MAX_DECIMAL_DIGITS 18
+
+/* Returns the width to which a number of the given kind is padded with zeros. */
+static size_t min_digits(char kind)
+{
+    if (kind == 'X') {
+        return HEX_DIGITS;
+    }
+    return kind == 'I' ? INDEX_DIGITS : 1;
+}
 
 static const char *format(const char *pattern, const uint64_t *numbers, object_name name)
 {
@@ -34,8 +44,8 @@ static const char *format(const char *pattern, const uint64_t *numbers, object_n
         if (*pattern == 'X') {
             added = snprintf(name + len, capacity, "%016" PRIx64, *numbers++);
         } else if (*pattern == 'I' || *pattern == 'D') {
-            added = snprintf(name + len, capacity, "%0*" PRIu64, *pattern == 'I' ? INDEX_DIGITS : 1,
-                             *numbers++);
+            added =
+                snprintf(name + len, capacity, "%0*" PRIu64, (int)min_digits(*pattern), *numbers++);
         } else {
             added = snprintf(name + len, capacity, "%c", *pattern);
         }
@@ -51,16 +61,19 @@ static const char *parse_number(const char *text, char kind, uint64_t *number)
 {
     static const char digits[] = "0123456789abcdef";
     size_t len = strspn(text, kind == 'X' ? digits : "0123456789");
-    size_t width = kind == 'X' ? 16 : kind == 'I' ? INDEX_DIGITS : 1;
+    size_t width = min_digits(kind);
+    unsigned radix = kind == 'X' ? 16 : 10;
     if (kind == 'X' && len > width) {
-        len = width;
+        len = width; /* another number may follow without a separator, as in CHUNK */
     }
+    /* A leading zero is valid only as padding to the minimum width. */
     if (len < width || len > MAX_DECIMAL_DIGITS || (len > width && text[0] == '0')) {
         return NULL;
     }
     *number = 0;
     for (size_t i = 0; i < len; i++) {
-        *number = *number * (kind == 'X' ? 16 : 10) + (uint64_t)(strchr(digits, text[i]) - digits);
+        uint64_t digit = (uint64_t)(strchr(digits, text[i]) - digits);
+        *number = *number * radix + digit;
     }
     return text + len;
 }
@@ -145,7 +158,8 @@ bool parse_segment(const char *name, uint64_t *timeline, struct archive_segment 
                                         .last_ms = (int64_t)n[4],
                                         .writer = n[5],
                                         .is_start = n[6] == 1};
-    return matches && n[1] > 0 && n[1] <= n[2] && n[6] <= 1;
+    return matches && segment->first_index > 0 && segment->first_index <= segment->last_index &&
+           n[6] <= 1; /* is_start must be 0 or 1 */
 }
 
 const char *name_of_fork(uint64_t timeline, object_name name)

@@ -255,7 +255,9 @@ static bool remove_base(struct pruning *pruning, uint64_t timeline, const struct
     bool is_removed =
         (is_loaded || error->kind == ERROR_DAMAGED) &&
         archive_store_remove(pruning->store, name_of_base(timeline, base, name), error);
-    pruning->pruned->bases += is_removed;
+    if (is_removed) {
+        pruning->pruned->bases++;
+    }
     return is_removed;
 }
 
@@ -340,7 +342,9 @@ static bool prune_timeline(struct pruning *pruning, const struct plan *plan, str
     }
     for (size_t i = 0; i < timeline->segment_count; i++) {
         uint64_t last = timeline->segments[i].last_index;
-        log_end = last > log_end ? last : log_end;
+        if (last > log_end) {
+            log_end = last;
+        }
     }
     /* Always keep the log's last entry, because the archiver resumes from it. */
     return prune_segments(pruning, timeline,

@@ -77,12 +77,14 @@ static bool is_cancelled(const struct archive_store *store)
     return store->cancelled != NULL && atomic_load(store->cancelled);
 }
 
-static int on_progress(void *context, curl_off_t a, curl_off_t b, curl_off_t c, curl_off_t d)
+/* libcurl aborts the transfer if this callback returns nonzero. */
+static int on_progress(void *context, curl_off_t download_total, curl_off_t downloaded,
+                       curl_off_t upload_total, curl_off_t uploaded)
 {
-    (void)a;
-    (void)b;
-    (void)c;
-    (void)d;
+    (void)download_total;
+    (void)downloaded;
+    (void)upload_total;
+    (void)uploaded;
     return is_cancelled(context);
 }
 
@@ -475,9 +477,13 @@ static bool list(struct archive_store *store, const char *folder, archive_visit_
 
 bool s3_open(struct archive_store *store, struct error *error)
 {
-    struct s3 *s3 = store->s3 = memory_zalloc(sizeof *s3);
-    if (!s3_config_load(store->name, &s3->config, error) ||
-        (s3->curl = curl_library_load(error)) == NULL) {
+    struct s3 *s3 = memory_zalloc(sizeof *s3);
+    store->s3 = s3;
+    if (!s3_config_load(store->name, &s3->config, error)) {
+        return false;
+    }
+    s3->curl = curl_library_load(error);
+    if (s3->curl == NULL) {
         return false;
     }
     s3->handle = s3->curl->init();

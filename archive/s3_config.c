@@ -247,7 +247,9 @@ static char *make_bucket_url(const struct s3_config *config, struct bytes bucket
     }
     if (config->endpoint != NULL) {
         buffer_printf(&url, "%s", host);
-        url.len -= url.data[url.len - 1] == '/';
+        if (url.data[url.len - 1] == '/') {
+            url.len--;
+        }
     } else {
         buffer_printf(&url, "s3.%s.amazonaws.com", config->region);
     }

@@ -28,7 +28,9 @@ struct archive_store *archive_store_open(const char *destination, struct error *
     struct archive_store *store = memory_zalloc(sizeof *store);
     store->ops = is_bucket ? &s3_backend : &directory_backend;
     store->name = memory_strdup(destination);
-    while (len > (is_bucket ? strlen("s3://") : 1) && store->name[len - 1] == '/') {
+    /* Remove trailing slashes, but not those of "s3://" or of the root directory. */
+    size_t min_len = is_bucket ? strlen("s3://") : 1;
+    while (len > min_len && store->name[len - 1] == '/') {
         store->name[--len] = '\0';
     }
     if (is_bucket && !s3_open(store, error)) {
