@@ -262,10 +262,13 @@ bool nodes_start(struct nodes *nodes, uint32_t id, struct error *error)
     struct node *node = nodes_of(nodes, id);
     poll_exit(nodes, node);
     if (node->process_state != NODE_DOWN) {
-        return error_set(error, "node %u can't be started: it %s", id,
-                         node->process_state == NODE_ABSENT ? "was never there"
-                         : node->process_state == NODE_GONE ? "is gone"
-                                                            : "runs already");
+        const char *reason = "runs already";
+        if (node->process_state == NODE_ABSENT) {
+            reason = "was never there";
+        } else if (node->process_state == NODE_GONE) {
+            reason = "is gone";
+        }
+        return error_set(error, "node %u can't be started: it %s", id, reason);
     }
     if (node->joins && !nodes_learn_cluster_id(nodes, error)) {
         return error_wrap(error, "node %u can't join", id);
@@ -351,8 +354,8 @@ bool nodes_set_clock(struct nodes *nodes, uint32_t id, const char *offset, struc
     bool none = offset == NULL || offset[0] == '\0';
     char text[64];
     /* Always write a rate, because libfaketime keeps the previous rate until it reads a new one. */
-    snprintf(text, sizeof text, "%s%s", none ? "+0" : offset,
-             none || strchr(offset, 'x') == NULL ? " x1" : "");
+    bool has_rate = !none && strchr(offset, 'x') != NULL;
+    snprintf(text, sizeof text, "%s%s", none ? "+0" : offset, has_rate ? "" : " x1");
     return nodes->faketime_library == NULL
                ? error_set(error, "clocks can't be changed: libfaketime is not preloaded")
                : replace_file(nodes_of(nodes, id)->clock, text, error);

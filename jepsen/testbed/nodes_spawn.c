@@ -22,6 +22,8 @@
 #include "nodes_internal.h"
 
 #define STRINGS_MAX 128
+/* Slots of the environment that are kept free for the variables that the testbed sets. */
+#define OWN_VARIABLES_MAX 16
 
 /* A NULL-terminated list that owns its strings. */
 struct strings {
@@ -91,8 +93,8 @@ static void build_environment(const struct nodes *nodes, const struct node *node
     const char *disk_faults = nodes->disk_faults_library;
     const char *faketime = nodes->faketime_library;
     const char *sanitizer = getenv("ASAN_OPTIONS");
-    for (char **variable = environ; *variable != NULL && strings->count < STRINGS_MAX - 16;
-         variable++) {
+    for (char **variable = environ;
+         *variable != NULL && strings->count < STRINGS_MAX - OWN_VARIABLES_MAX; variable++) {
         if (!is_overridden_variable(*variable)) {
             strings_add(strings, memory_strdup(*variable));
         }
@@ -122,7 +124,9 @@ static void build_environment(const struct nodes *nodes, const struct node *node
      * flushed less often during a run. Use the environment, because an earlier release would reject
      * the flag. */
     uint64_t memory = machine_default_memory(nodes->initial_members);
-    memory = memory < FULL_BUFFERS_MEMORY_BYTES ? memory : FULL_BUFFERS_MEMORY_BYTES;
+    if (memory > FULL_BUFFERS_MEMORY_BYTES) {
+        memory = FULL_BUFFERS_MEMORY_BYTES;
+    }
     strings_add(strings, nodes_format("HOLDFAST_MEMORY=%uMiB", (unsigned)(memory >> 20)));
     if (nodes->planted != NULL) {
         strings_add(strings, nodes_format("HOLDFAST_PLANTED=%s", nodes->planted));

@@ -34,7 +34,8 @@ static char *format_endpoints(const struct nodes *nodes)
     for (uint32_t id = nodes->last; id >= 1 && count < LIMIT_CLIENT_GIVEN_ENDPOINTS; id--) {
         if (nodes->nodes[id].process_state != NODE_GONE &&
             nodes->nodes[id].process_state != NODE_ABSENT) {
-            buffer_printf(&text, "%s%s", count++ > 0 ? "," : "", nodes->nodes[id].endpoint);
+            buffer_printf(&text, "%s%s", count > 0 ? "," : "", nodes->nodes[id].endpoint);
+            count++;
         }
     }
     buffer_append(&text, "", 1);

@@ -121,7 +121,10 @@ static void run_init(int channel, const sigset_t *signals_before)
     /* Always send the error. An empty text reports that the setup succeeded. */
     ssize_t sent = send(channel, &error, sizeof error, MSG_NOSIGNAL);
     (void)close(channel);
-    _exit(run > 0 && sent == (ssize_t)sizeof error ? wait_for(run) : EXIT_FAILURE);
+    if (run < 0 || sent != (ssize_t)sizeof error) {
+        _exit(EXIT_FAILURE);
+    }
+    _exit(wait_for(run));
 }
 
 bool sandbox_enter(struct error *error)

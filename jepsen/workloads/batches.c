@@ -73,9 +73,13 @@ static void finish_batch(struct shop *shop, struct client *client, uint32_t clie
 {
     struct shop_order order;
     uint32_t draw = draw_below(client_random(client), 100);
-    if (shop_take_open(shop, client_number, &order, 0) &&
-        send_batch(shop, client, client_number, &order, draw < 65 ? SELL : RELEASE) == CLIENT_OK &&
-        draw < 15) {
+    if (!shop_take_open(shop, client_number, &order, 0)) {
+        return;
+    }
+    enum batch_action action = draw < 65 ? SELL : RELEASE;
+    enum client_outcome outcome = send_batch(shop, client, client_number, &order, action);
+    /* Some of the sales are cancelled afterwards. */
+    if (outcome == CLIENT_OK && draw < 15) {
         send_batch(shop, client, client_number, &order, CANCEL);
     }
 }
@@ -88,10 +92,13 @@ static void send_duplicate(struct shop *shop, struct client *client, uint32_t cl
     struct shop_order order;
     if (shop_recent_order(shop, random, &order)) {
         uint32_t draw = draw_below(random, 100);
-        send_batch(shop, client, client_number, &order,
-                   draw < 60   ? HOLD
-                   : draw < 80 ? SELL
-                               : RELEASE);
+        enum batch_action action = RELEASE;
+        if (draw < 60) {
+            action = HOLD;
+        } else if (draw < 80) {
+            action = SELL;
+        }
+        send_batch(shop, client, client_number, &order, action);
     }
 }
 

@@ -101,7 +101,9 @@ static void continue_cart(struct shop *shop, struct client *client, uint32_t cli
 {
     uint32_t draw = draw_below(client_random(client), 100);
     if (draw < 50) {
-        if ((draw < 30 ? edit : extend_hold)(shop, client, client_number, cart) == CLIENT_OK) {
+        enum client_outcome outcome = draw < 30 ? edit(shop, client, client_number, cart)
+                                                : extend_hold(shop, client, client_number, cart);
+        if (outcome == CLIENT_OK) {
             schedule_next_step(shop, client, client_number, cart);
         }
     } else if (draw < 80) {

@@ -102,9 +102,14 @@ static void open_count(struct counts *counts, struct client *client, uint32_t cl
 static int64_t draw_counted_quantity(struct random *random, int64_t on_hand)
 {
     uint32_t draw = draw_below(random, 100);
-    int64_t found = draw < 60   ? on_hand
-                    : draw < 95 ? on_hand - 2 + draw_below(random, 5)
-                                : on_hand / 2;
+    int64_t found;
+    if (draw < 60) {
+        found = on_hand;
+    } else if (draw < 95) {
+        found = on_hand - 2 + draw_below(random, 5); /* off by up to two units */
+    } else {
+        found = on_hand / 2;
+    }
     return found > 0 ? found : 0;
 }
 
@@ -168,9 +173,11 @@ static void count(struct counts *counts, struct client *client, uint32_t client_
 static void finish_order(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct shop_order order;
-    if (shop_take_open(shop, client_number, &order, 0) &&
-        (draw_permille(client_random(client), 300) ||
-         shop_deduct(shop, client, client_number, &order) == CLIENT_REFUSED)) {
+    if (!shop_take_open(shop, client_number, &order, 0)) {
+        return;
+    }
+    bool gives_up = draw_permille(client_random(client), 300);
+    if (gives_up || shop_deduct(shop, client, client_number, &order) == CLIENT_REFUSED) {
         shop_release(shop, client, client_number, &order);
     }
 }

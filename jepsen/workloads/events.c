@@ -68,7 +68,8 @@ static bool catch_up(const struct shop *shop, struct client *client, uint32_t cl
 {
     int64_t began_ms = clock_now_ms();
     int64_t age_ms = -1;
-    for (int64_t requested_ms = began_ms; age_ms < 0 || requested_ms - age_ms < began_ms;) {
+    int64_t requested_ms = began_ms;
+    while (age_ms < 0 || requested_ms - age_ms < began_ms) {
         if (!client_reopen(client, error)) {
             return false;
         }

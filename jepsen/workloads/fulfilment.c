@@ -58,7 +58,9 @@ static enum client_outcome place_order(struct shop *shop, struct client *client,
         for (uint32_t i = 0; i < cart->line_count; i++) {
             desired.lines[i] = cart->lines[i];
         }
-        desired.lines[0].quantity += draw_permille(random, 700);
+        if (draw_permille(random, 700)) {
+            desired.lines[0].quantity++;
+        }
     } else if (draw_permille(random, 700)) {
         use_sources(client, &request, &desired, sources);
     }

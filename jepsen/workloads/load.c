@@ -83,7 +83,8 @@ static void wait_until(struct load *load, int64_t time_ns)
     until.tv_sec += at_ns / 1000000000;
     until.tv_nsec = at_ns % 1000000000;
     pthread_mutex_lock(&load->lock);
-    for (status = 0; !load->stop && status != ETIMEDOUT;) {
+    status = 0;
+    while (!load->stop && status != ETIMEDOUT) {
         status = pthread_cond_timedwait(&load->stopped, &load->lock, &until);
         assert(status == 0 || status == ETIMEDOUT);
     }
@@ -206,7 +207,9 @@ static bool start_phase(struct load *load, enum phase phase, uint32_t count, str
         struct worker *worker = &load->workers[load->running];
         worker->failed = false;
         status = pthread_create(&worker->thread, &attributes, run_worker, worker);
-        load->running += status == 0;
+        if (status == 0) {
+            load->running++;
+        }
     }
     pthread_attr_destroy(&attributes);
     if (status != 0) {

@@ -55,7 +55,9 @@ static uint32_t draw_stocks(struct shop *shop, struct random *random, hf_line *l
         const char *sku = shop_sku(shop, shop_draw_sku(shop, random));
         bool is_new = true;
         for (uint32_t k = 0; k < count; k++) {
-            is_new &= lines[k].sku != sku;
+            if (lines[k].sku == sku) { /* the shop has one string per SKU */
+                is_new = false;
+            }
         }
         if (is_new) {
             lines[count++] = (hf_line){.sku = sku};

@@ -84,11 +84,19 @@ static const char *name_of(const hf_request *request)
     if (request->command.kind == HF_PUT_ITEM) {
         return request->command.sku;
     }
-    return request->transfer_id != NULL  ? request->transfer_id
-           : request->import_id != NULL  ? request->import_id
-           : request->count_id != NULL   ? request->count_id
-           : request->setting_count != 0 ? request->settings[0].name
-                                         : request->command.order_id;
+    if (request->transfer_id != NULL) {
+        return request->transfer_id;
+    }
+    if (request->import_id != NULL) {
+        return request->import_id;
+    }
+    if (request->count_id != NULL) {
+        return request->count_id;
+    }
+    if (request->setting_count != 0) {
+        return request->settings[0].name;
+    }
+    return request->command.order_id;
 }
 
 /* Returns false for the commands that their order id alone makes idempotent. */
@@ -123,10 +131,16 @@ static uint32_t target_of(const hf_request *request)
 
 static enum event_condition condition_of(hf_v1_condition condition)
 {
-    return condition == HF_V1_CONDITION_SELLABLE     ? CONDITION_SELLABLE
-           : condition == HF_V1_CONDITION_DAMAGED    ? CONDITION_DAMAGED
-           : condition == HF_V1_CONDITION_INSPECTION ? CONDITION_INSPECTION
-                                                     : CONDITION_NONE;
+    switch (condition) {
+    case HF_V1_CONDITION_SELLABLE:
+        return CONDITION_SELLABLE;
+    case HF_V1_CONDITION_DAMAGED:
+        return CONDITION_DAMAGED;
+    case HF_V1_CONDITION_INSPECTION:
+        return CONDITION_INSPECTION;
+    default:
+        return CONDITION_NONE;
+    }
 }
 
 struct event recording_invocation(struct client *client, const hf_request *request)

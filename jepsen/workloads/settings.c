@@ -61,10 +61,9 @@ static bool set_all(struct client *client, bool normal, struct error *error)
     for (size_t i = 0; i < SETTING_COUNT; i++) {
         hf_setting_value storage;
         const struct setting_range *setting_range = &setting_ranges[i];
-        hf_request request = make_change_request(
-            setting_range,
-            normal ? setting_range->normal : draw_value(client_random(client), setting_range),
-            &storage);
+        int64_t value =
+            normal ? setting_range->normal : draw_value(client_random(client), setting_range);
+        hf_request request = make_change_request(setting_range, value, &storage);
         if (client_request(client, &request, NULL) != CLIENT_OK) {
             return error_set(error, "%s can't be set", setting_range->name);
         }

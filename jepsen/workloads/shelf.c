@@ -205,7 +205,7 @@ static void start_task(struct shelf *shelf, struct task *task, struct random *ra
         prepare_with_line(task, HF_RESERVE, PAID)->confirm = true;
     } else if (draw < 90) {
         request = prepare_with_line(task, HF_SHIP_TRANSFER, IN_TRANSIT);
-        request->to_warehouse = 3 - task->line.warehouse;
+        request->to_warehouse = task->line.warehouse == 1 ? 2 : 1;
         request->occurred_at_ms = next_report_time(shelf);
     } else {
         task->condition = draw % 2 == 0 ? HF_V1_CONDITION_DAMAGED : HF_V1_CONDITION_INSPECTION;
@@ -242,7 +242,7 @@ static void continue_split(struct shelf *shelf, struct task *task, struct random
         request->command.quantity = draw_below(random, 10);
         request->net_of_confirmed = true;
         break;
-    default:
+    default: /* SPLIT_OBSERVED */
         prepare(task, HF_DEDUCT, SPLIT_SHIPPED)->occurred_at_ms = next_report_time(shelf);
         break;
     }
@@ -293,7 +293,7 @@ static void continue_task(struct shelf *shelf, struct task *task, struct random 
         request = prepare_with_line(task, HF_RECEIVE_TRANSFER, PARTLY_RECEIVED);
         draw_condition(random, request);
         break;
-    default:
+    default: /* PARTLY_RECEIVED */
         request = prepare(task, HF_CANCEL_TRANSFER, IDLE);
         request->lost = draw_permille(random, 500);
         break;

@@ -139,7 +139,9 @@ void shop_order(const struct shop *shop, uint64_t number, struct shop_order *ord
         int64_t quantity = 1 + draw_below(&random, (uint32_t)shop->shape.max_quantity);
         bool is_new = true;
         for (uint32_t k = 0; k < order->line_count; k++) {
-            is_new &= order->lines[k].sku != sku;
+            if (order->lines[k].sku == sku) { /* the shop has one string per SKU */
+                is_new = false;
+            }
         }
         if (is_new) {
             order->lines[order->line_count++] =
@@ -170,11 +172,11 @@ static bool set_stock(struct shop *shop, struct client *client, uint32_t sku, ui
                       struct error *error)
 {
     const hf_result *result = NULL;
+    bool is_hot = sku == 0 && shop->shape.hot_permille > 0;
     hf_command set = {.kind = HF_SET_STOCK,
                       .sku = shop_sku(shop, sku),
                       .warehouse = warehouse,
-                      .quantity = shop->shape.on_hand *
-                                  (sku == 0 && shop->shape.hot_permille > 0 ? 10 : 1)};
+                      .quantity = shop->shape.on_hand * (is_hot ? 10 : 1)};
     if (client_command(client, &set, &result) == CLIENT_OK) {
         return !result->replayed ||
                error_set(error, "the stock of %s is there: a run with this seed has been before",

@@ -70,8 +70,9 @@ static bool resolve_order(struct shop *shop, struct client *client,
 {
     struct shop_order order;
     shop_order(shop, unresolved_command->order, &order);
+    uint32_t release_permille = unresolved_command->creates_order ? 700 : 300;
     if (!unresolved_command->must_read_first &&
-        draw_permille(client_random(client), unresolved_command->creates_order ? 700 : 300)) {
+        draw_permille(client_random(client), release_permille)) {
         hf_command release = {.kind = HF_RELEASE, .order_id = order.id};
         enum client_outcome outcome = client_command(client, &release, NULL);
         unresolved_command->must_read_first = outcome == CLIENT_UNKNOWN;
@@ -118,7 +119,9 @@ bool shop_resolve_in_doubt(struct shop *shop, struct client *client, uint32_t cl
     bool is_resolved = unresolved_command->order != 0
                            ? resolve_order(shop, client, unresolved_command)
                            : resolve_by_retry(shop, client, unresolved_command);
-    shop_client->unresolved_count -= is_resolved;
+    if (is_resolved) {
+        shop_client->unresolved_count--;
+    }
     return true;
 }
 
@@ -207,9 +210,13 @@ enum client_outcome shop_release_part(struct shop *shop, struct client *client,
  * strings, so they need no copy. */
 static const char **id_field_of(hf_request *request)
 {
-    return request->transfer_id != NULL ? &request->transfer_id
-           : request->count_id != NULL  ? &request->count_id
-                                        : &request->command.order_id;
+    if (request->transfer_id != NULL) {
+        return &request->transfer_id;
+    }
+    if (request->count_id != NULL) {
+        return &request->count_id;
+    }
+    return &request->command.order_id;
 }
 
 /* Copies the requests into `saved_request`, including their ids, lines and settings. */
@@ -253,7 +260,9 @@ enum client_outcome shop_send_requests(struct shop *shop, struct client *client,
     }
     save_request(&unresolved_command->saved_request, requests, count);
     enum client_outcome outcome = send_saved(client, &unresolved_command->saved_request);
-    shop_client->unresolved_count -= outcome != CLIENT_UNKNOWN;
+    if (outcome != CLIENT_UNKNOWN) {
+        shop_client->unresolved_count--; /* not in doubt, so drop the entry added above */
+    }
     return outcome;
 }
 
@@ -288,7 +297,9 @@ bool shop_take_open(struct shop *shop, uint32_t client_number, struct shop_order
     struct shop_client *shop_client = shop_client_of(shop, client_number);
     uint32_t first = 0;
     for (uint32_t i = 1; i < shop_client->open_count; i++) {
-        first = shop_client->open[i].due_ns < shop_client->open[first].due_ns ? i : first;
+        if (shop_client->open[i].due_ns < shop_client->open[first].due_ns) {
+            first = i;
+        }
     }
     if (shop_client->open_count == 0 || shop_client->open[first].due_ns > now_ns) {
         return false;

@@ -130,15 +130,21 @@ void trade_step(struct shop *shop, struct client *client, uint32_t client_number
         return;
     }
     uint32_t draw = draw_below(client_random(client), 100);
-    uint32_t threshold = mix->make;
-    if (draw < threshold) {
+    uint32_t finish_below = mix->make + mix->finish;
+    uint32_t race_below = finish_below + mix->race;
+    uint32_t restock_below = race_below + mix->restock;
+    if (draw < mix->make) {
         bool without_hold = mix->edits != 0 && draw_below(client_random(client), 100) < mix->edits;
-        (without_hold ? sell_without_hold : trade_make_order)(shop, client, client_number);
-    } else if (draw < (threshold += mix->finish)) {
+        if (without_hold) {
+            sell_without_hold(shop, client, client_number);
+        } else {
+            trade_make_order(shop, client, client_number);
+        }
+    } else if (draw < finish_below) {
         trade_finish_order(shop, client, client_number, mix->parts, mix->edits);
-    } else if (draw < (threshold += mix->race)) {
+    } else if (draw < race_below) {
         race(shop, client, client_number, mix->parts);
-    } else if (draw < threshold + mix->restock) {
+    } else if (draw < restock_below) {
         restock(shop, client, client_number);
     } else {
         trade_read(shop, client);

@@ -76,7 +76,9 @@ static struct transfer transfer_of(const struct transfers *transfers, uint64_t n
     uint32_t sku = shop_draw_sku(transfers->shop, &random);
     uint32_t other = (sku + 1) % shop_stock_count(transfers->shop);
     snprintf(transfer.id, sizeof transfer.id, "t%" PRIx64 "-%" PRIu64, transfers->seed, number);
-    transfer.line_count += other != sku && draw_permille(&random, 400);
+    if (other != sku && draw_permille(&random, 400)) {
+        transfer.line_count++;
+    }
     for (uint32_t i = 0; i < transfer.line_count; i++) {
         transfer.lines[i].sku = shop_sku(transfers->shop, i == 0 ? sku : other);
         /* The source is any warehouse but the destination. */

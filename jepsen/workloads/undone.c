@@ -17,8 +17,20 @@
 #include "clock.h"
 #include "trade.h"
 
-#define ACTION_COUNT 8
-#define RECENT       64 /* number of orders whose progress is tracked; at least RECENT in shop.c */
+/* The actions on an order, in the sequence in which they are sent. */
+enum {
+    FIRST_EDIT,
+    FIRST_RESTORE,
+    SECOND_EDIT,
+    SECOND_RESTORE,
+    EXTEND,
+    FIRST_RETURN,
+    SECOND_RETURN,
+    CANCEL,
+    ACTION_COUNT,
+};
+
+#define RECENT 64 /* number of orders whose progress is tracked; at least RECENT in shop.c */
 
 struct undone {
     struct shop *shop;
@@ -106,20 +118,20 @@ static enum client_outcome send_action(struct undone *undone, struct client *cli
     char id[SHOP_NAME];
     hf_request request = HF_REQUEST(HF_CANCEL);
     switch (action) {
-    case 0:
-    case 2:
+    case FIRST_EDIT:
+    case SECOND_EDIT:
         edit(&request, &desired, false);
         break;
-    case 1:
-    case 3:
+    case FIRST_RESTORE:
+    case SECOND_RESTORE:
         edit(&request, &desired, true);
         break;
-    case 4:
+    case EXTEND:
         request.command.kind = HF_EXTEND;
         request.command.ttl_ms = 3600000;
         break;
-    case 5:
-    case 6:
+    case FIRST_RETURN:
+    case SECOND_RETURN:
         return_one(&request, &desired);
         break;
     default:
@@ -148,11 +160,12 @@ static enum client_outcome send_next_action(struct undone *undone, struct client
                                             uint32_t client_number, const struct shop_order *order)
 {
     uint32_t action = progress_of(undone, order->number);
-    if (action == 5 && shop_deduct(undone->shop, client, client_number, order) == CLIENT_UNKNOWN) {
+    if (action == FIRST_RETURN &&
+        shop_deduct(undone->shop, client, client_number, order) == CLIENT_UNKNOWN) {
         return CLIENT_UNKNOWN;
     }
     if (action == ACTION_COUNT) {
-        return CLIENT_REFUSED;
+        return CLIENT_REFUSED; /* no action is left to send */
     }
     note_progress(undone, order->number, action + 1);
     return send_action(undone, client, client_number, order, action);
