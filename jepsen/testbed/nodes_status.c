@@ -174,7 +174,7 @@ bool nodes_learn_cluster_id(struct nodes *nodes, struct error *error)
         hf_free(status);
     }
     return nodes->cluster_id[0] != '\0' ||
-           error_set(error, "no node that runs tells the cluster's id");
+           error_set(error, "no running node reports the cluster id");
 }
 
 /* Returns the status of the leader with the highest term, or NULL if there is no leader. */
@@ -218,7 +218,7 @@ static bool is_node_healthy(struct nodes *nodes, uint32_t id, const hf_status *l
                             struct error *error)
 {
     if (!is_voter(leader, id)) {
-        return error_set(error, "node %u is no member that votes", id);
+        return error_set(error, "node %u is not a voter", id);
     }
     hf_status *status = get_status(nodes, id);
     bool ok = true;

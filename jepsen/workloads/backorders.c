@@ -34,7 +34,7 @@ static bool backorders_begin(void *shared, struct client *client, struct error *
         policy.has_backorder_limit = true;
         policy.backorder_limit = BACKORDER_LIMIT;
         if (client_request(client, &policy, NULL) != CLIENT_OK) {
-            return error_set(error, "nobody can wait for %s", policy.command.sku);
+            return error_set(error, "cannot set the backorder limit of %s", policy.command.sku);
         }
     }
     return true;

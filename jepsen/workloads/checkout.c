@@ -173,7 +173,7 @@ static void checkout_step(void *shared, struct client *client, uint32_t client_n
 
 const struct workload workload_checkout = {
     .name = "checkout",
-    .help = "carts that are edited, held for longer, called off and paid late, all at once",
+    .help = "carts that are concurrently edited, extended, cancelled and paid late",
     .rate = 1000,
     .open = checkout_open,
     .close = shop_close,

@@ -109,7 +109,7 @@ static void expiry_step(void *shared, struct client *client, uint32_t client_num
 
 const struct workload workload_expiry = {
     .name = "expiry",
-    .help = "holds of 3 s, that end while they are deducted, released and taken again",
+    .help = "holds of 3 s that expire while they are deducted, released and reserved again",
     .rate = 1000,
     .open = expiry_open,
     .close = shop_close,

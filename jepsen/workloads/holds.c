@@ -96,7 +96,7 @@ static void holds_configure_checks(struct check_options *options)
 
 const struct workload workload_holds = {
     .name = "holds",
-    .help = "unique holds of one unit as a set, and readings of histories that must show them",
+    .help = "unique one-unit holds as a set, and history reads that must show them all",
     .open = holds_open,
     .close = holds_close,
     .begin = holds_begin,

@@ -179,8 +179,7 @@ static void idempotency_step(void *shared, struct client *client, uint32_t clien
 
 const struct workload workload_idempotency = {
     .name = "idempotency",
-    .help =
-        "the same identity again, with the same words and with others, by restarted clients too",
+    .help = "reused ids with the same or different contents, also from restarted clients",
     .open = idempotency_open,
     .close = idempotency_close,
     .begin = idempotency_begin,

@@ -25,7 +25,7 @@ static void membership_step(void *shared, struct client *client, uint32_t client
 
 const struct workload workload_membership = {
     .name = "membership",
-    .help = "a moderate trade over 200 SKUs, for changes of members and for snapshots",
+    .help = "a moderate order load over 200 SKUs, for membership changes and snapshots",
     .rate = 1500,
     .open = membership_open,
     .close = shop_close,

@@ -105,7 +105,7 @@ static void queries_step(void *shared, struct client *client, uint32_t client_nu
 
 const struct workload workload_queries = {
     .name = "queries",
-    .help = "every read at every freshness, while a trade goes on",
+    .help = "all kinds of read at all consistency levels, while orders are placed",
     .open = queries_open,
     .close = shop_close,
     .begin = shop_begin,

@@ -227,7 +227,7 @@ static void undone_step(void *shared, struct client *client, uint32_t client_num
 
 const struct workload workload_undone = {
     .name = "undone",
-    .help = "orders are changed and changed back, and every attempt comes again after that",
+    .help = "commands on orders are undone, and then resent as late duplicates",
     .rate = 1500,
     .open = undone_open,
     .close = undone_close,
