@@ -145,6 +145,7 @@ static void clear_and_trim(struct buffer *buffer)
     }
 }
 
+/* Frees what the call owns, and puts the call on the free list with its emptied buffers. */
 static void release(struct rpc_call *call)
 {
     if (call->in_handler) {

@@ -365,6 +365,7 @@ void rpc_call_fail(struct rpc_call *call, enum rpc_status status, const char *fo
     call->registry->stats.calls_overloaded +=
         status == RPC_RESOURCE_EXHAUSTED && !call->is_not_overload;
     call_report_outcome(call, status, bytes_of(NULL, 0));
+    /* One extra byte shows whether the limit splits a character, and one is for the NUL. */
     char text[LIMIT_STATUS_MESSAGE_BYTES + 2];
     va_list arguments;
     va_start(arguments, format);

@@ -121,6 +121,8 @@ void call_ending_append_details(const struct rpc_call *call, struct buffer *out)
     }
     struct bytes details = buffer_bytes(&call->ending->details);
     const char *begin = ",\"details\":[";
+    /* Each detail is an Any with two fields, in the order in which rpc_call_add_detail wrote them.
+     */
     while (wire_take_record(&details, &detail) && wire_take_record(&detail.part, &type) &&
            wire_take_record(&detail.part, &value)) {
         size_t prefix = sizeof TYPE_PREFIX - 1;

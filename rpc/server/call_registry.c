@@ -124,6 +124,7 @@ struct call_registry *call_registry_new(const struct rpc_server_config *config,
         registry->call_tracer = *config->call_tracer;
     }
     registry->references = 1;
+    /* The table size is a power of two, and at least half of the slots stay empty. */
     registry->target_slots = 16;
     while (registry->target_slots <
            2 * (config->method_count + config->page_count + builtin_count)) {

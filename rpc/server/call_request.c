@@ -226,6 +226,7 @@ static void defer_admission(struct rpc_call *call, const struct rpc_request_targ
 {
     assert((request_target->method == SIZE_MAX && !request_target->is_health) ||
            request_target->is_refused);
+    /* Position 0 means that the call is not in the deadline queue. */
     if (call->deadline.heap_position == 0) {
         call_start_timeouts(call);
     }
@@ -251,9 +252,10 @@ void rpc_call_admit(struct rpc_call *call)
     call_end(call);
 }
 
-/* Runs the admission hooks. Returns false if the call was denied or deferred. A denied client
- * learns nothing else, not even whether the path exists. The hooks are skipped if the headers are
- * too large, because the credentials may have been dropped. Such a request is refused anyway. */
+/* Runs the admission hooks. Returns false if the call was denied or deferred. The `admit` hook
+ * defers a call by returning false with the status RPC_OK. A denied client learns nothing else, not
+ * even whether the path exists. The hooks are skipped if the headers are too large, because the
+ * credentials may have been dropped. Such a request is refused anyway. */
 static bool run_admission(struct rpc_call *call)
 {
     struct call_registry *registry = call->registry;
@@ -287,6 +289,8 @@ void call_readmit_and_refuse(struct rpc_call *call, const struct call_refusal *w
     struct call_registry *registry = call->registry;
     struct rpc_denial denial = {.status = RPC_OK};
     struct rpc_request_target request_target = request_target_of(call);
+    /* A fallback denial with the status RPC_OK means that `admit` has not identified the caller
+     * yet. Only in that case is the hook called again. */
     if (call->fallback_denial == NULL || call->fallback_denial->status != RPC_OK) {
         call_refuse_request(call, why);
         return;

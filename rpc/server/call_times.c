@@ -45,6 +45,8 @@ void call_times_free(struct call_times *times)
 void call_times_add(struct call_times *times, const struct rpc_call_outcome *outcome,
                     size_t verdict, uint64_t now_ms)
 {
+    /* Verdict 0 means that the call has none. Such a call is recorded under its status, as is a
+     * failed call or one with an unknown verdict. */
     size_t column = STATUSES + verdict;
     if (outcome->status != RPC_OK || verdict == 0 || column >= times->column_count) {
         column = outcome->status;
@@ -65,6 +67,7 @@ void call_times_write_metrics(const struct call_times *times,
         if (durations_count(&times->cells[i]) == 0) {
             continue;
         }
+        /* The label is the path without its leading slash. */
         metric_label(text, "method", times->paths[i / times->column_count] + 1);
         metric_label(text, "status",
                      rpc_status_name(has_verdict ? RPC_OK : (enum rpc_status)column));

@@ -19,8 +19,8 @@ struct pool_queue;
 struct pool_work {
     void (*run)(struct pool_work *work);
     void (*done)(struct pool_work *work); /* may free the job */
-    bool is_cancelled; /* cancelled: `run` is skipped if the job is still queued */
-    bool is_skipped;
+    bool is_cancelled; /* set by the caller: `run` is skipped if the job is still queued */
+    bool is_skipped;   /* the value of is_cancelled when the job was passed to the pool */
     struct pool_queue *queue;
     struct pool_work *next;
     uv_work_t request;

@@ -24,6 +24,8 @@
 #define SUPPORTED_PROTOCOLS "this port serves gRPC and HTTP"
 #define ONLY_TLS            "this port requires TLS; use https or enable TLS in your client"
 
+/* Returns true for ::1 and for 127.x.x.x. An IPv4-mapped IPv6 address holds the IPv4 address in its
+ * bytes 12 to 15. */
 static bool is_loopback(const struct sockaddr_storage *address)
 {
     if (address->ss_family == AF_INET) {
@@ -51,6 +53,7 @@ static void store_client_address(const uv_tcp_t *tcp, struct server_session *ses
 static void set_keepalive(struct server_connection *connection)
 {
     uint64_t silence_ms = connection->shared->registry->limits.silence_ms;
+    /* Adding 1 keeps both times above 0, which the socket options would reject. */
     int idle_s = (int)(silence_ms / 1000) + 1;
     int interval_s = idle_s / KEEPALIVE_PROBES + 1;
     int probes = KEEPALIVE_PROBES;

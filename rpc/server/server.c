@@ -49,6 +49,8 @@ static struct rpc_server *server_of_shared(struct server_shared *shared)
 
 /* ---- shutdown ---- */
 
+/* Once all connections are gone, reports the end of a drain, or frees a closing server whose last
+ * resource has closed. */
 static void continue_shutdown(struct rpc_server *server)
 {
     if (server->shared.connections != NULL) {
@@ -148,6 +150,7 @@ static void on_sweep(uv_timer_t *timer)
     }
 }
 
+/* Returns a quarter of the shortest timeout, but at least 1 ms and at most SWEEP_MS. */
 static uint64_t sweep_interval_ms(const struct rpc_server_limits *limits)
 {
     uint64_t shortest = limits->preface_timeout_ms;
@@ -270,7 +273,7 @@ struct rpc_server *rpc_server_open(uv_loop_t *loop, const struct rpc_server_conf
     server->deadline_timer.data = server;
     server->sweep_timer.data = server;
     deferred_queue_open(&server->shared.deferred_work, loop);
-    server->open_resources = 3;
+    server->open_resources = 3; /* the two timers and the deferred-work queue */
     if (!listen_on(server, config->address, error)) {
         rpc_server_close(server, NULL, NULL);
         return NULL;
@@ -351,6 +354,7 @@ void rpc_server_close(struct rpc_server *server, void (*closed)(void *context), 
     server->shared.registry->on_task_queued = NULL; /* the registry may outlive the server */
     stop_streams(server);
     while (stream_task_run_next(server->shared.registry)) {
+        /* Run all queued tasks, which end the streams. */
     }
     for (struct server_connection *at = server->shared.connections; at != NULL;
          at = server_connection_next(at)) {

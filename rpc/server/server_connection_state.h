@@ -34,10 +34,10 @@ struct server_connection {
     bool reading;
     bool is_half_closed; /* the client has half-closed, and waits for responses */
     bool is_shutting_down;
-    uint64_t opened_ms;
-    uint64_t shutdown_ms;
-    uint64_t linger_ms;
-    uint64_t progress; /* output byte count, last seen to change at progress_ms */
+    uint64_t opened_ms;   /* when the preface timeout started */
+    uint64_t shutdown_ms; /* when the graceful shutdown started */
+    uint64_t linger_ms;   /* when the connection entered LINGERING */
+    uint64_t progress;    /* output byte count, last seen to change at progress_ms */
     uint64_t progress_ms;
     /* When input last arrived, or when the connection was last seen not to need any. */
     uint64_t last_input_ms;

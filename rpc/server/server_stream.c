@@ -134,6 +134,8 @@ static void abort_now(struct rpc_call *call, enum rpc_status status, const char 
     call_abandon(call);
 }
 
+/* Ends a stream whose deadline has passed. A protocol without trailers sends its status in the
+ * body, after the buffered messages, so the client gets a short time to read them. */
 static void expire_deadline(struct rpc_call *call)
 {
     const char *status_message = rpc_status_text(RPC_DEADLINE_EXCEEDED);
@@ -321,7 +323,7 @@ bool rpc_call_send(struct rpc_call *call, struct bytes message)
     size_t before = stream->waiting.len;
     if (!call->protocol->append(call, &stream->waiting, message, &error)) {
         server_stream_abort(call, RPC_INTERNAL, error.text);
-        return true;
+        return true; /* the message must not be retried; `cancelled` reports the failure */
     }
     /* The encoded message may be larger than estimated, so check the space again. */
     len = stream->waiting.len - before;

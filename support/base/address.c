@@ -54,6 +54,8 @@ static bool last_label_is_number(const char *host)
     return label[0] != '\0' && label[strspn(label, "0123456789")] == '\0';
 }
 
+/* Validates the dot-separated labels of a host name. The name may end with a dot, which stands for
+ * the DNS root. `text` is the whole address, for error messages. */
 static bool check_name(const char *text, const char *host, struct error *error)
 {
     size_t label_len = 0;

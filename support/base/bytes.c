@@ -96,6 +96,8 @@ uint32_t bytes_character(struct bytes text, size_t *len)
     if (found <= 1) {
         return found == 1 ? text.data[0] : 0xfffd;
     }
+    /* The lead byte of an n-byte character starts with n + 1 marker bits. Each continuation byte
+     * adds six bits. */
     uint32_t character = text.data[0] & (0xffu >> (found + 1));
     for (size_t i = 1; i < found; i++) {
         character = character << 6 | (text.data[i] & 0x3fu);

@@ -71,6 +71,7 @@ static bool set_listen_error(const char *text, const struct endpoint *endpoint, 
 static int bind_one(const struct endpoint *endpoint, bool is_only_address)
 {
     int one = 1;
+    /* If there are other addresses, an IPv6 socket must leave IPv4 to their sockets. */
     int only_ipv6 = !is_only_address;
     int fd = socket(endpoint->address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0) {
@@ -94,6 +95,8 @@ static bool is_address_unavailable(int reason)
     return reason == EADDRNOTAVAIL || reason == EAFNOSUPPORT;
 }
 
+/* Binds all endpoints to one port, and skips those that this machine does not have. On failure,
+ * returns false with errno set. */
 static bool bind_all(struct listening *listening, const char *text, struct endpoint *endpoints,
                      size_t count, struct error *error)
 {

@@ -17,6 +17,7 @@ static uint64_t lower(uint64_t a, uint64_t b)
     return a < b ? a : b;
 }
 
+/* Returns the number in the file, or UINT64_MAX if the file is missing or holds no number. */
 static uint64_t read_limit(const char *path)
 {
     char text[32];

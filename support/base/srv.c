@@ -22,6 +22,7 @@
 
 /* ---- the response ---- */
 
+/* An iterator over the records of a DNS message. */
 struct walk {
     struct bytes message;
     size_t at;
@@ -77,6 +78,8 @@ static struct walk walk_begin(struct bytes message)
     if (walk.failed) {
         return walk;
     }
+    /* The header has the number of questions at offset 4, and the numbers of answer, authority and
+     * additional records at offsets 6, 8 and 10. */
     walk.left = u16_at(message, 6) + u16_at(message, 8) + u16_at(message, 10);
     for (unsigned questions = u16_at(message, 4); questions > 0 && !walk.failed; questions--) {
         (void)read_name_and_skip(&walk, name, NS_QFIXEDSZ);
@@ -90,6 +93,8 @@ static bool walk_next(struct walk *walk, struct record *record)
         return false;
     }
     walk->left--;
+    /* The fixed part that was just skipped starts with the type, and ends with the two-byte length
+     * of the data. */
     record->type = u16_at(walk->message, walk->at - NS_RRFIXEDSZ);
     record->len = u16_at(walk->message, walk->at - 2);
     record->at = walk->at;
@@ -115,6 +120,7 @@ static bool read_node(struct bytes message, const struct record *record, struct 
     return address_parse(text, ADDRESS_TO_CONNECT, &node->address, &ignored);
 }
 
+/* Inserts the node in order of priority. A full list drops the node that would come last. */
 static void add_node(struct nodes *nodes, const struct node *node)
 {
     size_t place = nodes->count;
@@ -192,6 +198,7 @@ bool srv_is_named(const char *endpoints)
         return false;
     }
     const char *rest = endpoints + PREFIX_LEN;
+    /* If the first list item has only digits after the prefix, it is a port of the host "srv". */
     return strspn(rest, "0123456789") != strcspn(rest, ",");
 }
 

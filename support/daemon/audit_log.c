@@ -100,6 +100,7 @@ static void write_line(struct audit_log *log, enum log_level level, const char *
     if (log->fd >= 0 && write_file(log, name, event)) {
         return;
     }
+    /* The last field, "via", is omitted if it is not set: the count is then 5 instead of 6. */
     log_write(level, name,
               (const struct log_field[]){
                   LOG_TEXT("who", event->who),

@@ -112,6 +112,7 @@ static bool split(struct config_file *file, char *line, const char **name, char 
                          "%s:%u: sections such as '%s' are not supported; use one file per %s",
                          file->path, file->line, line, file->program);
     }
+    /* The text before the separator is one long word, so it must not be quoted. */
     if (len >= MIN_SECRET_BYTES && strcspn(line, " \t") >= len) {
         return error_set(error,
                          "%s:%u: expected `name = value`, found what may be a token or a key; put "

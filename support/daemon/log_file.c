@@ -123,6 +123,8 @@ static void *writer_main(void *argument)
 
         pthread_mutex_lock(&file.mutex);
         file.lost += lost;
+        /* Lost lines are reported only after a successful write, or the report would be lost too.
+         */
         uint64_t unreported = has_written ? file.lost : 0;
         file.lost -= unreported;
         if (unreported > 0) {
@@ -243,6 +245,7 @@ void log_file_flush(void)
     pthread_mutex_lock(&file.mutex);
     while ((file.queued.len > 0 || file.old_fd >= 0 || file.is_writing) &&
            pthread_cond_timedwait(&file.idle, &file.mutex, &until) == 0) {
+        /* Wait until the thread is idle or the time is up. */
     }
     pthread_mutex_unlock(&file.mutex);
 }

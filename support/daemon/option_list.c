@@ -10,6 +10,7 @@
 
 /* ---- names ---- */
 
+/* Returns the length of the leading dashes, plus that of `prefix` if it follows them. */
 static size_t prefix_len(const char *prefix, const char *name, size_t len)
 {
     size_t prefix_bytes = strlen(prefix);
@@ -104,6 +105,7 @@ void option_print_bounds(const struct option_row *row, char *out, size_t size)
         option_print_number(row, row->initial, number, sizeof number);
         snprintf(initial, sizeof initial, "default: %s", number);
     }
+    /* Only numeric options have an upper bound. A range that excludes nothing is not shown. */
     if (row->high > 0 && (row->low > 0 || row->high < UNLIMITED_THRESHOLD)) {
         print_range(row, range, sizeof range);
     }

@@ -10,6 +10,7 @@ static STACK_OF(X509) * read_certificates(const char *path)
     BIO *file = BIO_new_file(path, "r");
     STACK_OF(X509) *certificates = sk_X509_new_null();
     X509 *next;
+    /* The empty passphrase keeps OpenSSL from prompting for one. */
     while (file != NULL && certificates != NULL &&
            (next = PEM_read_bio_X509_AUX(file, NULL, NULL, "")) != NULL) {
         if (sk_X509_push(certificates, next) <= 0) {

@@ -83,7 +83,8 @@ static bool fail(struct error *error, const char *what)
     return false;
 }
 
-/* Rejects an encrypted key. By default, OpenSSL would prompt for the passphrase on the terminal. */
+/* Rejects an encrypted key. By default, OpenSSL would prompt for the passphrase on the terminal.
+ * `context` points to a bool, which is set to record that the key is encrypted. */
 static int refuse_passphrase(char *buffer, int size, int writing, void *context)
 {
     (void)buffer;
@@ -168,8 +169,8 @@ static void trust_free(struct trust *trust)
     authorities_free(trust->other_authorities);
 }
 
-/* Returns the ALPN protocol list, most preferred first (RFC 7301, section 3.1). A client offers
- * only the first protocol. */
+/* Returns the ALPN protocol list, most preferred first (RFC 7301, section 3.1). Each name follows a
+ * byte with its length. A client offers only the first protocol. */
 static struct bytes protocols(const struct tls_context *context)
 {
     return context->is_between_nodes ? BYTES_LITERAL("\x0dholdfast-peer")

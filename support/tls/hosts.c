@@ -28,6 +28,8 @@ static bool is_pattern(struct bytes host)
     return bytes_begin_with(host, BYTES_LITERAL("*."));
 }
 
+/* Validates a host by parsing it with a dummy port. In a pattern, "*." must be followed by a name.
+ */
 static bool is_valid(struct bytes host)
 {
     char text[LIMIT_ADDRESS_BYTES + 1];
@@ -82,6 +84,7 @@ bool tls_session_is_node_at(struct tls_session *session, const char *list)
     if (!tls_session_is_node(session)) {
         return false;
     }
+    /* Skip the certificate check if the host that matched last time is still in the list. */
     for (const char *rest = list; matched->len > 0 && next_host(&rest, &host);) {
         if (bytes_equal(host, buffer_bytes(matched))) {
             return true;

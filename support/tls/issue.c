@@ -106,6 +106,8 @@ static bool set_serial(X509 *certificate)
     if (RAND_bytes(random, sizeof random) != 1) {
         return false;
     }
+    /* Clear the top bit and set the next one, so that the number is positive and always 16 bytes
+     * long. */
     random[0] = (uint8_t)((random[0] & 0x7f) | 0x40);
     BIGNUM *number = BN_bin2bn(random, sizeof random, NULL);
     bool set =
@@ -146,6 +148,7 @@ static X509 *build_certificate(const struct tls_certificate_spec *spec, EVP_PKEY
 
 /* ---- PEM encoding ---- */
 
+/* Rejects an encrypted key. By default, OpenSSL would prompt for the passphrase on the terminal. */
 static int refuse_passphrase(char *buffer, int size, int writing, void *context)
 {
     (void)buffer;

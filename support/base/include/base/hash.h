@@ -22,9 +22,11 @@ struct hash128 hash128_of_pair(struct bytes a, struct bytes b);
 static inline struct hash128 hash128_add(struct hash128 a, struct hash128 b)
 {
     uint64_t low = a.low + b.low;
+    /* The last term is the carry from the low half. */
     return (struct hash128){low, a.high + b.high + (low < a.low)};
 }
 
+/* The last term is the borrow from the low half. */
 static inline struct hash128 hash128_subtract(struct hash128 a, struct hash128 b)
 {
     return (struct hash128){a.low - b.low, a.high - b.high - (a.low < b.low)};
