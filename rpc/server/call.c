@@ -408,9 +408,14 @@ void call_update_timeout(struct rpc_call *call)
     struct deadline_queue *deadlines = &call->registry->deadlines;
     uint64_t send_stall_ms = server_stream_stall_deadline_ms(call);
     uint64_t due_ms = call_intake_stall_deadline_ms(call);
-    due_ms = send_stall_ms < due_ms ? send_stall_ms : due_ms;
-    due_ms = call->deadline_ms < due_ms ? call->deadline_ms : due_ms;
-    if (call->deadline.heap_position == 0 || due_ms < call->deadline.due_ms) {
+    if (send_stall_ms < due_ms) {
+        due_ms = send_stall_ms;
+    }
+    if (call->deadline_ms < due_ms) {
+        due_ms = call->deadline_ms;
+    }
+    bool is_queued = call->deadline.heap_position != 0;
+    if (!is_queued || due_ms < call->deadline.due_ms) {
         deadline_queue_remove(deadlines, &call->deadline);
         if (due_ms != UINT64_MAX) {
             deadline_queue_add(deadlines, &call->deadline, due_ms);

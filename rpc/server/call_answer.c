@@ -138,7 +138,9 @@ static bool find_cookie(struct bytes cookies, struct bytes name, struct bytes *v
             *value = bytes_of(cookie.data + name.len + 1, cookie.len - name.len - 1);
             return true;
         }
-        len += end != NULL;
+        if (end != NULL) {
+            len++; /* skip the semicolon */
+        }
         cookies = bytes_of(cookies.data + len, cookies.len - len);
     }
     return false;
@@ -255,15 +257,13 @@ void rpc_call_set_metadata(struct rpc_call *call, const char *name, const char *
 void rpc_call_set_retry_delay(struct rpc_call *call, uint64_t delay_ms)
 {
     char text[24];
-    bool is_web = call->protocol == &web_protocol;
-    if (is_web) {
+    if (call->protocol == &web_protocol) {
         uint64_t seconds = (delay_ms + 999) / 1000;
         snprintf(text, sizeof text, "%" PRIu64, seconds > 0 ? seconds : 1);
-    } else {
+        rpc_call_set_metadata(call, "retry-after", text);
+    } else if (delay_ms > 0) {
         snprintf(text, sizeof text, "%" PRIu64, delay_ms);
-    }
-    if (is_web || delay_ms > 0) {
-        rpc_call_set_metadata(call, is_web ? "retry-after" : RPC_RETRY_PUSHBACK, text);
+        rpc_call_set_metadata(call, RPC_RETRY_PUSHBACK, text);
     }
 }
 
@@ -314,7 +314,9 @@ static void reply(struct rpc_call *call)
 
 void call_finish_reply(struct rpc_call *call)
 {
-    call->registry->stats.calls -= !call->is_stream;
+    if (!call->is_stream) {
+        call->registry->stats.calls--;
+    }
     deadline_queue_remove(&call->registry->deadlines, &call->deadline);
     call_set_state(call, CALL_SENDING);
     struct answer_fields head;
@@ -348,7 +350,9 @@ static size_t sanitize_message(char *text, size_t len, bool truncated)
     }
     if (!bytes_is_utf8(bytes_of(text, len))) {
         for (size_t i = 0; i < len; i++) {
-            text[i] = (unsigned char)text[i] < 0x80 ? text[i] : '?';
+            if ((unsigned char)text[i] >= 0x80) {
+                text[i] = '?';
+            }
         }
     }
     text[len] = '\0';
@@ -362,8 +366,9 @@ void rpc_call_fail(struct rpc_call *call, enum rpc_status status, const char *fo
         call_end(call);
         return;
     }
-    call->registry->stats.calls_overloaded +=
-        status == RPC_RESOURCE_EXHAUSTED && !call->is_not_overload;
+    if (status == RPC_RESOURCE_EXHAUSTED && !call->is_not_overload) {
+        call->registry->stats.calls_overloaded++;
+    }
     call_report_outcome(call, status, bytes_of(NULL, 0));
     /* One extra byte shows whether the limit splits a character, and one is for the NUL. */
     char text[LIMIT_STATUS_MESSAGE_BYTES + 2];

@@ -150,10 +150,8 @@ static void run_task(struct stream_task *task)
         return; /* a handler that is closing the server still uses its message */
     }
     call->received_ms = call->registry->now_ms;
-    if (deliver(call,
-                bytes_of(intake->waiting.data + intake->consumed,
-                         left < BYTES_PER_TASK ? left : BYTES_PER_TASK),
-                true, &used)) {
+    size_t len = left < BYTES_PER_TASK ? left : BYTES_PER_TASK;
+    if (deliver(call, bytes_of(intake->waiting.data + intake->consumed, len), true, &used)) {
         discard_consumed(intake);
         after_delivery(call, used);
     }

@@ -132,10 +132,10 @@ struct call_registry *call_registry_new(const struct rpc_server_config *config,
     }
     registry->targets = memory_zalloc(registry->target_slots * sizeof registry->targets[0]);
     for (size_t i = 0; i < config->method_count; i++) {
-        void *method_context = config->methods[i].context;
-        add_method(registry, &config->methods[i],
-                   method_context != NULL ? method_context : config->context)
-            ->number = i;
+        const struct rpc_method *method = &config->methods[i];
+        void *context = method->context != NULL ? method->context : config->context;
+        struct call_target *target = add_method(registry, method, context);
+        target->number = i;
     }
     for (size_t i = 0; i < config->page_count; i++) {
         add_page(registry, &config->pages[i], config->context);

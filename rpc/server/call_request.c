@@ -53,8 +53,9 @@ void call_refuse_request(struct rpc_call *call, const struct call_refusal *why)
     why = mask_refusal(call, why, &replacement);
     if (why->status == RPC_RESOURCE_EXHAUSTED) {
         call->registry->stats.calls_refused++;
-        call->registry->stats.calls_overloaded +=
-            !call->is_not_overload && !call->headers.too_large;
+        if (!call->is_not_overload && !call->headers.too_large) {
+            call->registry->stats.calls_overloaded++;
+        }
     }
     if (call->stream != NULL) { /* bidirectional stream whose response has started */
         call_intake_close(call);
@@ -133,15 +134,17 @@ void call_take_header(struct rpc_call *call, struct bytes name, struct bytes val
 
 /* ---- gRPC headers ---- */
 
+#define MAX_SHOWN_PATH_BYTES 200
+
 bool call_refuse_unknown(const struct rpc_call *call, struct call_refusal *why)
 {
     /* The path is untrusted, so it is truncated and unprintable bytes are replaced. */
     const char *path = header_list_find(&call->headers.list, ":path");
     size_t len = path != NULL ? strcspn(path, "?") : 0;
-    const char *unknown_method_hint = call->registry->unknown_method_hint;
-    call_refuse(why, RPC_UNIMPLEMENTED, "unknown method %.*s%s%s", len < 200 ? (int)len : 200, path,
-                unknown_method_hint != NULL ? ": " : "",
-                unknown_method_hint != NULL ? unknown_method_hint : "");
+    int shown_len = len < MAX_SHOWN_PATH_BYTES ? (int)len : MAX_SHOWN_PATH_BYTES;
+    const char *hint = call->registry->unknown_method_hint;
+    call_refuse(why, RPC_UNIMPLEMENTED, "unknown method %.*s%s%s", shown_len, path,
+                hint != NULL ? ": " : "", hint != NULL ? hint : "");
     for (char *at = why->text; *at != '\0'; at++) {
         if ((unsigned char)*at < 0x20 || (unsigned char)*at > 0x7e) {
             *at = '?';
@@ -184,7 +187,8 @@ static bool check_headers(struct rpc_call *call, struct call_refusal *why)
 {
     bool is_grpc =
         call->headers.is_grpc && call->headers.is_post && call->session->type->send_trailers;
-    if (!(is_grpc ? check_grpc(call, why) : web_check_headers(call, why))) {
+    bool is_valid = is_grpc ? check_grpc(call, why) : web_check_headers(call, why);
+    if (!is_valid) {
         return false;
     }
     if (call->session->reply_bytes > call->registry->limits.send_bytes_per_connection) {

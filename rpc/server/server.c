@@ -154,9 +154,15 @@ static void on_sweep(uv_timer_t *timer)
 static uint64_t sweep_interval_ms(const struct rpc_server_limits *limits)
 {
     uint64_t shortest = limits->preface_timeout_ms;
-    shortest = limits->stall_timeout_ms < shortest ? limits->stall_timeout_ms : shortest;
-    shortest = limits->silence_ms < shortest ? limits->silence_ms : shortest;
-    shortest = limits->idle_ms < shortest ? limits->idle_ms : shortest;
+    if (limits->stall_timeout_ms < shortest) {
+        shortest = limits->stall_timeout_ms;
+    }
+    if (limits->silence_ms < shortest) {
+        shortest = limits->silence_ms;
+    }
+    if (limits->idle_ms < shortest) {
+        shortest = limits->idle_ms;
+    }
     uint64_t interval = shortest / 4 + 1;
     return interval < SWEEP_MS ? interval : SWEEP_MS;
 }

@@ -261,7 +261,9 @@ bool rpc_call_stream(struct rpc_call *call, void (*ready)(void *context, struct 
     }
     struct call_refusal why;
     if (!call_become_stream(call, &why)) {
-        registry->stats.calls_refused += why.status == RPC_RESOURCE_EXHAUSTED;
+        if (why.status == RPC_RESOURCE_EXHAUSTED) {
+            registry->stats.calls_refused++;
+        }
         rpc_call_fail(call, why.status, "%s", why.text);
         return false;
     }

@@ -30,7 +30,9 @@ void server_tls_open(struct server_connection *connection)
 void server_tls_free(struct server_connection *connection)
 {
     if (connection->tls != NULL) {
-        connection->shared->tls_shared.pending_handshakes -= connection->tls->has_next_step;
+        if (connection->tls->has_next_step) {
+            connection->shared->tls_shared.pending_handshakes--;
+        }
         tls_session_free(connection->tls->session);
         buffer_free(&connection->tls->handshake_input);
         free(connection->tls);
@@ -111,7 +113,9 @@ static bool may_run_step(struct server_connection *connection)
         /* Restart the preface timeout, because the delay so far was the server's. */
         connection->opened_ms = server_connection_now_ms(connection);
     }
-    shared->tls_shared.pending_handshakes -= tls->has_next_step;
+    if (tls->has_next_step) {
+        shared->tls_shared.pending_handshakes--;
+    }
     tls->has_next_step = false;
     tls->handshake_started = true;
     return true;

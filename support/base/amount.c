@@ -49,8 +49,11 @@ bool amount_parse(const char *text, const struct amount_unit *units, uint64_t de
         const char *name = at + len + strspn(at + len, " ");
         size_t name_len = strcspn(name, "0123456789 ");
         const struct amount_unit *unit = unit_named(units, name, name_len);
-        if (len == 0 || (unit == NULL && !is_bare) ||
-            __builtin_mul_overflow(number, is_bare ? default_multiplier : unit->size, &number) ||
+        if (len == 0 || (unit == NULL && !is_bare)) {
+            return false;
+        }
+        uint64_t multiplier = is_bare ? default_multiplier : unit->size;
+        if (__builtin_mul_overflow(number, multiplier, &number) ||
             __builtin_add_overflow(sum, number, &sum)) {
             return false;
         }
@@ -64,7 +67,9 @@ void amount_print(uint64_t amount, const struct amount_unit *units, char *out, s
 {
     const struct amount_unit *best = units;
     for (; units->name != NULL; units++) {
-        best = amount >= units->size && amount % units->size == 0 ? units : best;
+        if (amount >= units->size && amount % units->size == 0) {
+            best = units;
+        }
     }
     snprintf(out, size, "%" PRIu64 "%s", amount / best->size, best->name);
 }

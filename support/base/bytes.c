@@ -57,24 +57,27 @@ int bytes_compare(struct bytes a, struct bytes b)
 
 size_t bytes_character_len(struct bytes text)
 {
-    if (text.len == 0 || text.data[0] < 0x80) {
-        return text.len > 0;
+    if (text.len == 0) {
+        return 0;
+    }
+    if (text.data[0] < 0x80) {
+        return 1;
     }
     uint8_t lead = text.data[0];
-    size_t tail;
-    uint8_t low = 0x80;
+    size_t tail;        /* number of continuation bytes */
+    uint8_t low = 0x80; /* the range of the first continuation byte */
     uint8_t high = 0xbf;
     /* RFC 3629, section 4: four lead bytes restrict the range of the first continuation byte. */
     if (lead >= 0xc2 && lead <= 0xdf) {
         tail = 1;
     } else if (lead >= 0xe0 && lead <= 0xef) {
         tail = 2;
-        low = lead == 0xe0 ? 0xa0 : low;
-        high = lead == 0xed ? 0x9f : high;
+        low = lead == 0xe0 ? 0xa0 : 0x80;  /* excludes overlong forms */
+        high = lead == 0xed ? 0x9f : 0xbf; /* excludes surrogates */
     } else if (lead >= 0xf0 && lead <= 0xf4) {
         tail = 3;
-        low = lead == 0xf0 ? 0x90 : low;
-        high = lead == 0xf4 ? 0x8f : high;
+        low = lead == 0xf0 ? 0x90 : 0x80;  /* excludes overlong forms */
+        high = lead == 0xf4 ? 0x8f : 0xbf; /* excludes code points above U+10FFFF */
     } else {
         return 0;
     }
@@ -130,21 +133,27 @@ static inline bool is_ascii_without_nul(struct bytes text)
 {
     const uint64_t ones = 0x0101010101010101;
     uint64_t seen = 0;
-    for (size_t i = 0; text.len >= sizeof seen && i < text.len; i += sizeof seen) {
+    if (text.len >= sizeof seen) {
         size_t last = text.len - sizeof seen;
-        uint64_t eight;
-        memcpy(&eight, text.data + (i < last ? i : last), sizeof eight);
-        seen |= eight | (eight - ones);
+        for (size_t i = 0; i < text.len; i += sizeof seen) {
+            uint64_t eight;
+            memcpy(&eight, text.data + (i < last ? i : last), sizeof eight);
+            seen |= eight | (eight - ones);
+        }
+    } else {
+        for (size_t i = 0; i < text.len; i++) {
+            seen |= text.data[i] | (text.data[i] - UINT64_C(1));
+        }
     }
-    for (size_t i = 0; text.len < sizeof seen && i < text.len; i++) {
-        seen |= text.data[i] | (text.data[i] - UINT64_C(1));
-    }
-    return (seen & 0x80 * ones) == 0;
+    return (seen & (0x80 * ones)) == 0;
 }
 
 bool bytes_is_utf8(struct bytes text)
 {
-    size_t i = is_ascii_without_nul(text) ? text.len : 0;
+    if (is_ascii_without_nul(text)) {
+        return true;
+    }
+    size_t i = 0;
     while (i < text.len) {
         size_t len =
             text.data[i] < 0x80 ? 1 : bytes_character_len(bytes_of(text.data + i, text.len - i));
@@ -192,9 +201,11 @@ static size_t trailing_space_len(struct bytes text)
     while (len < 3 && len < text.len && (text.data[text.len - len] & 0xc0) == 0x80) {
         len++; /* step back to the first byte of the last character */
     }
-    return len <= text.len && leading_space_len(bytes_of(text.data + text.len - len, len)) == len
-               ? len
-               : 0;
+    if (len > text.len) {
+        return 0; /* the text is empty */
+    }
+    struct bytes last = bytes_of(text.data + text.len - len, len);
+    return leading_space_len(last) == len ? len : 0;
 }
 
 struct bytes bytes_trim(struct bytes text)

@@ -17,7 +17,8 @@ static bool sanitize_text(struct error *error)
 {
     size_t len;
     for (size_t at = 0, end = strlen(error->text); at < end; at += len) {
-        if (character_is_hidden(bytes_character(bytes_of(error->text + at, end - at), &len))) {
+        uint32_t character = bytes_character(bytes_of(error->text + at, end - at), &len);
+        if (character_is_hidden(character)) {
             memset(error->text + at, '?', len);
         }
     }

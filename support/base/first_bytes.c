@@ -48,12 +48,17 @@ static void refuse_http1(struct buffer *out, struct bytes input, const char *mes
  * last stream id 0, the code PROTOCOL_ERROR, and the message as its debug data. */
 static void refuse_http2(struct buffer *out, const char *message)
 {
-    static const uint8_t settings[] = {0, 0, 0, 4, 0, 0, 0, 0, 0};
-    size_t len = 8 + strlen(message);
-    const uint8_t goaway[] = {
-        0, (uint8_t)(len >> 8), (uint8_t)len, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
+    enum { FRAME_SETTINGS = 4, FRAME_GOAWAY = 7, PROTOCOL_ERROR = 1 };
+    /* A frame header has the payload length (3 bytes), the type, the flags and the stream id (4
+     * bytes). */
+    static const uint8_t settings[] = {0, 0, 0, FRAME_SETTINGS, 0, 0, 0, 0, 0};
+    /* The payload starts with the last stream id and the error code, 4 bytes each. */
+    static const uint8_t payload[] = {0, 0, 0, 0, 0, 0, 0, PROTOCOL_ERROR};
+    size_t len = sizeof payload + strlen(message);
+    const uint8_t goaway[] = {0, (uint8_t)(len >> 8), (uint8_t)len, FRAME_GOAWAY, 0, 0, 0, 0, 0};
     buffer_append(out, settings, sizeof settings);
     buffer_append(out, goaway, sizeof goaway);
+    buffer_append(out, payload, sizeof payload);
     buffer_append(out, message, strlen(message));
 }
 

@@ -17,7 +17,8 @@ static size_t plain_character_len(struct bytes text)
 {
     uint8_t c = text.data[0];
     if (c < 0x80) {
-        return c >= 0x20 && c != '"' && c != '\\' && c != 0x7f;
+        bool is_control = c < 0x20 || c == 0x7f;
+        return is_control || c == '"' || c == '\\' ? 0 : 1;
     }
     size_t len;
     uint32_t character = bytes_character(text, &len);
@@ -42,19 +43,20 @@ static size_t plain_len(struct bytes text)
  * *len. */
 static struct bytes escape_of(struct bytes text, size_t *len, char scratch[ESCAPE_BYTES + 1])
 {
-    static const char letters[0x80] = {['\b'] = 'b', ['\f'] = 'f', ['\n'] = 'n', ['\r'] = 'r',
-                                       ['\t'] = 't', ['"'] = '"',  ['\\'] = '\\'};
+    /* The character after the backslash, for the characters that have a short escape sequence. */
+    static const char short_escapes[0x80] = {['\b'] = 'b', ['\f'] = 'f', ['\n'] = 'n', ['\r'] = 'r',
+                                             ['\t'] = 't', ['"'] = '"',  ['\\'] = '\\'};
     uint32_t character = bytes_character(text, len);
-    char letter = character < 0x80 ? letters[character] : 0;
+    char short_escape = character < 0x80 ? short_escapes[character] : 0;
     if (*len == 1 && text.data[0] >= 0x80) {
         return BYTES_LITERAL("\xef\xbf\xbd"); /* U+FFFD replaces invalid UTF-8 */
     }
-    if (letter == 0) {
+    if (short_escape == 0) {
         return bytes_of(scratch, (size_t)snprintf(scratch, ESCAPE_BYTES + 1, "\\u%04x",
                                                   (unsigned)character & 0xffff));
     }
     scratch[0] = '\\';
-    scratch[1] = letter;
+    scratch[1] = short_escape;
     return bytes_of(scratch, 2);
 }
 

@@ -60,11 +60,14 @@ static bool set_listen_error(const char *text, const struct endpoint *endpoint, 
         snprintf(numeric_address, sizeof numeric_address,
                  endpoint->address.ss_family == AF_INET6 ? " ([%s]:%s)" : " (%s:%s)", host, port);
     }
+    const char *advice = "";
+    if (reason == EADDRINUSE) {
+        advice = "; check whether another server or node is using this port";
+    } else if (reason == EADDRNOTAVAIL) {
+        advice = "; the address is not assigned to this machine";
+    }
     return error_set(error, "cannot listen on %s%s: %s%s", text, numeric_address, strerror(reason),
-                     reason == EADDRINUSE
-                         ? "; check whether another server or node is using this port"
-                     : reason == EADDRNOTAVAIL ? "; the address is not assigned to this machine"
-                                               : "");
+                     advice);
 }
 
 /* Returns the bound socket, or -1 with errno set. */

@@ -78,7 +78,8 @@ uint64_t machine_cgroup_limit(const char *root)
 uint64_t machine_memory_share(uint64_t machine_bytes, uint64_t cgroup_bytes, unsigned nodes)
 {
     uint64_t share = lower(lower(machine_bytes / 4, cgroup_bytes / 2) / nodes, MAX_MEMORY_BYTES);
-    return share > MIN_MEMORY_BYTES ? share >> 20 << 20 : MIN_MEMORY_BYTES;
+    const uint64_t mib = UINT64_C(1) << 20;
+    return share > MIN_MEMORY_BYTES ? share - share % mib : MIN_MEMORY_BYTES;
 }
 
 uint64_t machine_default_memory(unsigned nodes)

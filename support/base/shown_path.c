@@ -17,8 +17,11 @@
 static bool has_extension(const char *path)
 {
     const char *dot = strrchr(path, '.');
+    if (dot == NULL) {
+        return false;
+    }
     size_t len = 0;
-    while (dot != NULL && isalnum((unsigned char)dot[len + 1])) {
+    while (isalnum((unsigned char)dot[len + 1])) {
         len++;
     }
     return len > 0 && len <= MAX_EXTENSION_BYTES && dot[len + 1] == '\0';

@@ -116,7 +116,8 @@ static bool read_node(struct bytes message, const struct record *record, struct 
         return false;
     }
     node->priority = u16_at(message, record->at);
-    snprintf(text, sizeof text, "%s:%u", host, u16_at(message, record->at + 4));
+    unsigned port = u16_at(message, record->at + 4);
+    snprintf(text, sizeof text, "%s:%u", host, port);
     return address_parse(text, ADDRESS_TO_CONNECT, &node->address, &ignored);
 }
 
@@ -277,9 +278,10 @@ bool srv_look_up(const char *endpoints, struct srv_endpoints *found, struct erro
 {
     struct question question;
     uint8_t *answer = memory_zalloc(NS_MAXMSG);
-    size_t len = parse_question(endpoints + PREFIX_LEN, &question, error)
-                     ? send_query(&question, answer, error)
-                     : 0;
+    size_t len = 0;
+    if (parse_question(endpoints + PREFIX_LEN, &question, error)) {
+        len = send_query(&question, answer, error);
+    }
     bool is_found =
         len > 0 && srv_read_answer(bytes_of(answer, len), question.has_server, found, error);
     free(answer);

@@ -11,8 +11,9 @@
 
 #include "base/bytes.h"
 
-#define BLOCK_BYTES 8192
-#define NO_ICONV    ((iconv_t) - 1)
+#define BLOCK_BYTES    8192
+#define MAX_MARK_BYTES 4 /* the longest byte order mark */
+#define NO_ICONV       ((iconv_t) - 1)
 
 struct text_reader {
     text_source source;
@@ -94,7 +95,7 @@ static long fill_raw(struct text_reader *reader, struct error *error)
 static bool detect_encoding(struct text_reader *reader, struct error *error)
 {
     long len = 1;
-    while (len > 0 && reader->raw_len < 4) {
+    while (len > 0 && reader->raw_len < MAX_MARK_BYTES) {
         len = fill_raw(reader, error);
     }
     if (len < 0) {
@@ -115,6 +116,13 @@ static bool detect_encoding(struct text_reader *reader, struct error *error)
     return true;
 }
 
+static bool fail_invalid(const struct text_reader *reader, struct error *error)
+{
+    return error_set(
+        error, "invalid %s at byte %" PRIu64 ": the file is truncated or uses another encoding",
+        reader->encoding, reader->raw_offset + reader->raw_at + 1);
+}
+
 /* Converts the next block into `text`, which stays empty at the end of the input. */
 static bool convert(struct text_reader *reader, struct error *error)
 {
@@ -132,15 +140,15 @@ static bool convert(struct text_reader *reader, struct error *error)
         if (reader->text_len > 0) {
             return true; /* any conversion error recurs in the next call */
         }
-        long len = code == EILSEQ ? 1 : fill_raw(reader, error);
+        if (code == EILSEQ) {
+            return fail_invalid(reader, error);
+        }
+        long len = fill_raw(reader, error);
         if (len < 0) {
             return false;
         }
-        if (code == EILSEQ || (len == 0 && reader->raw_len > 0)) {
-            return error_set(error,
-                             "invalid %s at byte %" PRIu64
-                             ": the file is truncated or uses another encoding",
-                             reader->encoding, reader->raw_offset + reader->raw_at + 1);
+        if (len == 0 && reader->raw_len > 0) {
+            return fail_invalid(reader, error); /* the input ends inside a character */
         }
         if (len == 0) {
             return true;

@@ -124,8 +124,9 @@ static bool split(struct config_file *file, char *line, const char **name, char 
                          file->line, line);
     }
     line[len] = '\0';
-    bool is_exported = strncmp(line, "export ", 7) == 0;
-    *name = option_trim(is_exported ? line + 7 : line);
+    size_t export_len = strlen("export ");
+    bool is_exported = strncmp(line, "export ", export_len) == 0;
+    *name = option_trim(is_exported ? line + export_len : line);
     *value = line + len + 1;
     return true;
 }

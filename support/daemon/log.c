@@ -16,6 +16,9 @@
 
 #define LINE_BYTES 2048
 #define TAIL_BYTES 2 /* reserved for the closing brace and the newline */
+/* The space that a field needs besides its name: enough for its punctuation and any number. A field
+ * with less space is omitted. */
+#define MIN_FIELD_BYTES 32
 
 static _Atomic enum log_level configured_level = LOG_INFO;
 static uint64_t configured_node;
@@ -75,7 +78,7 @@ static void put_text(struct line *line, const char *text)
 static void put_field(struct line *line, const struct log_field *field)
 {
     char part[128];
-    if (line->len + strlen(field->name) + 32 + TAIL_BYTES > LINE_BYTES) {
+    if (line->len + strlen(field->name) + MIN_FIELD_BYTES + TAIL_BYTES > LINE_BYTES) {
         return;
     }
     snprintf(part, sizeof part, ",\"%s\":", field->name);

@@ -47,7 +47,9 @@ static uint64_t count_lines(struct bytes text)
 {
     uint64_t count = 0;
     for (size_t i = 0; i < text.len; i++) {
-        count += text.data[i] == '\n';
+        if (text.data[i] == '\n') {
+            count++;
+        }
     }
     return count;
 }
@@ -184,39 +186,50 @@ static void retire_current_file(void)
 bool log_file_open(const char *path, struct error *error)
 {
     /* Without O_NONBLOCK, opening a pipe that has no reader would block startup. */
-    int fd = path == NULL
-                 ? -1
-                 : open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NONBLOCK, 0640);
-    if (path != NULL && fd < 0) {
-        return fail_open(path, errno, error);
+    int fd = -1;
+    if (path != NULL) {
+        fd = open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NONBLOCK, 0640);
+        if (fd < 0) {
+            return fail_open(path, errno, error);
+        }
     }
     pthread_mutex_lock(&file.mutex);
-    bool has_thread = file.is_running || path == NULL || start_thread(error);
-    if (has_thread) {
+    bool ok = file.is_running || path == NULL || start_thread(error);
+    if (ok) {
         file.is_running = file.is_running || path != NULL;
         retire_current_file();
         file.fd = fd;
     }
     pthread_mutex_unlock(&file.mutex);
-    if (!has_thread) {
+    if (!ok) {
         close(fd);
     }
-    return has_thread;
+    return ok;
+}
+
+/* Returns the directory that contains `path`. The caller frees the result. */
+static char *folder_of(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    if (slash == NULL) {
+        return memory_strdup(".");
+    }
+    return slash == path ? memory_strdup("/") : strndup(path, (size_t)(slash - path));
 }
 
 bool log_file_check(const char *path, struct error *error)
 {
     struct stat status;
     if (stat(path, &status) == 0) {
-        return S_ISDIR(status.st_mode)   ? fail_open(path, EISDIR, error)
-               : access(path, W_OK) == 0 ? true
-                                         : fail_open(path, errno, error);
+        if (S_ISDIR(status.st_mode)) {
+            return fail_open(path, EISDIR, error);
+        }
+        return access(path, W_OK) == 0 || fail_open(path, errno, error);
     }
-    const char *slash = strrchr(path, '/');
-    char *folder = slash == NULL   ? memory_strdup(".")
-                   : slash == path ? memory_strdup("/")
-                                   : strndup(path, (size_t)(slash - path));
-    int code = errno == ENOENT && access(folder, W_OK | X_OK) == 0 ? 0 : errno;
+    char *folder = folder_of(path);
+    /* A missing file is fine if it can be created. Otherwise errno is that of stat or access. */
+    bool can_create = errno == ENOENT && access(folder, W_OK | X_OK) == 0;
+    int code = can_create ? 0 : errno;
     free(folder);
     return code == 0 || fail_open(path, code, error);
 }

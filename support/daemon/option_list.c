@@ -26,8 +26,8 @@ static size_t prefix_len(const char *prefix, const char *name, size_t len)
 static bool is_name(const char *name, size_t len, const char *row)
 {
     for (size_t i = 0; i < len; i++) {
-        char letter = name[i] == '_' ? '-' : (char)tolower((unsigned char)name[i]);
-        if (row[i] != letter) {
+        char normalized = name[i] == '_' ? '-' : (char)tolower((unsigned char)name[i]);
+        if (row[i] != normalized) {
             return false; /* also stops at the end of the row's name */
         }
     }
@@ -77,9 +77,15 @@ bool option_number(const struct option_row *row, const char *text, uint64_t *num
                    struct error *why)
 {
     static const struct amount_unit none[] = {{NULL, 0}};
-    const struct amount_unit *units = row->kind == OPTION_BYTES ? amount_bytes
-                                      : row->kind == OPTION_MS  ? amount_ms
-                                                                : none;
+    const struct amount_unit *units = none;
+    const char *malformed = "not a number";
+    if (row->kind == OPTION_BYTES) {
+        units = amount_bytes;
+        malformed = "not a number or a size such as 64MiB";
+    } else if (row->kind == OPTION_MS) {
+        units = amount_ms;
+        malformed = "not a number or a duration such as 500ms";
+    }
     bool is_number = amount_parse(text, units, 1, number);
     if (is_number &&
         ((*number >= row->low && *number <= row->high) || (*number == 0 && row->or_zero))) {
@@ -87,11 +93,8 @@ bool option_number(const struct option_row *row, const char *text, uint64_t *num
     }
     char range[96];
     print_range(row, range, sizeof range);
-    const char *what = row->kind == OPTION_BYTES ? "not a number or a size such as 64MiB"
-                       : row->kind == OPTION_MS  ? "not a number or a duration such as 500ms"
-                                                 : "not a number";
-    return error_set(why, "'%.100s' is %s (allowed: %s)", text, is_number ? "out of range" : what,
-                     range);
+    return error_set(why, "'%.100s' is %s (allowed: %s)", text,
+                     is_number ? "out of range" : malformed, range);
 }
 
 void option_print_bounds(const struct option_row *row, char *out, size_t size)

@@ -21,9 +21,10 @@ static const char *effective_value(const struct raw_options *raw_options, int op
     const char *value = raw_options->value[option];
     struct error ignored;
     uint64_t amount = row->initial;
-    bool is_number =
-        row->high > 0 &&
-        (value == NULL ? row->initial > 0 : option_number(row, value, &amount, &ignored));
+    bool is_number = false;
+    if (row->high > 0) { /* only numeric options have an upper bound */
+        is_number = value == NULL ? row->initial > 0 : option_number(row, value, &amount, &ignored);
+    }
     if (is_number) {
         option_print_number(row, amount, number, NUMBER_BYTES);
         return number;
@@ -38,7 +39,10 @@ static void print_value(const char *value)
 {
     bool is_plain =
         value[0] != '\0' && value[0] != '"' && value[0] != '\'' && strchr(value, '#') == NULL;
-    const char *quote = is_plain ? "" : strchr(value, '"') == NULL ? "\"" : "'";
+    const char *quote = "";
+    if (!is_plain) {
+        quote = strchr(value, '"') == NULL ? "\"" : "'";
+    }
     printf("%s%s%s", quote, value, quote);
 }
 
@@ -47,12 +51,16 @@ static void print_value(const char *value)
 static void print_source(const struct raw_options *raw_options, int option)
 {
     const char *where = raw_options->where[option];
-    size_t len = where != NULL ? strlen(where) : 0;
-    size_t name_len = strlen(raw_options->list->rows[option].name) + 2;
-    if (raw_options->line[option] > 0 && len > name_len) {
-        len -= name_len;
+    if (where == NULL) {
+        printf("  # default\n");
+        return;
     }
-    printf("  # %.*s\n", where != NULL ? (int)len : 7, where != NULL ? where : "default");
+    size_t len = strlen(where);
+    size_t suffix_len = strlen(": ") + strlen(raw_options->list->rows[option].name);
+    if (raw_options->line[option] > 0 && len > suffix_len) {
+        len -= suffix_len;
+    }
+    printf("  # %.*s\n", (int)len, where);
 }
 
 /* Returns true if a value must not be shown. Besides secret options, this covers file options whose

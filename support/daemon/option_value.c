@@ -40,7 +40,8 @@ static size_t comment_at(struct bytes text, enum option_kind kind)
 char *option_trim(char *text)
 {
     struct bytes inner = bytes_trim(bytes_of_string(text));
-    text += (const char *)inner.data - text;
+    size_t leading_len = (size_t)((const char *)inner.data - text);
+    text += leading_len;
     text[inner.len] = '\0';
     return text;
 }
@@ -50,15 +51,16 @@ char *option_value(const char *text, enum option_kind kind, bool in_file, struct
     struct bytes value = bytes_trim(bytes_of_string(text));
     char quote = value.len > 0 ? (char)value.data[0] : '\0';
     if (quote != '"' && quote != '\'') {
-        value.len = in_file ? comment_at(value, kind) : value.len;
+        if (in_file) {
+            value.len = comment_at(value, kind);
+        }
         return to_string(bytes_trim(value));
     }
     const uint8_t *end = memchr(value.data + 1, quote, value.len - 1);
     if (end == NULL) {
-        error_set(why, "unterminated quote in %.200s",
-                  kind != OPTION_PATH || path_may_be_shown(text + strspn(text, " \t\"'"))
-                      ? text
-                      : "the file name");
+        const char *after_quote = text + strspn(text, " \t\"'");
+        bool may_be_shown = kind != OPTION_PATH || path_may_be_shown(after_quote);
+        error_set(why, "unterminated quote in %.200s", may_be_shown ? text : "the file name");
         return NULL;
     }
     struct bytes quoted = bytes_of(value.data + 1, (size_t)(end - value.data) - 1);

@@ -7,17 +7,22 @@
 #include "base/address.h"
 #include "base/bytes.h"
 
+#define MAX_FRACTION_DIGITS 18
+
 /* Parses a decimal fraction from 0 to 1, such as "0.05", independently of the locale. */
 static bool parse_fraction(const char *text, double *fraction)
 {
     static const char digits[] = "0123456789";
     double digit_weight = 1;
     size_t integer_digits = strspn(text, digits);
-    size_t decimal_digits =
-        text[integer_digits] == '.' ? strspn(text + integer_digits + 1, digits) : 0;
+    const char *decimals = text + integer_digits;
+    if (*decimals == '.') {
+        decimals++;
+    }
+    size_t decimal_digits = strspn(decimals, digits);
+    size_t digit_count = integer_digits + decimal_digits;
     *fraction = 0;
-    if (integer_digits + decimal_digits == 0 || integer_digits + decimal_digits > 18 ||
-        text[integer_digits + decimal_digits + (text[integer_digits] == '.')] != '\0') {
+    if (digit_count == 0 || digit_count > MAX_FRACTION_DIGITS || decimals[decimal_digits] != '\0') {
         return false;
     }
     for (size_t i = 0; i < integer_digits; i++) {
@@ -25,7 +30,7 @@ static bool parse_fraction(const char *text, double *fraction)
     }
     for (size_t i = 0; i < decimal_digits; i++) {
         digit_weight /= 10;
-        *fraction += digit_weight * (text[integer_digits + 1 + i] - '0');
+        *fraction += digit_weight * (decimals[i] - '0');
     }
     return *fraction <= 1;
 }

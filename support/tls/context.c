@@ -225,18 +225,19 @@ static void set_up_server(SSL_CTX *ssl, struct tls_context *context)
     SSL_CTX_set_timeout(ssl, TICKET_S);
     SSL_CTX_set_session_ticket_cb(ssl, NULL, validate_ticket, NULL);
     if (context->authorities != NULL) {
-        SSL_CTX_set_verify(
-            ssl,
-            SSL_VERIFY_PEER |
-                (context->is_client_cert_optional ? 0 : SSL_VERIFY_FAIL_IF_NO_PEER_CERT),
-            verify_certificate);
+        int mode = SSL_VERIFY_PEER;
+        if (!context->is_client_cert_optional) {
+            mode |= SSL_VERIFY_FAIL_IF_NO_PEER_CERT;
+        }
+        SSL_CTX_set_verify(ssl, mode, verify_certificate);
     }
 }
 
 static void set_up_client(SSL_CTX *ssl, const struct tls_context *context)
 {
-    struct bytes first = protocols(context);
-    int result = SSL_CTX_set_alpn_protos(ssl, first.data, first.data[0] + 1u);
+    struct bytes list = protocols(context);
+    unsigned first_len = 1u + list.data[0]; /* the length byte and the first name */
+    int result = SSL_CTX_set_alpn_protos(ssl, list.data, first_len);
     assert(result == 0);
     SSL_CTX_set_session_cache_mode(ssl, SSL_SESS_CACHE_CLIENT | SSL_SESS_CACHE_NO_INTERNAL);
     SSL_CTX_sess_set_new_cb(ssl, keep_ticket);

@@ -19,7 +19,10 @@ static bool next_host(const char **list, struct bytes *host)
     }
     size_t len = strcspn(*list, ",");
     *host = bytes_trim(bytes_of(*list, len));
-    *list += len + ((*list)[len] == ',');
+    *list += len;
+    if (**list == ',') {
+        (*list)++;
+    }
     return true;
 }
 

@@ -53,7 +53,8 @@ static GENERAL_NAME *host_name(const char *host)
     ASN1_STRING *value =
         is_address ? (ASN1_STRING *)ASN1_OCTET_STRING_new() : (ASN1_STRING *)ASN1_IA5STRING_new();
     const void *data = is_address ? (const void *)address : host;
-    int len = is_v4 ? 4 : is_address ? 16 : (int)strlen(host);
+    size_t address_len = is_v4 ? sizeof(struct in_addr) : sizeof(struct in6_addr);
+    int len = (int)(is_address ? address_len : strlen(host));
     if (name == NULL || value == NULL || ASN1_STRING_set(value, data, len) != 1) {
         GENERAL_NAME_free(name);
         ASN1_STRING_free(value);
