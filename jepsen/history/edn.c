@@ -95,7 +95,7 @@ static int hex_digit(uint8_t byte)
     if (byte >= '0' && byte <= '9') {
         return byte - '0';
     }
-    byte |= 0x20;
+    byte |= 0x20; /* converts an ASCII letter to lower case */
     return byte >= 'a' && byte <= 'f' ? byte - 'a' + 10 : -1;
 }
 
@@ -141,7 +141,7 @@ static bool read_escape(struct parser *parser)
         }
         code_point = code_point * 16 + (uint32_t)digit;
     }
-    if (code_point >= 0xd800 && code_point <= 0xdfff) {
+    if (code_point >= 0xd800 && code_point <= 0xdfff) { /* a UTF-16 surrogate */
         return parse_error(parser, "\\u names half a character");
     }
     append_utf8(texts, code_point);
@@ -178,6 +178,8 @@ static bool read_string(struct parser *parser, uint32_t *node)
 
 /* ---- numbers and names ---- */
 
+/* Parses an integer or a float. EDN marks arbitrary precision with the suffix N on an integer and
+ * M on a float. Only the integer part of a float is kept, so it must fit in an int64_t. */
 static bool read_number(struct parser *parser, struct edn_node *node, struct bytes token)
 {
     uint64_t number = 0;
@@ -264,7 +266,7 @@ static bool read_collection(struct parser *parser, enum edn_kind kind, uint8_t c
     *node = new_node(parser, kind);
     uint32_t last = EDN_NONE;
     uint32_t count = 0;
-    parser->at += kind == EDN_SET ? 2 : 1;
+    parser->at += kind == EDN_SET ? 2 : 1; /* skips "#{" or the opening bracket */
     for (;;) {
         uint32_t child = EDN_NONE;
         if (!skip(parser, depth)) {
@@ -293,6 +295,7 @@ static bool read_collection(struct parser *parser, enum edn_kind kind, uint8_t c
            parse_error(parser, "a map has a key without a value");
 }
 
+/* Skips a tag such as #inst, and parses the value that follows it. */
 static bool read_tagged(struct parser *parser, unsigned depth, uint32_t *node)
 {
     while (parser->at < parser->len && !is_delimiter(parser->data[parser->at])) {

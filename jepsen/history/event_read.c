@@ -4,6 +4,8 @@
  * Each line is one map. Its type, function and process determine which keys of :value are read.
  * Parsing fails on a missing required key, a value of the wrong type, a number out of range, or an
  * unknown keyword. Other keys are ignored, so other programs may add their own.
+ *
+ * The line's map is always node 0 of the parsed document (see edn_parse).
  */
 #include <stdlib.h>
 

@@ -18,8 +18,8 @@ struct fault_window {
     struct bytes value; /* EDN value of the window's first event; may be empty */
     int64_t from_ns;
     int64_t until_ns;
-    bool moment;
-    bool ended;
+    bool moment; /* true for a one-off action */
+    bool ended;  /* true if the event that closes the window was recorded */
 };
 
 /* Returns all fault windows, sorted by start time. The caller frees the array. */

@@ -200,6 +200,7 @@ static bool add_invocation(struct history *history, const struct event *event, s
         .split_lines = event->split_lines,
         .net_of_confirmed = event->net_of_confirmed,
         .net_of_unsellable = event->net_of_unsellable,
+        /* The masks fit the conditions into their 3-bit fields. */
         .from_condition = event->from_condition & 7u,
         .condition = event->condition & 7u,
     };
@@ -393,6 +394,7 @@ static bool add_event(struct history *history, const struct event *event, struct
 
 /* ---- files ---- */
 
+/* Returns whether the line is empty or an EDN comment. */
 static bool is_blank(struct bytes line)
 {
     return line.len == 0 || line.data[0] == ';' || (line.len == 1 && line.data[0] == '\r');

@@ -184,7 +184,7 @@ struct history {
     HISTORY_LIST(struct history_failed_line) failed;
     HISTORY_LIST(struct history_row) rows;
     /* For each entry of `processes`: the index + 1 of its pending operation, or PROCESS_IDLE or
-     * PROCESS_GONE (see history.c). */
+     * PROCESS_ENDED (see history.c). */
     HISTORY_LIST(uint32_t) running;
     HISTORY_LIST(uint32_t) event_operations; /* event -> operation; NAME_NONE for a fault */
     struct names texts;

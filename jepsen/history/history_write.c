@@ -96,6 +96,7 @@ void history_write_invocation(struct buffer *out, const struct history *history,
         .net_of_unsellable = operation->net_of_unsellable,
         .from_condition = (enum event_condition)operation->from_condition,
         .condition = (enum event_condition)operation->condition,
+        /* READ_EVENTS is always stale, so the flag is not written for it. */
         .stale = operation->stale && operation->function != FUNCTION_READ_EVENTS,
     };
     set_number(&event, operation);

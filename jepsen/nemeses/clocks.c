@@ -18,6 +18,7 @@
 
 #define CALL_TIMEOUT_MS 1000
 
+/* Picks a random minority of the members. A cluster of fewer than three nodes has none. */
 static struct host_list pick_minority(struct nemesis_context *context)
 {
     struct host_list nodes = nemesis_members(context);
@@ -53,6 +54,7 @@ static bool start(struct nemesis_context *context, bool rate, void **state, stru
     for (uint32_t i = 0; ok && i < nodes.count; i++) {
         char offset[64];
         if (rate) {
+            /* libfaketime's syntax for no offset and a rate, here from 0.5 to 2. */
             snprintf(offset, sizeof offset, "+0 x%.3f",
                      0.5 + (double)nemesis_draw(context, 1501) / 1000);
         } else {
@@ -154,8 +156,7 @@ static bool stop(struct nemesis_context *context, void *state, struct buffer *va
 struct strobe {
     struct host_list nodes;
     char offset[64];
-    bool is_reset; /* true if the clocks are correct now, so that the next change applies the offset
-                    */
+    bool is_reset; /* the clocks are correct now, so the next change applies the offset */
     uint32_t ticks;
 };
 

@@ -112,6 +112,7 @@ static bool start(struct nemesis_context *context, void **state, struct buffer *
     bool ok = true;
     nemesis_shuffle(context, &members);
     buffer_printf(value, "[");
+    /* The last member is always spared, so that one intact state remains. */
     for (uint32_t i = 0; ok && i < victims && i + 1 < members.count; i++) {
         ok = corrupt_node(context, corruption, members.ids[i], value, error);
     }

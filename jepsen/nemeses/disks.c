@@ -86,9 +86,10 @@ static bool restart_down_nodes(struct nemesis_context *context, const struct hos
 struct rule {
     const char *call;
     const char *path_prefix; /* path prefix, relative to the data directory */
-    const char *fault;
+    const char *fault;       /* an errno name, or a delay in milliseconds */
 };
 
+/* Installs the rule on every victim. A NULL `rule` removes the faults. */
 static bool set_rule(struct nemesis_context *context, const struct host_list *victims,
                      const struct rule *rule, struct error *error)
 {

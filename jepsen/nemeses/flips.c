@@ -201,6 +201,7 @@ static bool start_tables(struct nemesis_context *context, void **state, struct b
     if (client == NULL) {
         return false;
     }
+    /* It does not matter if the node cannot take a snapshot now. */
     (void)!hf_take_snapshot(client, nodes_endpoint(context->nodes, flipped->id), &options, NULL);
     return flip(context, flipped->id, ".sst", value, error);
 }

@@ -160,6 +160,7 @@ static bool stop_periodic(struct nemesis_context *context, void *state, struct b
     return true;
 }
 
+/* Counts a tick. Returns true on the first tick and then once every REQUEST_TICKS. */
 static bool is_request_due(struct periodic *periodic)
 {
     return periodic->ticks++ % REQUEST_TICKS == 0;

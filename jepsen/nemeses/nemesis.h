@@ -38,7 +38,7 @@ struct nemesis {
     const char *name; /* such as "partition-halves"; must be a valid EDN keyword */
     const char *kind; /* such as "partition"; two nemeses of one kind never overlap */
     const char *help; /* one-line description */
-    bool destroys;
+    bool destroys;    /* true if the fault can lose synced data */
     /* True if affected nodes may exit on their own, for example after a disk error or after removal
      * from the cluster. */
     bool nodes_may_exit;

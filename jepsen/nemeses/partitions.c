@@ -214,6 +214,7 @@ static bool start_ring(struct nemesis_context *context, void **state, struct buf
     struct partition *partition = partition_new(context);
     uint32_t reach = (nodes.count / 2 + 1) / 2; /* neighbours reachable in each direction */
     (void)error;
+    /* In a ring this small every node would reach all others, so cut one link. */
     if (2 * reach + 1 >= nodes.count && nodes.count > 1) {
         cut_link(context, partition, nodes.ids[0], nodes.ids[1]);
         cut_link(context, partition, nodes.ids[1], nodes.ids[0]);
@@ -249,6 +250,8 @@ struct flapping {
     uint32_t flaps;
 };
 
+/* Heals the previous cuts. Two times in three, then cuts the links from one random node to some of
+ * the others, and each reverse link half of the time. */
 static bool flap(struct nemesis_context *context, void *state, struct error *error)
 {
     struct flapping *flapping = state;

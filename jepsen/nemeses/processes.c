@@ -39,6 +39,7 @@ static struct host_list pick_running(struct nemesis_context *context, uint32_t m
     return running;
 }
 
+/* Picks the leader, or a random running node if no leader is running. */
 static struct host_list pick_leader(struct nemesis_context *context)
 {
     struct host_list found = {.count = 1};

@@ -13,6 +13,8 @@ static bool names_order(const struct operation *command, uint32_t order)
     return order != NAME_NONE && (command->order == order || command->other == order);
 }
 
+/* Returns whether the command names the stock level. history.lines holds the command's lines,
+ * followed by one copy of them for each source or destination warehouse (`places`). */
 static bool names_stock(const struct history *history, const struct operation *command,
                         uint32_t stock)
 {
@@ -50,7 +52,7 @@ static bool may_matter(const struct history *history, const struct operation *be
     return false;
 }
 
-/* Sets witness->entangled. The commands of one batch are adjacent in `sorted`. */
+/* Sets witness->uncheckable. The commands of one batch are adjacent in `sorted`. */
 void witness_batches(struct witness *witness, const uint32_t *sorted, uint32_t count)
 {
     const struct history *history = witness->history;

@@ -32,6 +32,7 @@ static bool reuses_held_units(const struct orders *orders, const struct operatio
     return command->set_lines || orders_is_second_order(orders, command);
 }
 
+/* Records that the line's quantity was available, less any held units that the command reuses. */
 static void add_need(struct orders *orders, uint32_t at, const struct history_line *line)
 {
     const struct operation *command = &orders->history->operations.items[at];
@@ -44,6 +45,8 @@ static void add_need(struct orders *orders, uint32_t at, const struct history_li
     }
 }
 
+/* Records the facts that follow from a refusal for lack of stock. Each failed line reports its
+ * available units. If the response lists every line that failed, the other lines had enough. */
 static void add_refusal(struct orders *orders, uint32_t at)
 {
     const struct history *history = orders->history;

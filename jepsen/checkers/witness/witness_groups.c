@@ -32,6 +32,8 @@ static uint32_t group_of(const struct history *history, const struct operation *
                                          : names + operation->order;
 }
 
+/* Advances `next` for each group of the operation `at`. The first pass only counts the members of
+ * each group this way. The second pass sets `store`, and `next` then holds the free positions. */
 static void add_to_groups(struct groups *groups, const struct history *history, uint32_t at,
                           uint32_t *next, bool store)
 {

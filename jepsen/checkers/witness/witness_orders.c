@@ -2,12 +2,12 @@
  * witness_orders.c - replays one order or transfer, and checks its responses against the model.
  *
  * A "world" is one possible past of the order. It consists of the order's state, the indeterminate
- * operations (see operation_is_hidden) that have been executed, and the order's effects so far. The
- * replay starts with a single world, in which the order does not exist, and processes the responses
- * in key order. Before each response, it adds a world for every indeterminate operation or expiry
- * that may have happened by then. It then discards the worlds that would have produced a different
- * response. If none remains, the history is invalid. At the end, an effect is certain only if all
- * remaining worlds have it.
+ * operations (see operation_is_indeterminate) that have been executed, and the order's effects so
+ * far. The replay starts with a single world, in which the order does not exist, and processes the
+ * responses in key order. Before each response, it adds a world for every indeterminate operation
+ * or expiry that may have happened by then. It then discards the worlds that would have produced a
+ * different response. If none remains, the history is invalid. At the end, an effect is certain
+ * only if all remaining worlds have it.
  *
  * An order without indeterminate operations or possible expiries has one world throughout. If the
  * limit ORDER_WORLDS forces a world to be dropped, the verdict is unknown.
@@ -159,6 +159,8 @@ static void try_choice(struct orders *orders, const struct world *world, uint32_
                            false);
         orders_add_world(orders, &granted);
     }
+    /* The command may also have been refused: by the order, for lack of stock, with its batch, or
+     * because of its second order. A refusal leaves a trace only if it uses up a request id. */
     if (request != 0 && (answer.verdict != HF_OK || answer.on_stock ||
                          command->batch != NAME_NONE || command->other != NAME_NONE)) {
         order_world_copy(&tried, world);
@@ -168,6 +170,11 @@ static void try_choice(struct orders *orders, const struct world *world, uint32_
     }
 }
 
+/* Tries the indeterminate operation `candidate` with every choice of sources. It is skipped if:
+ * - the world has already executed it or stored its refusal;
+ * - it was invoked too late to precede `key`;
+ * - its request id is used up;
+ * - it has a response that precedes `key`, or that is a refusal and this is its second order. */
 static void try_indeterminate(struct orders *orders, const struct world *world, uint32_t candidate,
                               uint64_t before, uint64_t key)
 {
@@ -363,8 +370,8 @@ static bool accepts(struct orders *orders, struct world *world, uint32_t at,
         orders, world, at, expected);
 }
 
-/* Reports that no world agrees with the response orders->answers[place]. `expected` is the answer
- * that the first world expected. */
+/* Reports that no world agrees with the response orders->answers[position]. `expected` is the
+ * answer that the first world expected. */
 static void report_mismatch(struct orders *orders, uint32_t position,
                             const struct order_answer *expected)
 {
@@ -407,7 +414,7 @@ static bool is_expired_version_of(const struct orders *orders, const struct worl
 }
 
 /*
- * Returns whether the world orders->next[which] is redundant after a Deduct with `reacquire`.
+ * Returns whether the world orders->next[candidate] is redundant after a Deduct with `reacquire`.
  *
  * Such a Deduct leaves the same order and the same stock levels whether the hold was still active
  * or had just expired. If two worlds differed only in that expiry, the one with the active hold is

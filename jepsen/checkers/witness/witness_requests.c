@@ -161,6 +161,9 @@ static void check_retries(const struct requests *requests, uint32_t original, ui
     }
 }
 
+/* Records a possible effect for each distinct command among the indeterminate attempts. Equal
+ * attempts take effect at most once, so the first stands for all, with the lowest of their floors.
+ */
 static void add_indeterminate_effects(const struct requests *requests)
 {
     struct witness *witness = requests->witness;
@@ -216,7 +219,8 @@ static void check_request_id(const struct requests *requests)
     }
 }
 
-/* Checks each request id in turn. `attempts` must be sorted by request id. */
+/* Checks each request id in turn. `attempts` must be sorted by request id. An attempt without a
+ * request id is checked on its own. */
 static void check_request_ids(struct requests *requests, const struct attempt *attempts,
                               uint32_t count)
 {

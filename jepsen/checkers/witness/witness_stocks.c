@@ -92,6 +92,8 @@ static void merge_equal_worlds(struct stocks *stocks)
     adopt_next_worlds(stocks);
 }
 
+/* Returns the slot of an open effect, or STOCK_OPEN if it has none. A slot holds the effect's index
+ * plus 1, or 0 if it is free. */
 static uint32_t slot_of(const struct stocks *stocks, uint32_t effect)
 {
     uint32_t slot = 0;
