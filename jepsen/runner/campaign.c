@@ -91,6 +91,7 @@ static enum run_status run_child(const struct run_options *options, struct run_r
     }
     child_pid = 0;
     if (!WIFEXITED(status) || WEXITSTATUS(status) > (int)RUN_UNKNOWN) {
+        /* An exit status of 128 + N reports signal N, as in a shell. */
         fprintf(stderr, "chaos: the run ended by signal %d\n",
                 WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status) - 128);
         return RUN_FAILED;

@@ -102,6 +102,7 @@ bool digests_read(const struct digests_options *options, uint32_t *responded, st
     struct query *queries = memory_zalloc((NODES_MAX + 1) * sizeof *queries);
     uint32_t count = 0;
     bool ok = true;
+    /* find_applied reports a failure only through `error`, which is tested at the end. */
     error->text[0] = '\0';
     uint64_t applied = find_applied(options->nodes, error);
     *responded = 0;

@@ -17,7 +17,7 @@
 #define DUPLICATE_SIGNAL_NS INT64_C(250000000)
 
 static int wakeup_fd = -1;
-static atomic_llong first_ns;
+static atomic_llong first_ns; /* time of the first signal, or 0 if there has been none */
 
 static void on_signal(int number)
 {

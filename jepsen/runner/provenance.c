@@ -61,6 +61,7 @@ static void find_commit(char *out, size_t size)
     char self[PATH_MAX];
     ssize_t len = readlink("/proc/self/exe", self, sizeof self - 1);
     self[len > 0 ? len : 0] = '\0';
+    /* Excluding all tags makes `git describe` print the commit's hash. */
     const char *const arguments[] = {"git",      "-C",          dirname(self),
                                      "describe", "--always",    "--abbrev=40",
                                      "--dirty",  "--exclude=*", NULL};

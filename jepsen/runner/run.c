@@ -246,6 +246,8 @@ static enum storm_end run_round(struct run *run, const struct schedule_choice *c
 static enum storm_end extend(struct run *run, struct error *error)
 {
     int64_t until_ms = clock_now_ms() + run->chaos.extend_ms;
+    /* The faults use the sequences from 1 upward (schedule.c), so take one that they never reach.
+     */
     struct random seeds = random_sequence(run->options->seed, UINT32_MAX);
     enum storm_end end = STORM_OVER;
     while (end == STORM_OVER && !run->result->interrupted && clock_now_ms() < until_ms) {

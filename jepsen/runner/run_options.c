@@ -103,6 +103,7 @@ bool chaos_parse_duration(const char *text, int64_t min_ms, int64_t max_ms, int6
                           struct error *error)
 {
     uint64_t ms;
+    /* A number without a unit means seconds. */
     if (!amount_parse(text, amount_ms, 1000, &ms)) {
         return error_set(error, "'%s' is not a duration such as 90s, 2m or 1h30m", text);
     }
@@ -296,6 +297,7 @@ static int64_t soak_run_time_ms(const struct chaos_options *options)
     return time_ms < TIME_MIN_MS ? TIME_MIN_MS : time_ms < TIME_MS ? time_ms : TIME_MS;
 }
 
+/* Returns the option's bit in `seen`, the set of options that were given. */
 static uint64_t bit_of(const char *name)
 {
     return UINT64_C(1) << (find_option(bytes_of_string(name)) - option_table);

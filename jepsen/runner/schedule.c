@@ -106,6 +106,8 @@ static int by_time(const void *left, const void *right)
     return strcmp(a->nemesis->name, b->nemesis->name);
 }
 
+/* Adds a storm of the `chosen` faults. The first fault starts with the storm, and the last one ends
+ * with it. The other start and stop times are random. */
 static void add_storm(struct schedule *schedule, struct random *random,
                       const struct nemesis *const *chosen, uint32_t count, int64_t at_ms,
                       int64_t length_ms)
@@ -172,7 +174,7 @@ void schedule_make(struct schedule *schedule, const struct schedule_choice *choi
         uint32_t chosen_count = take_from_bag(&bag, &random, maximum, chosen);
         add_storm(schedule, &random, chosen, chosen_count, at_ms, length_ms);
         at_ms += length_ms;
-        if (draw(&random, 0, 2) == 0) {
+        if (draw(&random, 0, 2) == 0) { /* after one storm in three */
             add_act(schedule, at_ms, ACT_DIGESTS, NULL);
         }
         at_ms += draw(&random, chapter.quiet_ms / 2, chapter.quiet_ms);

@@ -23,6 +23,7 @@ static bool enter(void *context, uint32_t client_number, struct error *error)
         stage->network, stage->first_client_host + client_number % stage->client_host_count, error);
 }
 
+/* Gives every fourth client the endpoint of a single node, and the other clients all endpoints. */
 static const char *endpoints_of(void *context, uint32_t client_number)
 {
     struct stage *stage = context;
@@ -35,8 +36,9 @@ static const char *endpoints_of(void *context, uint32_t client_number)
 static bool open_nodes(struct stage *stage, const struct stage_options *options,
                        struct error *error)
 {
-    /* These flags make nodes take snapshots, trim logs and scrub disks several times a minute. */
     const struct certificates *files = &stage->certificates;
+    /* The first three flags make nodes take snapshots, trim logs and scrub disks several times a
+     * minute. Without TLS, a NULL takes the place of --tls and cuts off the remaining flags. */
     const char *flags[] = {"--snapshot-log-entries",
                            "4000",
                            "--log-segment-bytes",
@@ -83,6 +85,7 @@ bool stage_open(struct stage *stage, const struct stage_options *options, struct
         .first_client_host = NODE_HOSTS + 1,
         .client_host_count = clients < CLIENT_HOSTS_MAX ? clients : CLIENT_HOSTS_MAX,
     };
+    /* The extra host is the operator's. */
     stage->network = network_open(NODE_HOSTS + stage->client_host_count + 1, options->seed, error);
     if (stage->network == NULL ||
         (options->chaos->has_tls && !certificates_make(&stage->certificates, options->directory,

@@ -222,6 +222,7 @@ static uint32_t destination_of(const struct network *network, const uint8_t *dat
     }
     memcpy(&header, data + sizeof(struct virtio_net_hdr), sizeof header);
     const uint8_t *address = (const uint8_t *)&header.daddr;
+    /* Host H has the IPv4 address 10.77.0.H. */
     bool is_ours = header.version == 4 && address[0] == 10 && address[1] == 77 && address[2] == 0 &&
                    address[3] >= 1 && address[3] <= network->host_count;
     return is_ours ? (uint32_t)address[3] - 1 : network->host_count;
