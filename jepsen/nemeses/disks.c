@@ -286,7 +286,9 @@ static bool start_cut(struct nemesis_context *context, uint32_t count, void **st
 {
     struct host_list victims = nemesis_members(context);
     nemesis_shuffle(context, &victims);
-    victims.count = victims.count < count ? victims.count : count;
+    if (victims.count > count) {
+        victims.count = count;
+    }
     buffer_printf(value, "{");
     record_victims(context, &victims, state, value);
     buffer_printf(value, "}");
@@ -367,7 +369,7 @@ const struct nemesis nemesis_power_cut_one = {
 const struct nemesis nemesis_power_cut_majority = {
     .name = "power-cut-majority",
     .kind = KIND,
-    .help = "the power of a majority goes, at one moment",
+    .help = "a majority of the nodes loses power at the same time",
     .nodes_may_exit = true,
     .start = start_cut_majority,
     .stop = stop_cut,
@@ -375,7 +377,7 @@ const struct nemesis nemesis_power_cut_majority = {
 const struct nemesis nemesis_power_cut_all = {
     .name = "power-cut-all",
     .kind = KIND,
-    .help = "the power of all nodes goes, at one moment",
+    .help = "all nodes lose power at the same time",
     .nodes_may_exit = true,
     .start = start_cut_all,
     .stop = stop_cut,

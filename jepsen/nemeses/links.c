@@ -204,7 +204,7 @@ const struct nemesis nemesis_links_untidy = {
 const struct nemesis nemesis_links_late = {
     .name = "links-late",
     .kind = KIND,
-    .help = "what clients send to some nodes takes 1 to 3 s, on and off: they don't wait for it",
+    .help = "client requests to some nodes are intermittently delayed by 1 to 3 s, and time out",
     .start = start_late,
     .stop = stop,
     .tick = tick_late,
@@ -212,7 +212,7 @@ const struct nemesis nemesis_links_late = {
 const struct nemesis nemesis_links_narrow = {
     .name = "links-narrow",
     .kind = KIND,
-    .help = "20 to 200 kB a second pass, no more",
+    .help = "links are limited to between 20 and 200 kB per second",
     .start = start_rate_limited,
     .stop = stop,
 };

@@ -197,8 +197,13 @@ static bool start_one_way(struct nemesis_context *context, void **state, struct 
     (void)error;
     assign_client_sides(context, &sides);
     if (nemesis_draw(context, 2) == 0) {
+        /* Swap the two sides, which reverses the direction of the cut. */
         for (uint32_t host = 1; host <= NETWORK_HOSTS; host++) {
-            sides.of_host[host] = sides.of_host[host] == 0 ? 0 : SIDE_BOTH - sides.of_host[host];
+            if (sides.of_host[host] == SIDE_ONE) {
+                sides.of_host[host] = SIDE_TWO;
+            } else if (sides.of_host[host] == SIDE_TWO) {
+                sides.of_host[host] = SIDE_ONE;
+            }
         }
     }
     *state = cut_sides(context, &sides, false, value);
@@ -322,7 +327,7 @@ const struct nemesis nemesis_partition_halves = {
 const struct nemesis nemesis_partition_bridge = {
     .name = "partition-bridge",
     .kind = KIND,
-    .help = "two halves that only one node sees both of",
+    .help = "the cluster splits in two, and only one node reaches both halves",
     .min_nodes = 3,
     .start = start_bridge,
     .stop = stop,
@@ -338,7 +343,7 @@ const struct nemesis nemesis_partition_majority_ring = {
 const struct nemesis nemesis_partition_one_way = {
     .name = "partition-one-way",
     .kind = KIND,
-    .help = "some are not heard by the others, but hear them",
+    .help = "packets between two groups of nodes are dropped in one direction only",
     .min_nodes = 2,
     .start = start_one_way,
     .stop = stop,

@@ -137,7 +137,9 @@ static void print_nemesis_coverage(const struct totals *totals, const struct cha
     uint32_t covered = 0;
     const char *before = "; not: ";
     for (uint32_t i = 0; i < options->nemesis_count; i++) {
-        covered += totals->fault_counts[i] > 0;
+        if (totals->fault_counts[i] > 0) {
+            covered++;
+        }
     }
     printf("nemeses: %u of %u", covered, options->nemesis_count);
     for (uint32_t i = 0; i < options->nemesis_count; i++) {
@@ -221,9 +223,13 @@ enum run_status campaign_execute(const struct chaos_options *given)
         add_result(&totals, result);
         options.first_count = schedule_least_run(options.nemeses, totals.fault_counts,
                                                  options.nemesis_count, options.first);
-        more = status == RUN_VALID && interrupted == 0 &&
-               (options.soak_ms > 0 ? clock_now_ms() - began_ms < options.soak_ms
-                                    : number + 1 < options.workload_count);
+        if (status != RUN_VALID || interrupted != 0) {
+            more = false;
+        } else if (options.soak_ms > 0) {
+            more = clock_now_ms() - began_ms < options.soak_ms;
+        } else {
+            more = number + 1 < options.workload_count;
+        }
     }
     if (options.soak_ms > 0 || options.workload_count > 1) {
         print_totals(&totals, &options, clock_now_ms() - began_ms, status);

@@ -13,13 +13,16 @@
 
 /* Validity period. It is generous because clock faults shift the time by hours. */
 #define DAYS 100
+/* Space that a path reserves for the slash, the file name and the terminating NUL. */
+#define FILE_NAME_BYTES 32
 
 static bool write_file(const char *directory, const char *name, const struct buffer *text,
                        char path[PATH_MAX], struct error *error)
 {
     char absolute_directory[PATH_MAX];
     if (realpath(directory, absolute_directory) == NULL ||
-        snprintf(path, PATH_MAX, "%.*s/%s", PATH_MAX - 32, absolute_directory, name) < 0) {
+        snprintf(path, PATH_MAX, "%.*s/%s", PATH_MAX - FILE_NAME_BYTES, absolute_directory, name) <
+            0) {
         return error_set(error, "%s: %s", directory, strerror(errno));
     }
     int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);

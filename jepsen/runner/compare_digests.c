@@ -123,7 +123,9 @@ bool digests_read(const struct digests_options *options, uint32_t *responded, st
     }
     for (uint32_t i = 0; i < count; i++) {
         pthread_join(queries[i].thread, NULL);
-        *responded += queries[i].responded;
+        if (queries[i].responded) {
+            (*responded)++;
+        }
         if (queries[i].failed && ok) {
             *error = queries[i].error;
             ok = false;

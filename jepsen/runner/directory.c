@@ -14,7 +14,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#define TRIES 1000
+#define TRIES            1000 /* consecutive milliseconds to try as the directory's name */
+#define WALK_DESCRIPTORS 16   /* directories that nftw may keep open */
 
 static bool ensure_directory(const char *path, struct error *error)
 {
@@ -108,6 +109,6 @@ static int remove_one(const char *path, const struct stat *status, int kind, str
 
 bool directory_remove(const char *path, struct error *error)
 {
-    return nftw(path, remove_one, 16, FTW_DEPTH | FTW_PHYS | FTW_MOUNT) == 0 ||
+    return nftw(path, remove_one, WALK_DESCRIPTORS, FTW_DEPTH | FTW_PHYS | FTW_MOUNT) == 0 ||
            error_set(error, "%s: can't be removed: %s", path, strerror(errno));
 }

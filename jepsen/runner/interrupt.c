@@ -23,15 +23,14 @@ static void on_signal(int number)
 {
     int saved = errno;
     long long previous_ns = 0;
-    if (!atomic_compare_exchange_strong(&first_ns, &previous_ns, clock_now_ns())) {
-        if (clock_now_ns() - previous_ns > DUPLICATE_SIGNAL_NS) {
-            _exit(128 + number);
-        }
-    } else {
+    bool is_first = atomic_compare_exchange_strong(&first_ns, &previous_ns, clock_now_ns());
+    if (is_first) {
         uint64_t one = 1;
-        ssize_t written =
-            write(wakeup_fd, &one, sizeof one); /* fails only if the counter is full */
+        /* The write fails only if the counter is full. */
+        ssize_t written = write(wakeup_fd, &one, sizeof one);
         (void)written;
+    } else if (clock_now_ns() - previous_ns > DUPLICATE_SIGNAL_NS) {
+        _exit(128 + number); /* the status that a shell reports for death by this signal */
     }
     errno = saved;
 }

@@ -40,9 +40,11 @@ static void read_first_line(char *out, size_t size, const char *const *arguments
     close(pipe_fds[1]);
     if (spawned) {
         char text[512];
-        ssize_t got;
-        while (len < sizeof text - 1 &&
-               (got = read(pipe_fds[0], text + len, sizeof text - 1 - len)) > 0) {
+        while (len < sizeof text - 1) {
+            ssize_t got = read(pipe_fds[0], text + len, sizeof text - 1 - len);
+            if (got <= 0) {
+                break;
+            }
             len += (size_t)got;
         }
         text[len] = '\0';

@@ -121,7 +121,7 @@ static void set_check_options(struct run *run)
 {
     run->check = check_options_default();
     run->check.min_operations = (uint64_t)(run->chaos.time_ms / 1000) * run->chaos.rate / 5 + 100;
-    run->check.min_faults = run->chaos.nemesis_count > 0;
+    run->check.min_faults = run->chaos.nemesis_count > 0 ? 1 : 0;
     if (run->options->workload->configure_checks != NULL) {
         run->options->workload->configure_checks(&run->check);
     }
@@ -157,7 +157,8 @@ static const char *library_to_preload(const struct run *run, bool clock)
     const char *library = clock ? run->programs.faketime : run->programs.disk_faults;
     for (uint32_t i = 0; i < run->chaos.nemesis_count; i++) {
         const struct nemesis *nemesis = run->chaos.nemeses[i];
-        if (clock ? nemesis->needs_clock_faults : nemesis->needs_disk_faults) {
+        bool is_needed = clock ? nemesis->needs_clock_faults : nemesis->needs_disk_faults;
+        if (is_needed) {
             return library;
         }
     }
@@ -335,8 +336,9 @@ static void count_faults(struct run *run, const struct history *history)
     struct fault_window *windows = fault_windows(history, &count);
     for (uint32_t i = 0; i < count; i++) {
         for (uint32_t k = 0; k < chaos->nemesis_count; k++) {
-            run->result->fault_counts[k] +=
-                bytes_equal(windows[i].name, bytes_of_string(chaos->nemeses[k]->name));
+            if (bytes_equal(windows[i].name, bytes_of_string(chaos->nemeses[k]->name))) {
+                run->result->fault_counts[k]++;
+            }
         }
     }
     free(windows);
@@ -364,9 +366,10 @@ static void fill_result(struct run *run, const struct history *history,
 
 static enum run_status status_of(enum check_verdict verdict)
 {
-    return verdict == CHECK_INVALID ? RUN_INVALID
-           : verdict == CHECK_VALID ? RUN_VALID
-                                    : RUN_UNKNOWN;
+    if (verdict == CHECK_INVALID) {
+        return RUN_INVALID;
+    }
+    return verdict == CHECK_VALID ? RUN_VALID : RUN_UNKNOWN;
 }
 
 static enum run_status analyse(struct run *run)

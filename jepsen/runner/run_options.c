@@ -47,11 +47,11 @@ static const struct option {
     const char *help;
 } option_table[] = {
     {"workload", "W", KIND_WORKLOAD, 0, 0, 0,
-     "what clients do; all: a run of each (default orders)"},
+     "workload to run, or all for one run of each (default orders)"},
     {"nemesis", "N,...", KIND_NEMESIS, 0, 0, 0,
-     "what goes wrong: these, none, or all that this machine can do (default all)"},
+     "faults to inject: a list, none, or all that this machine supports (default all)"},
     {"first", "N,...", KIND_FIRST, 0, 0, 0,
-     "of these nemeses, those whose turn comes before that of others: what earlier runs had not"},
+     "nemeses to schedule before the others, such as those that earlier runs missed"},
     {"time", "T", KIND_TIME, offsetof(struct chaos_options, time_ms), 5000, 24 * HOUR_MS,
      "minimum duration of load and faults, as 90s, 2m, 1h (default 2m; in a soak less, if need "
      "be, so that each workload has its turn)"},
@@ -59,15 +59,15 @@ static const struct option {
      "continue for up to this long after --time, until the run has enough operations and faults "
      "(default 10m; 0: never)"},
     {"seed", "S", KIND_SEED, offsetof(struct chaos_options, seed), 0, 0,
-     "what workloads and faults are drawn from (default: a fresh one, printed)"},
+     "random seed for workloads and faults (default: a new one, which is printed)"},
     {"nodes", "K", KIND_COUNT, offsetof(struct chaos_options, node_count), 1, CHAOS_NODES_MAX,
-     "of the cluster (default 5)"},
+     "number of nodes in the cluster (default 5)"},
     {"clients", "C", KIND_COUNT, offsetof(struct chaos_options, client_count), 1, CHAOS_CLIENTS_MAX,
-     "that work at once (default 20)"},
+     "number of concurrent clients (default 20)"},
     {"rate", "R", KIND_COUNT, offsetof(struct chaos_options, rate), 1, 100000,
-     "operations a second at most, of all clients together (default 800)"},
+     "maximum operations per second, summed over all clients (default 800)"},
     {"soak", "T", KIND_TIME, offsetof(struct chaos_options, soak_ms), 60000, 240 * HOUR_MS,
-     "run after run, workload after workload, seed after seed, for so long or until one is not "
+     "cycle through the workloads with new seeds for this long, or until a run is not "
      "valid"},
     {"planted", "BUG", KIND_TEXT, offsetof(struct chaos_options, planted), 0, 0,
      "nodes run with this bug, planted on purpose (docs/internals/simulator.md)"},
@@ -80,9 +80,9 @@ static const struct option {
     {"faketime", "LIB", KIND_TEXT, offsetof(struct chaos_options, faketime), 0, 0,
      "libfaketimeMT, for clocks that are wrong (default: the system's)"},
     {"tls", NULL, KIND_FLAG, offsetof(struct chaos_options, has_tls), 0, 0,
-     "nodes and clients speak TLS alone"},
-    {"list", NULL, KIND_TASK, CHAOS_LIST, 0, 0, "name all workloads and nemeses, and end"},
-    {"help", NULL, KIND_TASK, CHAOS_HELP, 0, 0, "this"},
+     "require TLS between all nodes and clients"},
+    {"list", NULL, KIND_TASK, CHAOS_LIST, 0, 0, "list all workloads and nemeses, and exit"},
+    {"help", NULL, KIND_TASK, CHAOS_HELP, 0, 0, "show this help"},
 };
 #define OPTION_COUNT (sizeof option_table / sizeof *option_table)
 
@@ -294,7 +294,10 @@ static bool parse_argument(struct chaos_options *options, int argc, char **argv,
 static int64_t soak_run_time_ms(const struct chaos_options *options)
 {
     int64_t time_ms = options->soak_ms / options->workload_count - RUN_OVERHEAD_MS;
-    return time_ms < TIME_MIN_MS ? TIME_MIN_MS : time_ms < TIME_MS ? time_ms : TIME_MS;
+    if (time_ms < TIME_MIN_MS) {
+        return TIME_MIN_MS;
+    }
+    return time_ms < TIME_MS ? time_ms : TIME_MS;
 }
 
 /* Returns the option's bit in `seen`, the set of options that were given. */
@@ -421,8 +424,9 @@ static void write_option(struct buffer *out, const char *option, const char *tex
         return;
     }
     buffer_printf(out, " --%s ", option);
-    if (text[strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_./-")] ==
-        '\0') {
+    static const char shell_safe[] =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_./-";
+    if (text[strspn(text, shell_safe)] == '\0') {
         buffer_printf(out, "%s", text);
         return;
     }

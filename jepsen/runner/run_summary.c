@@ -49,7 +49,9 @@ static void print_faults(const struct history *history)
     uint32_t faults = 0;
     const char *separator = ": ";
     for (uint32_t i = 0; i < count; i++) {
-        faults += !windows[i].moment;
+        if (!windows[i].moment) {
+            faults++;
+        }
     }
     printf("faults       %u", faults);
     for (uint32_t i = 0; i < count; i++) {
@@ -57,8 +59,10 @@ static void print_faults(const struct history *history)
         uint32_t times = 0;
         bool already_printed = false;
         for (uint32_t k = 0; k < count; k++) {
-            times += has_same_name(&windows[i], &windows[k]);
-            already_printed = already_printed || (k < i && has_same_name(&windows[i], &windows[k]));
+            if (has_same_name(&windows[i], &windows[k])) {
+                times++;
+                already_printed = already_printed || k < i;
+            }
         }
         if (!already_printed) {
             printf("%s%.*s", separator, (int)name.len, (const char *)name.data);

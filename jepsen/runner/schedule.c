@@ -11,6 +11,12 @@
 #define FIRST_QUIET_MS        3000 /* warm-up without faults, which serves as the baseline */
 #define LAST_QUIET_MS         2000 /* time to observe the recovery from the last storm */
 #define CONCURRENT_FAULTS_MAX 4
+#define FAULT_MIN_MS          500
+/* Bounds for a chapter's length, and for its longest storm and longest quiet period. */
+#define CHAPTER_MAX_MS 120000
+#define STORM_MIN_MS   4000
+#define STORM_MAX_MS   20000
+#define QUIET_MIN_MS   2000
 
 /* The nemeses that have not been scheduled since the bag was last filled. */
 struct bag {
@@ -118,7 +124,8 @@ static void add_storm(struct schedule *schedule, struct random *random,
     uint32_t first = schedule->count;
     for (uint32_t i = 0; i < count; i++) {
         int64_t from_ms = i == 0 ? 0 : draw(random, 0, length_ms / 2);
-        int64_t until_ms = i == count - 1 ? length_ms : draw(random, from_ms + 500, length_ms);
+        int64_t until_ms =
+            i == count - 1 ? length_ms : draw(random, from_ms + FAULT_MIN_MS, length_ms);
         add_act(schedule, at_ms + from_ms, ACT_START, chosen[i]);
         add_act(schedule, at_ms + until_ms, ACT_STOP, chosen[i]);
     }
@@ -131,13 +138,18 @@ static void add_storm(struct schedule *schedule, struct random *random,
 static struct chapter draw_chapter(struct random *random, int64_t at_ms, int64_t time_ms)
 {
     int64_t longest_ms = time_ms / 5;
-    longest_ms = longest_ms < 4000 ? 4000 : longest_ms > 20000 ? 20000 : longest_ms;
-    int64_t chapter_ms = time_ms / 3 > 120000 ? 120000 : time_ms / 3;
+    if (longest_ms < STORM_MIN_MS) {
+        longest_ms = STORM_MIN_MS;
+    } else if (longest_ms > STORM_MAX_MS) {
+        longest_ms = STORM_MAX_MS;
+    }
+    int64_t longest_quiet_ms = longest_ms / 2 > QUIET_MIN_MS ? longest_ms / 2 : QUIET_MIN_MS;
+    int64_t chapter_ms = time_ms / 3 > CHAPTER_MAX_MS ? CHAPTER_MAX_MS : time_ms / 3;
     return (struct chapter){
         .until_ms = at_ms + draw(random, chapter_ms / 2, chapter_ms),
         .maximum = (uint32_t)draw(random, 1, CONCURRENT_FAULTS_MAX),
-        .storm_ms = draw(random, 4000, longest_ms),
-        .quiet_ms = draw(random, 2000, longest_ms / 2 > 2000 ? longest_ms / 2 : 2000),
+        .storm_ms = draw(random, STORM_MIN_MS, longest_ms),
+        .quiet_ms = draw(random, QUIET_MIN_MS, longest_quiet_ms),
     };
 }
 
@@ -193,7 +205,9 @@ uint32_t schedule_least_run(const struct nemesis *const *among, const uint32_t *
     uint32_t maximum = 0;
     uint32_t least_run_count = 0;
     for (uint32_t i = 0; i < count; i++) {
-        maximum = fault_counts[i] > maximum ? fault_counts[i] : maximum;
+        if (fault_counts[i] > maximum) {
+            maximum = fault_counts[i];
+        }
     }
     for (uint32_t i = 0; i < count; i++) {
         if (fault_counts[i] < maximum) {

@@ -15,8 +15,8 @@
 #include "clock.h"
 #include "interrupt.h"
 
-#define POLL_INTERVAL_MS                                                                           \
-    1000 /* interval between checks for an interrupt while waiting for health */
+/* Longest wait between two checks for an interrupt or for a node that has exited. */
+#define POLL_INTERVAL_MS 1000
 /* How long the run continues after a node exits unexpectedly, so that clients observe the
  * effects. */
 #define RUN_AFTER_EXIT_MS 5000
@@ -132,18 +132,21 @@ static enum storm_end report_exited(struct storm *storm, struct error *error)
 static enum storm_end check_for_exited(struct storm *storm, struct error *error)
 {
     struct nodes *nodes = storm->context.nodes;
-    uint32_t id = storm->exited_id != 0 || is_exit_allowed(storm) ? 0 : nodes_last(nodes);
-    while (id > 0 && !nodes_exited_on_its_own(nodes, id)) {
-        id--;
+    if (storm->exited_id == 0 && !is_exit_allowed(storm)) {
+        uint32_t id = nodes_last(nodes);
+        while (id > 0 && !nodes_exited_on_its_own(nodes, id)) {
+            id--;
+        }
+        if (id != 0) {
+            storm->exited_id = id;
+            storm->exited_status = nodes_exit_status(nodes, id);
+            storm->exited_at_ms = clock_now_ms();
+        }
     }
-    if (id != 0) {
-        storm->exited_id = id;
-        storm->exited_status = nodes_exit_status(nodes, id);
-        storm->exited_at_ms = clock_now_ms();
+    if (storm->exited_id == 0 || clock_now_ms() - storm->exited_at_ms < RUN_AFTER_EXIT_MS) {
+        return STORM_OVER;
     }
-    return storm->exited_id == 0 || clock_now_ms() - storm->exited_at_ms < RUN_AFTER_EXIT_MS
-               ? STORM_OVER
-               : report_exited(storm, error);
+    return report_exited(storm, error);
 }
 
 bool storm_end_nodes(struct storm *storm, struct error *error)
@@ -242,7 +245,13 @@ static enum storm_end wait_until(struct storm *storm, int64_t until_ms, struct e
     while (clock_now_ms() < until_ms) {
         int64_t left_ms = until_ms - clock_now_ms();
         bool should_tick = storm->active_count > 0 && left_ms > NEMESIS_TICK_MS;
-        if (interrupt_wait(should_tick ? NEMESIS_TICK_MS : left_ms > 1000 ? 1000 : left_ms)) {
+        int64_t wait_ms = left_ms;
+        if (should_tick) {
+            wait_ms = NEMESIS_TICK_MS;
+        } else if (left_ms > POLL_INTERVAL_MS) {
+            wait_ms = POLL_INTERVAL_MS;
+        }
+        if (interrupt_wait(wait_ms)) {
             return STORM_INTERRUPTED;
         }
         if ((should_tick && !tick_faults(storm, error)) ||

@@ -51,6 +51,9 @@
  * because the sender retransmits them by then. */
 #define RATE_QUEUE_NS NS_PER_SECOND
 
+/* The epoll tag of stop_fd. The tag of a host's device is the host's index, which is smaller. */
+#define STOP_TAG NETWORK_HOSTS
+
 struct link {
     struct network_fault fault;
     uint64_t free_at_ns; /* a rate-limited link is busy until this time */
@@ -284,7 +287,7 @@ static void *run_switch(void *argument)
         pthread_mutex_lock(&network->mutex);
         deliver_due(network);
         for (int i = 0; i < count; i++) {
-            if (events[i].data.u32 == NETWORK_HOSTS) {
+            if (events[i].data.u32 == STOP_TAG) {
                 pthread_mutex_unlock(&network->mutex);
                 return NULL;
             }
@@ -326,7 +329,7 @@ static bool open_descriptors(struct network *network, struct error *error)
     network->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
     network->stop_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     bool ok = network->epoll_fd >= 0 && network->stop_fd >= 0 &&
-              watch(network, network->stop_fd, NETWORK_HOSTS);
+              watch(network, network->stop_fd, STOP_TAG);
     for (uint32_t i = 0; ok && i < network->host_count; i++) {
         ok = watch(network, network->hosts[i].device_fd, i);
     }
