@@ -118,6 +118,21 @@ static void append_utf8(struct buffer *out, uint32_t code_point)
     buffer_append(out, bytes, len);
 }
 
+/* Returns the byte that a backslash followed by `letter` stands for. */
+static uint8_t unescape(uint8_t letter)
+{
+    switch (letter) {
+    case 'n':
+        return '\n';
+    case 't':
+        return '\t';
+    case 'r':
+        return '\r';
+    default:
+        return letter;
+    }
+}
+
 static bool read_escape(struct parser *parser)
 {
     struct buffer *texts = &parser->edn->texts;
@@ -126,7 +141,7 @@ static bool read_escape(struct parser *parser)
     }
     uint8_t byte = parser->data[parser->at++];
     if (byte != '\0' && strchr("\"\\ntr", byte) != NULL) {
-        uint8_t value = byte == 'n' ? '\n' : byte == 't' ? '\t' : byte == 'r' ? '\r' : byte;
+        uint8_t value = unescape(byte);
         buffer_append(texts, &value, 1);
         return true;
     }
@@ -184,10 +199,12 @@ static bool read_number(struct parser *parser, struct edn_node *node, struct byt
 {
     uint64_t number = 0;
     bool negative = token.data[0] == '-';
-    size_t at = negative || token.data[0] == '+';
+    bool has_sign = negative || token.data[0] == '+';
+    uint64_t max_magnitude = negative ? (uint64_t)INT64_MAX + 1 : (uint64_t)INT64_MAX;
+    size_t at = has_sign ? 1 : 0;
     for (; at < token.len && token.data[at] >= '0' && token.data[at] <= '9'; at++) {
         uint64_t digit = (uint64_t)(token.data[at] - '0');
-        if (number > ((uint64_t)INT64_MAX + negative - digit) / 10) {
+        if (number > (max_magnitude - digit) / 10) {
             return parse_error(parser, "an integer beyond 64 bits");
         }
         number = number * 10 + digit;

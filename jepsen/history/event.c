@@ -145,9 +145,14 @@ const char *event_name_key(enum event_function function)
     if (function == FUNCTION_PUT_ITEM || function == FUNCTION_READ_ITEM) {
         return "item";
     }
-    return function_is_transfer(function)         ? "transfer"
-           : function_is_count(function)          ? "count"
-           : function == FUNCTION_CHANGE_SETTINGS ? "setting"
-           : function == FUNCTION_READ_EVENTS     ? "consumer"
-                                                  : "order";
+    if (function_is_transfer(function)) {
+        return "transfer";
+    }
+    if (function_is_count(function)) {
+        return "count";
+    }
+    if (function == FUNCTION_CHANGE_SETTINGS) {
+        return "setting";
+    }
+    return function == FUNCTION_READ_EVENTS ? "consumer" : "order";
 }

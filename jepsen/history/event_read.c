@@ -27,7 +27,7 @@ static bool read_line(struct reading *reading, uint32_t node, bool stocks_only,
 {
     const struct edn *edn = reading->edn;
     /* Only a stock count may report 0 units. */
-    bool allows_zero = reading->event->function == FUNCTION_SUBMIT_COUNT;
+    int64_t minimum = reading->event->function == FUNCTION_SUBMIT_COUNT ? 0 : 1;
     if (stocks_only) {
         return reading_stock_name(reading, node, &line->sku, &line->warehouse);
     }
@@ -35,8 +35,7 @@ static bool read_line(struct reading *reading, uint32_t node, bool stocks_only,
         return error_set(reading->error, "a line is not [stock quantity]");
     }
     uint32_t quantity = edn_at(edn, edn_at(edn, node)->first)->next;
-    if (edn_at(edn, quantity)->kind != EDN_INTEGER ||
-        edn_at(edn, quantity)->number < !allows_zero) {
+    if (edn_at(edn, quantity)->kind != EDN_INTEGER || edn_at(edn, quantity)->number < minimum) {
         return error_set(reading->error, "a line's quantity is not a number from 1 on");
     }
     line->quantity = edn_at(edn, quantity)->number;

@@ -338,7 +338,7 @@ static void write_answer(struct buffer *out, const struct event *event)
     write_failed(out, event);
     write_nonempty(out, "digest", event->digest);
     write_nonempty(out, "name", event->name);
-    if (event->function == FUNCTION_READ_STOCK || !function_is_order_command(event->function)) {
+    if (!function_is_order_command(event->function)) {
         write_stocks(out, event);
     }
     if (event->function == FUNCTION_READ_ORDER && event->verdict == HF_OK) {

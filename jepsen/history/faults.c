@@ -36,10 +36,14 @@ struct fault_window *fault_windows(const struct history *history, uint32_t *coun
         bool start = begins_with(keyword, "start-");
         bool finish = begins_with(keyword, "finish-"); /* cleanup that follows the stop */
         bool stop = begins_with(keyword, "stop-") || finish;
-        struct bytes name = start    ? strip_prefix(keyword, "start-")
-                            : finish ? strip_prefix(keyword, "finish-")
-                            : stop   ? strip_prefix(keyword, "stop-")
-                                     : keyword;
+        struct bytes name = keyword;
+        if (start) {
+            name = strip_prefix(keyword, "start-");
+        } else if (finish) {
+            name = strip_prefix(keyword, "finish-");
+        } else if (stop) {
+            name = strip_prefix(keyword, "stop-");
+        }
         struct fault_window *previous = last_window_named(windows, *count, name);
         if (stop) {
             if (previous != NULL) {
@@ -50,12 +54,20 @@ struct fault_window *fault_windows(const struct history *history, uint32_t *coun
         }
         if (previous != NULL && !previous->ended) {
             /* This is the second event of the pair, recorded after the nemesis acted. */
-            previous->ended = !start;
-            previous->until_ns = start ? previous->until_ns : event->time_ns;
+            if (!start) { /* it ends a one-off action */
+                previous->ended = true;
+                previous->until_ns = event->time_ns;
+            }
             continue;
         }
         windows[(*count)++] = (struct fault_window){
-            name, value, event->time_ns, start ? history->end_ns : event->time_ns, !start, false};
+            .name = name,
+            .value = value,
+            .from_ns = event->time_ns,
+            .until_ns = start ? history->end_ns : event->time_ns,
+            .moment = !start,
+            .ended = false,
+        };
     }
     return windows;
 }

@@ -106,7 +106,7 @@ static uint32_t *running_of(struct history *history, uint32_t process)
 static uint32_t count_warehouses(const struct event *event)
 {
     bool has_destination = function_has_destination(event->function) && event->to_warehouse != 0;
-    return event->source_count + has_destination;
+    return event->source_count + (has_destination ? 1u : 0u);
 }
 
 /* Appends the request's lines, followed by one copy of them for each source or destination
@@ -383,8 +383,11 @@ static bool add_event(struct history *history, const struct event *event, struct
                                                         names_add(&history->texts, event->fault),
                                                         intern_text(history, event->fault_value)});
         LIST_ADD(&history->event_operations, NAME_NONE);
-    } else if (event->type == EVENT_INVOKE ? !add_invocation(history, event, error)
-                                           : !add_completion(history, event, error)) {
+    } else if (event->type == EVENT_INVOKE) {
+        if (!add_invocation(history, event, error)) {
+            return false;
+        }
+    } else if (!add_completion(history, event, error)) {
         return false;
     }
     history->events++;

@@ -4,6 +4,8 @@
 
 #include "history.h"
 
+#define DESCRIBED_ITEMS_MAX 4 /* lines or stock levels that a description lists */
+
 static struct bytes text_of(const struct history *history, uint32_t name)
 {
     return name != NAME_NONE ? names_text(&history->texts, name) : bytes_of(NULL, 0);
@@ -337,7 +339,7 @@ static void describe_arguments(struct buffer *out, const struct history *history
     }
     for (uint32_t i = 0; i < operation->asked_count; i++) {
         const struct history_line *line = &history->lines.items[operation->asked + i];
-        if (i == 4) {
+        if (i == DESCRIBED_ITEMS_MAX) {
             buffer_printf(out, " and %u more", operation->asked_count - i);
             break;
         }
@@ -384,7 +386,7 @@ void history_describe_answer(struct buffer *out, const struct history *history, 
     if (operation->state != HF_STATE_NONE) {
         buffer_printf(out, ", %s", event_state_name((hf_order_state)operation->state));
     }
-    for (uint32_t i = 0; stocks && i < operation->answered_count && i < 4; i++) {
+    for (uint32_t i = 0; stocks && i < operation->answered_count && i < DESCRIBED_ITEMS_MAX; i++) {
         const struct history_stock *stock = &history->stocks.items[operation->answered + i];
         buffer_printf(out, ", %" PRId64 " on hand, %" PRId64 " held", stock->on_hand,
                       stock->reserved);

@@ -91,7 +91,9 @@ static bool corrupt_node(struct nemesis_context *context, struct corruption *cor
     for (uint32_t left = 1 + nemesis_draw(context, MAX_FILES); ok && left > 0; left--) {
         ok = corrupt_file(context, corruption, id, value, error);
     }
-    corruption->kills += is_down;
+    if (is_down) {
+        corruption->kills++;
+    }
     return ok && (!is_down || nodes_start(context->nodes, id, error));
 }
 
@@ -198,10 +200,10 @@ static bool finish(struct nemesis_context *context, void *state, struct buffer *
 {
     struct corruption *corruption = state;
     int64_t begun_ms = clock_now_ms();
-    bool ok;
-    while (!(ok = is_repaired(context, corruption, error)) &&
-           clock_now_ms() - begun_ms < REPAIR_LIMIT_MS) {
+    bool ok = is_repaired(context, corruption, error);
+    while (!ok && clock_now_ms() - begun_ms < REPAIR_LIMIT_MS) {
         (void)poll(NULL, 0, POLL_INTERVAL_MS);
+        ok = is_repaired(context, corruption, error);
     }
     buffer_printf(value, "{:files %u :repaired %s :waited-ms %" PRId64 "}", corruption->path_count,
                   ok ? "true" : "false", clock_now_ms() - begun_ms);

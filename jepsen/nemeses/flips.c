@@ -110,8 +110,10 @@ bool flip_bits(const char *path, uint64_t at, uint8_t mask, struct error *error)
         return true; /* a running node has deleted the file */
     }
     bool ok = fd >= 0 && pread(fd, &byte, 1, (off_t)at) == 1;
-    byte = (uint8_t)(ok ? byte ^ mask : 0);
-    ok = ok && pwrite(fd, &byte, 1, (off_t)at) == 1 && fsync(fd) == 0;
+    if (ok) {
+        byte ^= mask;
+        ok = pwrite(fd, &byte, 1, (off_t)at) == 1 && fsync(fd) == 0;
+    }
     if (!ok) {
         error_set(error, "can't flip a bit in %s: %s", path, strerror(errno));
     }
@@ -178,11 +180,16 @@ static bool flip_while_down(struct nemesis_context *context, const char *path_pa
     }
     bool ok = nemesis_draw(context, 2) == 0 ? nodes_kill(context->nodes, flipped->id, error)
                                             : nodes_terminate(context->nodes, flipped->id, error);
-    for (int left = ELECTION_WAIT_MS / POLL_INTERVAL_MS;
-         ok && left > 0 && nodes_leader(context->nodes) == 0; left--) {
+    if (!ok) {
+        return false;
+    }
+    for (int left = ELECTION_WAIT_MS / POLL_INTERVAL_MS; left > 0; left--) {
+        if (nodes_leader(context->nodes) != 0) {
+            break;
+        }
         (void)poll(NULL, 0, POLL_INTERVAL_MS);
     }
-    return ok && flip(context, flipped->id, path_part, value, error) &&
+    return flip(context, flipped->id, path_part, value, error) &&
            nodes_start(context->nodes, flipped->id, error);
 }
 

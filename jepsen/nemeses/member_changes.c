@@ -109,7 +109,9 @@ static bool start_grow(struct nemesis_context *context, void **state, struct buf
     struct host_list leaving = nemesis_members(context);
     (void)error;
     nemesis_shuffle(context, &leaving);
-    leaving.count = leaving.count < GROWTH ? leaving.count : GROWTH;
+    if (leaving.count > GROWTH) {
+        leaving.count = GROWTH;
+    }
     *state = members;
     if (!member_plan_has_hosts(context, leaving.count, value)) {
         return true;
@@ -180,8 +182,10 @@ static bool tick_leader(struct nemesis_context *context, void *state, struct err
         return false;
     }
     periodic->requested++;
-    periodic->accepted += hf_transfer_leadership(client, drawn > 0 ? nodes.ids[drawn - 1] : 0,
-                                                 &options, NULL) == HF_OK;
+    uint32_t target = drawn > 0 ? nodes.ids[drawn - 1] : 0;
+    if (hf_transfer_leadership(client, target, &options, NULL) == HF_OK) {
+        periodic->accepted++;
+    }
     return true;
 }
 
@@ -199,8 +203,9 @@ static bool tick_snapshot(struct nemesis_context *context, void *state, struct e
         return false;
     }
     periodic->requested++;
-    periodic->accepted +=
-        hf_take_snapshot(client, nodes_endpoint(context->nodes, id), &options, NULL) == HF_OK;
+    if (hf_take_snapshot(client, nodes_endpoint(context->nodes, id), &options, NULL) == HF_OK) {
+        periodic->accepted++;
+    }
     return true;
 }
 

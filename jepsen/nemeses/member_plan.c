@@ -65,8 +65,11 @@ static bool try_join(struct nemesis_context *context, struct member_plan *plan, 
                      bool *done, struct error *error)
 {
     hf_membership *answer;
-    if (*id == 0 && (*id = nodes_add(context->nodes, error)) == 0) {
-        return false;
+    if (*id == 0) {
+        *id = nodes_add(context->nodes, error);
+        if (*id == 0) {
+            return false;
+        }
     }
     hf_client *client = nodes_operator(context->nodes, error);
     if (client == NULL) {

@@ -35,7 +35,9 @@ static struct host_list pick_running(struct nemesis_context *context, uint32_t m
 {
     struct host_list running = nemesis_nodes_in_state(context, NODE_RUNNING);
     nemesis_shuffle(context, &running);
-    running.count = running.count < max_count ? running.count : max_count;
+    if (running.count > max_count) {
+        running.count = max_count;
+    }
     return running;
 }
 
@@ -126,7 +128,10 @@ static bool restart_next_node(struct nemesis_context *context, void *state, stru
 {
     struct rolling *rolling = state;
     struct error health_error;
-    bool should_wait = rolling->restarted > 0 && ++rolling->ticks < ROLL_TICKS;
+    if (rolling->restarted > 0) {
+        rolling->ticks++;
+    }
+    bool should_wait = rolling->restarted > 0 && rolling->ticks < ROLL_TICKS;
     if (rolling->left.count == 0 ||
         (should_wait && !nodes_wait_healthy(context->nodes, ROLL_HEALTH_WAIT_MS, &health_error))) {
         return true;

@@ -17,7 +17,8 @@ struct groups {
 
 /* Group numbers form three ranges, each indexed like history.texts: orders by id, shipped transfers
  * by id, and immediate transfers by request id. */
-#define GROUP_KINDS 3
+enum { GROUP_ORDER, GROUP_SHIPPED_TRANSFER, GROUP_IMMEDIATE_TRANSFER, GROUP_KINDS };
+
 static uint32_t group_of(const struct history *history, const struct operation *operation)
 {
     enum event_function function = (enum event_function)operation->function;
@@ -104,26 +105,32 @@ void witness_groups(struct witness *witness, const uint32_t *sorted, uint32_t co
     struct orders *orders = memory_zalloc(sizeof *orders);
     struct groups answers = group(history, sorted, count);
     struct groups indeterminate = group_indeterminate(history);
-    int64_t replayed_groups[2] = {0, 0};
+    int64_t replayed_orders = 0;
+    int64_t replayed_transfers = 0;
     orders->witness = witness;
     orders->history = history;
     for (uint32_t kind = 0; kind < GROUP_KINDS; kind++) {
         for (uint32_t name = 0; name < names; name++) {
             size_t group_index = kind * (size_t)names + name;
-            orders->name = kind < GROUP_KINDS - 1 ? name : NAME_NONE;
+            orders->name = kind == GROUP_IMMEDIATE_TRANSFER ? NAME_NONE : name;
             orders->answers = answers.items + answers.firsts[group_index];
             orders->answer_count = answers.firsts[group_index + 1] - answers.firsts[group_index];
             orders->indeterminate = indeterminate.items + indeterminate.firsts[group_index];
             orders->indeterminate_count =
                 indeterminate.firsts[group_index + 1] - indeterminate.firsts[group_index];
-            if (orders->answer_count + orders->indeterminate_count > 0) {
-                replayed_groups[kind > 0]++;
-                orders_replay(orders);
+            if (orders->answer_count + orders->indeterminate_count == 0) {
+                continue;
             }
+            if (kind == GROUP_ORDER) {
+                replayed_orders++;
+            } else {
+                replayed_transfers++;
+            }
+            orders_replay(orders);
         }
     }
-    check_add_fact(witness->check, "orders", replayed_groups[0]);
-    check_add_fact(witness->check, "transfers", replayed_groups[1]);
+    check_add_fact(witness->check, "orders", replayed_orders);
+    check_add_fact(witness->check, "transfers", replayed_transfers);
     free_groups(&answers);
     free_groups(&indeterminate);
     free(orders->nodes.items);

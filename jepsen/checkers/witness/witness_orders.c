@@ -61,9 +61,15 @@ static void set_expiry(const struct orders *orders, struct world *world,
             reserve->invoked_ns + (ttl_ms - options->expiry_slack_ms) * INT64_C(1000000);
         int64_t due_ns = orders->witness->stamps_ns[reserve - orders->history->operations.items] +
                          ttl_ms * INT64_C(1000000);
-        expires_ns = expires_ns < 1 ? 1 : expires_ns;
-        world->expires_ns = expires_ns > world->expires_ns ? expires_ns : world->expires_ns;
-        world->due_ns = due_ns > world->due_ns ? due_ns : world->due_ns;
+        if (expires_ns < 1) {
+            expires_ns = 1; /* 0 means that no expiry time is set */
+        }
+        if (expires_ns > world->expires_ns) {
+            world->expires_ns = expires_ns;
+        }
+        if (due_ns > world->due_ns) {
+            world->due_ns = due_ns;
+        }
     }
 }
 
@@ -366,8 +372,10 @@ static bool accepts(struct orders *orders, struct world *world, uint32_t at,
         *expected = (struct order_answer){.state = order_reported_state(&world->order)};
         return order_matches(&world->order, orders->history, operation);
     }
-    return (orders_is_second_order(orders, operation) ? accepts_as_second_order : accepts_command)(
-        orders, world, at, expected);
+    if (orders_is_second_order(orders, operation)) {
+        return accepts_as_second_order(orders, world, at, expected);
+    }
+    return accepts_command(orders, world, at, expected);
 }
 
 /* Reports that no world agrees with the response orders->answers[position]. `expected` is the
@@ -462,7 +470,9 @@ static bool replay_answers(struct orders *orders)
             if (accepts(orders, &orders->next[kept], at, &expected)) {
                 origins[kept++] = i;
             }
-            first = i == 0 ? expected : first;
+            if (i == 0) {
+                first = expected;
+            }
         }
         if (kept == 0) {
             report_mismatch(orders, position, &first);

@@ -43,7 +43,7 @@ static int by_request(const void *left, const void *right)
         return a->request < b->request ? -1 : 1;
     }
     if (a->indeterminate != b->indeterminate) {
-        return a->indeterminate - b->indeterminate;
+        return a->indeterminate ? 1 : -1;
     }
     return a->key < b->key ? -1 : a->key > b->key;
 }
@@ -175,8 +175,12 @@ static void add_indeterminate_effects(const struct requests *requests)
             uint32_t other = requests->indeterminate[k].operation;
             bool equal = commands_equal(requests->history, operation_at(requests, at),
                                         operation_at(requests, other));
-            first &= !equal || k >= i;
-            from = equal && witness->floors[other] < from ? witness->floors[other] : from;
+            if (equal && k < i) {
+                first = false;
+            }
+            if (equal && witness->floors[other] < from) {
+                from = witness->floors[other];
+            }
         }
         if (first && is_stock_or_warehouse_command(operation_at(requests, at))) {
             add_effect(requests, at, from, KEY_NEVER, false);
@@ -227,11 +231,13 @@ static void check_request_ids(struct requests *requests, const struct attempt *a
     for (uint32_t i = 0; i < count;) {
         uint32_t end = i;
         uint32_t answered = 0;
-        for (; end < count && (end == i || (attempts[end].request == attempts[i].request &&
-                                            attempts[i].request != NAME_NONE));
-             end++) {
-            answered += !attempts[end].indeterminate;
-        }
+        uint32_t request = attempts[i].request;
+        do {
+            if (!attempts[end].indeterminate) {
+                answered++;
+            }
+            end++;
+        } while (end < count && request != NAME_NONE && attempts[end].request == request);
         requests->answered = attempts + i;
         requests->answered_count = answered;
         requests->indeterminate = attempts + i + answered;

@@ -110,14 +110,21 @@ static bool move_to(struct witness_effect *effect, const struct history_row *row
     }
     if (effect->expiry) {
         bool fits = effect->from <= head && head < effect->until;
-        effect->from = effect->until = fits ? head : effect->from;
+        if (fits) {
+            effect->from = head;
+        }
+        effect->until = effect->from;
         return fits;
     }
     if (effect->from >= end || effect->until <= head) {
         return false;
     }
-    effect->from = effect->from > head ? effect->from : head;
-    effect->until = effect->until < end ? effect->until : end;
+    if (effect->from < head) {
+        effect->from = head;
+    }
+    if (effect->until > end) {
+        effect->until = end;
+    }
     return true;
 }
 
@@ -142,9 +149,12 @@ static bool place_at_matching_row(struct recorded_rows *recorded, struct witness
     if (effect->sure || effect->from >= end) {
         return true;
     }
-    bool later = effect->until > end;
-    effect->from = later ? end : effect->from;
-    return later;
+    /* No row matches, so the effect can only have taken place after the history was read. */
+    if (effect->until <= end) {
+        return false;
+    }
+    effect->from = end;
+    return true;
 }
 
 /* Returns whether the effect is uncertain and a row could resolve it. A change to only the incoming

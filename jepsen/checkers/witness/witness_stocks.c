@@ -52,7 +52,9 @@ static void try_commands(struct stocks *stocks)
 /* Frees the slot of an open effect that has been decided in every world. */
 static void free_slot(struct stocks *stocks, uint32_t slot)
 {
-    stocks->open_commands -= stocks_effect_in(stocks, slot)->kind == EFFECT_COMMAND;
+    if (stocks_effect_in(stocks, slot)->kind == EFFECT_COMMAND) {
+        stocks->open_commands--;
+    }
     stocks->open[slot] = 0;
     stocks->open_count--;
     for (uint32_t i = 0; i < stocks->count; i++) {
@@ -146,8 +148,10 @@ static bool open_effect(struct stocks *stocks)
     }
     stocks->open[slot] = stocks->step->place + 1;
     stocks->open_count++;
-    stocks->open_commands += effect->kind == EFFECT_COMMAND;
-    stocks->dropped |= effect->kind == EFFECT_COMMAND;
+    if (effect->kind == EFFECT_COMMAND) {
+        stocks->open_commands++;
+        stocks->dropped = true; /* a later mismatch is then unknown instead of invalid */
+    }
     return true;
 }
 
@@ -318,7 +322,10 @@ static int by_stock(const void *left, const void *right)
 static enum step_kind kind_of(const struct witness_effect *effect)
 {
     bool only_frees_units = effect->need == 0 && effect->reserved <= 0 && effect->on_hand >= 0;
-    return !effect->sure ? STEP_MAYBE : only_frees_units ? STEP_RELEASE : STEP_APPLY;
+    if (!effect->sure) {
+        return STEP_MAYBE;
+    }
+    return only_frees_units ? STEP_RELEASE : STEP_APPLY;
 }
 
 static struct step *make_steps(const struct witness *witness, const struct witness_effect *effects,
