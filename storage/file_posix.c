@@ -200,6 +200,7 @@ static bool posix_allocate(struct file *file, uint64_t size, struct error *error
     }
     int result;
     do {
+        /* Mode 0 extends the file if necessary. The range starts at offset 0. */
         result = fallocate(file->fd, 0, 0, (off_t)size);
     } while (result != 0 && errno == EINTR);
     if (result == 0) {

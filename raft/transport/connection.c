@@ -141,7 +141,7 @@ static void fit_buffer(struct connection *connection, size_t need_bytes)
     }
 }
 
-/* Passes each complete frame to on_frame. Stores the number of bytes consumed in *taken, and the
+/* Passes each complete frame to on_frame. Stores the number of bytes consumed in *consumed, and the
  * total size of the next frame, if known, in *need_bytes. Returns false if the connection has ended
  * or its input is being discarded. */
 static bool dispatch_frames(struct connection *connection, size_t *consumed, size_t *need_bytes)
@@ -222,6 +222,7 @@ static void on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buffer)
         return;
     }
     connection->received.len += (size_t)count;
+    /* The first bytes on an accepted connection decide whether it uses TLS. */
     if (!was_fresh || !connection_tls_accept(connection)) {
         connection_deliver_frames(connection);
     }
@@ -266,12 +267,15 @@ bool connection_send(struct connection *connection, struct frame *frame)
     return true;
 }
 
+/* The amount of output in one write. */
 struct gathered {
     size_t frames;
     size_t parts;
     size_t bytes;
 };
 
+/* Fills `parts` with the buffers of the first queued frames, up to the limits for one write. The
+ * first frame is always included, even if it exceeds those limits. */
 static struct gathered gather(const struct connection *connection, uv_buf_t *parts)
 {
     struct gathered gathered = {0};
@@ -446,6 +450,8 @@ static bool set_socket_options(struct connection *connection, struct error *erro
     if (status < 0) {
         return error_set(error, "the socket is closed: %s", uv_strerror(status));
     }
+    /* Send a keepalive probe after 1 idle second and then every second, with a limit of 2 probes.
+     */
     return set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1, "TCP_NODELAY", error) &&
            set_option(fd, SOL_SOCKET, SO_KEEPALIVE, 1, "SO_KEEPALIVE", error) &&
            set_option(fd, IPPROTO_TCP, TCP_KEEPIDLE, 1, "TCP_KEEPIDLE", error) &&

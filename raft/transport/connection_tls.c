@@ -73,6 +73,8 @@ uv_buf_t connection_tls_read_buffer(struct connection *connection)
     return uv_buf_init((char *)transport->ciphertext, sizeof transport->ciphertext);
 }
 
+/* Sends the pending TLS alert if the socket accepts it immediately. Then ends the connection,
+ * unless its owner chooses to keep it open. */
 static void fail(struct connection *connection, const char *reason)
 {
     const struct connection_handler *handler = connection->handler;
@@ -190,6 +192,7 @@ uv_buf_t connection_tls_encrypt(struct connection *connection, const uv_buf_t *p
     }
     encrypt_part(tls, buffer_bytes(coalesced));
     buffer_clear(coalesced);
+    /* Swap the two buffers. The previous write has completed, so its buffer can be reused. */
     struct buffer written = tls->in_flight;
     tls->in_flight = tls->out;
     tls->out = written;

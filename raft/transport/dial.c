@@ -227,6 +227,8 @@ static void note_wiped(struct peer *peer, const struct frame_content *answer)
     }
 }
 
+/* Reports a member that now belongs to a cluster that was recovered from this node's cluster,
+ * either directly or through several recoveries. */
 static void note_successor(struct peer *peer, const struct hello *theirs)
 {
     const struct transport_events *events = &peer->transport->events;
@@ -248,6 +250,7 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
 {
     struct peer *peer = connection->owner;
     struct transport *transport = peer->transport;
+    /* A message is rejected below, but this callback owns its contents and must free them. */
     if (content->kind == FRAME_MESSAGE) {
         peer_message_free(&content->message);
     }

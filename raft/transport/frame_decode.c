@@ -64,6 +64,7 @@ static void copy_text(char *out, size_t size, const char *text)
     out[i] = '\0';
 }
 
+/* Returns a zeroed mark if there is none. Sequence number 0 also means none. */
 static struct peer_mark decode_mark(const Holdfast__Peer__V1__Mark *proto)
 {
     if (proto == NULL || proto->sequence == 0) {
@@ -255,6 +256,7 @@ static void decode_checkpoint_ask(const CheckpointAsk *proto, struct peer_messag
 static bool decode_checkpoint_part(const CheckpointPart *proto, struct bytes body,
                                    struct peer_message *message, struct error *error)
 {
+    /* A part has no data if and only if the sender reports that the checkpoint is gone. */
     if (body.len > LIMIT_CHECKPOINT_PART_BYTES || (body.len == 0) != proto->gone) {
         return error_set(error, "a snapshot chunk has %zu bytes; it must have 1 to %u", body.len,
                          LIMIT_CHECKPOINT_PART_BYTES);
@@ -265,6 +267,7 @@ static bool decode_checkpoint_part(const CheckpointPart *proto, struct bytes bod
     message->checkpoint_part.file = proto->file;
     message->checkpoint_part.offset = proto->offset;
     message->checkpoint_part.size = proto->size;
+    /* The entry serves only as a reference-counted buffer. Its index, term and type are unused. */
     message->checkpoint_part.data = proto->gone ? NULL : entry_new_copy(0, 0, ENTRY_COMMAND, body);
     return true;
 }
@@ -323,6 +326,9 @@ static void decode_pong(const Pong *proto, struct peer_message *message)
     message->pong.ledger_time_ms = is_time ? proto->ledger_time_ms : 0;
 }
 
+/* Decodes in two stages. The switch copies the messages that need no validation, and points `inner`
+ * at the protobuf message. The messages that need validation are decoded after `inner` has been
+ * checked for unknown fields. */
 static bool decode_message(const Header *header, struct bytes body, struct peer_message *message,
                            struct error *error)
 {

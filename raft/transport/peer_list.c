@@ -110,7 +110,7 @@ static struct peer *peer_new(struct transport *transport, uint64_t id)
 }
 
 /* Sets the address for future connection attempts. An established connection is kept, because it
- * already leads to the right node. */
+ * already leads to the right node. Sets `why` only if the address is invalid. */
 static void set_address(struct peer *peer, const char *text, struct error *why)
 {
     bool same = peer->has_address && strcmp(peer->address_text, text) == 0;
@@ -136,6 +136,8 @@ static bool is_among(uint64_t id, const struct replica_member *members, size_t c
     return false;
 }
 
+/* Handles a peer that is not in the list of members. It stays as a non-member if it has an incoming
+ * connection and is still admitted. Otherwise its slot is freed. */
 static void drop_membership(struct peer *peer)
 {
     const struct hello theirs = {.node_id = peer->id, .incarnation = peer->incoming_incarnation};

@@ -46,6 +46,7 @@ void transport_store_hello(struct peer *peer, const struct hello *hello)
     memcpy(peer->client_address, hello->client_address, sizeof peer->client_address);
     peer->incarnation = hello->incarnation;
     peer->predecessor_id = hello->predecessor_id;
+    /* This flag describes the whole cluster, so adopt it from any peer that has it set. */
     peer->transport->self.replaces_predecessor |= hello->replaces_predecessor;
 }
 
@@ -179,6 +180,8 @@ static bool copy_identity(struct transport *transport, const struct transport_co
     return true;
 }
 
+/* Keeps a write to a closed socket from killing the process. An existing handler is left in place.
+ */
 static void ignore_sigpipe(void)
 {
     struct sigaction action;
@@ -208,7 +211,7 @@ struct transport *transport_open(uv_loop_t *loop, const struct transport_config 
     uv_prepare_init(loop, &transport->prepare);
     transport->timer.data = transport;
     transport->prepare.data = transport;
-    transport->ref_count = 2;
+    transport->ref_count = 2; /* the timer and the prepare handle */
     if (!copy_identity(transport, config, error) || !check_members(config, error) ||
         !accept_begin(transport, config->listen_address, error)) {
         transport_close(transport, NULL, NULL);

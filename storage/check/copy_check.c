@@ -11,6 +11,7 @@
 
 #include "formats.h"
 
+/* A step size that covers any file, but does not overflow when it is added to an offset. */
 #define WHOLE_FILE_BYTES (UINT64_C(1) << 62)
 
 #define TAG_NEW_TABLE   103u
@@ -54,6 +55,8 @@ static const char *layout_of(uint64_t tag)
     }
 }
 
+/* Skips one value for each letter of `layout`. A number is a varint, and a string is a varint
+ * length followed by that many bytes. */
 static void skip_values(struct reader *in, const char *layout)
 {
     for (; *layout != '\0'; layout++) {
@@ -71,6 +74,7 @@ static struct listed_table read_new_table(struct reader *in)
     table.number = rocksdb_read_varint(in);
     skip_values(in, "nssn"); /* the size, the first and last keys, the first sequence number */
     table.last_sequence = rocksdb_read_varint(in);
+    /* Skip the optional fields. Each is a tag and a string, and TABLE_FIELD_END ends the list. */
     while (!in->failed && rocksdb_read_varint(in) != TABLE_FIELD_END) {
         skip_values(in, "s");
     }
@@ -113,6 +117,8 @@ static bool check_manifest(struct copy_check *check, struct direct_file *file)
     return is_sound;
 }
 
+/* Verifies a table, whose file name begins with its number. If the MANIFEST lists the table, its
+ * sequence number is verified too. */
 static bool check_listed_table(const struct copy_check *check, struct direct_file *file)
 {
     const struct listed_table key = {.number = strtoull(file->path, NULL, 10)};

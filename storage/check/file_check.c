@@ -13,7 +13,8 @@
 
 #define MANIFEST_PREFIX   "MANIFEST-"
 #define MAX_CURRENT_BYTES 32u
-#define WHOLE_FILE_BYTES  (UINT64_C(1) << 62)
+/* A step size that covers any file, but does not overflow when it is added to an offset. */
+#define WHOLE_FILE_BYTES (UINT64_C(1) << 62)
 
 typedef bool (*format_check)(struct direct_file *file, struct file_check *check,
                              uint64_t max_bytes);
@@ -27,6 +28,7 @@ static bool check_manifest(struct direct_file *file, struct file_check *check, u
             return false;
         }
         if (!manifest_slot_is_valid(slot)) {
+            /* The offset identifies the damaged slot for the caller. */
             check->offset = i * MANIFEST_SLOT_BYTES;
             return direct_file_fail_damaged(file, "checksum mismatch in slot %zu", i);
         }

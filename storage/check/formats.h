@@ -17,6 +17,8 @@ bool check_log_segment(struct direct_file *file, struct file_check *check, uint6
 /* Verifies a whole MANIFEST, and appends the payload of its records to `data`. */
 bool read_state_manifest(struct direct_file *file, struct buffer *data);
 
+/* Reads a varint: seven bits per byte, lowest bits first. The high bit is set in every byte but the
+ * last. */
 static inline uint64_t rocksdb_read_varint(struct reader *in)
 {
     uint64_t value = 0;

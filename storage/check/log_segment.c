@@ -20,6 +20,7 @@ static bool check_next_batch(struct direct_file *file, struct file_check *check)
     if (!direct_file_read(file, offset, left < sizeof zeros ? left : sizeof zeros, &data)) {
         return false;
     }
+    /* Zeros after the written part are unused space. */
     if (offset >= check->written_bytes && memcmp(data.data, zeros, data.len) == 0) {
         check->offset += data.len;
         return true;
@@ -53,6 +54,7 @@ bool check_log_segment(struct direct_file *file, struct file_check *check, uint6
             return false;
         }
     }
+    /* Mark the check as complete, even if the remainder of a growing segment was skipped. */
     if (check->offset >= end) {
         check->offset = file->size;
     }

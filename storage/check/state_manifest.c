@@ -23,7 +23,7 @@ static bool check_block(struct direct_file *file, uint64_t offset, struct bytes 
         uint64_t record_offset = offset + block.len - reader_left(&in);
         uint32_t stored = read_u32(&in);
         size_t len = read_u16(&in);
-        struct bytes record = read_raw(&in, 1 + len);
+        struct bytes record = read_raw(&in, 1 + len); /* the type byte and the data */
         if (in.failed) {
             /* RocksDB may still be appending this record. */
             return (block.len < BLOCK_BYTES && direct_file_size_has_changed(file)) ||

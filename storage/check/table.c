@@ -8,8 +8,8 @@
  * be decompressed. The footer has no checksum, but each of its bytes is either a constant or leads
  * to a block that has one.
  *
- * In tables that release 124d93f wrote, the index and the filter are partitioned: the block that
- * the footer or the metaindex locates is itself an index of the partitions.
+ * In tables that an earlier release (124d93f) wrote, the index and the filter are partitioned: the
+ * block that the footer or the metaindex locates is itself an index of the partitions.
  */
 #include <inttypes.h>
 #include <lz4.h>
@@ -121,6 +121,8 @@ static bool verify_checksum(const struct table *table, struct handle handle, str
 
 static bool read_block(const struct table *table, struct handle handle, struct bytes *block)
 {
+    /* A damaged size could overflow if the trailer were added. Such a size exceeds the file, so it
+     * is passed on unchanged and the read reports the damage. */
     uint64_t len = handle.size < table->file->size ? handle.size + TRAILER_BYTES : handle.size;
     return direct_file_read(table->file, handle.offset, len, block);
 }
@@ -160,7 +162,8 @@ static bool load_block(const struct table *table, struct handle handle, struct b
     return true;
 }
 
-/* Returns a reader over a block's entries, which precede the restart array and its length. */
+/* Returns a reader over a block's entries, which precede the restart array. That array consists of
+ * u32 offsets, followed by their number as another u32. */
 static struct reader entries_of(struct bytes contents)
 {
     struct reader failed_reader = {.failed = true};
@@ -201,7 +204,7 @@ static bool next_handle(struct reader *in, struct handle *handle)
         return false;
     }
     uint64_t shared = rocksdb_read_varint(in);
-    read_raw(in, (size_t)rocksdb_read_varint(in));
+    read_raw(in, (size_t)rocksdb_read_varint(in)); /* skip the key */
     *handle = read_handle(in);
     in->failed = in->failed || shared != 0;
     return !in->failed;

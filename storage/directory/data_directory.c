@@ -240,6 +240,7 @@ static bool remove_and_free(const struct data_directory *directory, char *path, 
     return removed;
 }
 
+/* Removes the state generations in the range [from, to). */
 static bool remove_generations(const struct data_directory *directory,
                                const struct directory_contents *contents, uint64_t from,
                                uint64_t to, struct error *error)

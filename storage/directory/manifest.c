@@ -141,7 +141,7 @@ static bool same_snapshot(const struct snapshot *a, const struct snapshot *b)
 }
 
 /* Compares two records. Their formats may differ, because an interrupted upgrade leaves one slot in
- * each format. */
+ * each format. predecessor_id is not compared, because earlier releases ignore it. */
 static bool same_record(const struct manifest *a, const struct manifest *b)
 {
     return same_node(a, b) && a->term == b->term && a->voted_for == b->voted_for &&

@@ -51,6 +51,8 @@ void log_index_put(struct log_index *index, const struct log_place *place)
 {
     assert(place->count > 0 && place->first_index > 0);
     assert(place->first_index <= log_index_last(index) + 1);
+    /* Drop the batches that the new one supersedes, and shorten the last remaining batch so that it
+     * ends where the new one begins. */
     index->count = count_batches_before(index, place->first_index);
     if (index->count > 0) {
         struct log_place *last = &index->places[index->count - 1];

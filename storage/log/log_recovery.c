@@ -283,6 +283,8 @@ static bool follow_chain(struct recovery *recovery, uint64_t segment, const char
             offset += header.length;
             break;
         case LOG_BATCH_TORN:
+            /* If this is the first batch of a trimmed log, its number is not known yet.
+             * find_later_header needs that number, so take it from the torn batch's header. */
             if (recovery->out->tail.next_number == 0) {
                 recovery->out->tail.next_number = header.number; /* 0 if the header is torn too */
             }
@@ -435,6 +437,8 @@ static bool check_against_snapshot(const struct recovery *recovery,
     if (first == options->snapshot_index + 1) {
         return true;
     }
+    /* Get the log's term at the snapshot's index. If the log ends before that index, the term stays
+     * 0, which matches no snapshot. */
     uint64_t term = 0;
     if (last >= options->snapshot_index &&
         !read_term(recovery, options->snapshot_index, &term, error)) {
@@ -638,6 +642,7 @@ static bool is_sound_log(const struct log_store_options *options,
     return is_sound;
 }
 
+/* Removes the segments before position first_kept in the list, if the rest form a sound log. */
 static bool trim_before(const struct log_store_options *options,
                         const struct log_segments *segments, size_t first_kept, bool *trimmed,
                         struct error *error)
@@ -645,6 +650,8 @@ static bool trim_before(const struct log_store_options *options,
     const struct log_segments kept = {.numbers = segments->numbers + first_kept,
                                       .count = segments->count - first_kept};
     if (!is_sound_log(options, &kept, error)) {
+        /* Damage in the kept segments only means that trimming cannot help. Any other error is a
+         * failure. */
         return error->kind == ERROR_DAMAGED;
     }
     for (size_t i = 0; i < first_kept; i++) { /* one at a time, because a file may be missing */
@@ -667,6 +674,7 @@ bool log_store_trim_damaged(const struct log_store_options *options, bool *trimm
     }
     struct log_segments segments = {0};
     bool ok = log_segments_list(options->files, options->directory, &segments, error);
+    /* Search backward for the newest segment that makes all earlier ones obsolete. */
     bool found = false;
     size_t first_kept = segments.count;
     while (ok && !found && first_kept > 1) {

@@ -443,7 +443,8 @@ size_t log_store_read(struct log_store *store, uint64_t first_index, size_t max_
     while ((count = copy_places(&log_read, places, &total_bytes)) == 0) {
         if (!check_index(store, first_index, error)) {
             return 0;
-        } /* otherwise the entry has just been appended, so try again */
+        }
+        /* The entry has just been appended, so try again. */
     }
     buffer_clear(memory);
     bool read = read_batches(&log_read, places, count, buffer_reserve(memory, total_bytes), error);

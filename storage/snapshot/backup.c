@@ -60,7 +60,7 @@ bool backup_description_decode(struct bytes encoded, struct backup_description *
     description->index = read_u64(&in);
     description->taken_ms = read_i64(&in);
     struct bytes list = read_bytes32(&in);
-    read_u32(&in);
+    read_u32(&in); /* skip the CRC, which has_valid_checksum verifies */
     if (!reader_finished(&in) || !has_valid_checksum(encoded) || description->index == 0) {
         return error_set(error, "the file is truncated or was modified");
     }

@@ -223,6 +223,7 @@ static bool read_entry(struct reader *in, struct checkpoint_list *list, struct e
     if (list->count > 0 && strcmp(list->files[list->count - 1].name, file->name) >= 0) {
         return error_set(error, "the snapshot's file list is not sorted: %s", file->name);
     }
+    /* The total size must stay within the limit, and the CRC of an empty file must be 0. */
     if (file->size > LIMIT_CHECKPOINT_BYTES - list->bytes || (file->size == 0 && file->crc != 0)) {
         return error_set(error, "the snapshot's file list has an invalid size for %s", file->name);
     }
@@ -247,6 +248,7 @@ static bool read_lineage(struct reader *in, struct lineage *lineage, struct erro
 bool checkpoint_list_decode(struct bytes encoded, struct checkpoint_list *list, struct error *error)
 {
     *list = (struct checkpoint_list){0};
+    /* Every list has at least a format, a number of files and a CRC. */
     if (encoded.len < 3 * sizeof(uint32_t)) {
         return error_set(error, "the snapshot's file list is truncated");
     }

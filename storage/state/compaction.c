@@ -90,6 +90,8 @@ static unsigned char keep_record(void *context, int level, const char *key, size
     struct compaction *compaction = context;
     (void)level, (void)key, (void)key_len, (void)value, (void)value_len;
     (void)new_value, (void)new_len, (void)is_changed;
+    /* RocksDB has no callback for the start of its thread, so set the thread up here. Repeating
+     * this after each pause is harmless. */
     if (records++ == 0) {
         state_db_enter_thread();
     }
@@ -99,7 +101,7 @@ static unsigned char keep_record(void *context, int level, const char *key, size
         nanosleep(&(struct timespec){.tv_nsec = PAUSE_NS}, NULL);
         records = 0;
     }
-    return 0;
+    return 0; /* keep the record */
 }
 
 static const char *filter_name(void *context)
@@ -117,6 +119,7 @@ static void nothing_to_free(void *context)
 
 uint64_t compaction_file_bytes(uint64_t state_bytes)
 {
+    /* Double the size until the state fits in half of the files that RocksDB may keep open. */
     uint64_t bytes = STATE_MIN_FILE_BYTES;
     while (bytes < STATE_MAX_FILE_BYTES && state_bytes / bytes > STATE_OPEN_FILES / 2) {
         bytes *= 2;

@@ -152,6 +152,7 @@ static bool add_kind(struct sorted_file *file, const struct memtable_part *part,
             id_filter_add(file->flusher->ids, records, count);
         }
         if (count > 0) {
+            /* Continue after the last key, which follows the kind byte. */
             struct bytes last = records[count - 1].kind_and_key;
             range.from = bytes_of(last.data + 1, last.len - 1);
             range.after_from = true;

@@ -80,6 +80,8 @@ static void free_set(struct id_set *set)
     }
 }
 
+/* Adds a part with twice the capacity of the previous one. Sets has_overflowed instead if there are
+ * PARTS parts already, or if the remaining memory cannot hold first_keys keys. */
 static void add_part(struct id_set *set, const struct id_filter_options *options)
 {
     uint64_t keys = options->first_keys << set->part_count;
@@ -101,6 +103,8 @@ static void add_part(struct id_set *set, const struct id_filter_options *options
     set->capacity_left = keys;
 }
 
+/* Returns the key's block in one part. Multiplying and shifting scales the upper 32 bits of the
+ * hash to the number of blocks, without a division. */
 static atomic_uint_fast64_t *block_of(const struct id_set *set, size_t part, uint64_t hash)
 {
     uint64_t block = (hash >> 32) * set->block_counts[part] >> 32;
@@ -251,6 +255,7 @@ static bool add_kind(struct id_filter *filter, rocksdb_readoptions_t *options, u
  * on a read error, or if the filter is stopping. */
 static bool build_set(struct id_filter *filter)
 {
+    /* Wait until no flush is running. The lock order requires releasing the mutex first. */
     pthread_mutex_unlock(&filter->mutex);
     pthread_mutex_lock(&filter->flush_lock);
     pthread_mutex_lock(&filter->mutex);

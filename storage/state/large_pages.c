@@ -29,6 +29,8 @@ void *large_pages_alloc(size_t size)
     if (!is_mapped(size)) {
         return memory_zalloc(size);
     }
+    /* Map one huge page more than needed, and then unmap the excess on both sides of the aligned
+     * range. */
     size = round_up(size, (size_t)sysconf(_SC_PAGESIZE));
     uint8_t *mapped = mmap(NULL, size + LARGE_PAGE_BYTES, PROT_READ | PROT_WRITE,
                            MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);

@@ -209,6 +209,7 @@ bool memtables_commit(struct memtables *memtables, const struct overlay *changes
             overlay_finish_sorting(table->changes);
             table->is_sealed = true;
             begin_table(memtables);
+            /* Only the first table is sealed early to stagger the flushes. */
             memtables->full_bytes = memtables->table_bytes;
             pthread_cond_signal(&memtables->work);
         }
@@ -283,6 +284,7 @@ static enum overlay_found find(const struct memtables_view *view, const struct o
 enum overlay_found memtables_find(struct memtables *memtables, const struct memtables_view *view,
                                   const struct overlay_key *key, struct bytes *value)
 {
+    /* Only the owner thread reads the live view, so that needs no mutex. */
     if (view->epoch == OVERLAY_NEWEST) {
         return find(view, key, value);
     }

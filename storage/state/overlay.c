@@ -44,6 +44,8 @@ struct overlay {
     struct chunks memory;
 };
 
+/* Mixes the kind into the hash. The multiplier, 2^64 divided by the golden ratio, spreads it over
+ * all bits. */
 struct overlay_key overlay_key_of(uint8_t kind, struct bytes key)
 {
     return (struct overlay_key){
@@ -349,7 +351,7 @@ void overlay_distribute(const struct overlay *from, uint8_t kind,
 uint32_t overlay_freeze(struct overlay *overlay)
 {
     /* Start a new epoch only after a change, so that a read-only workload cannot exhaust the epoch
-     * numbers. */
+     * numbers. Epoch 1 is ended even without a change, so that the result is never 0. */
     if (overlay->has_changed || overlay->epoch == 1) {
         assert(overlay->epoch < OVERLAY_NEWEST - 1);
         overlay->epoch++;

@@ -58,6 +58,8 @@ void overlay_distribute(const struct overlay *from, uint8_t kind,
  * last call, returns the same number again. */
 uint32_t overlay_freeze(struct overlay *overlay);
 
+/* Looks up a key as of `epoch`, which may be OVERLAY_NEWEST. OVERLAY_UNCHANGED means that the
+ * overlay has no change for the key, and *value is then not set. */
 enum overlay_found { OVERLAY_UNCHANGED, OVERLAY_PUT, OVERLAY_REMOVED };
 enum overlay_found overlay_find(const struct overlay *overlay, const struct overlay_key *key,
                                 uint32_t epoch, struct bytes *value);
