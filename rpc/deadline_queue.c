@@ -76,6 +76,7 @@ void deadline_queue_remove(struct deadline_queue *queue, struct deadline_entry *
     if (at == queue->count) {
         return;
     }
+    /* Fill the gap with the last entry, which may belong further down or further up. */
     struct deadline_entry *last = queue->heap[queue->count];
     put(queue, at, last);
     sift_down(queue, at);

@@ -569,7 +569,7 @@ struct rpc_client *rpc_client_open(uv_loop_t *loop, const struct rpc_client_conf
     uv_timer_init(loop, &client->timer);
     client->timer.data = client;
     deferred_queue_open(&client->host.deferred_work, loop);
-    client->open_resources = 2;
+    client->open_resources = 2; /* the timer and the deferred-work queue */
     return client;
 }
 

@@ -1,12 +1,12 @@
 /*
  * client_connection.c - name resolution and socket I/O for a client connection.
  *
- *      LOOKING_UP -> CONNECTING -> GREETING -> READY ---> CLOSING -> freed
- *           |             | ^         |          | GOAWAY    ^
- *           |             +-+ next    |          +-> RETIRED-+ last request ended
+ *      LOOKING_UP -> CONNECTING -> HANDSHAKING -> READY ---> CLOSING -> freed
+ *           |             | ^         |             | GOAWAY    ^
+ *           |             +-+ next    |             +-> RETIRED-+ last request ended
  *           +-------------+-----------+---- error or timeout ---> CLOSING
  *
- * A name's addresses are tried in order, all within one connect timeout. GREETING ends when the
+ * A name's addresses are tried in order, all within one connect timeout. HANDSHAKING ends when the
  * server's SETTINGS frame arrives. Requests are therefore sent only to a peer that speaks HTTP/2
  * and, with TLS, only after the server is verified and has accepted this client.
  *

@@ -176,6 +176,7 @@ static size_t append_body_part(struct http1_server_session *session, struct buff
     uint8_t *at = buffer_reserve(out, limit + CHUNK_FRAME_BYTES);
     size_t len = call_answer_read(session->call, at + before, limit);
     if (is_chunk && len != 0) {
+        /* The chunk's length as four hexadecimal digits, and CRLF. */
         static const char digits[] = "0123456789abcdef";
         const uint8_t head[CHUNK_HEAD_BYTES] = {(uint8_t)digits[len >> 12],
                                                 (uint8_t)digits[len >> 8 & 15],
@@ -216,6 +217,7 @@ static bool write_next_part(struct http1_server_session *session, struct buffer 
         if (!is_complete && (len != 0 || should_keep_open(session))) {
             return len != 0;
         }
+        /* The response ends here. Only a complete one gets the terminating empty chunk. */
         if (is_complete && session->answer == HTTP1_CHUNKS) {
             buffer_append_bytes(out, BYTES_LITERAL("0\r\n\r\n"));
         }

@@ -37,7 +37,9 @@ static struct http1_server_session *session_of(llhttp_t *parser)
     return parser->data;
 }
 
-/* Answers the request with an error, and discards all further input. Returns STOP. */
+/* Answers the request with an error, and discards all further input. The message is
+ * `status_message` followed by `detail`. A request without a call gets the call limit error
+ * instead. Returns STOP. */
 static int refuse(struct http1_server_session *session, enum rpc_status status, int http_status,
                   const char *status_message, const char *detail)
 {
@@ -164,6 +166,8 @@ static int on_header_value_complete(llhttp_t *parser)
     while (value.len > 0 && strchr(" \t", value.data[value.len - 1]) != NULL) {
         value.len--;
     }
+    /* Both counters stop once they reach 2, which on_headers_complete refuses. An encoding other
+     * than chunked counts as 2, so that it is refused too. */
     if (bytes_equal(name, BYTES_LITERAL("host")) && session->host_headers < 2) {
         session->host_headers++;
     } else if (bytes_equal(name, BYTES_LITERAL("transfer-encoding")) &&
@@ -205,6 +209,7 @@ static int on_headers_complete(llhttp_t *parser)
         return refuse(session, RPC_UNIMPLEMENTED, 505,
                       "this port supports only HTTP/1.1 and HTTP/2", "");
     }
+    /* Only HTTP/1.0 may omit the Host header. */
     if (session->host_headers != 1 && !(session->is_http10 && session->host_headers == 0)) {
         return refuse(session, RPC_INVALID_ARGUMENT, 400,
                       "the request must have exactly one Host header", "");

@@ -118,6 +118,7 @@ bool http2_client_session_submit(struct http2_client_session *session, struct rp
     static const nghttp2_nv te = HTTP2_STATIC_HEADER("te", "trailers");
     static const nghttp2_nv content_type = HTTP2_STATIC_HEADER("content-type", "application/grpc");
     char timeout[GRPC_TIMEOUT_TEXT_BYTES];
+    /* The seven standard fields below, and the caller's metadata. */
     nghttp2_nv fields[7 + LIMIT_REPLY_HEADERS];
     size_t count = 0;
     fields[count++] = method;
@@ -300,8 +301,10 @@ static int on_data_chunk_recv(nghttp2_session *h2, uint8_t flags, int32_t stream
         if (session->disconnected) {
             return NGHTTP2_ERR_CALLBACK_FAILURE;
         }
+        /* Look the request up again, because an invalid reply ends it. */
         request = request_of_stream(h2, stream_id);
     }
+    /* Without a request, only the connection's window is replenished. */
     int result = request != NULL ? nghttp2_session_consume(h2, stream_id, len)
                                  : nghttp2_session_consume_connection(h2, len);
     return result == 0 ? 0 : NGHTTP2_ERR_CALLBACK_FAILURE;

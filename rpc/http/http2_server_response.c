@@ -27,6 +27,7 @@ static void add_status(struct field_list *out, int http_status)
     if (http_status == 200) {
         out->fields[0] = status_200;
     } else {
+        /* The modulo only shows the compiler that three digits are enough. */
         snprintf(out->status, sizeof out->status, "%u", (unsigned)http_status % 1000);
         out->fields[0] = http2_header_named(":status", bytes_of(out->status, 3));
     }

@@ -36,11 +36,13 @@ static uint32_t bits_of(uint8_t c)
 
 bool base64_decode(struct buffer *out, struct bytes text)
 {
+    /* Drop the padding, which is up to two '=' that complete the last group of four. */
     if (text.len % 4 == 0) {
         for (int i = 0; i < 2 && text.len > 0 && text.data[text.len - 1] == '='; i++) {
             text.len--;
         }
     }
+    /* A last group of one character has only six bits, which is less than a byte. */
     if (text.len % 4 == 1) {
         return false;
     }
@@ -52,6 +54,8 @@ bool base64_decode(struct buffer *out, struct bytes text)
             return false;
         }
         bits = bits << 6 | next;
+        /* The second, third and fourth character of a group each complete a byte, and leave 4, 2
+         * and 0 bits over. */
         if (i % 4 > 0) {
             *at++ = (uint8_t)(bits >> (6 - i % 4 * 2));
         }

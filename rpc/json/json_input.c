@@ -79,6 +79,7 @@ static int32_t take_code_unit(struct json_input *input)
     return unit;
 }
 
+/* Appends a code point as UTF-8: a lead byte, then continuation bytes of six bits each. */
 static void append_character(struct buffer *out, uint32_t code)
 {
     uint8_t *at = buffer_reserve(out, 4);
@@ -177,6 +178,7 @@ static bool take_text(struct json_input *input, struct bytes *text)
     if (input->left.len == 0 || input->left.data[0] != '"') {
         return set_syntax_error(input, "a closing quote");
     }
+    /* Only text with a non-ASCII byte needs to be validated. */
     if (bits >= 0x80 && !bytes_is_utf8(*text)) {
         input->left = begin;
         return set_syntax_error(input, "UTF-8");
@@ -201,6 +203,7 @@ static size_t number_len(struct bytes text)
 {
     size_t at = text.len > 0 && text.data[0] == '-';
     size_t digits = digits_len(text, at);
+    /* The integer part is required, and must not have a leading zero. */
     if (digits == 0 || (digits > 1 && text.data[at] == '0')) {
         return 0;
     }

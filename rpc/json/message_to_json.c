@@ -144,6 +144,7 @@ static bool write_list(struct encoder *encoder, const ProtobufCFieldDescriptor *
     put(encoder->out, '[');
     for (; found.count > 0; found.count--) {
         wire_next_record(field, &found.from, &record);
+        /* A record of another wire type holds packed numbers. */
         if (record.type != wire_type_of(field->type)) {
             if (!write_packed(encoder, field, record.part)) {
                 return false;

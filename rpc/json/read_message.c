@@ -24,6 +24,7 @@ static bool read_single(const struct decoder *decoder, const ProtobufCFieldDescr
     if (!read_value(decoder, field, location, value)) {
         return false;
     }
+    /* Every default value is encoded as zero bytes only. If this is one, remove the field. */
     if (!field_has_presence(field)) {
         while (at < out->len && out->data[at] == 0) {
             at++;
@@ -44,6 +45,8 @@ static bool read_list(const struct decoder *decoder, const ProtobufCFieldDescrip
         if (!json_take_value(decoder->input, &value)) {
             break;
         }
+        /* Each element has its own tag, except in a packed list, whose elements share one
+         * length-delimited record. value_offset stays 0 unless such a record is begun. */
         if (!is_packed || element.index == 0) {
             wire_put_tag(decoder->out, field->id,
                          is_packed ? WIRE_BYTES : wire_type_of(field->type));
@@ -157,6 +160,7 @@ static const struct supplied *find_oneof_conflict(const ProtobufCMessageDescript
     for (unsigned i = 0; i < type->n_fields && (field->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) != 0;
          i++) {
         const ProtobufCFieldDescriptor *other = &type->fields[i];
+        /* Members of the same oneof share their quantifier_offset. */
         if (supplied[i].is_set && (other->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) != 0 &&
             other->quantifier_offset == field->quantifier_offset) {
             return &supplied[i];
@@ -296,6 +300,7 @@ static bool read_members(const struct decoder *decoder, const ProtobufCMessageDe
         if (inner.field == NULL || !read_member(&inner, type, &member, supplied, inner.field)) {
             return false;
         }
+        /* `next` follows the field's index, so it grows while the fields are in order. */
         is_in_order = is_in_order && next > before;
     }
     if (decoder->input->expected != NULL) {

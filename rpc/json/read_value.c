@@ -94,6 +94,7 @@ static bool read_well_known(const struct decoder *decoder, enum well_known type,
     if (value->kind != VALUE_TEXT || !well_known_parse(type, value->text, &instant)) {
         return read_type_error(decoder, location, well_known_expected_format(type), value);
     }
+    /* In both types, field 1 is `seconds` and field 2 is `nanos`. */
     if (instant.seconds != 0) {
         wire_put_tag(decoder->out, 1, WIRE_VARINT);
         wire_put_varint(decoder->out, (uint64_t)instant.seconds);

@@ -205,6 +205,7 @@ static bool take_offset(struct bytes *text, int64_t *offset)
 
 static bool parse_timestamp(struct bytes text, struct instant *instant)
 {
+    /* Year, month, day, hour, minute and second, with the separators "--T::" between them. */
     int64_t parts[6];
     int64_t offset;
     for (int i = 0; i < 6; i++) {
@@ -232,6 +233,7 @@ static bool parse_timestamp(struct bytes text, struct instant *instant)
 static bool parse_duration(struct bytes text, struct instant *instant)
 {
     bool is_negative = take(&text, '-');
+    /* LONGEST_SECONDS has 12 digits. */
     if (!take_digits(&text, 1, 12, &instant->seconds) || !take_fraction(&text, &instant->nanos) ||
         !take(&text, 's') || text.len > 0 || instant->seconds > LONGEST_SECONDS) {
         return false;

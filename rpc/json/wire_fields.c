@@ -30,6 +30,7 @@ bool wire_take_value(struct bytes *in, enum wire_type type, struct wire_record *
 bool wire_take_record(struct bytes *in, struct wire_record *record)
 {
     uint64_t tag;
+    /* A tag has up to 32 bits: a nonzero field number, then the wire type in the low three. */
     if (!read_varint(in, &tag) || tag >> 3 == 0 || tag >> 32 != 0) {
         return false;
     }
@@ -43,6 +44,7 @@ static void clear_oneof_siblings(const ProtobufCMessageDescriptor *type, struct 
 {
     for (unsigned i = 0; i < type->n_fields; i++) {
         const ProtobufCFieldDescriptor *other = &type->fields[i];
+        /* Members of the same oneof share their quantifier_offset. */
         if (other != field && (other->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) != 0 &&
             other->quantifier_offset == field->quantifier_offset) {
             fields[i].count = 0;
@@ -90,6 +92,7 @@ bool wire_find_fields(const ProtobufCMessageDescriptor *type, struct bytes messa
 void wire_next_record(const ProtobufCFieldDescriptor *field, struct bytes *rest,
                       struct wire_record *record)
 {
+    /* Skip the records of other fields. */
     while (wire_take_record(rest, record) && record->id != field->id) {
     }
 }

@@ -30,13 +30,13 @@ static struct integer decode_integer(ProtobufCType type, uint64_t bits)
     case PROTOBUF_C_TYPE_SINT32:
     case PROTOBUF_C_TYPE_SINT64:
         bits &= type == PROTOBUF_C_TYPE_SINT32 ? UINT32_MAX : UINT64_MAX;
-        bits = bits >> 1 ^ (0 - (bits & 1));
+        bits = bits >> 1 ^ (0 - (bits & 1)); /* undo the zigzag encoding */
         break;
     case PROTOBUF_C_TYPE_INT64:
     case PROTOBUF_C_TYPE_SFIXED64:
         break;
     default:
-        bits = (uint64_t)(int64_t)(int32_t)bits;
+        bits = (uint64_t)(int64_t)(int32_t)bits; /* sign-extend a 32-bit type */
     }
     bool is_negative = bits >> 63 != 0;
     return (struct integer){is_negative ? 0 - bits : bits, is_negative};

@@ -36,6 +36,7 @@ enum grpc_progress grpc_message_reader_feed(struct grpc_message_reader *reader, 
         }
         memcpy(reader->prefix + reader->prefix_bytes, data.data, used);
         reader->prefix_bytes = (uint8_t)(reader->prefix_bytes + used);
+        /* The first byte is the compression flag, which must be 0 or 1. */
         if (reader->prefix[0] > 1) {
             return GRPC_MESSAGE_BAD_FLAG;
         }
@@ -78,6 +79,7 @@ bool grpc_begins_with_message(struct bytes data)
 
 bool grpc_timeout_parse(struct bytes text, uint64_t *timeout_ms)
 {
+    /* One to eight digits, and the unit. */
     if (text.len < 2 || text.len > 9) {
         return false;
     }
@@ -201,7 +203,8 @@ bool grpc_content_type_matches(struct bytes content_type)
            content_type.data[base.len] == ';' || content_type.data[base.len] == ' ';
 }
 
-/* Returns whether the non-empty suffix after "application/grpc" selects protobuf. */
+/* Returns whether the non-empty suffix after "application/grpc" selects protobuf. It does if it
+ * names no format, or if it is "+proto", optionally followed by parameters. */
 bool grpc_format_is_proto(struct bytes content_type)
 {
     struct bytes format = BYTES_LITERAL("+proto");

@@ -87,6 +87,7 @@ void grpc_percent_decode(struct buffer *out, struct bytes text);
 /* Returns whether the content type is "application/grpc", optionally followed by +format or
  * ;parameters. */
 bool grpc_content_type_matches(struct bytes content_type);
+/* The slow path of grpc_content_type_is_proto, for a content type with a suffix. */
 bool grpc_format_is_proto(struct bytes content_type);
 /* Returns whether a gRPC content type selects protobuf, which is the default format. */
 static inline bool grpc_content_type_is_proto(struct bytes content_type)

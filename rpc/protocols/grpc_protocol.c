@@ -53,6 +53,7 @@ bool grpc_check_message(struct rpc_call *call, struct call_refusal *why)
         return call_refuse(why, RPC_UNIMPLEMENTED,
                            "a unary method requires exactly one message, but none was sent");
     }
+    /* Feeding no bytes only queries the reader's state. */
     if (grpc_message_reader_feed(&call->message, (struct bytes){NULL, 0}, SIZE_MAX) !=
         GRPC_MESSAGE_COMPLETE) {
         return call_refuse(why, RPC_INTERNAL, "the message is truncated");
@@ -105,13 +106,15 @@ static bool append(const struct rpc_call *call, struct buffer *out, struct bytes
 static void add_status(struct answer_fields *fields, const struct call_registry *registry,
                        enum rpc_status status, const char *status_message, struct buffer *storage)
 {
+    /* Reserve for both values at once, so that `text` stays valid: 4 bytes for the status number,
+     * and up to 3 for each percent-encoded byte. The modulo only shows the compiler that the number
+     * fits. */
     uint8_t *text = buffer_reserve(storage, 4 + 3 * strlen(status_message));
     int len = snprintf((char *)text, 4, "%u", (unsigned)status % 100);
     storage->len = (size_t)len;
     ANSWER_ADD(fields, "grpc-status", bytes_of(text, (size_t)len));
     if (status != RPC_OK) {
-        grpc_percent_encode(
-            storage, bytes_of_string(status_message)); /* reserved above, so `text` stays valid */
+        grpc_percent_encode(storage, bytes_of_string(status_message));
         ANSWER_ADD(fields, "grpc-message", bytes_of(text + len, storage->len - (size_t)len));
         if (registry->name != NULL) {
             ANSWER_ADD(fields, RPC_SERVER_MARK, bytes_of_string(registry->name));
@@ -142,6 +145,7 @@ static void send_trailers(const struct rpc_call *call)
     const struct server_stream *stream = call->stream;
     struct server_session *session = call->session;
     struct answer_fields trailers;
+    /* A unary call has trailers only if it succeeded. Its errors are sent by `fail`. */
     if (stream == NULL) {
         answer_begin(&trailers, 0, call_trailers(call));
         ANSWER_ADD_LITERAL(&trailers, "grpc-status", "0");

@@ -130,6 +130,7 @@ static bool is_verb(const char *verb)
     return i < VERBS;
 }
 
+/* Returns the value for route->fields (route.h), and asserts that the route is valid. */
 static uint32_t field_segment_mask(const struct route *route)
 {
     const struct rpc_method *method = &route->target->method;
@@ -165,6 +166,7 @@ void route_table_add(struct route_table *table, const struct rpc_route *route,
         assert(strcmp(table->routes[i].verb, added.verb) != 0 ||
                strcmp(table->routes[i].path, added.path) != 0);
     }
+    /* Insert the route so that the table stays sorted by `fields`. */
     for (; at > 0 && table->routes[at - 1].fields > added.fields; at--) {
         table->routes[at] = table->routes[at - 1];
     }

@@ -154,7 +154,7 @@ static void charge_job(struct call_work *work, struct rpc_call *call)
 static void uncharge_job(const struct call_work *work, struct rpc_call *call)
 {
     if (call != NULL && !work->conversion.to_json) {
-        call->held_bytes += work->from.len;
+        call->held_bytes += work->from.len; /* the registry's total still includes these bytes */
     } else {
         work->registry->stats.call_bytes -= work->from.len;
     }

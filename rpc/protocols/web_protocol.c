@@ -68,6 +68,8 @@ static enum call_step complete(struct rpc_call *call, struct call_refusal *why)
 
 /* ---- response headers ---- */
 
+/* Returns the value of the Date header, which is cached until the next full second. The modulo
+ * operations only show the compiler that the text fits. */
 static const char *date_of(struct call_registry *registry)
 {
     static const char days[][4] = {"Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"};
@@ -153,6 +155,7 @@ static void begin(const struct rpc_call *call, struct answer_fields *head)
     }
 }
 
+/* Fills in the prefix of the envelope that starts at offset `at` and ends at the end of `out`. */
 static void write_prefix(struct buffer *out, size_t at, uint8_t flags)
 {
     grpc_prefix_write(out->data + at, out->len - at - GRPC_PREFIX_BYTES);
@@ -187,6 +190,7 @@ static bool append(const struct rpc_call *call, struct buffer *out, struct bytes
 static void append_error(const struct rpc_call *call, struct buffer *out, enum rpc_status status,
                          const char *status_message)
 {
+    /* Connect's codes are gRPC's names in lower case, except that "canceled" has one L. */
     const char *name = status == RPC_CANCELLED ? "CANCELED" : rpc_status_name(status);
     buffer_printf(out, "{\"code\":\"");
     for (const char *at = name; *at != '\0'; at++) {
@@ -234,6 +238,7 @@ static void append_end(const struct rpc_call *call, struct buffer *out, enum rpc
 {
     size_t at = out->len;
     const char *comma = "";
+    /* The spaces are a placeholder for the prefix, which write_prefix fills in. */
     buffer_printf(out, "%*s{", GRPC_PREFIX_BYTES, "");
     if (status != RPC_OK) {
         buffer_printf(out, "\"error\":");

@@ -97,6 +97,7 @@ static bool check_target(const struct rpc_call *call, struct call_refusal *why)
 static bool is_type(const char *type, const char *wanted)
 {
     size_t len = strlen(wanted);
+    /* The type must be followed by a separator or end there: strchr also matches the NUL. */
     return strncasecmp(type, wanted, len) == 0 && strchr("; \t", type[len]) != NULL;
 }
 

@@ -32,6 +32,7 @@ static uint64_t prefix_of(const struct overlay_order *order, struct bytes key)
         return comparison > 0 ? UINT64_MAX : 0;
     }
     uint64_t prefix = 0;
+    /* The next eight bytes, padded with zeros, as a big-endian number. */
     size_t left = key.len - len;
     if (left > 0) {
         memcpy(&prefix, key.data + len, left < sizeof prefix ? left : sizeof prefix);
@@ -92,6 +93,7 @@ static void merge_halves(struct order_item *items, size_t half, size_t count,
     size_t left = 0;
     size_t right = half;
     while (left < half && right < count) {
+        /* Take the smaller item and advance its side by one, without a branch. */
         bool is_left = is_below(&scratch[left], &items[right]);
         items[left + right - half] = *(is_left ? &scratch[left] : &items[right]);
         left += is_left;
@@ -150,6 +152,8 @@ static void merge_runs(struct order_run *first, struct order_run *second)
     run_free(second);
 }
 
+/* Returns whether to merge the last two runs. That is due if the array is full, if they are small
+ * and of similar size, or if they are already in order and need only be concatenated. */
 static bool is_merge_due(const struct overlay_order *order)
 {
     if (order->run_count < 2) {

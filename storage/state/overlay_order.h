@@ -70,7 +70,7 @@ struct run_cursor {
 struct order_walk {
     bool back;
     size_t cursor_count;
-    struct run_cursor cursors[ORDER_RUNS]; /* a heap; rests[0] has the next entry */
+    struct run_cursor cursors[ORDER_RUNS]; /* a heap; cursors[0] has the next entry */
 };
 
 void order_walk_begin(struct order_walk *walk, struct overlay_order *order,

@@ -102,6 +102,7 @@ size_t prefetch_take(struct prefetch *prefetch, struct hot_records *hot)
 {
     size_t found = 0;
     wait_for_parts(prefetch);
+    /* A batch that was never begun has no parts, and thus no results to take or free. */
     for (size_t i = 0; prefetch->parts > 0 && i < prefetch->count; i++) {
         const uint8_t *bytes = (const uint8_t *)prefetch->keys[i];
         const struct overlay_key key =

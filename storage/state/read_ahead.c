@@ -79,6 +79,8 @@ static struct bytes key_at(const struct read_ahead_window *window, size_t place)
     return read_bytes32(&record);
 }
 
+/* Returns whether the window can serve a seek to `key`: it is in use, has the key's kind (the first
+ * byte), and its range includes the key. */
 static bool covers(const struct read_ahead_window *window, struct bytes key)
 {
     return window->from.len > 0 && window->from.data[0] == key.data[0] &&

@@ -47,7 +47,7 @@ struct state_db {
     rocksdb_t *db;
     rocksdb_options_t *options;
     struct overlay *pending; /* changes since the last commit */
-    struct hot_records *hot; /* NULL if read-only, like the next three members */
+    struct hot_records *hot; /* NULL if read-only, like memtables, ids, flusher and prefetch */
     struct memtables *memtables;
     struct id_filter *ids; /* also NULL if its thread could not be started */
     struct flusher *flusher;
@@ -87,7 +87,8 @@ static bool is_empty(const struct state_reader *reader, bool *empty, struct erro
     return message == NULL || state_fail(error, reader->path, "read", message);
 }
 
-/* Reads the stored applied index, which is 0 for a new database. */
+/* Reads the stored applied index, which is 0 for a new database. Sets `is_foreign` if the database
+ * has a newer format than this program supports. */
 static bool read_applied_index(struct state_reader *reader, uint64_t *applied_index,
                                bool *is_foreign, struct error *error)
 {
@@ -244,6 +245,7 @@ static bool start_memtables(struct state_db *db, size_t write_buffer_bytes,
 {
     db->memtables = memtables_new(write_buffer_bytes, options->node_id, db->applied_index);
     db->throttle.exempt_bytes = STATE_WRITE_BUFFERS * write_buffer_bytes;
+    /* The cache has two generations, and each gets half of the memory. */
     db->hot = hot_records_new(LEDGER_KIND_STOCK,
                               size_or(options->stock_cache_bytes, STATE_STOCK_CACHE_BYTES) / 2);
     db->prefetch = prefetch_new(db->db);
@@ -288,6 +290,7 @@ struct state_db *state_db_open(const struct state_db_options *options, struct er
     }
     if (message != NULL) {
         db->db = NULL;
+        /* Unless the disk failed, the files were readable but not understood. */
         *is_foreign = strstr(message, IO_ERROR) == NULL;
         report_open_failure(options, *is_foreign, message, error);
         free_db(db);
@@ -332,7 +335,7 @@ const char *state_db_path(const struct state_db *db)
 
 /* Parses the "rocksdb.sstables" property, because rocksdb_livefiles omits the sequence numbers. The
  * property has a line for each table: " NUMBER:SIZE[FIRST .. LAST][KEYS]", with the keys in
- * hexadecimal. */
+ * hexadecimal. FIRST and LAST are sequence numbers. `visit` receives NUMBER and LAST. */
 void state_db_list_tables(const struct state_db *db, state_db_table_visit visit, void *context)
 {
     char *text = rocksdb_property_value(db->db, "rocksdb.sstables");
@@ -440,6 +443,7 @@ struct ledger_store state_db_store(struct state_db *db)
 
 static void count_misses(struct state_db *db)
 {
+    /* Exponential decay: subtract 1/MISS_WINDOW of the count, rounded up so that it reaches 0. */
     db->recent_misses -= (db->recent_misses + MISS_WINDOW - 1) / MISS_WINDOW;
     if (db->reader.stock_misses > 0) {
         db->recent_misses += db->reader.stock_misses;

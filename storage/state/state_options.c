@@ -62,6 +62,8 @@ static unsigned char is_filtered_key(void *context, const char *key, size_t len)
                        key[0] == LEDGER_KIND_IMPORT);
 }
 
+/* The prefix extractor. It uses the whole key as the prefix, because only a prefix filter can be
+ * restricted to some keys (is_filtered_key). */
 static char *whole_key(void *context, const char *key, size_t len, size_t *whole)
 {
     (void)context;
@@ -69,6 +71,7 @@ static char *whole_key(void *context, const char *key, size_t len, size_t *whole
     return (char *)(uintptr_t)key;
 }
 
+/* The C API requires this callback, but RocksDB does not use its result. */
 static unsigned char is_in_range(void *context, const char *key, size_t len)
 {
     (void)context;

@@ -129,6 +129,7 @@ enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, st
     const char *data = rocksdb_pinnableslice_value(reader->pinned, &len);
     *value = bytes_of(data, len);
     if (reader->layers.hot != NULL) {
+        /* Use the copy of the key, because the caller's may have been released above. */
         const struct overlay_key copied = {
             hashed.hash, bytes_of(reader->key.data + 1, reader->key.len - 1), kind};
         hot_records_put(reader->layers.hot, &copied, *value);
@@ -169,6 +170,8 @@ static struct bytes record_key(const struct overlay_record *record)
     return bytes_of(record->kind_and_key.data + 1, record->kind_and_key.len - 1);
 }
 
+/* Fetches the next batch of source `index`. The pending overlay, if there is one, is source 0, and
+ * the memtables follow it. */
 static void fetch(const struct walk *walk, size_t index, struct source *source, size_t limit)
 {
     const struct memory_layers *layers = walk->layers;
@@ -186,6 +189,7 @@ static void fetch(const struct walk *walk, size_t index, struct source *source, 
 static const struct overlay_record *peek_change(struct walk *walk, size_t index)
 {
     struct source *source = &walk->sources[index];
+    /* A full batch is used up, so more changes may follow. Continue beyond its last key. */
     if (source->at == source->count && source->count == source->requested) {
         struct bytes last = record_key(&source->records[source->count - 1]);
         if (walk->back && last.len == 0) {

@@ -56,6 +56,7 @@ uint64_t throttle_delay_us(unsigned long files, size_t bytes, uint64_t took_us)
 void throttle_commit(struct throttle *throttle, rocksdb_t *db, size_t bytes)
 {
     throttle->bytes += bytes;
+    /* since_us is 0 at the first commit, which always starts a measurement. */
     if (throttle->bytes < STEP_BYTES && throttle->since_us != 0) {
         return;
     }

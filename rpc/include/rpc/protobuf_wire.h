@@ -66,8 +66,10 @@ static inline bool read_varint(struct bytes *in, uint64_t *value)
     return false;
 }
 
-/* The maximum size of a varint. write_varint returns the number of bytes that it wrote. */
+/* The maximum size of a varint. */
 #define VARINT_BYTES 10
+
+/* Writes a varint, and returns the number of bytes written. */
 static inline size_t write_varint(uint8_t out[VARINT_BYTES], uint64_t value)
 {
     size_t len = 0;
