@@ -47,7 +47,7 @@ void audit_violation(struct audit_run *run, const char *format, ...)
 struct page {
     struct buffer records; /* alternating keys and values */
     uint32_t count;
-    bool full;
+    bool full; /* the scan stopped at a page limit, so more records follow */
 };
 
 static bool page_visit(void *context, struct bytes key, struct bytes value)
@@ -87,6 +87,7 @@ struct cursor {
     struct bytes value;
 };
 
+/* The empty page is marked as full, so that the first `advance` reads a page. */
 static struct cursor cursor_init(enum ledger_kind kind)
 {
     return (struct cursor){.kind = kind, .page.full = true};
@@ -272,6 +273,7 @@ static bool check_item(struct audit_run *run, struct bytes key, struct bytes val
     return ok;
 }
 
+/* Checks that an index row refers to an existing item that has the term of the row. */
 static bool check_item_row(struct audit_run *run, struct bytes key, struct bytes value,
                            struct error *error)
 {

@@ -42,6 +42,8 @@ bool audit_select_suspects(const struct audit_run *run, bool suspects[AUDIT_BUCK
 
 /* ---- rows ---- */
 
+/* Adds `factor` times the row's weight to its bucket, modulo 2^64. The weight is odd, so never 0.
+ */
 static void add_row(struct audit_run *run, struct hash128 hash, uint64_t factor)
 {
     run->balances[bucket_of(hash)] += factor * (hash.low | 1);
@@ -59,6 +61,8 @@ void audit_due_row_found(struct audit_run *run, struct bytes value)
 {
     bool is_valid = bytes_equal(value, bytes_of(ledger_row_mark, sizeof ledger_row_mark)) ||
                     audit_is_order_summary(run, buffer_bytes(&run->full_key), value);
+    /* A valid row cancels the 1 that its record adds, because UINT64_MAX is -1 modulo 2^64. An
+     * invalid row adds 2, which leaves the bucket unbalanced. */
     add_row(run, hash128_of(buffer_bytes(&run->full_key)), is_valid ? UINT64_MAX : 2);
 }
 
@@ -77,11 +81,14 @@ static uint64_t weighted_sum(struct hash128 hash, struct level_units units)
     return sum;
 }
 
+/* Returns the filter word for a key, by scaling 32 bits of its hash to [0, filter_words). */
 static uint64_t *filter_word(const struct audit_run *run, struct hash128 hash)
 {
     return &run->filter[(hash.high >> 32) * run->filter_words >> 32];
 }
 
+/* Returns a key's bits within its filter word. Each 6 bits of the hash select one of the 64 bits.
+ */
 static uint64_t filter_bits(struct hash128 hash)
 {
     uint64_t bits = 0;

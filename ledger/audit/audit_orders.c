@@ -59,6 +59,8 @@ static bool check_queue_entries(struct audit_run *run, struct bytes id,
     return true;
 }
 
+/* Checks that the lines are sorted and that their stock levels exist. Returns the number of open
+ * lines. */
 static int64_t check_order_lines(struct audit_run *run, struct bytes id,
                                  const struct order_record *order)
 {
@@ -291,6 +293,7 @@ static bool check_pair(struct audit_run *run, struct bytes key, const struct req
         (result == STORE_FOUND &&
          (!request_record_decode(value, &other, &run->failed_lines, &why) ||
           other.owner != record->owner || !hash128_equal(other.fields, record->fields)))) {
+        /* The message omits the key's first byte, 0xff, which is not printable. */
         audit_violation(run, "shared request id %.*s: its result and its alias do not match",
                         (int)key.len - 1, (const char *)key.data + 1);
     }

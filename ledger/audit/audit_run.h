@@ -34,7 +34,7 @@ struct suspect_level {
     size_t key_offset; /* offset in audit_run.keys */
     size_t key_len;
     struct level_units stated; /* according to the stock level's record */
-    struct level_units summed;
+    struct level_units summed; /* according to the orders and transfers */
 };
 
 /* The stock level whose history is being read. */
@@ -54,7 +54,7 @@ struct level_totals {
     uint64_t index;
     bool is_truncated; /* the level's oldest rows may have been purged */
     struct alert_state low;
-    struct alert_state overcommitted_alert; /* the overcommitted alert */
+    struct alert_state overcommitted_alert;
     /* True if the last row is from ledger version 4 or later. The members below are then the values
      * after that row. */
     bool has_available;

@@ -224,6 +224,7 @@ static void check_non_moving_row(struct audit_run *run, struct level_totals *tot
     }
 }
 
+/* Returns whether all marked quantities are equal. The macro expands to `true && a == b && ...`. */
 static bool marks_match(const struct level_totals *total, struct stock_quantities quantities)
 {
 #define X(name, unused) &&total->name == quantities.name
@@ -314,6 +315,7 @@ static void check_dated(struct audit_run *run, struct level_totals *total, struc
         *last = history_op_is_correction(row->op) ? (struct row_link){0} : *last;
         return;
     }
+    /* If older rows were purged, the first remaining dated row may link to one of them. */
     bool is_linked =
         (row->previous_dated.index == last->index && row->previous_dated.sub == last->sub) ||
         (total->is_truncated && last->index == 0);
@@ -352,6 +354,7 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
     }
     struct ledger_position at = {index, sub};
     audit_summarized_row(run, at, value);
+    /* A row of ledger version 1 is in the feed only once the backfill has passed its key. */
     bool belongs_in_feed = version_has(run->clock.ledger_version, FEATURE_CHANGE_FEED) &&
                            (!ledger_position_is_before(at, run->old_end) ||
                             bytes_compare(key, ledger_key_bytes(&run->old_from)) < 0);
@@ -368,6 +371,7 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
                         STOCK_KEY_ARGUMENTS(level), index, why.text);
         return true;
     }
+    /* A row about a whole warehouse belongs to no stock level. */
     if (bytes_equal(level.sku, WAREHOUSE_SKU) && history_op_is_of_warehouse(row.op)) {
         return true;
     }

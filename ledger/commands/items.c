@@ -67,9 +67,11 @@ static bool within(uint32_t code, uint32_t first, uint32_t last)
 /* Returns true for spaces, punctuation and symbols. */
 static bool is_separator(uint32_t code)
 {
+    /* Below U+00C0, only ASCII digits and letters form words. Bit 0x20 selects lower case. */
     if (code < 0xc0) {
         return !within(code, '0', '9') && !within(code | 0x20, 'a', 'z');
     }
+    /* The multiplication sign, the punctuation and symbol blocks, and CJK space and punctuation. */
     return code == 0xd7 || within(code, 0x2000, 0x2bff) || within(code, 0x3000, 0x3003);
 }
 
@@ -82,22 +84,27 @@ static bool is_single_character_word(uint32_t code)
 /* Converts a Latin, Greek or Cyrillic letter to lower case. Its length in UTF-8 does not change. */
 static uint32_t lowercase(uint32_t code)
 {
+    /* The capitals of ASCII, Latin-1, Greek and basic Cyrillic. */
     if (within(code, 'A', 'Z') || within(code, 0xc0, 0xde) || within(code, 0x391, 0x3ab) ||
         within(code, 0x410, 0x42f)) {
         return code + 0x20;
     }
+    /* Latin Extended-A has pairs of a capital and its small letter. The capital is even in the
+     * first two ranges, and odd in the other two. */
     if (within(code, 0x100, 0x137) || within(code, 0x14a, 0x177)) {
         return code | 1;
     }
     if (within(code, 0x139, 0x148) || within(code, 0x179, 0x17e)) {
         return code + (code & 1);
     }
+    /* The remaining Cyrillic capitals. */
     return within(code, 0x400, 0x40f) ? code + 0x50 : code;
 }
 
 static void append_lowercase(struct item_word *word, uint32_t code, struct bytes encoded)
 {
     uint8_t *at = word->data + word->len;
+    /* Only characters of one or two bytes have a lower case here. Those are re-encoded below. */
     memcpy(at, encoded.data, encoded.len);
     if (encoded.len == 1) {
         at[0] = (uint8_t)lowercase(code);
@@ -159,6 +166,7 @@ bool item_terms_have(const struct item_terms *terms, const struct item_term *ter
     return bsearch(term, terms->items, terms->count, sizeof *term, compare_terms) != NULL;
 }
 
+/* Inserts a term in sorted order, unless it is already present. */
 static void add_term(struct item_terms *terms, struct item_term term)
 {
     size_t at = 0;
@@ -218,6 +226,7 @@ struct put_item {
     struct item_record item;
 };
 
+/* An item with neither a name nor a barcode is not stored. */
 static bool exists(const struct item_record *item)
 {
     return item->name.len + item->barcode.len > 0;

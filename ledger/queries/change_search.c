@@ -25,7 +25,7 @@ struct span {
 };
 
 struct spans {
-    struct span items[LIMIT_ORDER_TIMES + 2];
+    struct span items[LIMIT_ORDER_TIMES + 2]; /* an order's change times, creation and closing */
     uint32_t count;
 };
 
@@ -98,6 +98,7 @@ static void collect_order_times(const struct ledger *ledger, struct spans *spans
         if (kept == 0 || span.from_ms > spans->items[kept - 1].from_ms) {
             spans->items[kept++] = span;
         }
+        /* Changes after the last time of a full list were not recorded, so search to the end. */
         if (is_full && span.from_ms == last_ms) {
             spans->items[kept - 1].to_ms = INT64_MAX;
             break;

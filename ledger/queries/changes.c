@@ -46,6 +46,7 @@ static uint8_t *put_number(uint8_t *at, uint64_t value, unsigned width)
 static void write_reference(struct buffer *changes, const struct ledger_position *at,
                             struct stock_key level)
 {
+    /* Space for a marker (0, index, sub) and a reference (SKU length, SKU, warehouse). */
     uint8_t *end = buffer_reserve(changes, 1 + 8 + 4 + 1 + level.sku.len + 4);
     assert(level.sku.len >= 1 && level.sku.len <= UINT8_MAX);
     if (at != NULL) {
@@ -163,7 +164,7 @@ bool ledger_read_change(struct change_reader *reader, struct change *change)
         return false;
     }
     uint8_t len = read_u8(in);
-    if (len == 0) {
+    if (len == 0) { /* a marker, or the summary if the index is 0 too */
         uint64_t index = read_u64(in);
         if (index == 0) {
             read_summary(reader);
@@ -395,7 +396,7 @@ struct other_end {
     struct bytes sku;
     uint32_t warehouse;
     bool is_inbound;
-    uint32_t other;
+    uint32_t other; /* the warehouse of the other row; 0 if none was found */
     bool finished;
 };
 

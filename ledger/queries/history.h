@@ -51,7 +51,7 @@ struct history_search {
 };
 
 /* Counts the row, and passes it to the visitor if it matches. The row's cursor must be in
- * search->stopped. Returns false if the search must stop. */
+ * search->next_cursor. Returns false if the search must stop. */
 bool ledger_search_examine_row(struct history_search *search, struct stock_key level,
                                const struct history_record *row);
 /* ledger_search_stock searches one stock level. ledger_search_changes searches all stock levels, or

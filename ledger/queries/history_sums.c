@@ -27,6 +27,7 @@ struct sum_query {
     bool failed;
 };
 
+/* Adds `value` to *sum, saturating on overflow. */
 static void add(int64_t *sum, int64_t value)
 {
     if (__builtin_add_overflow(*sum, value, sum)) {

@@ -108,6 +108,7 @@ static void continue_after(struct search *search, struct bytes key)
     write_u8(&search->from, 0); /* the smallest key after `key` */
 }
 
+/* Selects the key range to scan, and moves to the position after the cursor if there is one. */
 static bool start_search(struct search *search, struct bytes cursor, struct error *error)
 {
     const struct item_filter *filter = search->filter;

@@ -304,8 +304,8 @@ bool ledger_list_warehouse_stock(struct ledger *ledger, struct bytes prefix, uin
         from_key = bytes_compare(next, prefix) > 0 ? next : prefix;
     }
     const struct bytes none = {NULL, 0};
-    if (ledger->state
-            .has_disabled_warehouse) { /* load them first: a visitor cannot call the store */
+    /* Load the disabled warehouses first, because a scan callback must not call the store. */
+    if (ledger->state.has_disabled_warehouse) {
         ledger_scan(ledger, LEDGER_KIND_DISABLED, none, none, collect_key, &list.disabled);
     }
     ledger_scan(ledger, LEDGER_KIND_STOCK, from_key, none, list_stock_visit, &list);

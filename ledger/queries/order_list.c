@@ -148,9 +148,12 @@ static bool list_open(struct order_list *list, struct bytes from)
     const struct ledger_store *store = &list->ledger->store;
     struct buffer next = {0};
     struct expiry_rows rows = {.keys = &list->ledger->due, .more = true};
+    /* Expiry rows are keyed by hold time, which is ledger time minus the outage credits. */
     rows.before_hold_ms = list->filter->expires_before_ms == 0
                               ? INT64_MAX
                               : list->filter->expires_before_ms - list->ledger->clock.credits_ms;
+    /* The expiry rows of confirmed orders sort last, from ORDER_CONFIRMED_ROWS_MS on. A listing of
+     * only confirmed orders skips ahead to them. */
     struct ledger_key confirmed;
     int64_t first_ms = list->ledger->first_confirmed_ms;
     ledger_key_due_from(&confirmed, LEDGER_KIND_EXPIRY,
@@ -170,8 +173,8 @@ static bool list_open(struct order_list *list, struct bytes from)
             break;
         }
         keep_going = examine_expiry_rows(list, buffer_bytes(rows.keys));
-        if (list->next_cursor->len >
-            0) { /* resume at the smallest key after the last one examined */
+        /* Resume at the smallest key after the last one examined. */
+        if (list->next_cursor->len > 0) {
             buffer_clear(&next);
             buffer_append(&next, list->next_cursor->data + 1, list->next_cursor->len - 1);
             write_u8(&next, 0);

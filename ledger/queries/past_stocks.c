@@ -30,7 +30,7 @@ static bool read_first_row(void *context, struct bytes key, struct bytes value)
     return false;
 }
 
-/* Computes one past stock level. place->time_ms must be the requested time plus 1 ms. */
+/* Computes one past stock level. bounds->time_ms must be the requested time plus 1 ms. */
 static bool compute_past_stock(struct ledger *ledger, struct stock_key level,
                                const struct stock_record *current, struct time_bounds *bounds,
                                struct ledger_past_stock *stock, struct error *error)

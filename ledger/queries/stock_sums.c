@@ -12,6 +12,7 @@
 
 #include "commands/admin/warehouse.h"
 
+/* Adds a non-negative amount to *sum, saturating at INT64_MAX. */
 static void add(int64_t *sum, int64_t amount)
 {
     *sum = amount > INT64_MAX - *sum ? INT64_MAX : *sum + amount;

@@ -77,7 +77,7 @@ static bool run_probe(struct probe *probe, uint64_t from, uint64_t to)
 
 static bool narrow(struct probe *probe, struct time_bounds *bounds)
 {
-    uint64_t end = bounds->from; /* no matching row has an index in [end, place->from) */
+    uint64_t end = bounds->from; /* no matching row has an index in [end, bounds->from) */
     if (bounds->time_ms > probe->ledger->clock.time_ms) {
         bounds->before = bounds->from - 1; /* the time is in the future */
     }

@@ -13,6 +13,8 @@ enum { EVALUATED_WEEKS = 8 };
 /* Returns the quantile of the standard normal distribution, for a probability of at least 0.5. */
 static double normal_quantile(double probability)
 {
+    /* Bisect between 0 and 8 standard deviations. 50 steps reach about the precision of a double.
+     */
     double low = 0;
     double high = 8;
     for (int i = 0; i < 50; i++) {
@@ -47,6 +49,8 @@ static double demand(int64_t net_sold)
 /* Sets the forecast and its errors, and returns the standard deviation of a week's demand. */
 static double forecast(const int64_t *weeks, uint32_t week_count, struct report_figures *figures)
 {
+    /* weeks[0] is the newest week. The oldest week sets the initial level, and each later week is
+     * predicted from the weeks before it. */
     uint32_t predicted = week_count - 1;
     uint32_t evaluated = predicted < EVALUATED_WEEKS ? predicted : EVALUATED_WEEKS;
     double level = demand(weeks[predicted]);

@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+/* Orders by descending rank, then by id, then by warehouse. */
 static int compare_keys(const struct report_key *a, const struct report_key *b)
 {
     if (a->rank > b->rank || a->rank < b->rank) {

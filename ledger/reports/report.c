@@ -57,6 +57,7 @@ static bool rank_row(enum report_kind kind, const struct report_figures *figures
         *rank = report_turnover(figures);
         return has_sales || figures->average_on_hand > 0;
     case REPORT_REORDER:
+        /* The fewest weeks of supply rank first. Unlike negation, `0 - x` never yields -0.0. */
         *rank = 0 - report_ratio((double)figures->on_hand, figures->weekly_forecast);
         return figures->weekly_forecast > 0;
     case REPORT_ACCURACY:
@@ -80,6 +81,8 @@ static void offer_row(struct builder *builder, struct bytes id, uint32_t warehou
     if (request->kind == REPORT_ABC && !builder->abc.is_classified) {
         abc_add(&builder->abc, report_net_sold(figures));
     }
+    /* With a class filter, rows are collected only in the second scan, once the classes are known.
+     */
     if (request->abc_class != 0 &&
         (!builder->abc.is_classified ||
          abc_class_of(&builder->abc, report_net_sold(figures)) != request->abc_class)) {
@@ -148,13 +151,14 @@ static bool scan_rows(struct builder *builder)
  * collect that class's rows. */
 static bool classify(struct builder *builder)
 {
-    builder->scan.days = NULL;
+    builder->scan.days = NULL; /* a second scan must not add to the daily totals again */
     return abc_classify(&builder->abc, builder->report->classes, builder->scan.error) &&
            (builder->request->abc_class == 0 || scan_rows(builder));
 }
 
 /* ---- the cursor and the period ---- */
 
+/* Encodes the report's kind and direction, so that a cursor of another report is refused. */
 static uint8_t sort_code(const struct report_request *request)
 {
     return (uint8_t)(2 * request->kind + request->ascending);

@@ -45,6 +45,8 @@ bool report_scan_levels(struct report_scan *scan);
  * error. */
 bool report_scan_counts(struct report_scan *scan);
 
+/* Adds `value` to *sum. An overflow saturates at plus or minus INT64_MAX, so the sum can be
+ * negated. */
 static inline void report_add(int64_t *sum, int64_t value)
 {
     if (__builtin_add_overflow(*sum, value, sum)) {

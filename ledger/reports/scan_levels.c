@@ -199,6 +199,7 @@ static void read_history(struct level_scan *walk)
     report_scan_check(scan,
                       store->ops->scan(store->store, LEDGER_KIND_HISTORY, ledger_key_bytes(&from),
                                        ledger_key_bytes(&to), visit_row, walk, scan->error));
+    /* Unless the scan stopped in order to seek, the remaining levels have no more rows. */
     while (!scan->failed && walk->skipped < SKIPPED_BEFORE_SEEK && walk->at < walk->count) {
         end_level_without_later_rows(walk);
     }
@@ -243,6 +244,7 @@ static bool copy_level(void *context, struct bytes key, struct bytes value)
     if (scan->warehouse != 0 && level->warehouse != scan->warehouse) {
         return true;
     }
+    /* Copy the key, and point the SKU at the copy. A stock key begins with its SKU. */
     level->sku.data = ledger_key_bytes(ledger_key_of(&level->key, LEDGER_KIND_STOCK, key)).data;
     return report_scan_check(scan, stored_stock_decode(&scan->ledger->times, value, &level->stock,
                                                        scan->error)) &&
@@ -270,7 +272,7 @@ bool report_scan_levels(struct report_scan *scan)
             scan_batch(&walk);
             buffer_clear(&from);
             buffer_append_bytes(&from, ledger_key_bytes(&walk.levels[walk.count - 1].key));
-            write_u8(&from, 0);
+            write_u8(&from, 0); /* the smallest key after the batch */
         }
     } while (!scan->failed && walk.count == BATCH_LEVELS);
     buffer_free(&from);

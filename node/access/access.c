@@ -270,6 +270,7 @@ static void finish_denial(struct access *access, const struct rpc_call *call, co
 
 /* ---- admission ---- */
 
+/* Returns NULL if the request is for a page or an unknown path. */
 static const struct service_method *method_of(const struct access *access,
                                               const struct rpc_request_target *target)
 {
@@ -429,6 +430,7 @@ static enum rpc_status status_of(enum scope_answer answer)
                                      : RPC_UNAVAILABLE;
 }
 
+/* Returns NULL if the ledger cannot be read right now. */
 static struct ledger *ledger_of(const struct access *access)
 {
     return applier_is_busy(&access->core->applier) ? NULL : access->core->applier.ledger;

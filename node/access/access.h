@@ -6,7 +6,7 @@
  *   the caller has the role that the method requires.
  * - access_caller runs in the handler. It repeats that check if the result may be out of date.
  * - access_authorize_command and access_authorize_read check a command or a read against the SKUs
- * and warehouses that the caller may access.
+ *   and warehouses that the caller may access.
  *
  * The node that executes a call authorizes it. If a follower does not know a caller, it forwards
  * the call to the leader, which has the latest users.

@@ -5,7 +5,7 @@
  * A result is cached until it expires, or until a user, the JWT keys or the admin token changes.
  *
  * Ownership: the strings in the configuration are borrowed. Threads: event loop only.
- * Bounds: the cache holds up to LIMIT_KNOWN_CALLERS callers.
+ * Bounds: the cache holds up to LIMIT_CACHED_CALLERS callers.
  */
 #ifndef NODE_ACCESS_CALLERS_H
 #define NODE_ACCESS_CALLERS_H

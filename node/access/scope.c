@@ -134,6 +134,8 @@ enum scope_answer scope_count(const struct caller *caller, enum access_need need
     }
     struct count_scope count_scope = {caller, need, count.warehouse};
     bool is_within = found ? may_access_counted_sku(&count_scope, sku) : !must_exist;
+    /* A caller without access to the whole warehouse may still have access to every SKU of a
+     * partial count. */
     if (found && !is_within && sku.len == 0 && !count.whole &&
         !ledger_count_all_skus_match(ledger, &count, may_access_counted_sku, &count_scope,
                                      &is_within, &why)) {

@@ -133,6 +133,7 @@ static enum scope_answer authorize_shipment(const struct scope_check *scope_chec
 static enum scope_answer authorize_count(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;
+    /* A command without lines is checked once with an empty SKU, which means the whole count. */
     uint32_t i = 0;
     enum scope_answer answer;
     do {

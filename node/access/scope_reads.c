@@ -183,6 +183,8 @@ static enum scope_answer authorize_lines(const struct scope_check *scope_check)
     return answer;
 }
 
+/* Returns `answer`. If it is a refusal, appends the hint on how to narrow the request to the error.
+ */
 static enum scope_answer narrow(const struct scope_check *scope_check, enum scope_answer answer,
                                 const char *hint)
 {

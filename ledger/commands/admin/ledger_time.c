@@ -162,6 +162,7 @@ static int64_t oldest_kept_request_ms(const struct ledger *ledger, int64_t life_
     return time_before(ledger, life_ms) + LEDGER_REQUEST_MARGIN_MS;
 }
 
+/* Returns the oldest requested_at that is within life_ms by the voters' clocks, plus the margin. */
 static int64_t oldest_by_clocks_ms(const struct ledger *ledger, int64_t life_ms)
 {
     return ledger_now_ms(ledger) - accepted_lead_ms(ledger) - life_ms + LEDGER_REQUEST_MARGIN_MS;
@@ -272,6 +273,8 @@ static void convert_from_ahead(const struct ledger *ledger, int64_t *time_ms, bo
     }
 }
 
+/* Converts a time from the voters' clocks, which are behind ledger time. The time is unchanged if
+ * it is unset (0), precedes the gap, or would end up too far in the future. */
 static void convert_from_behind(const struct ledger *ledger, int64_t *time_ms)
 {
     int64_t lead_ms = -ledger->wall_offset_ms;

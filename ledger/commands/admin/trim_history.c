@@ -151,7 +151,7 @@ static bool is_due(struct ledger *ledger, int64_t time_ms, uint64_t index)
 struct oldest {
     struct buffer *record; /* empty if there is no record */
     struct ledger_position last;
-    bool is_only;
+    bool is_only;     /* no newer record exists */
     bool has_summary; /* set by `measure_oldest` */
     bool damaged;
 };

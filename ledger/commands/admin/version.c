@@ -69,6 +69,7 @@ static void apply(struct ledger *ledger, uint16_t version)
 void ledger_execute_raise_version(struct ledger *ledger, const struct ledger_command *command,
                                   struct ledger_result *result)
 {
+    /* An unsupported version sets ledger->error, which makes ledger_should_apply return false. */
     ledger_version_is_known(ledger, "the entry raises the ledger to", command->version,
                             &ledger->error);
     result->verdict = check(ledger, command->version, result);

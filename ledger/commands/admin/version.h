@@ -6,6 +6,8 @@
 
 #include "state.h"
 
+/* Returns whether this program supports `version`. If not, sets `error` to a message that begins
+ * with `what`. */
 bool ledger_version_is_known(const struct ledger *ledger, const char *what, unsigned version,
                              struct error *error);
 /* Checks the ledger version in an entry's header. Returns false and sets `error` if the entry
