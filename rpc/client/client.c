@@ -267,6 +267,17 @@ static struct rpc_request *request_of_deadline(struct deadline_entry *entry)
     return (struct rpc_request *)(void *)((char *)entry - offsetof(struct rpc_request, deadline));
 }
 
+static const char *deadline_message(const struct rpc_request *request)
+{
+    if (request->state == REQUEST_WAITING) {
+        return "the deadline passed before a connection was established";
+    }
+    if (request->stream != NULL) {
+        return "the deadline passed before the last message was received";
+    }
+    return "the deadline passed before the server answered";
+}
+
 static void on_timer(uv_timer_t *timer)
 {
     struct rpc_client *client = timer->data;
@@ -278,12 +289,7 @@ static void on_timer(uv_timer_t *timer)
             break;
         }
         struct rpc_request *request = request_of_deadline(entry);
-        end_locally(request, RPC_DEADLINE_EXCEEDED,
-                    request->state == REQUEST_WAITING
-                        ? "the deadline passed before a connection was established"
-                    : request->stream != NULL
-                        ? "the deadline passed before the last message was received"
-                        : "the deadline passed before the server answered");
+        end_locally(request, RPC_DEADLINE_EXCEEDED, deadline_message(request));
     }
     struct client_connection *at = client->host.connections;
     while (at != NULL) {
@@ -306,7 +312,9 @@ static void arm_timer(struct rpc_client *client)
     for (struct client_connection *at = client->host.connections; at != NULL;
          at = client_connection_next(at)) {
         uint64_t connection_due_ms = client_connection_due_ms(at);
-        due = connection_due_ms < due ? connection_due_ms : due;
+        if (connection_due_ms < due) {
+            due = connection_due_ms;
+        }
     }
     if (due >= client->timer_armed_ms) {
         return;
@@ -339,7 +347,10 @@ static void submit(struct rpc_client *client, struct rpc_request *request)
 {
     uint64_t now = uv_now(client->host.loop);
     uint64_t due = request->deadline_ms;
-    uint64_t timeout = due == UINT64_MAX ? UINT64_MAX : due > now ? due - now : 1;
+    uint64_t timeout = UINT64_MAX; /* no deadline */
+    if (due != UINT64_MAX) {
+        timeout = due > now ? due - now : 1; /* a timeout must be positive */
+    }
     if (!client_connection_submit(client->current, request, timeout)) {
         /* After about 2^30 calls, the connection has run out of stream ids. */
         client_connection_retire(client->current);

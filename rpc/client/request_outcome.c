@@ -74,10 +74,9 @@ void request_conclude(struct rpc_request *request)
     grpc_percent_decode(&message, bytes_of_string(encoded));
     buffer_append(&message, "", 1);
     const char *status_message = (const char *)message.data;
-    request_end(request, status,
-                is_from_server(request, status, status_message)
-                    ? REQUEST_ANSWERED
-                    : request_fate_without_answer(request),
-                status_message);
+    enum request_fate fate = is_from_server(request, status, status_message)
+                                 ? REQUEST_ANSWERED
+                                 : request_fate_without_answer(request);
+    request_end(request, status, fate, status_message);
     buffer_free(&message);
 }

@@ -108,9 +108,13 @@ void http1_server_answer(struct server_session *base, int32_t stream_id,
     bool keeps_receiving = session->call != NULL && session->call->intake != NULL;
     (void)stream_id;
     assert(!base->disconnected && session->answer == HTTP1_NO_ANSWER);
-    session->answer = !has_body                          ? HTTP1_HEAD_ONLY
-                      : is_stream && !session->is_http10 ? HTTP1_CHUNKS
-                                                         : HTTP1_PLAIN;
+    if (!has_body) {
+        session->answer = HTTP1_HEAD_ONLY;
+    } else if (is_stream && !session->is_http10) {
+        session->answer = HTTP1_CHUNKS;
+    } else {
+        session->answer = HTTP1_PLAIN;
+    }
     session->discards_input = !session->body_complete && !keeps_receiving;
     session->will_close =
         session->will_close || session->discards_input || !session->keeps_alive || is_stream;
@@ -172,7 +176,9 @@ static size_t append_body_part(struct http1_server_session *session, struct buff
     bool is_chunk = session->answer == HTTP1_CHUNKS;
     size_t limit = is_chunk && space > LARGEST_CHUNK ? LARGEST_CHUNK : space;
     size_t before = is_chunk ? CHUNK_HEAD_BYTES : 0;
-    limit = ready < limit ? ready : limit;
+    if (ready < limit) {
+        limit = ready;
+    }
     uint8_t *at = buffer_reserve(out, limit + CHUNK_FRAME_BYTES);
     size_t len = call_answer_read(session->call, at + before, limit);
     if (is_chunk && len != 0) {
@@ -234,8 +240,10 @@ bool http1_server_gather(struct server_session *base, struct buffer *out, size_t
     assert(!base->disconnected);
     buffer_append_bytes(out, buffer_bytes(&session->header_out));
     buffer_free(&session->header_out);
-    while (!base->failed && out->len < target_bytes &&
-           write_next_part(session, out, target_bytes)) {
+    while (!base->failed && out->len < target_bytes) {
+        if (!write_next_part(session, out, target_bytes)) {
+            break;
+        }
     }
     return base->failed ? error_set(error, "%s", base->fault) : true;
 }

@@ -142,8 +142,11 @@ static int on_header_field_complete(llhttp_t *parser)
     struct http1_server_session *session = session_of(parser);
     session->name_len = session->text.len;
     for (size_t i = 0; i < session->name_len; i++) {
-        uint8_t *letter = &session->text.data[i];
-        *letter = (uint8_t)(*letter >= 'A' && *letter <= 'Z' ? *letter - 'A' + 'a' : *letter);
+        /* Convert the name to lower case, as in HTTP/2. */
+        uint8_t c = session->text.data[i];
+        if (c >= 'A' && c <= 'Z') {
+            session->text.data[i] = (uint8_t)(c - 'A' + 'a');
+        }
     }
     return session->name_len != 0
                ? 0
@@ -214,7 +217,8 @@ static int on_headers_complete(llhttp_t *parser)
         return refuse(session, RPC_INVALID_ARGUMENT, 400,
                       "the request must have exactly one Host header", "");
     }
-    if (session->transfer_encodings > (session->is_http10 ? 0u : 1u)) {
+    unsigned max_encodings = session->is_http10 ? 0u : 1u;
+    if (session->transfer_encodings > max_encodings) {
         return refuse(
             session, RPC_INVALID_ARGUMENT, 400,
             "unsupported Transfer-Encoding: only a single chunked encoding in HTTP/1.1 is allowed",
@@ -366,8 +370,10 @@ static void half_close(struct server_session *base)
     bool is_answered = session->answer != HTTP1_NO_ANSWER;
     if (!session->is_half_closed) {
         session->is_half_closed = true;
-        session->discards_input = session->discards_input ||
-                                  !(session->is_paused || is_answered || session->pending.len != 0);
+        bool has_work = session->is_paused || is_answered || session->pending.len != 0;
+        if (!has_work) {
+            session->discards_input = true;
+        }
     } else if (session->is_paused && !is_answered && !session->is_http10) {
         http1_server_send_continue(session);
     }

@@ -212,7 +212,9 @@ static void store_header(struct rpc_request *request, struct bytes name, struct 
         request->grpc_status = number >= 0 ? number : RPC_UNKNOWN;
         return;
     }
-    request->has_server_mark |= IS(name, RPC_SERVER_MARK);
+    if (IS(name, RPC_SERVER_MARK)) {
+        request->has_server_mark = true;
+    }
     /* Headers beyond the limits are dropped. gRPC's own headers come early enough to fit. */
     request->reply_header_bytes += name.len + value.len;
     if (request->reply_headers.count < LIMIT_HEADERS &&

@@ -83,16 +83,20 @@ static int on_data_chunk_recv(nghttp2_session *h2, uint8_t flags, int32_t stream
     if (session->base.disconnected) {
         return NGHTTP2_ERR_CALLBACK_FAILURE;
     }
-    struct rpc_call *call = session->latest = call_of_stream(session, stream_id);
+    struct rpc_call *call = call_of_stream(session, stream_id);
+    session->latest = call;
+    /* The connection's window is always replenished, but the stream's only for a unary call that
+     * was not refused. */
+    bool replenishes_stream = call != NULL;
     if (call != NULL && call->state == CALL_RECEIVING &&
         !call_take_body(call, bytes_of(data, len))) {
-        call = NULL;
+        replenishes_stream = false;
     } else if (call != NULL && call->intake != NULL) {
         call_intake_feed(call, bytes_of(data, len)); /* replenishes the stream's window itself */
-        call = NULL;
+        replenishes_stream = false;
     }
-    int result = call != NULL ? nghttp2_session_consume(h2, stream_id, len)
-                              : nghttp2_session_consume_connection(h2, len);
+    int result = replenishes_stream ? nghttp2_session_consume(h2, stream_id, len)
+                                    : nghttp2_session_consume_connection(h2, len);
     return result == 0 ? 0 : NGHTTP2_ERR_CALLBACK_FAILURE;
 }
 

@@ -31,7 +31,14 @@ static uint32_t bits_of(uint8_t c)
     if (c >= '0' && c <= '9') {
         return (uint32_t)(c - '0' + 52);
     }
-    return c == '+' || c == '-' ? 62 : c == '/' || c == '_' ? 63 : 64;
+    /* '-' and '_' belong to the URL-safe alphabet. */
+    if (c == '+' || c == '-') {
+        return 62;
+    }
+    if (c == '/' || c == '_') {
+        return 63;
+    }
+    return 64;
 }
 
 bool base64_decode(struct buffer *out, struct bytes text)

@@ -3,24 +3,31 @@
  */
 #include "field_name.h"
 
-/* Returns the next character of the JSON name, or 0 at the end, and advances `name`. */
-static inline char next_letter(const char **name)
+static inline char to_upper(char c)
+{
+    return c >= 'a' && c <= 'z' ? (char)(c - 'a' + 'A') : c;
+}
+
+/* Returns the next character of the JSON name, or 0 at the end, and advances `name`. Underscores
+ * are dropped, and the character after them is capitalized. */
+static inline char next_json_char(const char **name)
 {
     bool begins_word = false;
     while (**name == '_') {
         begins_word = true;
         ++*name;
     }
-    char letter = **name;
-    *name += letter != '\0';
-    return begins_word && letter >= 'a' && letter <= 'z' ? (char)(letter - 'a' + 'A') : letter;
+    char c = **name;
+    if (c != '\0') {
+        ++*name;
+    }
+    return begins_word ? to_upper(c) : c;
 }
 
 char *field_name_write(char *out, const char *name)
 {
-    char letter;
-    while ((letter = next_letter(&name)) != '\0') {
-        *out++ = letter;
+    for (char c = next_json_char(&name); c != '\0'; c = next_json_char(&name)) {
+        *out++ = c;
     }
     return out;
 }
@@ -31,16 +38,17 @@ void field_name_append(struct buffer *out, const char *name)
     out->len += (size_t)(field_name_write(at, name) - at);
 }
 
+/* Returns whether `name` is the field's JSON name or its .proto name. */
 static bool is_named(const ProtobufCFieldDescriptor *field, struct bytes name)
 {
-    const char *letters = field->name;
+    const char *rest = field->name;
     size_t len = 0;
-    char letter;
-    while ((letter = next_letter(&letters)) != '\0' && len < name.len &&
-           letter == (char)name.data[len]) {
+    char c = next_json_char(&rest);
+    while (c != '\0' && len < name.len && c == (char)name.data[len]) {
         len++;
+        c = next_json_char(&rest);
     }
-    return (letter == '\0' && len == name.len) || bytes_equal(name, bytes_of_string(field->name));
+    return (c == '\0' && len == name.len) || bytes_equal(name, bytes_of_string(field->name));
 }
 
 const ProtobufCFieldDescriptor *field_by_name(const ProtobufCMessageDescriptor *type,
@@ -67,15 +75,16 @@ bool field_is_map(const ProtobufCFieldDescriptor *field)
         strcmp(entry->fields[1].name, "value") != 0) {
         return false;
     }
-    const char *letters = field->name;
+    const char *rest = field->name;
     const char *entry_name = entry->short_name;
-    char first = next_letter(&letters);
-    if (*entry_name++ != (first >= 'a' && first <= 'z' ? (char)(first - 'a' + 'A') : first)) {
+    if (*entry_name != to_upper(next_json_char(&rest))) {
         return false;
     }
-    char letter;
-    while ((letter = next_letter(&letters)) != '\0' && letter == *entry_name) {
+    entry_name++;
+    char c = next_json_char(&rest);
+    while (c != '\0' && c == *entry_name) {
         entry_name++;
+        c = next_json_char(&rest);
     }
-    return letter == '\0' && strcmp(entry_name, "Entry") == 0;
+    return c == '\0' && strcmp(entry_name, "Entry") == 0;
 }

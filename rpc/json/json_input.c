@@ -57,8 +57,16 @@ void json_input_close(struct json_input *input)
 
 static int hex_digit(uint8_t c)
 {
-    int letter = c | 0x20;
-    return c >= '0' && c <= '9' ? c - '0' : letter >= 'a' && letter <= 'f' ? letter - 'a' + 10 : -1;
+    if (c >= '0' && c <= '9') {
+        return c - '0';
+    }
+    if (c >= 'a' && c <= 'f') {
+        return c - 'a' + 10;
+    }
+    if (c >= 'A' && c <= 'F') {
+        return c - 'A' + 10;
+    }
+    return -1;
 }
 
 /* Consumes an escape such as "\u00e9", and returns its UTF-16 code unit, or -1 if it is invalid. */
@@ -101,6 +109,16 @@ static void append_character(struct buffer *out, uint32_t code)
     out->len = (size_t)(at - out->data);
 }
 
+static bool is_high_surrogate(int32_t unit)
+{
+    return unit >= 0xd800 && unit < 0xdc00;
+}
+
+static bool is_low_surrogate(int32_t unit)
+{
+    return unit >= 0xdc00 && unit < 0xe000;
+}
+
 /* Consumes one escape and appends its character to `decoded`. In JSON, a character above U+FFFF is
  * a surrogate pair of two escapes, and this function consumes both. */
 static bool take_escape(struct json_input *input)
@@ -115,9 +133,9 @@ static bool take_escape(struct json_input *input)
         }
     }
     int32_t unit = take_code_unit(input);
-    bool is_pair = unit >= 0xd800 && unit < 0xdc00;
-    int32_t second = is_pair ? take_code_unit(input) : 0xdc00;
-    if (unit < 0 || (unit >= 0xdc00 && unit < 0xe000) || second < 0xdc00 || second >= 0xe000) {
+    bool is_pair = is_high_surrogate(unit);
+    int32_t second = is_pair ? take_code_unit(input) : 0;
+    if (unit < 0 || is_low_surrogate(unit) || (is_pair && !is_low_surrogate(second))) {
         input->left = left;
         return set_syntax_error(input, "a valid escape sequence");
     }
@@ -201,7 +219,7 @@ static size_t digits_len(struct bytes text, size_t at)
 /* Returns the length of the JSON number at the start of the text, or 0 if there is none. */
 static size_t number_len(struct bytes text)
 {
-    size_t at = text.len > 0 && text.data[0] == '-';
+    size_t at = text.len > 0 && text.data[0] == '-' ? 1 : 0;
     size_t digits = digits_len(text, at);
     /* The integer part is required, and must not have a leading zero. */
     if (digits == 0 || (digits > 1 && text.data[at] == '0')) {
@@ -215,9 +233,11 @@ static size_t number_len(struct bytes text)
         }
         at += 1 + digits;
     }
-    if (at < text.len && (text.data[at] | 0x20) == 'e') {
+    if (at < text.len && (text.data[at] == 'e' || text.data[at] == 'E')) {
         at++;
-        at += at < text.len && (text.data[at] == '+' || text.data[at] == '-');
+        if (at < text.len && (text.data[at] == '+' || text.data[at] == '-')) {
+            at++;
+        }
         digits = digits_len(text, at);
         return digits == 0 ? 0 : at + digits;
     }
@@ -235,7 +255,7 @@ static bool take_literal(struct json_input *input, struct json_value *value)
         const char *word;
         enum json_kind kind;
     } words[] = {{"true", VALUE_TRUE}, {"false", VALUE_FALSE}, {"null", VALUE_NULL}};
-    for (int i = 0; i < 3; i++) {
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
         size_t len = strlen(words[i].word);
         if (input->left.len >= len && memcmp(input->left.data, words[i].word, len) == 0) {
             value->kind = words[i].kind;
@@ -298,6 +318,14 @@ bool json_take_element(struct json_input *input, size_t count)
     return input->expected == NULL;
 }
 
+/* Advances to the next member or element of a container, like json_take_key. */
+static bool take_next_item(struct json_input *input, enum json_kind container, size_t count)
+{
+    struct bytes key;
+    return container == VALUE_OBJECT ? json_take_key(input, count, &key)
+                                     : json_take_element(input, count);
+}
+
 bool json_skip_value(struct json_input *input, const struct json_value *value)
 {
     enum json_kind open[LIMIT_JSON_DEPTH];
@@ -312,9 +340,11 @@ bool json_skip_value(struct json_input *input, const struct json_value *value)
             open[depth++] = inner.kind;
             count = 0;
         }
-        struct bytes key;
-        while (depth > 0 && !(open[depth - 1] == VALUE_OBJECT ? json_take_key(input, count, &key)
-                                                              : json_take_element(input, count))) {
+        /* Leave every container that ends here. */
+        while (depth > 0) {
+            if (take_next_item(input, open[depth - 1], count)) {
+                break;
+            }
             if (input->expected != NULL) {
                 return false;
             }

@@ -8,6 +8,9 @@
 #include <math.h>
 #include <stdlib.h>
 
+/* Further digits of an exponent are ignored once it reaches this value, so it cannot overflow. */
+#define EXPONENT_CAP 10000
+
 struct integer {
     uint64_t magnitude;
     bool is_negative;
@@ -16,8 +19,10 @@ struct integer {
 
 static void add_digit(struct integer *integer, uint64_t digit)
 {
+    if (integer->overflowed) {
+        return;
+    }
     integer->overflowed =
-        integer->overflowed ||
         __builtin_mul_overflow(integer->magnitude, UINT64_C(10), &integer->magnitude) ||
         __builtin_add_overflow(integer->magnitude, digit, &integer->magnitude);
 }
@@ -44,19 +49,22 @@ static bool parse_integer(struct bytes text, struct integer *integer)
     *integer = (struct integer){.is_negative = text.data[0] == '-'};
     long places = 0; /* digits after the decimal point */
     bool is_fraction = false;
-    size_t i = integer->is_negative;
-    for (; i < text.len && (text.data[i] | 0x20) != 'e'; i++) {
+    size_t i = integer->is_negative ? 1 : 0;
+    for (; i < text.len && text.data[i] != 'e' && text.data[i] != 'E'; i++) {
         if (text.data[i] == '.') {
             is_fraction = true;
         } else {
             add_digit(integer, (uint64_t)(text.data[i] - '0'));
-            places += is_fraction;
+            if (is_fraction) {
+                places++;
+            }
         }
     }
     long exponent = 0;
     bool exponent_is_negative = i + 1 < text.len && text.data[i + 1] == '-';
-    for (i += 1 + exponent_is_negative; i < text.len; i++) {
-        if (text.data[i] != '+' && exponent < 10000) {
+    i += exponent_is_negative ? 2 : 1; /* skip "e-" or "e" */
+    for (; i < text.len; i++) {
+        if (text.data[i] != '+' && exponent < EXPONENT_CAP) {
             exponent = exponent * 10 + (text.data[i] - '0');
         }
     }
@@ -69,7 +77,7 @@ static const char *check_range(ProtobufCType type, struct integer integer)
     bool is_negative = integer.is_negative && integer.magnitude > 0;
     /* `max` is the largest magnitude. A signed type allows one more if the value is negative. The
      * default is int32, which also applies to enums. */
-    uint64_t max = (uint64_t)INT32_MAX + is_negative;
+    uint64_t max = (uint64_t)INT32_MAX + (is_negative ? 1u : 0u);
     const char *range = "an integer from -2147483648 to 2147483647";
     switch (type) {
     case PROTOBUF_C_TYPE_UINT32:
@@ -85,7 +93,7 @@ static const char *check_range(ProtobufCType type, struct integer integer)
     case PROTOBUF_C_TYPE_INT64:
     case PROTOBUF_C_TYPE_SINT64:
     case PROTOBUF_C_TYPE_SFIXED64:
-        max = (uint64_t)INT64_MAX + is_negative;
+        max = (uint64_t)INT64_MAX + (is_negative ? 1u : 0u);
         range = "an integer from -2^63 to 2^63-1";
         break;
     default:
@@ -118,7 +126,7 @@ static bool parse_non_finite(struct bytes text, double *real)
         const char *name;
         double value;
     } names[] = {{"NaN", NAN}, {"Infinity", INFINITY}, {"-Infinity", -INFINITY}};
-    for (int i = 0; i < 3; i++) {
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         if (bytes_equal(text, bytes_of_string(names[i].name))) {
             *real = names[i].value;
             return true;
@@ -144,7 +152,9 @@ const char *json_to_float(const struct json_value *value, ProtobufCType type, ui
     bool is_text = value->kind == VALUE_TEXT;
     if (value->kind == VALUE_NUMBER || (is_text && json_text_is_number(value->text))) {
         real = parse_real(value->text);
-        if (!(fabs(real) <= (type == PROTOBUF_C_TYPE_FLOAT ? (double)FLT_MAX : DBL_MAX))) {
+        double max = type == PROTOBUF_C_TYPE_FLOAT ? (double)FLT_MAX : DBL_MAX;
+        bool is_in_range = fabs(real) <= max;
+        if (!is_in_range) {
             return type == PROTOBUF_C_TYPE_FLOAT ? "a number up to 3.4e38"
                                                  : "a number up to 1.7e308";
         }

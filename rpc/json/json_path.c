@@ -44,7 +44,10 @@ static const char *write_path(const struct json_path *location, char path[PATH_B
         at -= len;
         memcpy(path + at, step, len);
     }
-    return path + at + (path[at] == '.');
+    if (path[at] == '.') {
+        at++; /* the first key needs no dot */
+    }
+    return path + at;
 }
 
 bool json_path_error(const struct json_path *location, struct error *error, const char *format, ...)

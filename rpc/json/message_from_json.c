@@ -26,7 +26,9 @@ static bool read_text(struct decoder decoder, const ProtobufCMessageDescriptor *
     size_t before = decoder.out->len;
     decoder.input = &input;
     bool ok = read_document(&decoder, type);
-    decoder.out->len = ok ? decoder.out->len : before;
+    if (!ok) {
+        decoder.out->len = before;
+    }
     json_input_close(&input);
     return ok;
 }

@@ -20,7 +20,7 @@ static struct bytes split_at(struct bytes *text, char end)
 {
     const uint8_t *at = text->len > 0 ? memchr(text->data, end, text->len) : NULL;
     struct bytes part = bytes_of(text->data, at != NULL ? (size_t)(at - text->data) : text->len);
-    size_t taken = part.len + (at != NULL);
+    size_t taken = at != NULL ? part.len + 1 : part.len;
     *text = bytes_of(text->data + taken, text->len - taken);
     return part;
 }
@@ -81,10 +81,8 @@ static bool read_json(struct decoder decoder, const ProtobufCFieldDescriptor *fi
     struct json_input input = json_input_of(text);
     struct json_value value;
     decoder.input = &input;
-    bool ok =
-        json_take_value(&input, &value)
-            ? read_field_or_element(&decoder, field, location, &value) && json_take_end(&input)
-            : false;
+    bool ok = json_take_value(&input, &value) &&
+              read_field_or_element(&decoder, field, location, &value) && json_take_end(&input);
     if (!ok && input.expected != NULL) {
         read_syntax_error(&decoder, location);
     }
@@ -143,7 +141,9 @@ static bool read_query(const struct decoder *decoder, const ProtobufCMessageDesc
         ok = ok && read_parameter(decoder, type, supplied, key, text);
     }
     buffer_free(&decoded);
-    decoder->out->len = ok ? decoder->out->len : before;
+    if (!ok) {
+        decoder->out->len = before;
+    }
     return ok;
 }
 
@@ -189,6 +189,8 @@ bool message_add_path_segment(const ProtobufCFieldDescriptor *field, struct byte
                   ? add_text(&decoder, field, &location, part)
                   : json_path_error(&location, error, "invalid percent-encoding");
     buffer_free(&decoded);
-    out->len = ok ? out->len : before;
+    if (!ok) {
+        out->len = before;
+    }
     return ok;
 }

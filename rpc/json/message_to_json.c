@@ -263,7 +263,9 @@ static bool write_document(struct encoder encoder, const ProtobufCMessageDescrip
     size_t before = encoder.out->len;
     encoder.max_len = before + LIMIT_JSON_BYTES;
     bool ok = write_message(&encoder, type, message);
-    encoder.out->len = ok ? encoder.out->len : before;
+    if (!ok) {
+        encoder.out->len = before;
+    }
     return ok;
 }
 

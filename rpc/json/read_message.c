@@ -29,7 +29,9 @@ static bool read_single(const struct decoder *decoder, const ProtobufCFieldDescr
         while (at < out->len && out->data[at] == 0) {
             at++;
         }
-        out->len = at == out->len ? before : out->len;
+        if (at == out->len) {
+            out->len = before;
+        }
     }
     return true;
 }
@@ -67,9 +69,11 @@ static struct json_value key_of_map(const ProtobufCFieldDescriptor *field, struc
 {
     struct json_value value = {.kind = VALUE_TEXT, .text = key};
     if (field->type == PROTOBUF_C_TYPE_BOOL) {
-        value.kind = bytes_equal(key, BYTES_LITERAL("true"))    ? VALUE_TRUE
-                     : bytes_equal(key, BYTES_LITERAL("false")) ? VALUE_FALSE
-                                                                : VALUE_TEXT;
+        if (bytes_equal(key, BYTES_LITERAL("true"))) {
+            value.kind = VALUE_TRUE;
+        } else if (bytes_equal(key, BYTES_LITERAL("false"))) {
+            value.kind = VALUE_FALSE;
+        }
     }
     return value;
 }
@@ -117,8 +121,10 @@ static bool refuse_key(const struct decoder *decoder, const ProtobufCMessageDesc
                        const struct json_path *location)
 {
     struct buffer names = {0};
-    for (unsigned i = 0;
-         i < type->n_fields && json_error_list_add(&names, strlen(type->fields[i].name)); i++) {
+    for (unsigned i = 0; i < type->n_fields; i++) {
+        if (!json_error_list_add(&names, strlen(type->fields[i].name))) {
+            break;
+        }
         field_name_append(&names, type->fields[i].name);
     }
     json_path_error(location, decoder->error, "unknown field; %s%.*s",
@@ -142,10 +148,12 @@ const ProtobufCFieldDescriptor *read_key(const struct decoder *decoder,
     }
     struct supplied *field_state = &supplied[field - type->fields];
     if (field_state->key.data != NULL) {
-        json_path_error(&member, decoder->error, "duplicate field%s%.*s",
-                        bytes_equal(key, field_state->key) ? "" : ", already given as ",
-                        bytes_equal(key, field_state->key) ? 0 : (int)field_state->key.len,
-                        (const char *)field_state->key.data);
+        if (bytes_equal(key, field_state->key)) {
+            json_path_error(&member, decoder->error, "duplicate field");
+        } else {
+            json_path_error(&member, decoder->error, "duplicate field, already given as %.*s",
+                            (int)field_state->key.len, (const char *)field_state->key.data);
+        }
         return NULL;
     }
     field_state->key = key;
@@ -157,8 +165,10 @@ static const struct supplied *find_oneof_conflict(const ProtobufCMessageDescript
                                                   const struct supplied *supplied,
                                                   const ProtobufCFieldDescriptor *field)
 {
-    for (unsigned i = 0; i < type->n_fields && (field->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) != 0;
-         i++) {
+    if ((field->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) == 0) {
+        return NULL;
+    }
+    for (unsigned i = 0; i < type->n_fields; i++) {
         const ProtobufCFieldDescriptor *other = &type->fields[i];
         /* Members of the same oneof share their quantifier_offset. */
         if (supplied[i].is_set && (other->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) != 0 &&
@@ -219,7 +229,10 @@ static bool check_requirements(const struct decoder *decoder,
                                const ProtobufCMessageDescriptor *type,
                                const struct json_path *location, const struct supplied *supplied)
 {
-    for (unsigned i = 0; i < type->n_fields && decoder->needs != NULL; i++) {
+    if (decoder->needs == NULL) {
+        return true;
+    }
+    for (unsigned i = 0; i < type->n_fields; i++) {
         const ProtobufCFieldDescriptor *field = &type->fields[i];
         if (is_missing_or_empty(field, &supplied[i]) && is_required(decoder, type, field)) {
             return refuse_missing(decoder, location, field);

@@ -73,8 +73,10 @@ static bool refuse_enum(const struct decoder *decoder, const ProtobufCEnumDescri
                         const struct json_path *location, const struct json_value *value)
 {
     struct buffer expected = {0};
-    for (unsigned i = 0;
-         i < type->n_values && json_error_list_add(&expected, strlen(type->values[i].name)); i++) {
+    for (unsigned i = 0; i < type->n_values; i++) {
+        if (!json_error_list_add(&expected, strlen(type->values[i].name))) {
+            break;
+        }
         buffer_append_bytes(&expected, bytes_of_string(type->values[i].name));
     }
     char shown[SHOWN_BYTES];
@@ -112,8 +114,9 @@ static bool read_nested_message(const struct decoder *decoder,
 {
     size_t value_offset = wire_begin_delimited(decoder->out);
     enum well_known known = well_known_of(field->descriptor);
-    if (!(known != WELL_KNOWN_NONE ? read_well_known(decoder, known, location, value)
-                                   : read_message(decoder, field->descriptor, location, value))) {
+    bool ok = known != WELL_KNOWN_NONE ? read_well_known(decoder, known, location, value)
+                                       : read_message(decoder, field->descriptor, location, value);
+    if (!ok) {
         return false;
     }
     wire_end_delimited(decoder->out, value_offset);
@@ -177,9 +180,13 @@ static bool read_enum(const struct decoder *decoder, const ProtobufCFieldDescrip
                       const struct json_path *location, const struct json_value *value)
 {
     uint64_t bits = 0;
-    if (value->kind == VALUE_TEXT
-            ? !enum_by_name(field->descriptor, value->text, &bits)
-            : value->kind != VALUE_NUMBER || json_to_integer(value, field->type, &bits) != NULL) {
+    bool ok = false;
+    if (value->kind == VALUE_TEXT) {
+        ok = enum_by_name(field->descriptor, value->text, &bits);
+    } else if (value->kind == VALUE_NUMBER) {
+        ok = json_to_integer(value, field->type, &bits) == NULL;
+    }
+    if (!ok) {
         return refuse_enum(decoder, field->descriptor, location, value);
     }
     wire_put_varint(decoder->out, bits);

@@ -50,22 +50,29 @@ static int64_t days_before_month(int64_t month)
 static int64_t days_of_date(struct date date)
 {
     bool is_jan_or_feb = date.month < 3; /* January and February belong to the previous year */
-    return days_before_year(date.year - is_jan_or_feb) +
-           days_before_month(date.month + (is_jan_or_feb ? 9 : -3)) + date.day - 1 -
-           DAYS_BEFORE_1970;
+    int64_t year = is_jan_or_feb ? date.year - 1 : date.year;
+    int64_t month = is_jan_or_feb ? date.month + 9 : date.month - 3; /* March is 0 */
+    return days_before_year(year) + days_before_month(month) + date.day - 1 - DAYS_BEFORE_1970;
 }
 
 static struct date date_of_days(int64_t days)
 {
     days += DAYS_BEFORE_1970;
     int64_t year = days * 400 / 146097; /* 146097 days per 400 years; off by at most one */
-    year -= days < days_before_year(year);
-    year += days >= days_before_year(year + 1);
+    if (days < days_before_year(year)) {
+        year--;
+    }
+    if (days >= days_before_year(year + 1)) {
+        year++;
+    }
     int64_t day = days - days_before_year(year);
-    int64_t month = (5 * day + 2) / 153;
+    int64_t month = (5 * day + 2) / 153; /* the inverse of days_before_month; March is 0 */
+    int64_t day_of_month = day - days_before_month(month) + 1;
     bool is_jan_or_feb = month >= 10;
-    return (struct date){year + is_jan_or_feb, month + (is_jan_or_feb ? -9 : 3),
-                         day - days_before_month(month) + 1};
+    if (is_jan_or_feb) {
+        return (struct date){year + 1, month - 9, day_of_month};
+    }
+    return (struct date){year, month + 3, day_of_month};
 }
 
 /* ---- writing ---- */
@@ -98,8 +105,11 @@ static bool append_timestamp(struct instant instant, struct buffer *out)
         return false;
     }
     int64_t second = instant.seconds % SECONDS_PER_DAY;
-    int64_t day = instant.seconds / SECONDS_PER_DAY - (second < 0);
-    second += second < 0 ? SECONDS_PER_DAY : 0;
+    int64_t day = instant.seconds / SECONDS_PER_DAY;
+    if (second < 0) { /* before 1970: round the day down, not toward zero */
+        day--;
+        second += SECONDS_PER_DAY;
+    }
     struct date date = date_of_days(day);
     int64_t parts[] = {date.year,     date.month,       date.day,
                        second / 3600, second / 60 % 60, second % 60};
@@ -107,9 +117,11 @@ static bool append_timestamp(struct instant instant, struct buffer *out)
     char *at = text;
     for (int i = 0; i < 6; i++) {
         at = put_digits(at, parts[i], i == 0 ? 4 : 2);
-        *at++ = "--T::"[i]; /* the last iteration writes a NUL, which is overwritten */
+        if (i < 5) {
+            *at++ = "--T::"[i]; /* the separator after this part */
+        }
     }
-    at = put_fraction(at - 1, instant.nanos);
+    at = put_fraction(at, instant.nanos);
     *at++ = 'Z';
     buffer_append(out, text, (size_t)(at - text));
     return true;
@@ -218,12 +230,15 @@ static bool parse_timestamp(struct bytes text, struct instant *instant)
         return false;
     }
     struct date date = {parts[0], parts[1], parts[2]};
-    if (date.year < 1 || date.month < 1 || date.month > 12 || date.day < 1 || parts[3] > 23 ||
-        parts[4] > 59 || parts[5] > 59) {
+    int64_t hour = parts[3];
+    int64_t minute = parts[4];
+    int64_t second = parts[5];
+    if (date.year < 1 || date.month < 1 || date.month > 12 || date.day < 1 || hour > 23 ||
+        minute > 59 || second > 59) {
         return false;
     }
     int64_t days = days_of_date(date);
-    instant->seconds = days * SECONDS_PER_DAY + parts[3] * 3600 + parts[4] * 60 + parts[5] - offset;
+    instant->seconds = days * SECONDS_PER_DAY + hour * 3600 + minute * 60 + second - offset;
     /* An invalid day, such as February 30, rolls over into the next month and fails this
      * comparison. */
     return date_of_days(days).day == date.day && instant->seconds >= FIRST_SECOND &&

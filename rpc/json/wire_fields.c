@@ -13,8 +13,13 @@ bool wire_take_value(struct bytes *in, enum wire_type type, struct wire_record *
     if (type == WIRE_VARINT) {
         return read_varint(in, &record->value);
     }
-    if ((type == WIRE_BYTES && !read_varint(in, &len)) ||
-        (type != WIRE_BYTES && type != WIRE_FIXED64 && type != WIRE_FIXED32) || len > in->len) {
+    if (type != WIRE_BYTES && type != WIRE_FIXED64 && type != WIRE_FIXED32) {
+        return false;
+    }
+    if (type == WIRE_BYTES && !read_varint(in, &len)) {
+        return false;
+    }
+    if (len > in->len) {
         return false;
     }
     record->part = bytes_of(in->data, (size_t)len);
@@ -83,7 +88,9 @@ bool wire_find_fields(const ProtobufCMessageDescriptor *type, struct bytes messa
         struct wire_field *field_state = &fields[location];
         bool last_value_wins =
             field->label != PROTOBUF_C_LABEL_REPEATED && field->type != PROTOBUF_C_TYPE_MESSAGE;
-        field_state->from = field_state->count == 0 || last_value_wins ? from : field_state->from;
+        if (field_state->count == 0 || last_value_wins) {
+            field_state->from = from;
+        }
         field_state->count++;
     }
     return true;

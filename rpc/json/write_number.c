@@ -61,14 +61,22 @@ static void write_quoted(struct buffer *out, struct integer integer)
 static void write_real(struct buffer *out, double value, bool is_float)
 {
     char text[32];
-    if (!isfinite(value)) {
-        put_string(out, isnan(value) ? "\"NaN\"" : value > 0 ? "\"Infinity\"" : "\"-Infinity\"");
+    if (isnan(value)) {
+        put_string(out, "\"NaN\"");
         return;
     }
-    for (int digits = is_float ? 6 : 15; digits <= (is_float ? 9 : 17); digits++) {
+    if (isinf(value)) {
+        put_string(out, value > 0 ? "\"Infinity\"" : "\"-Infinity\"");
+        return;
+    }
+    /* The type always preserves min_digits decimal digits, and max_digits identify any value. */
+    int min_digits = is_float ? 6 : 15;
+    int max_digits = is_float ? 9 : 17;
+    for (int digits = min_digits; digits <= max_digits; digits++) {
         snprintf(text, sizeof text, "%.*g", digits, value);
         double parsed = strtod(text, NULL);
-        if (is_float ? (float)parsed == (float)value : parsed == value) {
+        bool is_exact = is_float ? (float)parsed == (float)value : parsed == value;
+        if (is_exact) {
             break;
         }
     }

@@ -46,7 +46,9 @@ bool connect_query_message(const struct connect_query *query, struct buffer *out
     struct buffer decoded = {0};
     buffer_append_bytes(&spaced, query->message);
     for (size_t i = 0; i < spaced.len; i++) {
-        spaced.data[i] = spaced.data[i] == '+' ? ' ' : spaced.data[i]; /* form encoding */
+        if (spaced.data[i] == '+') {
+            spaced.data[i] = ' '; /* form encoding */
+        }
     }
     grpc_percent_decode(query->is_base64 ? &decoded : out, buffer_bytes(&spaced));
     bool ok = !query->is_base64 || base64_decode(out, buffer_bytes(&decoded));

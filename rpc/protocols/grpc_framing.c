@@ -126,7 +126,9 @@ void grpc_timeout_format(uint64_t timeout_ms, char out[GRPC_TIMEOUT_TEXT_BYTES])
         at++;
     }
     uint64_t value = timeout_ms / units[at].ms;
-    value = value < MAX_TIMEOUT_VALUE ? value : MAX_TIMEOUT_VALUE;
+    if (value > MAX_TIMEOUT_VALUE) {
+        value = MAX_TIMEOUT_VALUE;
+    }
     /* This runs for every call, and printf would take longer than building all the other
      * headers. */
     size_t len = 1;

@@ -48,9 +48,13 @@ static bool route_matches(const struct route *route, struct bytes path)
     struct bytes pattern_segment;
     struct bytes segment;
     while (take_segment(&pattern, &pattern_segment)) {
-        if (!take_segment(&path, &segment) ||
-            !(is_field(pattern_segment) ? segment.len > 0
-                                        : bytes_equal(pattern_segment, segment))) {
+        if (!take_segment(&path, &segment)) {
+            return false;
+        }
+        /* A field matches any non-empty segment. */
+        bool matches =
+            is_field(pattern_segment) ? segment.len > 0 : bytes_equal(pattern_segment, segment);
+        if (!matches) {
             return false;
         }
     }
@@ -71,20 +75,23 @@ const struct route *route_find(const struct route_table *table, const char *verb
     return NULL;
 }
 
-static const char *const verbs[][2] = {{"GET", "GET, HEAD"},
-                                       {"POST", "POST"},
-                                       {"PUT", "PUT"},
-                                       {"PATCH", "PATCH"},
-                                       {"DELETE", "DELETE"}};
+static const struct {
+    const char *name;
+    const char *allow; /* its entry in an Allow header */
+} verbs[] = {{"GET", "GET, HEAD"},
+             {"POST", "POST"},
+             {"PUT", "PUT"},
+             {"PATCH", "PATCH"},
+             {"DELETE", "DELETE"}};
 #define VERBS (sizeof verbs / sizeof *verbs)
 
 const char *route_allowed_methods(struct route_table *table, struct bytes path)
 {
     size_t len = 0;
     for (size_t i = 0; i < VERBS; i++) {
-        if (route_find(table, verbs[i][0], path) != NULL) {
+        if (route_find(table, verbs[i].name, path) != NULL) {
             len += (size_t)snprintf(table->allowed + len, sizeof table->allowed - len, "%s%s",
-                                    len > 0 ? ", " : "", verbs[i][1]);
+                                    len > 0 ? ", " : "", verbs[i].allow);
         }
     }
     return len > 0 ? table->allowed : NULL;
@@ -124,7 +131,7 @@ bool route_add_fields(const struct route *route, struct bytes path, struct buffe
 static bool is_verb(const char *verb)
 {
     size_t i = 0;
-    while (i < VERBS && strcmp(verbs[i][0], verb) != 0) {
+    while (i < VERBS && strcmp(verbs[i].name, verb) != 0) {
         i++;
     }
     return i < VERBS;

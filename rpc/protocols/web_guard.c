@@ -32,7 +32,9 @@ static const char *header_of(const struct rpc_call *call, const char *name)
 static const char *authority_of(const struct rpc_call *call)
 {
     const char *authority = header_of(call, ":authority");
-    authority = authority != NULL ? authority : header_of(call, "host");
+    if (authority == NULL) {
+        authority = header_of(call, "host");
+    }
     return authority != NULL ? authority : "";
 }
 
@@ -120,7 +122,10 @@ static bool is_listed(struct bytes host, const char *names)
         if (name_equals(host, at, len)) {
             return true;
         }
-        at += len + (at[len] == ',');
+        at += len;
+        if (*at == ',') {
+            at++;
+        }
     }
     return false;
 }

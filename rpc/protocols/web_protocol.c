@@ -16,17 +16,22 @@
 #include "server/server_stream.h"
 #include "web_convert.h"
 
-const struct web_form web_plain = {"application/json", true, false, WEB_SINGLE_MESSAGE, false};
-const struct web_form web_common = {"application/json", true, false, WEB_SINGLE_MESSAGE, true};
-const struct web_form web_plain_stream = {"application/x-ndjson", true, false, WEB_LINES, false};
-const struct web_form web_connect_json = {"application/json", true, true, WEB_SINGLE_MESSAGE,
-                                          false};
-const struct web_form web_connect_proto = {"application/proto", false, true, WEB_SINGLE_MESSAGE,
-                                           false};
-const struct web_form web_connect_json_stream = {"application/connect+json", true, true,
-                                                 WEB_ENVELOPES, false};
-const struct web_form web_connect_proto_stream = {"application/connect+proto", false, true,
-                                                  WEB_ENVELOPES, false};
+const struct web_form web_plain = {
+    .type = "application/json", .is_json = true, .framing = WEB_SINGLE_MESSAGE};
+const struct web_form web_common = {
+    .type = "application/json", .is_json = true, .framing = WEB_SINGLE_MESSAGE, .is_common = true};
+const struct web_form web_plain_stream = {
+    .type = "application/x-ndjson", .is_json = true, .framing = WEB_LINES};
+const struct web_form web_connect_json = {
+    .type = "application/json", .is_json = true, .is_connect = true, .framing = WEB_SINGLE_MESSAGE};
+const struct web_form web_connect_proto = {
+    .type = "application/proto", .is_connect = true, .framing = WEB_SINGLE_MESSAGE};
+const struct web_form web_connect_json_stream = {.type = "application/connect+json",
+                                                 .is_json = true,
+                                                 .is_connect = true,
+                                                 .framing = WEB_ENVELOPES};
+const struct web_form web_connect_proto_stream = {
+    .type = "application/connect+proto", .is_connect = true, .framing = WEB_ENVELOPES};
 
 #define FLAG_END 2 /* envelope flag for the end of the stream */
 
@@ -194,7 +199,8 @@ static void append_error(const struct rpc_call *call, struct buffer *out, enum r
     const char *name = status == RPC_CANCELLED ? "CANCELED" : rpc_status_name(status);
     buffer_printf(out, "{\"code\":\"");
     for (const char *at = name; *at != '\0'; at++) {
-        buffer_append(out, &(char){(char)tolower((unsigned char)*at)}, 1);
+        char lower = (char)tolower((unsigned char)*at);
+        buffer_append(out, &lower, 1);
     }
     buffer_printf(out, "\",\"message\":");
     json_append_text(out, bytes_of_string(status_message));
@@ -220,15 +226,16 @@ static void append_metadata(struct buffer *out, const struct header_list *metada
         }
         buffer_printf(out, "%s", comma);
         json_append_text(out, at.name);
-        comma = ":[";
+        const char *before_value = ":[";
         for (struct header_cursor other = {0}; header_list_next(metadata, &other);) {
             if (bytes_equal(other.name, at.name)) {
-                buffer_printf(out, "%s", comma);
+                buffer_printf(out, "%s", before_value);
                 json_append_text(out, other.value);
-                comma = ",";
+                before_value = ",";
             }
         }
         buffer_printf(out, "]");
+        comma = ",";
     }
 }
 

@@ -47,12 +47,19 @@ struct bytes web_query_of(const struct rpc_call *call)
 
 /* ---- the target ---- */
 
+/* Returns the HTTP method for the route lookup, in which HEAD counts as GET. */
+static const char *verb_of(const struct rpc_call *call)
+{
+    if (call->headers.is_post) {
+        return "POST";
+    }
+    return call->headers.is_get ? "GET" : header_of(call, ":method");
+}
+
 /* Looks for a REST route if the path is not that of a method or page. */
 static void find_route(struct rpc_call *call)
 {
-    const char *verb = call->headers.is_post  ? "POST"
-                       : call->headers.is_get ? "GET"
-                                              : header_of(call, ":method");
+    const char *verb = verb_of(call);
     if (call->target == NULL && verb != NULL) {
         call->route = route_find(&call->registry->routes, verb, web_path_of(call));
         call->target = call->route != NULL ? call->route->target : NULL;
@@ -82,10 +89,16 @@ static bool check_target(const struct rpc_call *call, struct call_refusal *why)
     bool is_page = target->method.handler == NULL;
     bool may_get = is_page || (target->method.reads && target->method.input != NULL &&
                                !target->method.client_streaming);
-    if (call->headers.is_post ? !is_page : call->headers.is_get && may_get) {
+    bool is_allowed = call->headers.is_post ? !is_page : call->headers.is_get && may_get;
+    if (is_allowed) {
         return true;
     }
-    const char *allowed = is_page ? "GET, HEAD" : may_get ? "GET, HEAD, POST" : "POST";
+    const char *allowed = "POST";
+    if (is_page) {
+        allowed = "GET, HEAD";
+    } else if (may_get) {
+        allowed = "GET, HEAD, POST";
+    }
     call_refuse(why, RPC_UNIMPLEMENTED, "method not allowed; %s supports %s", target->path,
                 allowed);
     return set_http_error(why, 405, "allow", allowed);
@@ -109,13 +122,15 @@ static const struct web_form *form_of(const char *type, bool is_connect, bool st
         return streams ? &web_plain_stream : &web_plain;
     }
     if (streams) {
-        return is_type(type, "application/connect+json")    ? &web_connect_json_stream
-               : is_type(type, "application/connect+proto") ? &web_connect_proto_stream
-                                                            : NULL;
+        if (is_type(type, "application/connect+json")) {
+            return &web_connect_json_stream;
+        }
+        return is_type(type, "application/connect+proto") ? &web_connect_proto_stream : NULL;
     }
-    return is_type(type, "application/json")    ? &web_connect_json
-           : is_type(type, "application/proto") ? &web_connect_proto
-                                                : NULL;
+    if (is_type(type, "application/json")) {
+        return &web_connect_json;
+    }
+    return is_type(type, "application/proto") ? &web_connect_proto : NULL;
 }
 
 static bool refuse_type(const struct rpc_call *call, const char *type, struct call_refusal *why)
@@ -146,10 +161,16 @@ static bool refuse_type(const struct rpc_call *call, const char *type, struct ca
 static bool choose_route_format(struct rpc_call *call, struct call_refusal *why)
 {
     const char *type = header_of(call, "content-type");
-    bool is_page = header_of(call, "origin") != NULL || header_of(call, "sec-fetch-site") != NULL;
+    bool is_browser =
+        header_of(call, "origin") != NULL || header_of(call, "sec-fetch-site") != NULL;
     call->form = &web_common;
-    return call->headers.is_get || (type != NULL ? is_type(type, "application/json") : !is_page) ||
-           refuse_type(call, type != NULL ? type : "", why);
+    if (call->headers.is_get) {
+        return true;
+    }
+    if (type == NULL) {
+        return !is_browser || refuse_type(call, "", why);
+    }
+    return is_type(type, "application/json") || refuse_type(call, type, why);
 }
 
 static bool choose_post_format(struct rpc_call *call, struct call_refusal *why)
@@ -161,7 +182,9 @@ static bool choose_post_format(struct rpc_call *call, struct call_refusal *why)
         return call_refuse(why, RPC_INVALID_ARGUMENT,
                            "unsupported connect-protocol-version '%.20s'; use 1", version);
     }
-    type = type != NULL ? type : "";
+    if (type == NULL) {
+        type = "";
+    }
     const struct web_form *form =
         form_of(type, version != NULL, method->streams || method->client_streaming);
     bool lacks_envelopes =
@@ -197,6 +220,14 @@ static bool choose_get_format(struct rpc_call *call, struct call_refusal *why)
     }
     call->form = is_json ? &web_connect_json : &web_connect_proto;
     return true;
+}
+
+static bool choose_format(struct rpc_call *call, struct call_refusal *why)
+{
+    if (call->route != NULL) {
+        return choose_route_format(call, why);
+    }
+    return call->headers.is_post ? choose_post_format(call, why) : choose_get_format(call, why);
 }
 
 /* ---- other headers ---- */
@@ -250,8 +281,5 @@ bool web_check_headers(struct rpc_call *call, struct call_refusal *why)
     if (call->target->method.handler == NULL) {
         return true;
     }
-    return (call->route != NULL     ? choose_route_format(call, why)
-            : call->headers.is_post ? choose_post_format(call, why)
-                                    : choose_get_format(call, why)) &&
-           check_encoding(call, why) && parse_timeout(call, why);
+    return choose_format(call, why) && check_encoding(call, why) && parse_timeout(call, why);
 }

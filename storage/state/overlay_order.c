@@ -319,9 +319,9 @@ const struct overlay_entry *order_walk_next(struct order_walk *walk)
     if (cursor->first == cursor->end) {
         *cursor = walk->cursors[--walk->cursor_count];
     } else if (cursor->end - cursor->first > PREFETCH_DISTANCE) {
-        overlay_entry_prefetch(
-            (walk->back ? cursor->end - 1 - PREFETCH_DISTANCE : cursor->first + PREFETCH_DISTANCE)
-                ->entry);
+        const struct order_item *upcoming =
+            walk->back ? cursor->end - 1 - PREFETCH_DISTANCE : cursor->first + PREFETCH_DISTANCE;
+        overlay_entry_prefetch(upcoming->entry);
     }
     sift_down(walk, 0);
     return next->entry;

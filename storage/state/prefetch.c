@@ -73,8 +73,9 @@ size_t prefetch_begin(struct prefetch *prefetch)
         return 0;
     }
     const char *key = (const char *)prefetch->key_bytes.data;
-    for (size_t i = 0; i < prefetch->count; key += prefetch->key_lens[i++]) {
+    for (size_t i = 0; i < prefetch->count; i++) {
         prefetch->keys[i] = key;
+        key += prefetch->key_lens[i];
     }
     size_t parts = (prefetch->count + KEYS_PER_PART - 1) / KEYS_PER_PART;
     prefetch->parts = parts < LIMIT_PREFETCH_PARTS ? parts : LIMIT_PREFETCH_PARTS;

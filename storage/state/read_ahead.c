@@ -166,8 +166,12 @@ void read_ahead_seek(struct read_ahead *ahead, struct bytes from, struct bytes e
     *cursor = (struct read_ahead_cursor){.owner = ahead, .end = end};
     for (size_t i = 0; i < WINDOWS && cursor->window == NULL; i++) {
         struct read_ahead_window *window = &ahead->windows[i];
-        oldest = window->last_used < oldest->last_used ? window : oldest;
-        cursor->window = covers(window, from) ? window : NULL;
+        if (window->last_used < oldest->last_used) {
+            oldest = window;
+        }
+        if (covers(window, from)) {
+            cursor->window = window;
+        }
     }
     if (cursor->window == NULL) {
         cursor->window = oldest;
@@ -193,5 +197,5 @@ void read_ahead_next(struct read_ahead_cursor *cursor)
     fill(cursor);
     bool has_current =
         window->count > 0 && bytes_equal(key_at(window, 0), buffer_bytes(&window->from));
-    move_cursor(cursor, has_current);
+    move_cursor(cursor, has_current ? 1 : 0); /* skip the record that was already visited */
 }

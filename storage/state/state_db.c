@@ -76,7 +76,7 @@ struct state_db_view {
 
 /* ---- opening ---- */
 
-static bool is_empty(const struct state_reader *reader, bool *empty, struct error *error)
+static bool read_is_empty(const struct state_reader *reader, bool *empty, struct error *error)
 {
     rocksdb_iterator_t *iterator = rocksdb_create_iterator(reader->db, reader->options);
     rocksdb_iter_seek_to_first(iterator);
@@ -99,7 +99,7 @@ static bool read_applied_index(struct state_reader *reader, uint64_t *applied_in
     case STORE_ERROR:
         return false;
     case STORE_ABSENT:
-        if (!is_empty(reader, &empty, error)) {
+        if (!read_is_empty(reader, &empty, error)) {
             return false;
         }
         return empty || error_refuse(error, ERROR_DAMAGED,
@@ -298,9 +298,11 @@ struct state_db *state_db_open(const struct state_db_options *options, struct er
     }
     state_reader_open(&db->reader, db->db, db->path,
                       &(struct memory_layers){.pending = db->pending});
-    if (!read_applied_index(&db->reader, &db->applied_index, is_foreign, error) ||
-        !(db->is_read_only || (drop_empty_logs(db, error) &&
-                               start_memtables(db, write_buffer_bytes, options, error)))) {
+    bool ok = read_applied_index(&db->reader, &db->applied_index, is_foreign, error);
+    if (ok && !db->is_read_only) {
+        ok = drop_empty_logs(db, error) && start_memtables(db, write_buffer_bytes, options, error);
+    }
+    if (!ok) {
         free_db(db);
         return NULL;
     }

@@ -133,7 +133,9 @@ enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, st
         const struct overlay_key copied = {
             hashed.hash, bytes_of(reader->key.data + 1, reader->key.len - 1), kind};
         hot_records_put(reader->layers.hot, &copied, *value);
-        reader->stock_misses += kind == LEDGER_KIND_STOCK;
+        if (kind == LEDGER_KIND_STOCK) {
+            reader->stock_misses++;
+        }
     }
     return STORE_FOUND;
 }
@@ -178,10 +180,13 @@ static void fetch(const struct walk *walk, size_t index, struct source *source, 
     bool has_pending = layers->pending != NULL;
     source->at = 0;
     source->requested = limit;
-    source->count = has_pending && index == 0
-                        ? overlay_fetch(layers->pending, &source->range, source->records, limit)
-                        : memtables_fetch(layers->memtables, layers->view, index - has_pending,
-                                          &source->range, source->records, limit);
+    if (has_pending && index == 0) {
+        source->count = overlay_fetch(layers->pending, &source->range, source->records, limit);
+    } else {
+        size_t memtable = has_pending ? index - 1 : index;
+        source->count = memtables_fetch(layers->memtables, layers->view, memtable, &source->range,
+                                        source->records, limit);
+    }
 }
 
 /* Returns the next change of a source, fetching another batch if necessary. Returns NULL at the
@@ -195,11 +200,23 @@ static const struct overlay_record *peek_change(struct walk *walk, size_t index)
         if (walk->back && last.len == 0) {
             return NULL; /* no key sorts before the empty key */
         }
-        *(walk->back ? &source->range.to : &source->range.from) = last;
+        if (walk->back) {
+            source->range.to = last;
+        } else {
+            source->range.from = last;
+        }
         source->range.after_from = !walk->back;
         fetch(walk, index, source, MAX_FETCH);
     }
     return source->at < source->count ? &source->records[source->at] : NULL;
+}
+
+/* Returns whether the scan visits the key of `a` strictly before that of `b`. */
+static bool comes_before(const struct walk *walk, const struct overlay_record *a,
+                         const struct overlay_record *b)
+{
+    int order = bytes_compare(a->kind_and_key, b->kind_and_key);
+    return walk->back ? order > 0 : order < 0;
 }
 
 /* Sets walk->change to the newest change of the next key, and skips older changes of that key. */
@@ -208,10 +225,7 @@ static void advance_change(struct walk *walk)
     const struct overlay_record *best = NULL;
     for (size_t i = 0; i < walk->source_count; i++) {
         const struct overlay_record *record = peek_change(walk, i);
-        if (record != NULL && best != NULL) {
-            int order = bytes_compare(record->kind_and_key, best->kind_and_key);
-            best = (walk->back ? order > 0 : order < 0) ? record : best;
-        } else if (record != NULL) {
+        if (record != NULL && (best == NULL || comes_before(walk, record, best))) {
             best = record;
         }
     }
@@ -222,9 +236,10 @@ static void advance_change(struct walk *walk)
     walk->change = *best;
     for (size_t i = 0; i < walk->source_count; i++) {
         struct source *source = &walk->sources[i];
-        source->at +=
-            source->at < source->count &&
-            bytes_equal(source->records[source->at].kind_and_key, walk->change.kind_and_key);
+        if (source->at < source->count &&
+            bytes_equal(source->records[source->at].kind_and_key, walk->change.kind_and_key)) {
+            source->at++;
+        }
     }
 }
 
@@ -233,8 +248,10 @@ static void begin_changes(struct walk *walk, const struct memory_layers *layers,
 {
     walk->layers = layers;
     walk->back = range->back;
-    walk->source_count =
-        (layers->pending != NULL) + (layers->memtables != NULL ? layers->view->count : 0);
+    walk->source_count = layers->pending != NULL ? 1 : 0;
+    if (layers->memtables != NULL) {
+        walk->source_count += layers->view->count;
+    }
     for (size_t i = 0; i < walk->source_count; i++) {
         walk->sources[i].range = (struct overlay_range){
             .kind = range->kind,
@@ -277,8 +294,10 @@ static void advance_file_record(struct walk *walk)
 {
     if (walk->iterator == NULL) {
         read_ahead_next(&walk->cursor);
+    } else if (walk->back) {
+        rocksdb_iter_prev(walk->iterator);
     } else {
-        (walk->back ? rocksdb_iter_prev : rocksdb_iter_next)(walk->iterator);
+        rocksdb_iter_next(walk->iterator);
     }
 }
 

@@ -76,9 +76,12 @@ void throttle_commit(struct throttle *throttle, rocksdb_t *db, size_t bytes)
 
 void throttle_await_compaction(rocksdb_t *db)
 {
-    uint64_t failures = 0;
-    while (level0_files(db) >= THROTTLE_STOP_FILES &&
-           rocksdb_property_int(db, "rocksdb.background-errors", &failures) == 0 && failures == 0) {
+    while (level0_files(db) >= THROTTLE_STOP_FILES) {
+        uint64_t failures = 0;
+        if (rocksdb_property_int(db, "rocksdb.background-errors", &failures) != 0 ||
+            failures != 0) {
+            return;
+        }
         sleep_us(POLL_INTERVAL_US);
     }
 }
