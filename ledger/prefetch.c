@@ -78,8 +78,9 @@ static void visit_command(struct stock_visitor *visitor, const struct ledger_com
         const struct ledger_line *line = &command->lines[i];
         if (line->warehouse != 0 || command->sources.count == 0) {
             visit_stock(visitor, line->sku, line->warehouse);
+            continue;
         }
-        for (uint32_t k = 0; line->warehouse == 0 && k < command->sources.count; k++) {
+        for (uint32_t k = 0; k < command->sources.count; k++) {
             visit_stock(visitor, line->sku, command->sources.warehouses[k]);
         }
     }

@@ -156,9 +156,10 @@ static bool count_stock_levels(struct audit_run *run, struct error *error)
 {
     struct cursor cursor = cursor_init(LEDGER_KIND_STOCK);
     uint64_t count = 0;
-    bool ok;
-    while ((ok = advance(run, &cursor, error)) && cursor.has_record) {
+    bool ok = advance(run, &cursor, error);
+    while (ok && cursor.has_record) {
         count++;
+        ok = advance(run, &cursor, error);
     }
     audit_init_level_filter(run, count);
     cursor_free(&cursor);

@@ -65,9 +65,12 @@ bool audit_adjustment(struct audit_run *run, struct bytes key, struct bytes valu
     }
     run->adjustments_found++;
     /* Adjustments from before ledger version 4 have no `from` position and no index row. */
-    run->adjustments_indexed += adjustment.from.index != 0;
+    bool is_indexed = adjustment.from.index != 0;
+    if (is_indexed) {
+        run->adjustments_indexed++;
+    }
     ledger_key_pending(&row, STOCK_KEY_OF(&adjustment), number);
-    return (adjustment.from.index == 0 || audit_row(run, &row, "the index row", name, error)) &&
+    return (!is_indexed || audit_row(run, &row, "the index row", name, error)) &&
            check_request(run, number, &adjustment, error);
 }
 

@@ -58,7 +58,9 @@ static void read_trimmed_record(struct audit_run *run, struct bytes value)
         audit_violation(run, "%s", why.text);
         return;
     }
-    run->purged_until_ms = trimmed.last.index != 0 ? trimmed.last_ms : run->purged_until_ms;
+    if (trimmed.last.index != 0) {
+        run->purged_until_ms = trimmed.last_ms;
+    }
     run->old_end = trimmed.old_end;
     ledger_key_of(&run->old_from, LEDGER_KIND_HISTORY, trimmed.old_from);
 }
@@ -191,7 +193,9 @@ static void check_overcommitted(struct audit_run *run, struct level_totals *tota
     }
     if (history_op_is_correction(row->op) || row->op == HISTORY_MARK ||
         row->op == HISTORY_WRITE_OFF) {
-        total->overcommitted = missing > total->overcommitted ? missing : total->overcommitted;
+        if (missing > total->overcommitted) {
+            total->overcommitted = missing;
+        }
     }
     if (missing > 0 && missing > total->overcommitted) {
         audit_violation(run,
@@ -297,7 +301,10 @@ static void check_history_row(struct audit_run *run, struct level_totals *total,
             STOCK_KEY_ARGUMENTS(level), index);
     }
     check_overcommitted(run, total, level, index, row);
-    total->version += changed || (is_first && !total->is_truncated);
+    /* The version counts the level's creation and each change of on_hand. */
+    if (changed || (is_first && !total->is_truncated)) {
+        total->version++;
+    }
     total->has_rows = true;
     total->on_hand = row->on_hand_after;
     total->reserved = row->reserved_after;
@@ -312,7 +319,9 @@ static void check_dated(struct audit_run *run, struct level_totals *total, struc
 {
     struct row_link *last = &total->last_dated;
     if (row->occurred_ms == 0) {
-        *last = history_op_is_correction(row->op) ? (struct row_link){0} : *last;
+        if (history_op_is_correction(row->op)) {
+            *last = (struct row_link){0};
+        }
         return;
     }
     /* If older rows were purged, the first remaining dated row may link to one of them. */
@@ -430,7 +439,10 @@ static void check_end(struct audit_run *run, const struct level_totals *total,
                         ": the stock level is%s overcommitted, which contradicts its last alert",
                         STOCK_KEY_ARGUMENTS(level), total->overcommitted_alert.is_on ? " not" : "");
     }
-    if (total->is_truncated ? stock->version < total->version : stock->version != total->version) {
+    /* If rows were purged, the remaining ones give only a lower bound for the version. */
+    bool is_version_wrong =
+        total->is_truncated ? stock->version < total->version : stock->version != total->version;
+    if (is_version_wrong) {
         audit_violation(
             run, "stock " STOCK_KEY_FORMAT ": version %" PRIu64 ", its history implies %" PRIu64,
             STOCK_KEY_ARGUMENTS(level), stock->version, total->version);

@@ -30,7 +30,9 @@ void audit_change_summary(struct audit_run *run, struct bytes record)
     struct change change;
     struct ledger_position first = {0};
     while (ledger_read_change(&reader, &change)) {
-        first = first.index == 0 ? change.at : first;
+        if (first.index == 0) {
+            first = change.at;
+        }
     }
     if (!reader.has_summary) {
         return;
@@ -39,7 +41,9 @@ void audit_change_summary(struct audit_run *run, struct bytes record)
         reader.summary.last_ms > run->clock.time_ms) {
         audit_violation(run, "a summary in the change feed has an impossible time or version");
     }
-    sums->rows_from = sums->rows_from.index == 0 ? first : sums->rows_from;
+    if (sums->rows_from.index == 0) {
+        sums->rows_from = first;
+    }
     sums->rows_end = reader.next;
     sums->last_ms = reader.summary.last_ms;
     sums->rows = hash128_add(sums->rows, reader.summary.rows_hash);

@@ -44,12 +44,27 @@ static void item_record_encode(struct buffer *out, const struct item_record *ite
 
 /* ---- words ---- */
 
+/* Returns the length of the UTF-8 character that begins with the byte `first`. */
+static size_t character_length(uint8_t first)
+{
+    if (first < 0xc0) {
+        return 1;
+    }
+    if (first < 0xe0) {
+        return 2;
+    }
+    return first < 0xf0 ? 3 : 4;
+}
+
 /* Consumes one UTF-8 character and returns its code point. Sets `encoded` to its bytes. */
 static uint32_t read_character(struct bytes *text, struct bytes *encoded)
 {
     uint8_t first = text->data[0];
-    size_t len = first < 0xc0 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-    len = len < text->len ? len : text->len;
+    size_t len = character_length(first);
+    if (len > text->len) {
+        len = text->len;
+    }
+    /* The first byte of a longer character has 7 - len bits of the code. Each other byte has 6. */
     uint32_t code = len == 1 ? first : first & (0x7fU >> len);
     for (size_t i = 1; i < len; i++) {
         code = code << 6 | (text->data[i] & 0x3fU);
@@ -175,7 +190,8 @@ static void add_term(struct item_terms *terms, struct item_term term)
     }
     if (at == terms->count || compare_terms(&terms->items[at], &term) != 0) {
         assert(terms->count < sizeof terms->items / sizeof term);
-        memmove(&terms->items[at + 1], &terms->items[at], (terms->count++ - at) * sizeof term);
+        memmove(&terms->items[at + 1], &terms->items[at], (terms->count - at) * sizeof term);
+        terms->count++;
         terms->items[at] = term;
     }
 }

@@ -53,11 +53,11 @@ static void set_cursor(struct buffer *out, const struct history_record *row)
 static bool read_cursor(struct bytes bytes, struct change_cursor *cursor)
 {
     struct reader in = reader_of(bytes);
-    uint8_t letter = read_u8(&in);
+    uint8_t list_type = read_u8(&in);
     cursor->time_ms = read_i64(&in);
     cursor->at.index = read_u64(&in);
     cursor->at.sub = read_u32(&in);
-    return reader_finished(&in) && letter == CHANGE_CURSOR && cursor->time_ms >= 0 &&
+    return reader_finished(&in) && list_type == CHANGE_CURSOR && cursor->time_ms >= 0 &&
            cursor->time_ms <= LIMIT_TIME_MS && cursor->at.sub < UINT32_MAX;
 }
 
@@ -123,8 +123,12 @@ static bool collect_spans(struct history_search *search, struct spans *spans)
     uint32_t kept = 0;
     for (uint32_t i = 0; i < spans->count; i++) {
         struct span span = spans->items[i];
-        span.from_ms = span.from_ms > filter->since_ms ? span.from_ms : filter->since_ms;
-        span.to_ms = span.to_ms < filter->until_ms ? span.to_ms : filter->until_ms;
+        if (span.from_ms < filter->since_ms) {
+            span.from_ms = filter->since_ms;
+        }
+        if (span.to_ms > filter->until_ms) {
+            span.to_ms = filter->until_ms;
+        }
         if (span.from_ms < span.to_ms) {
             spans->items[kept++] = span;
         }
@@ -160,7 +164,11 @@ static bool find_start(const struct span_search *in, const struct change_cursor 
     struct history_search *search = in->search;
     bool back = search->filter->newest_first;
     if (cursor->time_ms >= in->span.from_ms && cursor->time_ms < in->span.to_ms) {
-        *at = (struct ledger_position){cursor->at.index, cursor->at.sub + !back};
+        /* A backward listing excludes its starting position, but a forward one includes it. */
+        *at = cursor->at;
+        if (!back) {
+            at->sub++;
+        }
         return true;
     }
     struct time_bounds bounds =
@@ -183,8 +191,11 @@ static bool search_span(struct history_search *search, struct span span,
     uint32_t before;
     do {
         before = search->examined;
-        if (!(search->filter->newest_first ? ledger_list_changes_back : ledger_list_changes)(
-                search->ledger, &at, visit_change, &in, search->error)) {
+        bool ok =
+            search->filter->newest_first
+                ? ledger_list_changes_back(search->ledger, &at, visit_change, &in, search->error)
+                : ledger_list_changes(search->ledger, &at, visit_change, &in, search->error);
+        if (!ok) {
             return false;
         }
     } while (search->examined > before && !in.is_past_span && !must_stop(search));

@@ -226,7 +226,9 @@ static bool find_record(struct ledger *ledger, const struct ledger_position *at,
                         struct buffer *record, struct error *error)
 {
     struct ledger_position first = first_position(ledger);
-    first = ledger_position_is_before(first, *at) ? *at : first;
+    if (ledger_position_is_before(first, *at)) {
+        first = *at;
+    }
     struct ledger_key from;
     ledger_key_changes(&from, first.index, first.sub);
     if (!ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_CHANGES, ledger_key_bytes(&from),

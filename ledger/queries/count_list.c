@@ -43,7 +43,8 @@ static bool test_sku(void *context, struct bytes key, struct bytes value)
     struct sku_test *test = context;
     struct bytes sku;
     (void)value;
-    test->all = ++test->lines <= LIMIT_LINES && ledger_key_read_count_line(key, &sku) &&
+    test->lines++;
+    test->all = test->lines <= LIMIT_LINES && ledger_key_read_count_line(key, &sku) &&
                 test->accept(test->context, sku);
     return test->all;
 }
@@ -65,11 +66,13 @@ bool ledger_count_all_skus_match(struct ledger *ledger, const struct count_recor
 }
 
 /* Validates a cursor, and appends its count id or SKU to `id`. */
-static bool read_cursor(struct bytes cursor, uint8_t letter, struct buffer *id, struct error *error)
+static bool read_cursor(struct bytes cursor, uint8_t list_type, struct buffer *id,
+                        struct error *error)
 {
     struct error why;
     struct bytes cursor_id = cursor.len != 0 ? bytes_of(cursor.data + 1, cursor.len - 1) : cursor;
-    if (cursor.len != 0 && (cursor.data[0] != letter || !ledger_id_check("id", cursor_id, &why))) {
+    if (cursor.len != 0 &&
+        (cursor.data[0] != list_type || !ledger_id_check("id", cursor_id, &why))) {
         return error_refuse(
             error, ERROR_ARGUMENT,
             "invalid page token for this list; omit it to start from the first page");
@@ -78,10 +81,10 @@ static bool read_cursor(struct bytes cursor, uint8_t letter, struct buffer *id, 
     return true;
 }
 
-static struct bytes make_cursor(struct buffer *cursor, uint8_t letter, struct bytes id)
+static struct bytes make_cursor(struct buffer *cursor, uint8_t list_type, struct bytes id)
 {
     buffer_clear(cursor);
-    write_u8(cursor, letter);
+    write_u8(cursor, list_type);
     buffer_append_bytes(cursor, id);
     return buffer_bytes(cursor);
 }
@@ -115,7 +118,8 @@ bool ledger_list_counts(struct ledger *ledger, struct bytes cursor, ledger_count
     /* Without a cursor, the scan starts at the byte 1, which skips all count lines because their
      * keys start with NUL. With a cursor, appending a NUL gives the smallest key after the cursor's
      * key. */
-    write_u8(&from, from.len == 0);
+    uint8_t last_byte = from.len == 0 ? 1 : 0;
+    write_u8(&from, last_byte);
     ok = ok &&
          ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_COUNT, buffer_bytes(&from),
                                  bytes_of(NULL, 0), visit_count, &list, error) &&
@@ -157,8 +161,9 @@ static bool collect_sku(void *context, struct bytes key, struct bytes value)
     struct line_list *list = context;
     struct stock_key level = {.warehouse = list->count.warehouse};
     (void)value;
-    if (!(list->scans_stock_levels ? ledger_key_read_stock(key, &level)
-                                   : ledger_key_read_count_line(key, &level.sku))) {
+    bool is_valid_key = list->scans_stock_levels ? ledger_key_read_stock(key, &level)
+                                                 : ledger_key_read_count_line(key, &level.sku);
+    if (!is_valid_key) {
         list->failed = true;
         return ledger_contradiction(list->error, "invalid SKU in a key");
     }
@@ -197,10 +202,10 @@ static bool find_skus(struct line_list *list)
          * is enough. */
         write_u8(&start, list->scans_stock_levels ? 1 : 0);
     }
-    bool ok = store->ops->scan(
-        store->store, list->scans_stock_levels ? LEDGER_KIND_STOCK : LEDGER_KIND_COUNT,
-        buffer_bytes(&start), list->scans_stock_levels ? bytes_of(NULL, 0) : ledger_key_bytes(&to),
-        collect_sku, list, list->error);
+    enum ledger_kind kind = list->scans_stock_levels ? LEDGER_KIND_STOCK : LEDGER_KIND_COUNT;
+    struct bytes end = list->scans_stock_levels ? bytes_of(NULL, 0) : ledger_key_bytes(&to);
+    bool ok = store->ops->scan(store->store, kind, buffer_bytes(&start), end, collect_sku, list,
+                               list->error);
     buffer_free(&start);
     return ok && !list->failed;
 }
@@ -236,8 +241,10 @@ static bool visit_line(struct line_list *list, struct bytes sku)
         .stock = level->record,
         .is_stale = is_stale,
     };
-    list->ended = matches_filter(list, &line) &&
-                  !list->visit(list->context, &line, make_cursor(&list->cursor, LINE_CURSOR, sku));
+    if (matches_filter(list, &line)) {
+        list->ended =
+            !list->visit(list->context, &line, make_cursor(&list->cursor, LINE_CURSOR, sku));
+    }
     return true;
 }
 

@@ -124,10 +124,16 @@ bool ledger_search_stock(struct history_search *search, struct bytes cursor)
     ledger_key_history(&first, STOCK_KEY_OF(filter), from.index, from.sub);
     struct ledger_key end;
     ledger_key_history(&end, STOCK_KEY_OF(filter), to.index, to.sub);
-    return (filter->newest_first ? store->scan_back : store->scan)(
-               search->ledger->store.store, LEDGER_KIND_HISTORY, ledger_key_bytes(&first),
-               ledger_key_bytes(&end), visit_row, search, search->error) &&
-           !search->failed;
+    void *handle = search->ledger->store.store;
+    bool ok;
+    if (filter->newest_first) {
+        ok = store->scan_back(handle, LEDGER_KIND_HISTORY, ledger_key_bytes(&first),
+                              ledger_key_bytes(&end), visit_row, search, search->error);
+    } else {
+        ok = store->scan(handle, LEDGER_KIND_HISTORY, ledger_key_bytes(&first),
+                         ledger_key_bytes(&end), visit_row, search, search->error);
+    }
+    return ok && !search->failed;
 }
 
 /* ---- entry point ---- */

@@ -71,8 +71,8 @@ struct stock_walk {
     bool ended; /* the visitor stopped the walk */
     struct error *error;
 };
-/* Visits the stock levels after `cursor`. `letter` is the first byte of the caller's cursors, which
- * identifies the type of list. Returns false on error. */
-bool ledger_walk_stocks(struct stock_walk *walk, uint8_t letter, struct bytes cursor);
+/* Visits the stock levels after `cursor`. `list_type` is the first byte of the caller's cursors,
+ * which identifies the type of list. Returns false on error. */
+bool ledger_walk_stocks(struct stock_walk *walk, uint8_t list_type, struct bytes cursor);
 
 #endif

@@ -38,8 +38,12 @@ static void add(int64_t *sum, int64_t value)
 static void add_row(struct ledger_kind_sum *sum, const struct history_record *row)
 {
     int64_t units = history_units(row);
-    sum->smallest = sum->count == 0 || units < sum->smallest ? units : sum->smallest;
-    sum->largest = units > sum->largest ? units : sum->largest;
+    if (sum->count == 0 || units < sum->smallest) {
+        sum->smallest = units;
+    }
+    if (units > sum->largest) {
+        sum->largest = units;
+    }
     sum->count++;
     add(&sum->units, units);
     add(&sum->on_hand_change, row->on_hand_after - row->on_hand_before);

@@ -120,8 +120,10 @@ static bool start_search(struct search *search, struct bytes cursor, struct erro
         struct item_term term = item_barcode_term(filter->barcode);
         set_range(search, LEDGER_KIND_ITEM_INDEX, bytes_of(term.data, sizeof term.data));
     } else if (filter->query.len > 0) {
-        is_valid =
-            is_valid && select_word(search, cursor.len > 0 ? cursor.data[1] : rarest_word(search));
+        if (is_valid) {
+            uint8_t word = cursor.len > 0 ? cursor.data[1] : rarest_word(search);
+            is_valid = select_word(search, word);
+        }
     } else {
         set_range(search, LEDGER_KIND_ITEM, filter->sku_prefix);
     }
@@ -184,7 +186,9 @@ static bool load_match(struct search *search, struct bytes key, struct bytes *sk
     struct item_term term;
     bool found = false;
     *sku = key;
-    if (is_index_row ? !item_index_key_read(key, &term, sku) : key.len > LIMIT_ID_BYTES) {
+    bool is_valid_key =
+        is_index_row ? item_index_key_read(key, &term, sku) : key.len <= LIMIT_ID_BYTES;
+    if (!is_valid_key) {
         ledger_inconsistent(ledger, "an item has an invalid key");
         return false;
     }

@@ -174,9 +174,9 @@ enum {
     ADJUSTMENT_CURSOR = 'j'
 };
 
-static struct bytes make_cursor(struct cursor *cursor, uint8_t letter, struct bytes key)
+static struct bytes make_cursor(struct cursor *cursor, uint8_t list_type, struct bytes key)
 {
-    cursor->data[0] = letter;
+    cursor->data[0] = list_type;
     memcpy(cursor->data + 1, key.data, key.len);
     cursor->len = key.len + 1;
     return bytes_of(cursor->data, cursor->len);

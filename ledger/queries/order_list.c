@@ -37,16 +37,16 @@ static bool matches_sku(const struct ledger_order_filter *filter, const struct o
     return filter->sku.len == 0;
 }
 
-static void set_cursor(struct buffer *cursor, uint8_t letter, struct bytes key)
+static void set_cursor(struct buffer *cursor, uint8_t list_type, struct bytes key)
 {
     buffer_clear(cursor);
-    write_u8(cursor, letter);
+    write_u8(cursor, list_type);
     buffer_append_bytes(cursor, key);
 }
 
 /* Decodes an order, and passes it to the visitor if it matches. Returns false if the listing must
  * stop. */
-static bool examine_order(struct order_list *list, uint8_t letter, struct bytes key,
+static bool examine_order(struct order_list *list, uint8_t list_type, struct bytes key,
                           struct bytes order_id, struct bytes value)
 {
     struct order_record order;
@@ -55,7 +55,7 @@ static bool examine_order(struct order_list *list, uint8_t letter, struct bytes 
         list->failed = true;
         return false;
     }
-    set_cursor(list->next_cursor, letter, key);
+    set_cursor(list->next_cursor, list_type, key);
     list->lines += 1 + order.line_count;
     order.expires_ms = ledger_reported_expiry_ms(list->ledger, &order);
     order.state = ledger_reported_state(list->ledger, &order);
@@ -188,7 +188,7 @@ static bool list_open(struct order_list *list, struct bytes from)
 
 /* Stores the smallest key after the cursor's key in `from`. Returns false if the cursor is
  * invalid. */
-static bool read_cursor(uint8_t letter, struct bytes cursor, struct buffer *from)
+static bool read_cursor(uint8_t list_type, struct bytes cursor, struct buffer *from)
 {
     int64_t expires_hold_ms;
     struct bytes order_id;
@@ -197,11 +197,12 @@ static bool read_cursor(uint8_t letter, struct bytes cursor, struct buffer *from
         return true;
     }
     struct bytes key = bytes_of(cursor.data + 1, cursor.len - 1);
-    bool is_key = letter == EXPIRY_CURSOR ? ledger_key_read_expiry(key, &expires_hold_ms, &order_id)
-                                          : ledger_id_check("order_id", key, &why);
+    bool is_key = list_type == EXPIRY_CURSOR
+                      ? ledger_key_read_expiry(key, &expires_hold_ms, &order_id)
+                      : ledger_id_check("order_id", key, &why);
     buffer_append_bytes(from, key);
     write_u8(from, 0);
-    return cursor.data[0] == letter && is_key;
+    return cursor.data[0] == list_type && is_key;
 }
 
 bool ledger_list_orders(struct ledger *ledger, const struct ledger_order_filter *filter,
@@ -217,11 +218,16 @@ bool ledger_list_orders(struct ledger *ledger, const struct ledger_order_filter 
     struct buffer from = {0};
     bool is_open = filter->state == ORDER_ACTIVE || filter->confirmed_only;
     buffer_clear(next_cursor);
-    bool ok = read_cursor(is_open ? EXPIRY_CURSOR : ORDER_CURSOR, cursor, &from)
-                  ? (is_open ? list_open : list_all)(&list, buffer_bytes(&from))
-                  : error_refuse(
-                        error, ERROR_ARGUMENT,
-                        "invalid page token for this list; omit it to start from the first page");
+    uint8_t list_type = is_open ? EXPIRY_CURSOR : ORDER_CURSOR;
+    bool ok;
+    if (!read_cursor(list_type, cursor, &from)) {
+        ok = error_refuse(error, ERROR_ARGUMENT,
+                          "invalid page token for this list; omit it to start from the first page");
+    } else if (is_open) {
+        ok = list_open(&list, buffer_bytes(&from));
+    } else {
+        ok = list_all(&list, buffer_bytes(&from));
+    }
     buffer_free(&from);
     if (list.ended || list.lines < LIMIT_LISTED_LINES) {
         buffer_clear(next_cursor); /* the visitor stopped the listing, or no orders remain */

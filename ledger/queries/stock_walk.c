@@ -30,7 +30,7 @@ static bool copy_stock(void *context, struct bytes key, struct bytes value)
 
 /* Visits a batch of records, and sets `next` to the smallest key after the last one visited.
  * Returns false on error. */
-static bool visit_batch(struct stock_walk *walk, uint8_t letter, const struct batch *batch,
+static bool visit_batch(struct stock_walk *walk, uint8_t list_type, const struct batch *batch,
                         struct buffer *next)
 {
     struct reader in = reader_of(buffer_bytes(&batch->records));
@@ -42,7 +42,7 @@ static bool visit_batch(struct stock_walk *walk, uint8_t letter, const struct ba
         struct stock_record stock;
         struct stock_key level;
         buffer_clear(&cursor);
-        write_u8(&cursor, letter);
+        write_u8(&cursor, list_type);
         buffer_append_bytes(&cursor, key);
         buffer_clear(next);
         buffer_append_bytes(next, key);
@@ -57,7 +57,7 @@ static bool visit_batch(struct stock_walk *walk, uint8_t letter, const struct ba
     return ok;
 }
 
-static bool read_cursor(uint8_t letter, struct bytes cursor, struct buffer *next)
+static bool read_cursor(uint8_t list_type, struct bytes cursor, struct buffer *next)
 {
     struct stock_key level;
     if (cursor.len == 0) {
@@ -66,16 +66,16 @@ static bool read_cursor(uint8_t letter, struct bytes cursor, struct buffer *next
     buffer_append(next, cursor.data + 1, cursor.len - 1);
     bool is_key = ledger_key_read_stock(buffer_bytes(next), &level);
     write_u8(next, 0);
-    return is_key && cursor.data[0] == letter;
+    return is_key && cursor.data[0] == list_type;
 }
 
-bool ledger_walk_stocks(struct stock_walk *walk, uint8_t letter, struct bytes cursor)
+bool ledger_walk_stocks(struct stock_walk *walk, uint8_t list_type, struct bytes cursor)
 {
     const struct ledger_store *store = &walk->ledger->store;
     struct batch batch = {.more = true};
     struct buffer next = {0};
     bool ok =
-        read_cursor(letter, cursor, &next) ||
+        read_cursor(list_type, cursor, &next) ||
         error_refuse(walk->error, ERROR_ARGUMENT,
                      "invalid page token for this list; omit it to start from the first page");
     while (ok && batch.more && !walk->ended) {
@@ -84,7 +84,7 @@ bool ledger_walk_stocks(struct stock_walk *walk, uint8_t letter, struct bytes cu
         batch.more = false;
         ok = store->ops->scan(store->store, LEDGER_KIND_STOCK, buffer_bytes(&next),
                               bytes_of(NULL, 0), copy_stock, &batch, walk->error) &&
-             visit_batch(walk, letter, &batch, &next);
+             visit_batch(walk, list_type, &batch, &next);
     }
     buffer_free(&batch.records);
     buffer_free(&next);

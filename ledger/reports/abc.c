@@ -14,7 +14,11 @@ static const double percent_before_next_class[REPORT_CLASSES - 1] = {80, 95};
 void abc_add(struct abc *abc, int64_t net_sold)
 {
     abc->skus++;
-    if (net_sold > 0 && ++abc->selling_skus <= LIMIT_ABC_SKUS) {
+    if (net_sold <= 0) {
+        return;
+    }
+    abc->selling_skus++;
+    if (abc->selling_skus <= LIMIT_ABC_SKUS) {
         buffer_append(&abc->sales, &net_sold, sizeof net_sold);
     }
 }
@@ -64,5 +68,11 @@ bool abc_classify(struct abc *abc, struct report_class classes[REPORT_CLASSES], 
 char abc_class_of(const struct abc *abc, int64_t net_sold)
 {
     assert(abc->is_classified);
-    return (char)(net_sold >= abc->minimum[0] ? 'A' : net_sold >= abc->minimum[1] ? 'B' : 'C');
+    if (net_sold >= abc->minimum[0]) {
+        return 'A';
+    }
+    if (net_sold >= abc->minimum[1]) {
+        return 'B';
+    }
+    return 'C';
 }

@@ -19,7 +19,12 @@ static double normal_quantile(double probability)
     double high = 8;
     for (int i = 0; i < 50; i++) {
         double middle = (low + high) / 2;
-        *(erfc(-middle / sqrt(2)) / 2 < probability ? &low : &high) = middle;
+        double cumulative = erfc(-middle / sqrt(2)) / 2;
+        if (cumulative < probability) {
+            low = middle;
+        } else {
+            high = middle;
+        }
     }
     return low;
 }

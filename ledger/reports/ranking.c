@@ -26,7 +26,9 @@ static void sort_and_cut(struct ranking *ranking)
         qsort(rows->items, rows->count, sizeof *rows->items, compare_rows);
     }
     ranking->is_full = rows->count >= ranking->size;
-    rows->count = ranking->is_full ? ranking->size : rows->count;
+    if (ranking->is_full) {
+        rows->count = ranking->size;
+    }
 }
 
 void ranking_offer(struct ranking *ranking, double rank, struct bytes id, uint32_t warehouse,

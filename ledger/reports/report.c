@@ -213,9 +213,13 @@ static bool resolve_period(struct builder *builder)
                                     : DEFAULT_DAYS * SETTING_DAY_MS;
     bool ends_now = request->until_ms == 0 || request->until_ms > request->now_ms;
     report->until_ms = ends_now ? request->now_ms + 1 : request->until_ms;
-    report->since_ms = request->since_ms != 0                 ? request->since_ms
-                       : report->until_ms > default_period_ms ? report->until_ms - default_period_ms
-                                                              : 0;
+    if (request->since_ms != 0) {
+        report->since_ms = request->since_ms;
+    } else if (report->until_ms > default_period_ms) {
+        report->since_ms = report->until_ms - default_period_ms;
+    } else {
+        report->since_ms = 0;
+    }
     if (request->cursor.len > 0 && !read_cursor(builder)) {
         return false;
     }
@@ -251,7 +255,9 @@ static void prepare_scan(struct builder *builder)
     int64_t retained_ms = report->incomplete_until_ms + 1;
     scan->until_ms = report->until_ms;
     scan->since_ms = retained_ms > report->since_ms ? retained_ms : report->since_ms;
-    scan->since_ms = scan->since_ms < scan->until_ms ? scan->since_ms : scan->until_ms;
+    if (scan->since_ms > scan->until_ms) {
+        scan->since_ms = scan->until_ms;
+    }
     if (request->kind == REPORT_REORDER) {
         builder->rule = reorder_rule_of(request);
         scan->week_count = spans_in(report, REPORT_WEEK_MS);

@@ -66,8 +66,11 @@ static inline bool report_scan_check(struct report_scan *scan, bool succeeded)
 static inline bool report_scan_step(struct report_scan *scan)
 {
     enum { RECORDS_BETWEEN_YIELDS = 4096 };
-    return ++scan->records % RECORDS_BETWEEN_YIELDS != 0 || scan->yield_hook == NULL ||
-           scan->yield_hook->call(scan->yield_hook->context) ||
+    scan->records++;
+    if (scan->records % RECORDS_BETWEEN_YIELDS != 0 || scan->yield_hook == NULL) {
+        return true;
+    }
+    return scan->yield_hook->call(scan->yield_hook->context) ||
            report_scan_check(scan, error_set(scan->error, "the report was cancelled"));
 }
 

@@ -47,9 +47,13 @@ static bool add_line(void *context, struct bytes key, struct bytes value)
         bytes_begin_with(sku, scan->sku_prefix)) {
         int64_t difference = line.counted - line.expected;
         walk->figures.counted_lines++;
-        walk->figures.exact_lines += difference == 0;
-        report_add(difference > 0 ? &walk->figures.units_over : &walk->figures.units_short,
-                   difference > 0 ? difference : -difference);
+        if (difference == 0) {
+            walk->figures.exact_lines++;
+        } else if (difference > 0) {
+            report_add(&walk->figures.units_over, difference);
+        } else {
+            report_add(&walk->figures.units_short, -difference);
+        }
     }
     return report_scan_step(scan);
 }

@@ -158,8 +158,11 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
     }
     struct bytes level_key = bytes_of(key.data, key.len - HISTORY_KEY_SUFFIX);
     int order = 0;
-    while (walk->at < walk->count &&
-           (order = bytes_compare(ledger_key_bytes(&walk->levels[walk->at].key), level_key)) < 0) {
+    while (walk->at < walk->count) {
+        order = bytes_compare(ledger_key_bytes(&walk->levels[walk->at].key), level_key);
+        if (order >= 0) {
+            break;
+        }
         end_level_without_later_rows(walk);
     }
     if (walk->at == walk->count || !report_scan_step(scan)) {
@@ -246,9 +249,12 @@ static bool copy_level(void *context, struct bytes key, struct bytes value)
     }
     /* Copy the key, and point the SKU at the copy. A stock key begins with its SKU. */
     level->sku.data = ledger_key_bytes(ledger_key_of(&level->key, LEDGER_KIND_STOCK, key)).data;
-    return report_scan_check(scan, stored_stock_decode(&scan->ledger->times, value, &level->stock,
-                                                       scan->error)) &&
-           ++walk->count < BATCH_LEVELS;
+    if (!report_scan_check(
+            scan, stored_stock_decode(&scan->ledger->times, value, &level->stock, scan->error))) {
+        return false;
+    }
+    walk->count++;
+    return walk->count < BATCH_LEVELS;
 }
 
 bool report_scan_levels(struct report_scan *scan)

@@ -231,8 +231,9 @@ static bool authenticate(struct access *access, const struct credential *credent
     case CALLER_UNAVAILABLE:
         return refuse(denial, RPC_UNAVAILABLE);
     }
-    if (requirement.needs_all_stock ? caller_may_all(*caller, requirement.need)
-                                    : caller_may(*caller, requirement.need)) {
+    bool is_allowed = requirement.needs_all_stock ? caller_may_all(*caller, requirement.need)
+                                                  : caller_may(*caller, requirement.need);
+    if (is_allowed) {
         return true;
     }
     if (credential->kind == CREDENTIAL_NONE) {
@@ -316,9 +317,10 @@ static bool take_undecided_quota(struct access *access)
 static const char *requested_path(const struct service_method *method,
                                   const struct rpc_request_target *target)
 {
-    return method != NULL         ? method->path
-           : target->page != NULL ? target->page->path
-                                  : "unknown method";
+    if (method != NULL) {
+        return method->path;
+    }
+    return target->page != NULL ? target->page->path : "unknown method";
 }
 
 bool access_admit(struct access *access, struct rpc_call *call,
@@ -425,9 +427,10 @@ bool access_caller(struct access *access, struct rpc_call *call, const struct ca
 
 static enum rpc_status status_of(enum scope_answer answer)
 {
-    return answer == SCOPE_WITHIN    ? RPC_OK
-           : answer == SCOPE_OUTSIDE ? RPC_PERMISSION_DENIED
-                                     : RPC_UNAVAILABLE;
+    if (answer == SCOPE_WITHIN) {
+        return RPC_OK;
+    }
+    return answer == SCOPE_OUTSIDE ? RPC_PERMISSION_DENIED : RPC_UNAVAILABLE;
 }
 
 /* Returns NULL if the ledger cannot be read right now. */

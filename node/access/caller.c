@@ -89,11 +89,14 @@ bool caller_may_touch(const struct caller *caller, enum access_need need, struct
 
 static const char *role_of(const struct caller_grant *grant)
 {
-    return access_need_name((grant->needs & BIT(NEED_ADMIN)) != 0    ? NEED_ADMIN
-                            : (grant->needs & BIT(NEED_BACKUP)) != 0 ? NEED_BACKUP
-                            : (grant->needs & BIT(NEED_STOCK)) != 0  ? NEED_STOCK
-                            : (grant->needs & BIT(NEED_SELL)) != 0   ? NEED_SELL
-                                                                     : NEED_READ);
+    static const enum access_need strongest_first[] = {NEED_ADMIN, NEED_BACKUP, NEED_STOCK,
+                                                       NEED_SELL};
+    for (size_t i = 0; i < sizeof strongest_first / sizeof strongest_first[0]; i++) {
+        if ((grant->needs & BIT(strongest_first[i])) != 0) {
+            return access_need_name(strongest_first[i]);
+        }
+    }
+    return access_need_name(NEED_READ);
 }
 
 void caller_describe(const struct caller *caller, struct buffer *out)

@@ -297,7 +297,9 @@ enum callers_result callers_find(struct callers *callers, const struct credentia
     }
     clear_entry(cached);
     caller->changes = change_counter(callers);
-    caller->expires_s = caller->expires_s != 0 ? caller->expires_s : now_s + CACHE_TTL_S;
+    if (caller->expires_s == 0) { /* the credential has no expiry of its own */
+        caller->expires_s = now_s + CACHE_TTL_S;
+    }
     cached->kind = kind;
     cached->caller = caller;
     buffer_append_bytes(&cached->credential_text, text);

@@ -97,8 +97,8 @@ enum scope_answer scope_transfer(const struct caller *caller, enum access_need n
     }
     bool is_receipt = command != NULL && command->kind == LEDGER_RECEIVE_TRANSFER;
     bool has_explicit_lines = is_receipt && command->line_count > 0;
-    for (uint32_t i = 0; i < (has_explicit_lines ? command->line_count : transfer.line_count);
-         i++) {
+    uint32_t line_count = has_explicit_lines ? command->line_count : transfer.line_count;
+    for (uint32_t i = 0; i < line_count; i++) {
         struct bytes sku = has_explicit_lines ? command->lines[i].sku : transfer.lines[i].sku;
         bool by_destination = is_receipt || command == NULL || transfer.from_outside;
         bool by_source = !is_receipt && !transfer.from_outside;

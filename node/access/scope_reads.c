@@ -172,12 +172,13 @@ static enum scope_answer authorize_lines(const struct scope_check *scope_check)
     enum scope_answer answer = authorize_order_id(scope_check, request->replaces);
     for (size_t i = 0; i < request->n_lines && answer == SCOPE_WITHIN; i++) {
         const Holdfast__V1__Line *line = request->lines[i];
-        bool uses_sources = line->warehouse == 0 && request->n_sources > 0;
-        for (size_t k = 0; k < (uses_sources ? request->n_sources : 1) && answer == SCOPE_WITHIN;
-             k++) {
-            answer = authorize_sku(
-                scope_check, line->sku,
-                ledger_warehouse(uses_sources ? request->sources[k] : line->warehouse));
+        if (line->warehouse != 0 || request->n_sources == 0) {
+            answer = authorize_sku(scope_check, line->sku, ledger_warehouse(line->warehouse));
+            continue;
+        }
+        /* The ledger may choose any of the sources, so all of them are checked. */
+        for (size_t k = 0; k < request->n_sources && answer == SCOPE_WITHIN; k++) {
+            answer = authorize_sku(scope_check, line->sku, ledger_warehouse(request->sources[k]));
         }
     }
     return answer;

@@ -43,11 +43,9 @@ static bool grant(void *context, struct bytes name, struct caller *to)
     struct ledger_grant grants[LIMIT_GRANTS] = {0};
     struct error error = {.text = "cannot decode a user's grants"};
     bool found;
-    if (!node_check_state_read(
-            context,
-            ledger_get_user(core_of(context)->applier.ledger, name, &user, &found, &error) &&
-                (!found || ledger_grants_read(&user.grants, grants)),
-            &error)) {
+    bool ok = ledger_get_user(core_of(context)->applier.ledger, name, &user, &found, &error) &&
+              (!found || ledger_grants_read(&user.grants, grants));
+    if (!node_check_state_read(context, ok, &error)) {
         return false;
     }
     for (uint32_t i = 0; found && i < user.grants.count; i++) {
@@ -61,7 +59,9 @@ static bool grant(void *context, struct bytes name, struct caller *to)
 static int64_t token_lifetime_ms(const struct core *core, int64_t expires_ms)
 {
     int64_t now_ms = core_ledger_now_ms(core);
-    now_ms = now_ms != 0 ? now_ms : core->applier.facts.time_ms;
+    if (now_ms == 0) {
+        now_ms = core->applier.facts.time_ms;
+    }
     return expires_ms - now_ms;
 }
 

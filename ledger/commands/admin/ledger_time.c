@@ -104,8 +104,10 @@ int64_t ledger_elapsed_ms(const struct ledger *ledger, int64_t since_ms)
 static int64_t time_before(const struct ledger *ledger, int64_t elapsed_ms)
 {
     int64_t time_ms = ledger_now_ms(ledger) - elapsed_ms;
-    for (uint32_t i = ledger->times.jump_count;
-         i-- > 0 && time_ms <= ledger->times.jumps[i].to_ms;) {
+    for (uint32_t i = ledger->times.jump_count; i-- > 0;) {
+        if (time_ms > ledger->times.jumps[i].to_ms) {
+            break;
+        }
         time_ms -= uncounted_size(&ledger->times.jumps[i]);
     }
     return time_ms;
@@ -328,7 +330,8 @@ static void merge_oldest_jumps(struct ledger *ledger)
     int64_t size_ms = uncounted_size(&jumps[0]) + uncounted_size(&jumps[1]);
     jumps[1] = (struct time_jump){jumps[1].to_ms - size_ms, jumps[1].to_ms, false};
     refuse_requests_before(ledger, jumps[1].to_ms + LEDGER_REQUEST_MARGIN_MS);
-    memmove(jumps, jumps + 1, --ledger->times.jump_count * sizeof *jumps);
+    ledger->times.jump_count--;
+    memmove(jumps, jumps + 1, ledger->times.jump_count * sizeof *jumps);
 }
 
 static void record_jump(struct ledger *ledger, int64_t size_ms, bool is_confirmed)
@@ -416,8 +419,8 @@ void ledger_advance_time(struct ledger *ledger, const struct ledger_entry_header
     bool has_clock_rules = ledger_version(ledger) >= LEDGER_VERSION_CLOCKS;
     int64_t rewind_ms = has_clock_rules ? header->clocks.rewound_ms - ledger->times.rewound_ms : 0;
     int64_t time_ms = larger(header->time_ms + rewind_ms, clock->time_ms);
-    int64_t credit_ms =
-        smaller(header->outage_credit_ms, clock->time_ms != 0 ? time_ms - clock->time_ms : 0);
+    int64_t passed_ms = clock->time_ms != 0 ? time_ms - clock->time_ms : 0;
+    int64_t credit_ms = smaller(header->outage_credit_ms, passed_ms);
     clock->credits_ms += credit_ms;
     clock->time_ms = time_ms;
     if (!has_clock_rules) {

@@ -60,13 +60,16 @@ static bool visit_node(void *context, struct bytes key, struct bytes value)
     struct node_scan *scan = context;
     struct node_record node;
     uint64_t node_id;
-    scan->failed = !node_record_decode(value, &node, scan->error) ||
-                   (!ledger_key_read_node(key, &node_id) &&
-                    !ledger_contradiction(scan->error, "invalid node key"));
-    if (!scan->failed) {
-        scan->visit(scan->context, node_id, node.incarnation);
+    if (!node_record_decode(value, &node, scan->error)) {
+        scan->failed = true;
+        return false;
     }
-    return !scan->failed;
+    if (!ledger_key_read_node(key, &node_id)) {
+        scan->failed = true;
+        return ledger_contradiction(scan->error, "invalid node key");
+    }
+    scan->visit(scan->context, node_id, node.incarnation);
+    return true;
 }
 
 bool ledger_list_nodes(struct ledger *ledger, ledger_node_visit visit, void *context,

@@ -137,7 +137,9 @@ static bool is_due(struct ledger *ledger, int64_t time_ms, uint64_t index)
     int64_t due_ms = ledger_now_ms(ledger) - ledger_elapsed_ms(ledger, time_ms) +
                      settings->history_retention + 1;
     if (due_ms > ledger_now_ms(ledger)) {
-        ledger->history_due_ms = due_ms < ledger->history_due_ms ? due_ms : ledger->history_due_ms;
+        if (due_ms < ledger->history_due_ms) {
+            ledger->history_due_ms = due_ms;
+        }
         return false;
     }
     ledger->history_waits =
@@ -234,7 +236,8 @@ static bool purge_due_records(struct ledger *ledger, uint32_t left)
     struct oldest oldest;
     uint32_t count = 0;
     int64_t time_ms = 0;
-    for (bool has_trimmed = false;; has_trimmed = true) {
+    bool has_trimmed = false;
+    for (;;) {
         find_oldest(ledger, &oldest);
         ledger->awaits_changes = oldest.is_only;
         if (oldest.is_only || ledger_failed(ledger) ||
@@ -251,6 +254,7 @@ static bool purge_due_records(struct ledger *ledger, uint32_t left)
         left -= count < left ? count : left;
         ledger->trimmed.last = oldest.last;
         ledger->trimmed.last_ms = time_ms;
+        has_trimmed = true;
     }
 }
 

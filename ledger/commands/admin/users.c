@@ -81,7 +81,8 @@ static void save_user(struct ledger *ledger, const struct ledger_command *comman
     stored_user_encode(&ledger->times, encoded, &user->record);
     ledger_put(ledger, &user->key, user->found ? &user->hash : NULL, buffer_bytes(encoded),
                &user->hash);
-    record_users_change(ledger, !user->found);
+    int added = user->found ? 0 : 1;
+    record_users_change(ledger, added);
     user->found = true;
 }
 
@@ -184,7 +185,9 @@ static enum ledger_verdict check_add_token(struct ledger *ledger,
         return LEDGER_ALREADY_EXISTS;
     }
     for (uint32_t i = 0; i < user->token_count; i++) {
-        valid += !is_expired(ledger, &user->tokens[i]);
+        if (!is_expired(ledger, &user->tokens[i])) {
+            valid++;
+        }
     }
     if (valid == LIMIT_USER_TOKENS) {
         result->message = "the user has the maximum number of tokens; revoke one first";

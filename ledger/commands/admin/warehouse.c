@@ -72,7 +72,11 @@ static void set_enabled(struct ledger *ledger, const struct ledger_command *comm
     uint32_t warehouse = ledger_warehouse(command->warehouse);
     struct ledger_key row;
     ledger_key_warehouse(&row, LEDGER_KIND_DISABLED, warehouse);
-    (enabled ? ledger_remove_row : ledger_put_row)(ledger, &row);
+    if (enabled) {
+        ledger_remove_row(ledger, &row);
+    } else {
+        ledger_put_row(ledger, &row);
+    }
     key_cache_invalidate(&ledger->disabled_keys);
     ledger->state.has_disabled_warehouse = !enabled || ledger_has_any(ledger, LEDGER_KIND_DISABLED);
     if (ledger_has(ledger, FEATURE_AVAILABILITY_HISTORY)) {
@@ -110,7 +114,9 @@ static void apply(struct ledger *ledger, const struct ledger_command *command)
     if (!changes) {
         return;
     }
-    warehouse.enabled ^= switched;
+    if (switched) {
+        warehouse.enabled = command->enabled;
+    }
     warehouse.updated_ms = ledger_now_ms(ledger);
     warehouse.last_index = ledger->index;
     struct buffer *encoded = ledger_encode_buffer(ledger);
