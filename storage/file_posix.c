@@ -113,14 +113,18 @@ static int64_t now_ns(void)
 static void posix_close_gently(struct file *file)
 {
     struct stat status;
-    off_t size = fstat(file->fd, &status) == 0 && status.st_nlink == 0 ? status.st_size : 0;
+    bool is_unlinked = fstat(file->fd, &status) == 0 && status.st_nlink == 0;
+    off_t size = is_unlinked ? status.st_size : 0;
     for (size -= TRUNCATE_STEP_BYTES; size > 0; size -= TRUNCATE_STEP_BYTES) {
         int64_t begin_ns = now_ns();
         if (ftruncate(file->fd, size) != 0) {
             break;
         }
         int64_t pause_ns = (now_ns() - begin_ns) * PAUSE_FACTOR;
-        nanosleep(&(struct timespec){0, pause_ns < MAX_PAUSE_NS ? pause_ns : MAX_PAUSE_NS}, NULL);
+        if (pause_ns > MAX_PAUSE_NS) {
+            pause_ns = MAX_PAUSE_NS;
+        }
+        nanosleep(&(struct timespec){.tv_nsec = pause_ns}, NULL);
     }
     posix_close(file);
 }
@@ -191,8 +195,8 @@ static bool write_zeros(struct file *file, uint64_t from, uint64_t to, struct er
 
 static bool posix_allocate(struct file *file, uint64_t size, struct error *error)
 {
-    uint64_t now = 0;
-    if (!posix_size(file, &now, error)) {
+    uint64_t old_size = 0;
+    if (!posix_size(file, &old_size, error)) {
         return false;
     }
     if (size == 0) {
@@ -209,7 +213,7 @@ static bool posix_allocate(struct file *file, uint64_t size, struct error *error
     if (errno != EOPNOTSUPP && errno != ENOSYS) {
         return fail_with_errno(error, "allocate disk space", file->path, errno);
     }
-    return write_zeros(file, now, size, error);
+    return write_zeros(file, old_size, size, error);
 }
 
 static bool posix_sync(struct file *file, struct error *error)

@@ -202,10 +202,10 @@ static void on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buffer)
         return; /* a count of 0 means EAGAIN */
     }
     if (count == UV_EOF) {
-        connection_fail(connection, CONNECTION_LOST,
-                        connection_tls_is_unanswered(connection)
-                            ? NO_ANSWER_IN_TLS
-                            : "the peer closed the connection");
+        const char *reason = connection_tls_is_unanswered(connection)
+                                 ? NO_ANSWER_IN_TLS
+                                 : "the peer closed the connection";
+        connection_fail(connection, CONNECTION_LOST, reason);
         return;
     }
     if (count < 0) {
@@ -223,9 +223,10 @@ static void on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buffer)
     }
     connection->received.len += (size_t)count;
     /* The first bytes on an accepted connection decide whether it uses TLS. */
-    if (!was_fresh || !connection_tls_accept(connection)) {
-        connection_deliver_frames(connection);
+    if (was_fresh && connection_tls_accept(connection)) {
+        return;
     }
+    connection_deliver_frames(connection);
 }
 
 /* ---- output ---- */

@@ -101,7 +101,9 @@ static void decrypt_and_deliver(struct connection *connection, struct bytes inpu
         fail(connection, error.text);
         return;
     }
-    tls->handshake_bytes += tls_session_is_open(tls->session) ? 0 : input.len;
+    if (!tls_session_is_open(tls->session)) {
+        tls->handshake_bytes += input.len;
+    }
     if (tls->handshake_bytes > LIMIT_PEER_HANDSHAKE_BYTES) {
         fail(connection, "the TLS handshake is too large");
         return;
@@ -119,7 +121,8 @@ void connection_tls_receive(struct connection *connection, struct bytes input)
     struct connection_tls *tls = connection->tls;
     struct transport *transport = connection->transport;
     tls->has_received = true;
-    if (tls->target != NULL || tls_session_is_open(tls->session)) {
+    bool is_dialed = tls->target != NULL;
+    if (is_dialed || tls_session_is_open(tls->session)) {
         decrypt_and_deliver(connection, input);
         return;
     }

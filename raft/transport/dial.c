@@ -315,38 +315,46 @@ static void set_port(struct sockaddr_storage *address, uint16_t port)
     }
 }
 
+/* Stores the IPv4 and IPv6 addresses of a lookup as the addresses to try, as many as fit. */
+static void store_candidates(struct peer *peer, const struct addrinfo *found)
+{
+    peer->candidate_count = 0;
+    peer->candidate_next = 0;
+    for (const struct addrinfo *at = found;
+         at != NULL && peer->candidate_count < LIMIT_PEER_CANDIDATES; at = at->ai_next) {
+        if (at->ai_family == AF_INET || at->ai_family == AF_INET6) {
+            struct sockaddr_storage *candidate = &peer->candidates[peer->candidate_count++];
+            memcpy(candidate, at->ai_addr, at->ai_addrlen);
+            set_port(candidate, peer->dialled.port);
+        }
+    }
+}
+
 static void on_resolved(uv_getaddrinfo_t *request, int status, struct addrinfo *found)
 {
     struct dial_lookup *lookup = request->data;
     struct peer *peer = lookup->peer;
     struct transport *transport = lookup->transport;
     free(lookup);
-    bool is_wanted = peer != NULL && !transport->closing;
-    if (is_wanted) {
-        peer->lookup = NULL;
+    if (peer == NULL || transport->closing) { /* the lookup was canceled */
+        uv_freeaddrinfo(found);
+        transport_unref(transport);
+        return;
     }
-    if (is_wanted && status == 0) {
-        peer->candidate_count = 0;
-        peer->candidate_next = 0;
-        for (const struct addrinfo *at = found;
-             at != NULL && peer->candidate_count < LIMIT_PEER_CANDIDATES; at = at->ai_next) {
-            if (at->ai_family == AF_INET || at->ai_family == AF_INET6) {
-                struct sockaddr_storage *candidate = &peer->candidates[peer->candidate_count++];
-                memcpy(candidate, at->ai_addr, at->ai_addrlen);
-                set_port(candidate, peer->dialled.port);
-            }
-        }
+    peer->lookup = NULL;
+    if (status == 0) {
+        store_candidates(peer, found);
     }
     uv_freeaddrinfo(found);
-    if (is_wanted) {
-        char text[LIMIT_PEER_REASON_BYTES + 1];
+    char text[LIMIT_PEER_REASON_BYTES + 1];
+    if (status < 0) {
         snprintf(text, sizeof text, "cannot resolve %s: %s", peer->dialled_text,
-                 status < 0 ? uv_strerror(status) : "no address found");
-        if (status < 0) {
-            fail_attempt(peer, text);
-        } else {
-            try_next_address(peer, text);
-        }
+                 uv_strerror(status));
+        fail_attempt(peer, text);
+    } else {
+        /* This reason is reported only if there is no address to try. */
+        snprintf(text, sizeof text, "cannot resolve %s: no address found", peer->dialled_text);
+        try_next_address(peer, text);
     }
     transport_unref(transport);
 }
@@ -438,10 +446,12 @@ void dial_expire(struct peer *peer, uint64_t now)
         connection_fail(peer->outgoing, CONNECTION_LOST, "connection timed out");
         break;
     case DIAL_AWAITING_ANSWER:
-        connection_fail(peer->outgoing, CONNECTION_LOST,
-                        connection_tls_is_unanswered(peer->outgoing)
-                            ? NO_ANSWER_IN_TLS
-                            : "timed out waiting for the handshake response");
+        if (connection_tls_is_unanswered(peer->outgoing)) {
+            connection_fail(peer->outgoing, CONNECTION_LOST, NO_ANSWER_IN_TLS);
+        } else {
+            connection_fail(peer->outgoing, CONNECTION_LOST,
+                            "timed out waiting for the handshake response");
+        }
         break;
     case DIAL_RESOLVING:
     case DIAL_CONNECTED:
@@ -464,8 +474,8 @@ void dial_close(struct peer *peer)
         peer->outgoing = NULL;
     } else if (peer->state == DIAL_RESOLVING && peer->lookup != NULL) {
         peer->lookup->peer = NULL;
-        uv_cancel(
-            (uv_req_t *)&peer->lookup->request); /* may be too late; on_resolved checks `peer` */
+        /* It may be too late to cancel, so on_resolved also checks lookup->peer. */
+        uv_cancel((uv_req_t *)&peer->lookup->request);
         peer->lookup = NULL;
     }
 }

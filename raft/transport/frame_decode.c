@@ -59,7 +59,8 @@ static void copy_text(char *out, size_t size, const char *text)
     size_t i = 0;
     for (; i + 1 < size && text[i] != '\0'; i++) {
         unsigned char c = (unsigned char)text[i];
-        out[i] = c < 0x20 || c >= 0x7f ? '?' : text[i];
+        bool is_printable = c >= ' ' && c <= '~';
+        out[i] = is_printable ? text[i] : '?';
     }
     out[i] = '\0';
 }
@@ -322,8 +323,8 @@ static void decode_pong(const Pong *proto, struct peer_message *message)
     message->pong.echo_ms = proto->echo_ms;
     message->pong.wall_ms = wall_ms < LIMIT_TIME_MS ? wall_ms : LIMIT_TIME_MS;
     message->pong.ledger_version_known = proto->ledger_version_known;
-    bool is_time = proto->ledger_time_ms > 0 && proto->ledger_time_ms <= LIMIT_TIME_MS;
-    message->pong.ledger_time_ms = is_time ? proto->ledger_time_ms : 0;
+    bool has_ledger_time = proto->ledger_time_ms > 0 && proto->ledger_time_ms <= LIMIT_TIME_MS;
+    message->pong.ledger_time_ms = has_ledger_time ? proto->ledger_time_ms : 0;
 }
 
 /* Decodes in two stages. The switch copies the messages that need no validation, and points `inner`

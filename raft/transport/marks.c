@@ -20,9 +20,10 @@ void marks_report_remembered(const struct peer *peer, const struct hello *theirs
 {
     const struct transport *transport = peer->transport;
     const struct peer_mark *seen = &theirs->seen_mark;
-    if (transport->events.reminded != NULL && seen->sequence != 0 &&
-        seen->incarnation == transport->self.incarnation &&
-        seen->session != transport->self.session) {
+    bool is_from_earlier_run = seen->sequence != 0 &&
+                               seen->incarnation == transport->self.incarnation &&
+                               seen->session != transport->self.session;
+    if (transport->events.reminded != NULL && is_from_earlier_run) {
         transport->events.reminded(transport->events.context, peer->id, seen);
     }
 }
@@ -40,8 +41,10 @@ void marks_learn(const struct peer *peer, const struct peer_mark *mark)
 void marks_announce(struct peer *peer)
 {
     struct transport *transport = peer->transport;
-    if (peer->state == DIAL_CONNECTED && peer->keeps_marks && transport->mark.sequence != 0 &&
-        !connection_send(peer->outgoing, frame_of_mark(&transport->mark))) {
+    if (peer->state != DIAL_CONNECTED || !peer->keeps_marks || transport->mark.sequence == 0) {
+        return;
+    }
+    if (!connection_send(peer->outgoing, frame_of_mark(&transport->mark))) {
         transport->statistics.frames_dropped++;
     }
 }

@@ -12,6 +12,9 @@
 #include "tls/session.h"
 #include "transport_private.h"
 
+/* An error message shows at most this much of a certificate's host names. */
+#define MAX_SHOWN_NAMES_BYTES 200
+
 /* ---- the list ---- */
 
 static void append_hosts(struct buffer *list, const char *hosts)
@@ -106,9 +109,12 @@ const char *transport_member_hosts(const struct transport *transport)
 void node_hosts_announce(struct peer *peer)
 {
     const struct member_hosts *committed = &peer->transport->node_hosts.committed;
-    if (peer->state == DIAL_CONNECTED && peer->checks_hosts && peer->outgoing->tls != NULL &&
-        committed->index != 0 &&
-        !connection_send(peer->outgoing, frame_of_member_hosts(committed))) {
+    bool can_receive =
+        peer->state == DIAL_CONNECTED && peer->checks_hosts && peer->outgoing->tls != NULL;
+    if (!can_receive || committed->index == 0) {
+        return;
+    }
+    if (!connection_send(peer->outgoing, frame_of_member_hosts(committed))) {
         /* Reconnect, because every new connection begins with the announcement. */
         connection_fail(peer->outgoing, CONNECTION_LOST, "the send queue is full");
     }
@@ -183,7 +189,7 @@ bool node_hosts_admit(const struct connection *connection, const struct hello *t
               "the certificate of node %" PRIu64 " is for %.*s, which is not the host of a known "
               "member. If that node belongs to the cluster, add its host to --node-hosts on the "
               "node that refuses it",
-              theirs->node_id, bytes_shown_len(buffer_bytes(&names), 200),
+              theirs->node_id, bytes_shown_len(buffer_bytes(&names), MAX_SHOWN_NAMES_BYTES),
               (const char *)names.data);
     buffer_free(&names);
     return false;

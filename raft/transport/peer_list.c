@@ -33,7 +33,10 @@
 
 struct peer *transport_find_peer(const struct transport *transport, uint64_t id)
 {
-    for (size_t i = 0; i < transport->peer_count && id != 0; i++) {
+    if (id == 0) {
+        return NULL; /* 0 would match a free slot */
+    }
+    for (size_t i = 0; i < transport->peer_count; i++) {
         if (transport->peers[i].id == id) {
             return &transport->peers[i];
         }

@@ -97,16 +97,18 @@ static void on_timer(uv_timer_t *handle)
     }
 }
 
+static uint64_t earlier_of(uint64_t a_ms, uint64_t b_ms)
+{
+    return a_ms < b_ms ? a_ms : b_ms;
+}
+
 void transport_arm_timer(struct transport *transport)
 {
     uint64_t nearest_ms = accept_deadline(transport);
-    uint64_t handshake_ms = connection_tls_deadline(transport);
-    nearest_ms = handshake_ms < nearest_ms ? handshake_ms : nearest_ms;
+    nearest_ms = earlier_of(nearest_ms, connection_tls_deadline(transport));
     for (size_t i = 0; i < transport->peer_count; i++) {
-        uint64_t deadline_ms = transport->peers[i].deadline_ms;
-        nearest_ms = deadline_ms < nearest_ms ? deadline_ms : nearest_ms;
-        deadline_ms = transport->peers[i].bulk.deadline_ms;
-        nearest_ms = deadline_ms < nearest_ms ? deadline_ms : nearest_ms;
+        nearest_ms = earlier_of(nearest_ms, transport->peers[i].deadline_ms);
+        nearest_ms = earlier_of(nearest_ms, transport->peers[i].bulk.deadline_ms);
     }
     if (nearest_ms == NO_DEADLINE) {
         uv_timer_stop(&transport->timer);
@@ -247,8 +249,9 @@ void transport_send_bulk(struct transport *transport, uint64_t peer_id,
         return;
     }
     struct frame *frame = frame_of_message(message);
-    if (message->type == PEER_CHECKPOINT_ASK ? !bulk_send_request(peer, frame)
-                                             : !bulk_send_part(peer, frame)) {
+    bool is_queued = message->type == PEER_CHECKPOINT_ASK ? bulk_send_request(peer, frame)
+                                                          : bulk_send_part(peer, frame);
+    if (!is_queued) {
         transport->statistics.frames_dropped++;
     }
 }

@@ -86,7 +86,9 @@ bool direct_file_size_has_changed(const struct direct_file *file)
 
 static bool fill_from_copy(struct direct_file *file, uint64_t begin, size_t len)
 {
-    len = file->size - begin < len ? (size_t)(file->size - begin) : len;
+    if (file->size - begin < len) {
+        len = (size_t)(file->size - begin);
+    }
     if (!file->copy->read(file->copy->context, begin, file->window, len, file->error)) {
         file->failure = file->error->kind == ERROR_DAMAGED ? CHECK_DAMAGED : CHECK_FAILED;
         return false;
@@ -123,7 +125,9 @@ static bool fill_window(struct direct_file *file, uint64_t begin, size_t len)
         if (count < 0 && errno != EINTR) {
             return fail_with_errno(file, errno);
         }
-        file->window_len += count > 0 ? (size_t)count : 0;
+        if (count > 0) {
+            file->window_len += (size_t)count;
+        }
     }
     file->read_bytes += file->window_len;
     return true;
@@ -142,7 +146,8 @@ bool direct_file_read(struct direct_file *file, uint64_t offset, uint64_t len, s
     if (is_in_file && !is_in_window(file, offset, len)) {
         uint64_t begin = offset - offset % ALIGNMENT;
         size_t needed = (size_t)(offset + len - begin + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
-        if (!fill_window(file, begin, needed > READ_AHEAD_BYTES ? needed : READ_AHEAD_BYTES)) {
+        size_t window_bytes = needed > READ_AHEAD_BYTES ? needed : READ_AHEAD_BYTES;
+        if (!fill_window(file, begin, window_bytes)) {
             return false;
         }
     }

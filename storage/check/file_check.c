@@ -64,9 +64,10 @@ static bool read_current(struct direct_file *file, char name[MAX_CURRENT_BYTES +
     memcpy(name, data.data, data.len);
     name[data.len - 1] = '\0';
     size_t prefix = strlen(MANIFEST_PREFIX);
-    return (data.data[data.len - 1] == '\n' && strncmp(name, MANIFEST_PREFIX, prefix) == 0 &&
-            prefix + strspn(name + prefix, "0123456789") == data.len - 1) ||
-           direct_file_fail_damaged(file, "it does not name a MANIFEST file");
+    bool is_valid = data.data[data.len - 1] == '\n' &&
+                    strncmp(name, MANIFEST_PREFIX, prefix) == 0 &&
+                    prefix + strspn(name + prefix, "0123456789") == data.len - 1;
+    return is_valid || direct_file_fail_damaged(file, "it does not name a MANIFEST file");
 }
 
 static enum check_result run_state_manifest_check(struct file_check *check, uint64_t max_bytes,

@@ -17,7 +17,8 @@ static bool check_next_batch(struct direct_file *file, struct file_check *check)
     struct bytes data;
     uint64_t offset = check->offset;
     uint64_t left = file->size - offset;
-    if (!direct_file_read(file, offset, left < sizeof zeros ? left : sizeof zeros, &data)) {
+    uint64_t header_bytes = left < sizeof zeros ? left : sizeof zeros;
+    if (!direct_file_read(file, offset, header_bytes, &data)) {
         return false;
     }
     /* Zeros after the written part are unused space. */

@@ -49,9 +49,9 @@ static bool check_blocks(struct direct_file *file, struct file_check *check, uin
     uint64_t end = check->offset + max_bytes;
     while (check->offset < file->size && check->offset < end) {
         uint64_t left = file->size - check->offset;
+        uint64_t block_bytes = left < BLOCK_BYTES ? left : BLOCK_BYTES;
         struct bytes block;
-        if (!direct_file_read(file, check->offset, left < BLOCK_BYTES ? left : BLOCK_BYTES,
-                              &block) ||
+        if (!direct_file_read(file, check->offset, block_bytes, &block) ||
             !check_block(file, check->offset, block, data)) {
             return false;
         }

@@ -30,6 +30,9 @@
 #define COMPRESSION_NONE 0u
 #define COMPRESSION_LZ4  4u
 
+/* RocksDB multiplies the compression type by this constant to mix it into an XXH3 checksum. */
+#define XXH3_TYPE_MULTIPLIER 0x6b9083d9U
+
 #define MAX_INDEX_BYTES (256u << 20)
 /* Each step rereads the index. To amortize that, a step checks at least this many bytes of data per
  * byte of index, even if that exceeds max_bytes. */
@@ -86,7 +89,9 @@ static bool read_footer(struct table *table)
     bool is_valid = !handles.failed && (table->checksum_type == CHECKSUM_CRC32C ||
                                         table->checksum_type == CHECKSUM_XXH3);
     while (reader_left(&handles) > 0) {
-        is_valid = read_u8(&handles) == 0 && is_valid;
+        if (read_u8(&handles) != 0) {
+            is_valid = false; /* the padding must be zeros */
+        }
     }
     return is_valid || direct_file_fail_damaged(file, "invalid footer at offset %" PRIu64, offset);
 }
@@ -109,9 +114,11 @@ static bool verify_checksum(const struct table *table, struct handle handle, str
     struct bytes contents = contents_of(block);
     struct reader trailer = reader_of(bytes_of(contents.data + contents.len + 1, 4));
     uint32_t stored = read_u32(&trailer);
-    uint32_t computed = table->checksum_type == CHECKSUM_XXH3
-                            ? (uint32_t)hash64_of(contents) ^ (compression_of(block) * 0x6b9083d9U)
-                            : rocksdb_masked_crc(crc32c(0, contents.data, contents.len + 1));
+    /* Both kinds of checksum also cover the compression type, the byte after the contents. */
+    uint32_t computed =
+        table->checksum_type == CHECKSUM_XXH3
+            ? (uint32_t)hash64_of(contents) ^ (compression_of(block) * XXH3_TYPE_MULTIPLIER)
+            : rocksdb_masked_crc(crc32c(0, contents.data, contents.len + 1));
     return stored == computed ||
            direct_file_fail_damaged(table->file,
                                     "block checksum mismatch: stored = %" PRIu32
@@ -153,9 +160,13 @@ static bool load_block(const struct table *table, struct handle handle, struct b
     }
     struct reader in = reader_of(contents_of(block));
     uint64_t len = rocksdb_read_varint(&in);
-    if (compression_of(block) != COMPRESSION_LZ4 || in.failed || len > MAX_INDEX_BYTES ||
-        LZ4_decompress_safe((const char *)in.next, (char *)buffer_reserve(out, (size_t)len),
-                            (int)reader_left(&in), (int)len) != (int)len) {
+    if (compression_of(block) != COMPRESSION_LZ4 || in.failed || len > MAX_INDEX_BYTES) {
+        return fail_layout(table);
+    }
+    char *target = (char *)buffer_reserve(out, (size_t)len);
+    int decompressed =
+        LZ4_decompress_safe((const char *)in.next, target, (int)reader_left(&in), (int)len);
+    if (decompressed != (int)len) {
         return fail_layout(table);
     }
     out->len = (size_t)len;
@@ -216,8 +227,9 @@ static bool load_entries(const struct table *table, struct handle handle, struct
     struct buffer contents = {0};
     bool is_loaded = load_block(table, handle, &contents);
     struct reader in = entries_of(buffer_bytes(&contents));
-    is_loaded =
-        is_loaded && ((!in.failed && entries->len <= MAX_INDEX_BYTES) || fail_layout(table));
+    if (is_loaded && (in.failed || entries->len > MAX_INDEX_BYTES)) {
+        is_loaded = fail_layout(table);
+    }
     if (is_loaded) {
         buffer_append_bytes(entries, read_raw(&in, reader_left(&in)));
     }
@@ -233,8 +245,9 @@ static bool check_partitions(const struct table *table, struct handle top, struc
     struct handle handle;
     struct bytes block;
     bool is_sound = load_entries(table, top, &partitions);
-    struct reader in =
-        reader_of(partitions.len > 0 ? buffer_bytes(&partitions) : BYTES_LITERAL(""));
+    /* An empty buffer has a NULL pointer, so give the reader an empty string instead. */
+    struct bytes listed = partitions.len > 0 ? buffer_bytes(&partitions) : BYTES_LITERAL("");
+    struct reader in = reader_of(listed);
     while (is_sound && next_handle(&in, &handle)) {
         is_sound = entries != NULL ? load_entries(table, handle, entries)
                                    : check_block(table, handle, &block);
@@ -339,14 +352,22 @@ static bool check_data_blocks(const struct table *table, struct bytes index, uin
     return !in.failed || fail_layout(table);
 }
 
+/* Checks the index, and appends its entries to `entries`. */
+static bool load_index(const struct table *table, struct buffer *entries)
+{
+    if (table->is_index_partitioned) {
+        return check_partitions(table, table->index, entries);
+    }
+    return load_entries(table, table->index, entries);
+}
+
 bool check_table(struct direct_file *file, struct file_check *check, uint64_t max_bytes)
 {
     struct table table = {.file = file,
                           .last_sequence = check->has_last_sequence ? &check->last_sequence : NULL};
     struct buffer index = {0};
     bool is_sound = read_footer(&table) && check_meta_blocks(&table, check->offset == 0) &&
-                    (table.is_index_partitioned ? check_partitions(&table, table.index, &index)
-                                                : load_entries(&table, table.index, &index));
+                    load_index(&table, &index);
     if (is_sound) {
         uint64_t min_bytes = DATA_PER_INDEX_BYTE * (uint64_t)index.len;
         uint64_t end = check->offset + (max_bytes > min_bytes ? max_bytes : min_bytes);

@@ -60,17 +60,17 @@ static bool check_not_foreign(const struct data_directory *directory, struct err
 {
     const struct file_system *files = &directory->files;
     struct directory_contents contents = {0};
-    bool listed =
+    bool ok =
         files->list(files->context, directory->path, directory_contents_add, &contents, error);
-    if (listed && contents.foreign != NULL && !contents.manifest && !contents.log &&
-        contents.generation_count == 0) {
-        listed = error_set(error,
-                           "%s is not a data directory: it contains %s and no manifest; use an "
-                           "empty directory or an existing data directory",
-                           directory->path, contents.foreign);
+    bool has_node_data = contents.manifest || contents.log || contents.generation_count > 0;
+    if (ok && contents.foreign != NULL && !has_node_data) {
+        ok = error_set(error,
+                       "%s is not a data directory: it contains %s and no manifest; use an "
+                       "empty directory or an existing data directory",
+                       directory->path, contents.foreign);
     }
     directory_contents_free(&contents);
-    return listed;
+    return ok;
 }
 
 static bool take_lock(struct data_directory *directory, struct error *error)
@@ -560,10 +560,10 @@ bool data_directory_repair_manifest(struct data_directory *directory, uint64_t d
                   directory->path);
     manifest_encode(&directory->manifest, &directory->slot);
     for (uint64_t i = 0; repaired && i < 2; i++) {
-        repaired =
-            files->write(directory->manifest_file, (damaged_slot + i) % 2 * MANIFEST_SLOT_BYTES,
-                         directory->slot.data, MANIFEST_SLOT_BYTES, error) &&
-            files->sync(directory->manifest_file, error);
+        uint64_t slot = (damaged_slot + i) % 2; /* the damaged slot first, then the other one */
+        repaired = files->write(directory->manifest_file, slot * MANIFEST_SLOT_BYTES,
+                                directory->slot.data, MANIFEST_SLOT_BYTES, error) &&
+                   files->sync(directory->manifest_file, error);
     }
     directory->failed = !repaired;
     pthread_mutex_unlock(directory->mutex);

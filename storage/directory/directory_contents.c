@@ -15,6 +15,8 @@
 #define BACKUP_NUMBER INT64_MAX
 /* RocksDB's suffix for an unfinished checkpoint. */
 #define UNFINISHED_SUFFIX ".tmp"
+/* A number with this many digits always fits in a uint64_t. */
+#define MAX_NUMBER_DIGITS 19
 
 char *directory_join(const char *directory, const char *name)
 {
@@ -56,13 +58,23 @@ static bool parse_numbered_name(const char *name, const char *prefix, uint64_t *
     if (strncmp(name, prefix, len) != 0) {
         return false;
     }
-    const char *digit = name + len;
+    const char *digits = name + len;
+    size_t count = 0;
     *number = 0;
-    while (*digit >= '0' && *digit <= '9' && digit - (name + len) < 19) {
-        *number = *number * 10 + (uint64_t)(*digit++ - '0');
+    while (digits[count] >= '0' && digits[count] <= '9' && count < MAX_NUMBER_DIGITS) {
+        *number = *number * 10 + (uint64_t)(digits[count] - '0');
+        count++;
     }
-    *rest = digit;
-    return digit > name + len && name[len] != '0';
+    *rest = digits + count;
+    return count > 0 && digits[0] != '0';
+}
+
+/* Returns true for a name that holds no node data, but is expected in a data directory. */
+static bool is_auxiliary_name(const char *name)
+{
+    return strcmp(name, "lock") == 0 || strcmp(name, ENROLLMENT_PLAN_NAME) == 0 ||
+           strcmp(name, ENROLLMENT_PLAN_NAME ".new") == 0 || strcmp(name, "manifest.new") == 0 ||
+           strcmp(name, "lost+found") == 0 || strcmp(name, DATA_RESTORE_MARKER) == 0;
 }
 
 bool directory_contents_add(void *context, const char *name)
@@ -85,11 +97,7 @@ bool directory_contents_add(void *context, const char *name)
         contents->checkpoints = memory_realloc((void *)contents->checkpoints,
                                                (count + 1) * sizeof *contents->checkpoints);
         contents->checkpoints[count] = memory_strdup(name);
-    } else if (contents->foreign == NULL && strcmp(name, "lock") != 0 &&
-               strcmp(name, ENROLLMENT_PLAN_NAME) != 0 &&
-               strcmp(name, ENROLLMENT_PLAN_NAME ".new") != 0 &&
-               strcmp(name, "manifest.new") != 0 && strcmp(name, "lost+found") != 0 &&
-               strcmp(name, DATA_RESTORE_MARKER) != 0) {
+    } else if (contents->foreign == NULL && !is_auxiliary_name(name)) {
         contents->foreign = memory_strdup(name);
     }
     return true;

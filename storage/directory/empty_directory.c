@@ -19,21 +19,21 @@ static bool is_absent(const char *path)
 bool empty_directory_check(const char *path, struct error *error)
 {
     struct directory_contents contents = {0};
-    bool is_empty = is_absent(path) ||
-                    files->list(files->context, path, directory_contents_add, &contents, error);
-    if (is_empty && (contents.log || contents.generation_count > 0)) {
-        is_empty = error_set(error,
-                             "%s/manifest is missing, but the directory contains a node's data: "
-                             "restore this node's latest manifest, or " ADVICE_NODE_LOST,
-                             path);
-    } else if (is_empty && contents.foreign != NULL) {
-        is_empty = error_set(
+    bool ok = is_absent(path) ||
+              files->list(files->context, path, directory_contents_add, &contents, error);
+    if (ok && (contents.log || contents.generation_count > 0)) {
+        ok = error_set(error,
+                       "%s/manifest is missing, but the directory contains a node's data: "
+                       "restore this node's latest manifest, or " ADVICE_NODE_LOST,
+                       path);
+    } else if (ok && contents.foreign != NULL) {
+        ok = error_set(
             error,
             "%s is not a data directory: it contains %s and no manifest; use an empty directory",
             path, contents.foreign);
     }
     directory_contents_free(&contents);
-    return is_empty;
+    return ok;
 }
 
 bool empty_directory_store_plan(const char *path, struct bytes plan, struct error *error)

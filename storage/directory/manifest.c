@@ -14,9 +14,13 @@
 #define CRC_OFFSET 8u
 #define CRC_BYTES  4u
 
+/* The 100 bytes before the configuration, and the lineage's u32 count. */
+#define FIXED_FIELDS_BYTES 104
+/* The predecessor's id is the last u64 of a slot. */
 #define PREDECESSOR_OFFSET (MANIFEST_SLOT_BYTES - 8)
 
-_Static_assert(LIMIT_CONFIGURATION_BYTES + 104 + 8 * LIMIT_LINEAGE <= PREDECESSOR_OFFSET,
+_Static_assert(LIMIT_CONFIGURATION_BYTES + FIXED_FIELDS_BYTES + sizeof(uint64_t) * LIMIT_LINEAGE <=
+                   PREDECESSOR_OFFSET,
                "the configuration and the lineage must fit a manifest slot");
 
 static uint32_t slot_crc(const uint8_t *slot)
@@ -114,9 +118,9 @@ static enum slot_status decode_slot(struct bytes slot, struct manifest *manifest
     manifest->state_generation = read_u64(&in);
     struct reader tail = reader_of(bytes_of(slot.data + PREDECESSOR_OFFSET, 8));
     manifest->predecessor_id = read_u64(&tail);
-    return decode_snapshot(&in, &manifest->snapshot) && decode_lineage(&in, &manifest->lineage)
-               ? SLOT_VALID
-               : SLOT_BROKEN;
+    bool is_valid =
+        decode_snapshot(&in, &manifest->snapshot) && decode_lineage(&in, &manifest->lineage);
+    return is_valid ? SLOT_VALID : SLOT_BROKEN;
 }
 
 bool manifest_slot_is_valid(struct bytes slot)
@@ -159,8 +163,8 @@ bool manifest_choose(struct bytes content, const char *path, struct manifest *ma
         size_t left = content.len > offset ? content.len - offset : 0;
         size_t len = left < MANIFEST_SLOT_BYTES ? left : MANIFEST_SLOT_BYTES;
         uint32_t format;
-        statuses[i] =
-            decode_slot(bytes_of(left > 0 ? content.data + offset : NULL, len), &slots[i], &format);
+        const uint8_t *slot = left > 0 ? content.data + offset : NULL;
+        statuses[i] = decode_slot(bytes_of(slot, len), &slots[i], &format);
         if (statuses[i] == SLOT_OTHER_FORMAT) {
             return error_set(error,
                              "%s has format %u, but this program supports formats up to %u; use "

@@ -35,11 +35,12 @@ static bool decode(const struct note_location *location, struct bytes stored, st
     uint64_t cluster_id = read_u64(&in);
     uint64_t incarnation = read_u64(&in);
     *content = read_raw(&in, read_u32(&in));
-    return !in.failed &&
-           crc ==
-               crc32c(0, stored.data + sizeof crc, NOTE_HEADER_BYTES - sizeof crc + content->len) &&
-           format == NOTE_FORMAT && cluster_id == location->cluster_id &&
-           incarnation == location->incarnation;
+    if (in.failed) {
+        return false;
+    }
+    size_t covered_bytes = NOTE_HEADER_BYTES - sizeof crc + content->len;
+    return crc == crc32c(0, stored.data + sizeof crc, covered_bytes) && format == NOTE_FORMAT &&
+           cluster_id == location->cluster_id && incarnation == location->incarnation;
 }
 
 bool note_store(const struct note_location *location, struct bytes content, struct error *error)

@@ -44,7 +44,9 @@ static bool read_slot(struct log_mark *mark, uint64_t slot, struct log_end *foun
     bool is_valid = !in.failed &&
                     crc == crc32c(0, record + sizeof crc, sizeof record - sizeof crc) &&
                     format == FORMAT && incarnation == mark->incarnation;
-    mark->valid_slots += is_valid;
+    if (is_valid) {
+        mark->valid_slots++;
+    }
     if (is_valid && sequence > mark->sequence) {
         mark->sequence = sequence;
         *found = end;

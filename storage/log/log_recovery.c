@@ -321,7 +321,9 @@ static bool recover_segment(struct recovery *recovery, uint64_t segment, const c
     /* If only zeros follow the last batch, the segment may simply be full, and the chain may
      * continue in the next one. A torn batch or an empty segment ends the chain. */
     recovery->ended = recovery->end.torn_bytes > 0 || recovery->end.offset == 0;
-    recovery->out->disk_bytes += recovery->end.offset > 0 ? content.len : 0;
+    if (recovery->end.offset > 0) { /* a segment without a valid batch will be removed */
+        recovery->out->disk_bytes += content.len;
+    }
     return true;
 }
 
@@ -384,7 +386,9 @@ static bool read_term(const struct recovery *recovery, uint64_t index, uint64_t 
         struct log_batch_entries entries =
             log_batch_entries_of(bytes_of(batch, place->length), &header);
         struct log_record record = {0};
-        while (record.index < index && log_batch_next(&entries, &record)) {
+        bool has_more = true;
+        while (has_more && record.index < index) {
+            has_more = log_batch_next(&entries, &record);
         }
         *term = record.term;
         found = record.index == index || error_set(error,
@@ -517,11 +521,13 @@ static bool sync_tail_and_remove_later(const struct recovery *recovery,
     if (tail != 0 && !sync_tail(recovery, error)) {
         return false;
     }
-    if (segments->count > 0 && segments->numbers[segments->count - 1] > tail &&
-        !log_segments_remove(options->files, options->directory,
-                             segments->numbers[segments->count - 1],
-                             tail != 0 ? tail + 1 : segments->numbers[0], error)) {
-        return false;
+    if (segments->count > 0 && segments->numbers[segments->count - 1] > tail) {
+        uint64_t newest = segments->numbers[segments->count - 1];
+        uint64_t oldest_unused = tail != 0 ? tail + 1 : segments->numbers[0];
+        if (!log_segments_remove(options->files, options->directory, newest, oldest_unused,
+                                 error)) {
+            return false;
+        }
     }
     return options->files->sync_directory(options->files->context, options->directory, error);
 }
@@ -592,13 +598,13 @@ bool log_recover(const struct log_store_options *options, log_store_visit visit,
         .options = options, .visit = visit, .visit_context = context, .out = recovered};
     struct log_segments segments = {0};
     bool is_superseded;
-    bool found = log_segments_list(options->files, options->directory, &segments, error) &&
-                 (segments.count == 0 || check_numbers(options, &segments, error)) &&
-                 recover_segments(&recovery, &segments, error) &&
-                 check_against_snapshot(&recovery, &segments, &is_superseded, error) &&
-                 finish_recovery(&recovery, &segments, is_superseded, dropped, error);
+    bool ok = log_segments_list(options->files, options->directory, &segments, error) &&
+              (segments.count == 0 || check_numbers(options, &segments, error)) &&
+              recover_segments(&recovery, &segments, error) &&
+              check_against_snapshot(&recovery, &segments, &is_superseded, error) &&
+              finish_recovery(&recovery, &segments, is_superseded, dropped, error);
     free(segments.numbers);
-    return found;
+    return ok;
 }
 
 /* ---- damage that the snapshot covers ---- */
@@ -678,9 +684,12 @@ bool log_store_trim_damaged(const struct log_store_options *options, bool *trimm
     bool found = false;
     size_t first_kept = segments.count;
     while (ok && !found && first_kept > 1) {
-        ok = makes_earlier_obsolete(options, segments.numbers[--first_kept], &found, error);
+        first_kept--;
+        ok = makes_earlier_obsolete(options, segments.numbers[first_kept], &found, error);
     }
-    ok = ok && (!found || trim_before(options, &segments, first_kept, trimmed, error));
+    if (ok && found) {
+        ok = trim_before(options, &segments, first_kept, trimmed, error);
+    }
     free(segments.numbers);
     return ok;
 }

@@ -7,18 +7,22 @@
 
 /* "0000000000000001.log" */
 #define NAME_DIGITS 16
+#define NAME_SUFFIX ".log"
+/* Extra space in a path, because a uint64_t can have more than NAME_DIGITS digits. */
+#define SPARE_BYTES 8
 
 char *log_segment_path(const char *directory, uint64_t segment)
 {
-    size_t size = strlen(directory) + 1 + NAME_DIGITS + 4 + 1 + 8;
+    size_t size = strlen(directory) + strlen("/") + NAME_DIGITS + sizeof NAME_SUFFIX + SPARE_BYTES;
     char *path = memory_alloc(size);
-    snprintf(path, size, "%s/%0*" PRIu64 ".log", directory, NAME_DIGITS, segment);
+    snprintf(path, size, "%s/%0*" PRIu64 NAME_SUFFIX, directory, NAME_DIGITS, segment);
     return path;
 }
 
 static bool parse_segment_name(const char *name, uint64_t *number)
 {
-    if (strlen(name) != NAME_DIGITS + 4 || strcmp(name + NAME_DIGITS, ".log") != 0) {
+    if (strlen(name) != NAME_DIGITS + strlen(NAME_SUFFIX) ||
+        strcmp(name + NAME_DIGITS, NAME_SUFFIX) != 0) {
         return false;
     }
     *number = 0;
@@ -77,8 +81,10 @@ static bool remove_segment(const struct file_system *files, const char *director
     bool removed = file != NULL && files->size(file, &size, error) &&
                    files->remove(files->context, path, error) &&
                    files->sync_directory(files->context, directory, error);
-    if (file != NULL) {
-        (removed ? close : files->close)(file);
+    if (removed) {
+        close(file);
+    } else if (file != NULL) {
+        files->close(file);
     }
     free(path);
     *bytes += size;

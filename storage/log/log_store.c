@@ -60,8 +60,8 @@ struct log_store {
     struct log_end end;
 
     pthread_mutex_t removal_lock; /* serializes trims and resets; taken before `lock` */
-    _Atomic uint64_t
-        first_segment; /* lowest existing segment, or tail.segment + 1 if there is none */
+    /* The lowest existing segment, or tail.segment + 1 if there is none. */
+    _Atomic uint64_t first_segment;
 
     atomic_bool failed;
     _Atomic uint64_t sealed_segment; /* 0 if none */
@@ -201,8 +201,11 @@ static size_t encode_batch(struct buffer *batch, const struct log_record *record
 {
     log_batch_begin(batch);
     size_t taken = 0;
-    while (taken < count && (taken == 0 || log_batch_length_with(batch, records[taken].data.len) <=
-                                               LIMIT_LOG_BATCH_BYTES)) {
+    while (taken < count) {
+        if (taken > 0 &&
+            log_batch_length_with(batch, records[taken].data.len) > LIMIT_LOG_BATCH_BYTES) {
+            break;
+        }
         assert(records[taken].index == records[0].index + taken);
         log_batch_add(batch, &records[taken]);
         taken++;
@@ -262,9 +265,10 @@ bool log_store_append(struct log_store *store, const struct log_record *records,
     while (count > 0) {
         size_t taken = encode_batch(&store->batch, records, count);
         size_t length = log_batch_length(&store->batch);
-        if ((store->file == NULL || store->file_bytes - store->tail.offset < length ||
-             store->tail.segment == atomic_load(&store->sealed_segment)) &&
-            !roll_segment(store, length, error)) {
+        bool needs_new_segment = store->file == NULL ||
+                                 store->file_bytes - store->tail.offset < length ||
+                                 store->tail.segment == atomic_load(&store->sealed_segment);
+        if (needs_new_segment && !roll_segment(store, length, error)) {
             return mark_failed(store);
         }
         struct log_batch_header header = {
@@ -439,12 +443,13 @@ size_t log_store_read(struct log_store *store, uint64_t first_index, size_t max_
     };
     struct log_place places[LIMIT_LOG_READ_BATCHES];
     size_t total_bytes;
-    size_t count;
-    while ((count = copy_places(&log_read, places, &total_bytes)) == 0) {
+    size_t count = copy_places(&log_read, places, &total_bytes);
+    while (count == 0) {
         if (!check_index(store, first_index, error)) {
             return 0;
         }
         /* The entry has just been appended, so try again. */
+        count = copy_places(&log_read, places, &total_bytes);
     }
     buffer_clear(memory);
     bool read = read_batches(&log_read, places, count, buffer_reserve(memory, total_bytes), error);
@@ -539,37 +544,6 @@ void log_store_seal(struct log_store *store, uint64_t segment)
     atomic_store(&store->sealed_segment, segment);
 }
 
-bool log_store_locate_segment(struct log_store *store, uint64_t segment, uint64_t *next_index)
-{
-    const struct log_index *index = &store->index;
-    pthread_mutex_lock(&store->lock);
-    size_t low = 0;
-    size_t high = index->count;
-    while (low < high) { /* find the first batch in a later segment */
-        size_t middle = low + (high - low) / 2;
-        if (index->places[middle].segment <= segment) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    *next_index = low < index->count ? index->places[low].first_index : 0;
-    bool found = index->count > 0 && segment >= atomic_load(&store->first_segment) &&
-                 segment <= index->places[index->count - 1].segment;
-    pthread_mutex_unlock(&store->lock);
-    return found;
-}
-
-struct log_damage log_store_damage(struct log_store *store)
-{
-    pthread_mutex_lock(&store->lock);
-    struct log_damage damage = store->damage;
-    pthread_mutex_unlock(&store->lock);
-    return damage;
-}
-
-/* ---- queries ---- */
-
 /* Returns the number of batches in this segment and all earlier ones. */
 static size_t count_batches_up_to(const struct log_index *index, uint64_t segment)
 {
@@ -585,6 +559,28 @@ static size_t count_batches_up_to(const struct log_index *index, uint64_t segmen
     }
     return low;
 }
+
+bool log_store_locate_segment(struct log_store *store, uint64_t segment, uint64_t *next_index)
+{
+    const struct log_index *index = &store->index;
+    pthread_mutex_lock(&store->lock);
+    size_t first_later = count_batches_up_to(index, segment);
+    *next_index = first_later < index->count ? index->places[first_later].first_index : 0;
+    bool found = index->count > 0 && segment >= atomic_load(&store->first_segment) &&
+                 segment <= index->places[index->count - 1].segment;
+    pthread_mutex_unlock(&store->lock);
+    return found;
+}
+
+struct log_damage log_store_damage(struct log_store *store)
+{
+    pthread_mutex_lock(&store->lock);
+    struct log_damage damage = store->damage;
+    pthread_mutex_unlock(&store->lock);
+    return damage;
+}
+
+/* ---- queries ---- */
 
 bool log_store_next_segment(struct log_store *store, uint64_t from,
                             struct log_segment_extent *extent)

@@ -134,11 +134,13 @@ static bool measure_file(const struct file_system *files, const char *directory,
 {
     char *path = checkpoint_path(directory, entry->name);
     struct file *file = files->open(files->context, path, false, error);
-    bool measured =
-        file != NULL &&
-        (with_checksums ? checkpoint_checksum(files, file, path, &entry->size, &entry->crc, error)
-                        : files->size(file, &entry->size, error));
+    bool measured = false;
     if (file != NULL) {
+        if (with_checksums) {
+            measured = checkpoint_checksum(files, file, path, &entry->size, &entry->crc, error);
+        } else {
+            measured = files->size(file, &entry->size, error);
+        }
         files->close(file);
     }
     free(path);
@@ -343,7 +345,9 @@ bool checkpoint_reader_read(struct checkpoint_reader *reader, size_t file, uint6
     if (!read && reader->file != NULL) {
         error->kind = ERROR_DAMAGED; /* an unreadable sector, or a truncated file */
     }
-    out->len += read ? wanted : 0;
+    if (read) {
+        out->len += wanted;
+    }
     free(path);
     return read;
 }

@@ -79,7 +79,9 @@ static bool check_file(const struct checkpoint_receiver *receiver, const char *p
         checked = checkpoint_checksum(files, file, path, &size, &crc, error);
         *is_match = checked && crc == entry->crc;
     }
-    checked = checked && (!*is_match || files->sync(file, error));
+    if (*is_match) {
+        checked = files->sync(file, error);
+    }
     files->close(file);
     return checked;
 }
@@ -91,8 +93,10 @@ static bool keep_or_remove(struct checkpoint_receiver *receiver, const char *nam
     const struct checkpoint_file *entry = checkpoint_list_find(&receiver->list, name);
     char *path = checkpoint_path(receiver->directory, name);
     bool is_match = false;
-    bool ok = (entry == NULL || check_file(receiver, path, entry, &is_match, error)) &&
-              (is_match || files->remove(files->context, path, error));
+    bool ok = entry == NULL || check_file(receiver, path, entry, &is_match, error);
+    if (ok && !is_match) {
+        ok = files->remove(files->context, path, error);
+    }
     free(path);
     if (ok && is_match) {
         receiver->is_complete[entry - receiver->list.files] = true;
@@ -242,13 +246,13 @@ static bool write_part(struct checkpoint_receiver *receiver, struct bytes data, 
         !receiver->files->write(receiver->file, receiver->offset, data.data, data.len, error)) {
         return false;
     }
-    uint64_t sync_interval = receiver->offset / CHECKPOINT_SYNC_BYTES;
+    uint64_t old_interval = receiver->offset / CHECKPOINT_SYNC_BYTES;
     receiver->crc = crc32c(receiver->crc, data.data, data.len);
     receiver->offset += data.len;
     receiver->bytes += data.len;
     /* Sync periodically, so that the final sync does not have to write the whole file. */
-    return receiver->offset / CHECKPOINT_SYNC_BYTES == sync_interval ||
-           receiver->files->sync(receiver->file, error);
+    bool is_sync_due = receiver->offset / CHECKPOINT_SYNC_BYTES != old_interval;
+    return !is_sync_due || receiver->files->sync(receiver->file, error);
 }
 
 enum checkpoint_taken checkpoint_receiver_take(struct checkpoint_receiver *receiver,
@@ -267,8 +271,11 @@ enum checkpoint_taken checkpoint_receiver_take(struct checkpoint_receiver *recei
     }
     const struct checkpoint_file *entry = &receiver->list.files[receiver->current];
     receiver->failed = !write_part(receiver, data, error);
-    if (receiver->failed || receiver->offset < entry->size) {
-        return receiver->failed ? CHECKPOINT_FAILED : CHECKPOINT_TAKEN;
+    if (receiver->failed) {
+        return CHECKPOINT_FAILED;
+    }
+    if (receiver->offset < entry->size) {
+        return CHECKPOINT_TAKEN;
     }
     if (receiver->crc != entry->crc) {
         return discard_corrupt_file(receiver, error);

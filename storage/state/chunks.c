@@ -42,7 +42,8 @@ static struct chunk *new_chunk(struct chunks *chunks, size_t min_size)
         chunks->spare_bytes -= chunk->size;
     } else {
         size_t size = min_size > regular_chunk_size(chunks) ? min_size : regular_chunk_size(chunks);
-        chunk = (chunks->are_large ? large_pages_alloc : memory_alloc)(sizeof *chunk + size);
+        size_t total_bytes = sizeof *chunk + size;
+        chunk = chunks->are_large ? large_pages_alloc(total_bytes) : memory_alloc(total_bytes);
         chunk->size = size;
     }
     chunk->used = 0;

@@ -46,7 +46,9 @@ void hot_records_free(struct hot_records *hot)
 /* Selects the shard by bits 32 to 55 of the hash, which an overlay does not use. */
 static struct shard *shard_of(struct hot_records *hot, uint64_t hash)
 {
-    return &hot->shards[(hash >> 32 & 0xffffff) * hot->shard_count >> 24];
+    uint64_t bits = (hash >> 32) & 0xffffff;
+    /* Scale the 24 bits to the number of shards, without a division. */
+    return &hot->shards[(bits * hot->shard_count) >> 24];
 }
 
 static bool is_full(const struct hot_records *hot, const struct shard *shard)

@@ -25,6 +25,9 @@
 #include "storage/state_db.h"
 
 #define BLOCK_WORDS       8u
+#define WORD_BITS         64u
+#define BLOCK_BITS        ((uint64_t)WORD_BITS * BLOCK_WORDS)
+#define POSITION_BITS     9u /* enough to select one of the BLOCK_BITS */
 #define PROBES_PER_KEY    6u
 #define BITS_PER_KEY      10u
 #define PARTS             16u
@@ -85,11 +88,11 @@ static void free_set(struct id_set *set)
 static void add_part(struct id_set *set, const struct id_filter_options *options)
 {
     uint64_t keys = options->first_keys << set->part_count;
-    uint64_t blocks = keys * BITS_PER_KEY / (UINT64_C(64) * BLOCK_WORDS) + 1;
+    uint64_t blocks = keys * BITS_PER_KEY / BLOCK_BITS + 1;
     uint64_t max_blocks = (options->max_bytes - set->bytes) / (BLOCK_WORDS * sizeof(uint64_t));
     if (blocks > max_blocks) { /* the last part gets the remaining memory */
         blocks = max_blocks;
-        keys = blocks * UINT64_C(64) * BLOCK_WORDS / BITS_PER_KEY;
+        keys = blocks * BLOCK_BITS / BITS_PER_KEY;
     }
     size_t bytes = (size_t)blocks * BLOCK_WORDS * sizeof(uint64_t);
     if (set->part_count == PARTS || keys < options->first_keys) {
@@ -107,24 +110,26 @@ static void add_part(struct id_set *set, const struct id_filter_options *options
  * hash to the number of blocks, without a division. */
 static atomic_uint_fast64_t *block_of(const struct id_set *set, size_t part, uint64_t hash)
 {
-    uint64_t block = (hash >> 32) * set->block_counts[part] >> 32;
+    uint64_t block = ((hash >> 32) * set->block_counts[part]) >> 32;
     return set->parts[part] + block * BLOCK_WORDS;
 }
 
-/* Derives the positions of a key's bits within its block. Each position takes nine bits of the
- * result. */
+/* Derives the positions of a key's bits within its block. Each position takes POSITION_BITS of the
+ * result. Multiplying by 2^64 divided by the golden ratio mixes the hash, and the shift drops the
+ * low bits, which are mixed least. */
 static uint64_t bit_positions(uint64_t hash)
 {
-    return hash * UINT64_C(0x9e3779b97f4a7c15) >> 8;
+    return (hash * UINT64_C(0x9e3779b97f4a7c15)) >> 8;
 }
 
 static bool has_bits(const struct id_set *set, size_t part, uint64_t hash)
 {
     const atomic_uint_fast64_t *block = block_of(set, part, hash);
     uint64_t positions = bit_positions(hash);
-    for (unsigned i = 0; i < PROBES_PER_KEY; i++, positions >>= 9) {
-        uint64_t word = atomic_load_explicit(&block[positions >> 6 & 7], memory_order_relaxed);
-        if ((word >> (positions & 63) & 1) == 0) {
+    for (unsigned i = 0; i < PROBES_PER_KEY; i++, positions >>= POSITION_BITS) {
+        uint64_t bit = positions % BLOCK_BITS;
+        uint64_t word = atomic_load_explicit(&block[bit / WORD_BITS], memory_order_relaxed);
+        if ((word & (UINT64_C(1) << (bit % WORD_BITS))) == 0) {
             return false;
         }
     }
@@ -166,8 +171,9 @@ static void set_bits(struct id_set *set, const struct id_filter_options *options
     set->capacity_left--;
     atomic_uint_fast64_t *block = block_of(set, set->part_count - 1, hash);
     uint64_t positions = bit_positions(hash);
-    for (unsigned i = 0; i < PROBES_PER_KEY; i++, positions >>= 9) {
-        atomic_fetch_or_explicit(&block[positions >> 6 & 7], UINT64_C(1) << (positions & 63),
+    for (unsigned i = 0; i < PROBES_PER_KEY; i++, positions >>= POSITION_BITS) {
+        uint64_t bit = positions % BLOCK_BITS;
+        atomic_fetch_or_explicit(&block[bit / WORD_BITS], UINT64_C(1) << (bit % WORD_BITS),
                                  memory_order_relaxed);
     }
 }
@@ -211,8 +217,8 @@ static bool needs_rebuild(const struct id_filter *filter)
         return true;
     }
     uint64_t initial_keys = filter->active_initial_keys;
-    return active->purged >
-           (active->has_overflowed ? initial_keys / 4 : initial_keys) + filter->options.first_keys;
+    uint64_t tolerated_purges = active->has_overflowed ? initial_keys / 4 : initial_keys;
+    return active->purged > tolerated_purges + filter->options.first_keys;
 }
 
 /* Adds the next BUILD_BATCH_KEYS keys from the iterator. Returns false if there are no more keys,
@@ -241,7 +247,9 @@ static bool add_kind(struct id_filter *filter, rocksdb_readoptions_t *options, u
     rocksdb_readoptions_set_iterate_upper_bound(options, to, sizeof to);
     rocksdb_iterator_t *iterator = rocksdb_create_iterator(filter->options.db, options);
     rocksdb_iter_seek(iterator, from, sizeof from);
-    while (add_key_batch(filter, iterator)) {
+    bool has_more = true;
+    while (has_more) {
+        has_more = add_key_batch(filter, iterator);
     }
     char *message = NULL;
     rocksdb_iter_get_error(iterator, &message);

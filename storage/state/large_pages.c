@@ -34,7 +34,10 @@ void *large_pages_alloc(size_t size)
     size = round_up(size, (size_t)sysconf(_SC_PAGESIZE));
     uint8_t *mapped = mmap(NULL, size + LARGE_PAGE_BYTES, PROT_READ | PROT_WRITE,
                            MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-    memory_require(mapped != MAP_FAILED ? mapped : NULL, size);
+    if (mapped == MAP_FAILED) {
+        mapped = NULL;
+    }
+    memory_require(mapped, size);
     size_t before = round_up((uintptr_t)mapped, LARGE_PAGE_BYTES) - (uintptr_t)mapped;
     if (before > 0) {
         munmap(mapped, before);

@@ -82,10 +82,11 @@ static void begin_table(struct memtables *memtables)
     table->applied_index = newest->applied_index;
     table->flushed_index = newest->applied_index;
     assert(newest->count < STATE_WRITE_BUFFERS);
-    for (size_t i = newest->count++; i > 0; i--) {
+    for (size_t i = newest->count; i > 0; i--) {
         newest->tables[i] = newest->tables[i - 1];
     }
     newest->tables[0] = table;
+    newest->count++;
 }
 
 static void retire_table(struct memtables *memtables, struct memtable *table)
@@ -262,7 +263,8 @@ void memtables_release(struct memtables *memtables, struct memtables_view *view)
 {
     pthread_mutex_lock(&memtables->mutex);
     for (size_t i = 0; i < view->count; i++) {
-        if (--view->tables[i]->views == 0 && !is_listed(memtables, view->tables[i])) {
+        view->tables[i]->views--;
+        if (view->tables[i]->views == 0 && !is_listed(memtables, view->tables[i])) {
             retire_table(memtables, view->tables[i]);
         }
     }
@@ -275,8 +277,9 @@ static enum overlay_found find(const struct memtables_view *view, const struct o
 {
     enum overlay_found found = OVERLAY_UNCHANGED;
     for (size_t i = 0; i < view->count && found == OVERLAY_UNCHANGED; i++) {
-        found = overlay_find(view->tables[i]->changes, key, i == 0 ? view->epoch : OVERLAY_NEWEST,
-                             value);
+        /* Only the first table can have changed since the view was frozen. */
+        uint32_t epoch = i == 0 ? view->epoch : OVERLAY_NEWEST;
+        found = overlay_find(view->tables[i]->changes, key, epoch, value);
     }
     return found;
 }

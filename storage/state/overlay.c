@@ -59,7 +59,7 @@ struct overlay_key overlay_key_of(uint8_t kind, struct bytes key)
 
 static size_t table_bytes(size_t slot_count)
 {
-    return slot_count * (1 + sizeof(struct overlay_entry *));
+    return slot_count * (sizeof(uint8_t) + sizeof(struct overlay_entry *));
 }
 
 /* Allocates the tags, followed by the entry pointers, in one block. */
@@ -331,8 +331,8 @@ static void merge_kind(struct overlay *overlay, const struct overlay_order *from
 
 void overlay_merge(struct overlay *overlay, const struct overlay *from)
 {
-    for (size_t each = 0; each < KINDS; each++) {
-        merge_kind(overlay, from->orders[each]);
+    for (size_t kind = 0; kind < KINDS; kind++) {
+        merge_kind(overlay, from->orders[kind]);
     }
 }
 
@@ -340,7 +340,11 @@ void overlay_distribute(const struct overlay *from, uint8_t kind,
                         struct overlay *(*pick)(void *context, uint64_t hash), void *context)
 {
     const struct overlay_order *order = from->orders[kind];
-    for (size_t i = 0; order != NULL && i <= order->run_count; i++) {
+    if (order == NULL) {
+        return;
+    }
+    /* Visit each sorted run, and then the unsorted entries. */
+    for (size_t i = 0; i <= order->run_count; i++) {
         const struct order_run *run = i < order->run_count ? &order->runs[i] : &order->unsorted;
         for (size_t k = 0; k < run->count; k++) {
             copy_entry(pick(context, run->items[k].entry->hash), run->items[k].entry);
@@ -397,8 +401,12 @@ size_t overlay_bytes(const struct overlay *overlay)
 /* Narrows the range to the keys that follow this entry in scan order. */
 static void narrow_range(struct overlay_range *range, const struct overlay_entry *entry)
 {
-    *(range->back ? &range->to : &range->from) = overlay_entry_key(entry);
-    range->after_from = !range->back || range->after_from;
+    if (range->back) {
+        range->to = overlay_entry_key(entry);
+    } else {
+        range->from = overlay_entry_key(entry);
+        range->after_from = true;
+    }
 }
 
 size_t overlay_fetch_some(struct overlay *overlay, struct overlay_range *range,
@@ -414,8 +422,11 @@ size_t overlay_fetch_some(struct overlay *overlay, struct overlay_range *range,
     order_walk_begin(&walk, order, &keys);
     size_t count = 0;
     size_t skipped = 0;
-    const struct overlay_entry *entry;
-    while (count < limit && (entry = order_walk_next(&walk)) != NULL) {
+    while (count < limit) {
+        const struct overlay_entry *entry = order_walk_next(&walk);
+        if (entry == NULL) {
+            break;
+        }
         const struct overlay_version *version = version_at(entry, range->epoch);
         if (version != NULL && version->epoch > range->since_epoch) {
             records[count++] = (struct overlay_record){
@@ -423,7 +434,11 @@ size_t overlay_fetch_some(struct overlay *overlay, struct overlay_range *range,
                 .value = bytes_of(version->value, version->value_len),
                 .removed = version->removed,
             };
-        } else if (++skipped == OVERLAY_MAX_SKIPPED && overlay_entry_key(entry).len > 0) {
+            continue;
+        }
+        skipped++;
+        /* The scan cannot stop at an empty key, because an empty `to` means no bound. */
+        if (skipped == OVERLAY_MAX_SKIPPED && overlay_entry_key(entry).len > 0) {
             narrow_range(range, entry);
             *more = true;
             break;
