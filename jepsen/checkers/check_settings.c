@@ -65,6 +65,7 @@ static int by_until(const void *left, const void *right)
     return a->until < b->until ? -1 : a->until > b->until;
 }
 
+/* In a ChangeSettings, `order` holds the setting's name and `number` its new value. */
 static void find_changes(struct settings *settings, enum setting setting)
 {
     const struct history *history = settings->history;
@@ -193,6 +194,7 @@ static void check_order_command(struct settings *settings, uint32_t at)
     } else if (command->verdict == HF_OK || command->verdict == HF_INSUFFICIENT_STOCK) {
         check_accepted(settings, at, LONGEST_TTL, ttl_ms);
         check_accepted(settings, at, MOST_LINES, is_new ? lines : 0);
+        /* In the response to a new hold, `age_ms` holds the duration of the hold. */
         if (is_new && command->age_ms != 0 &&
             !setting_may_satisfy(settings, DEFAULT_TTL, key, matches_ttl, command->age_ms)) {
             report_violation(settings, at, DEFAULT_TTL);

@@ -398,6 +398,8 @@ static void replay(struct shelves *shelves)
 
 /* ---- items ---- */
 
+/* Checks a read of an item. `order` identifies the item. A PutItem uses its request id as the name,
+ * and the read returns the name in `note`. */
 static void check_item(struct shelves *shelves, uint32_t at)
 {
     const struct operation *operations = shelves->history->operations.items;

@@ -32,7 +32,7 @@ static void check_read(struct check *check, const struct history *history, uint3
                        const struct check_options *options)
 {
     const struct operation *read = operation_at(history, at);
-    if (read->log_index < (uint64_t)read->number) {
+    if (read->log_index < (uint64_t)read->number) { /* `number` is the read's min_index */
         check_invalid(check, CHECK_NAMES(at),
                       "answered at %" PRIu64 ", though at least %" PRId64 " was asked for",
                       read->log_index, read->number);

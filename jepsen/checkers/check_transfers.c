@@ -214,6 +214,8 @@ static void account_for_reserve(struct transfers *transfers, uint32_t at, uint32
                      -line->quantity, -line->quantity);
             continue;
         }
+        /* The units may be sold at any position, so they reduce the lower bound from the start. A
+         * read after the last command ends that doubt: see account_for_order_read. */
         add_step(transfers, line->stock, 0, -line->quantity, 0);
         if (settled) {
             add_step(transfers, line->stock, key_of(operation_at(transfers, read)), line->quantity,

@@ -182,6 +182,8 @@ bool order_deduct_now(struct order_state *order, const struct order_request_line
         answer->verdict = HF_ORDER_CONFLICT;
         return true;
     }
+    /* On a closed order, a DeductNow is a replay if the same lines were sold, and is refused
+     * otherwise. */
     answer->replayed = order->state != HF_STATE_NONE;
     if (answer->replayed &&
         (order_reported_state(order) != HF_STATE_DEDUCTED || conflicts(order, requested, false))) {

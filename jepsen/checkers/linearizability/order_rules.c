@@ -104,6 +104,7 @@ static void release(struct order_state *order, const struct order_request_lines 
 {
     answer->existed = order->state != HF_STATE_NONE && !order->tombstone;
     if (order->state == HF_STATE_NONE) {
+        /* Releasing the whole of an unknown order succeeds, and leaves a tombstone. */
         answer->verdict = whole ? HF_OK : HF_ORDER_NOT_FOUND;
         order->tombstone = whole;
         order->state = whole ? HF_STATE_RELEASED : HF_STATE_NONE;
@@ -152,6 +153,7 @@ static void return_units(struct order_state *order, struct order_request_lines *
             requested->items[requested->count++].quantity = returnable;
         }
     }
+    /* This refusal stands unless the last loop returns at least one line. */
     answer->verdict = requested->count > 0 || order->state == HF_STATE_ACTIVE
                           ? HF_QUANTITY_EXCEEDS_OPEN
                           : order_closed_verdict(order);
@@ -222,7 +224,7 @@ bool order_apply_choice(struct order_state *order, const struct history *history
     if (!order_merge_request_lines(&requested, history, command, choice)) {
         return false;
     }
-    bool whole = requested.count == 0;
+    bool whole = requested.count == 0; /* a command without lines covers the whole order */
     switch (command->function) {
     case FUNCTION_RESERVE:
         fits = order_reserve(order, &requested, history, command, answer, effects);

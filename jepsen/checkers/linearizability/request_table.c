@@ -35,6 +35,7 @@ struct request_span *request_table(const struct history *history)
             request_span->until = key_of(command);
         }
     }
+    /* A response that is not a replay gives the exact position of its request. */
     for (uint32_t i = 0; i < texts; i++) {
         struct request_span *request_span = &table[i];
         if (request_span->first_response != NAME_NONE &&

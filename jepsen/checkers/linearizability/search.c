@@ -177,6 +177,7 @@ static void make_list(struct search *search)
         }
     }
     qsort(endpoints, count, sizeof *endpoints, by_event);
+    /* Entry 0 is the list head, so endpoint i becomes entry i + 1. */
     search->entries[0] = (struct entry){NO_ENTRY, count > 0 ? 1 : NO_ENTRY, 0, NAME_NONE, false};
     for (uint32_t i = 0; i < count; i++) {
         search->entries[i + 1] =
@@ -301,6 +302,7 @@ static enum search_outcome run_once(const struct history *history, const struct 
         search->item_hashes[i].low = random_next(&random);
         search->item_hashes[i].high = random_next(&random);
     }
+    /* Aim for 256 memo slots per item, as a power of two. Up to 8 items share the minimum size. */
     search->seen_size = 256;
     while (search->seen_size < 256ull * count && count > 8 &&
            search->seen_size < UINT64_C(1) << SEEN_BITS) {

@@ -61,6 +61,7 @@ static bool may_help(const struct search *search, uint32_t item, uint32_t order)
     return search->on_stock || (order != NAME_NONE && search->order_of[item] == order);
 }
 
+/* Returns the key by which chains are sorted: the order number. Items without an order are last. */
 static uint32_t rank_of(const struct search *search, uint32_t item)
 {
     return search->order_of[item] == NAME_NONE ? search->order_count : search->order_of[item];
@@ -108,6 +109,8 @@ static void extend_chain(struct search *search, struct frame *frame, uint32_t it
         if (optional->begins >= before) {
             break;
         }
+        /* Skip an item that is used or cannot help, an attempt whose final attempt is already
+         * linearized, an item that would leave the chain unsorted, and a duplicate choice. */
         if (search->used[other] || !may_help(search, other, order) ||
             (optional->before != NAME_NONE && search->used[optional->before]) ||
             (search->current_chain.count > 0 &&

@@ -14,6 +14,7 @@ const struct operation *search_operation(const struct search *search, uint32_t i
 
 /* ---- hashes ---- */
 
+/* The constant is arbitrary. It makes the two halves differ when `low` equals `high`. */
 static struct hash_pair mix(uint64_t low, uint64_t high)
 {
     struct random one = {low};
@@ -106,7 +107,7 @@ void search_push_undo(struct search *search, uint32_t item)
         undo->tombstone = order->tombstone;
         undo->line_count = order->line_count;
         undo->request_count = order->request_count;
-        undo->line = order->lines[0];
+        undo->line = order->lines[0]; /* a search has one stock level, so this is the only line */
     }
 }
 

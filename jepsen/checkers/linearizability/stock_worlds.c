@@ -142,6 +142,7 @@ const struct witness_effect *stocks_effect_in(const struct stocks *stocks, uint3
     return &stocks->effects[stocks->open[slot] - 1];
 }
 
+/* Counts the pairs of a placed expiry and an unplaced one that was due earlier. */
 static uint32_t count_inversions(const struct stocks *stocks, const struct world *world)
 {
     uint32_t inversions = 0;
@@ -348,6 +349,7 @@ void stocks_explain(struct stocks *stocks, const struct world *from)
     memset(stocks->chosen, 0, sizeof stocks->chosen);
     stocks->found_count = 0;
     stocks->tries = 0;
+    /* Try ever larger sets. After the first explanation, go at most max_extra_effects further. */
     uint32_t last = open_total;
     for (uint32_t total = 1; total <= last && stocks->tries < stocks->effort->tries; total++) {
         choose(stocks, from, 0, total);

@@ -69,6 +69,7 @@ static void receive(struct order_state *transfer, const struct order_request_lin
     }
     for (uint32_t i = 0; i < transfer->line_count; i++) {
         struct order_line_state *line = &transfer->lines[i];
+        /* A command without lines receives everything that is in transit. */
         int64_t received = requested->count == 0 ? line->reserved : 0;
         for (uint32_t k = 0; k < requested->count; k++) {
             received += requested->items[k].stock == line->stock ? requested->items[k].quantity : 0;
