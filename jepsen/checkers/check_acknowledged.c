@@ -154,8 +154,13 @@ void check_acknowledged(struct check *check, const struct history *history,
         }
     }
     for (uint32_t i = 0; i < history->texts.count; i++) {
-        held += acknowledged.orders[i].granted != NAME_NONE;
-        never_read += acknowledged.orders[i].granted != NAME_NONE && !read[i];
+        if (acknowledged.orders[i].granted == NAME_NONE) {
+            continue;
+        }
+        held++;
+        if (!read[i]) {
+            never_read++;
+        }
     }
     if (held > 0) {
         check_mark_examined(check);

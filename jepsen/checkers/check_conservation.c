@@ -486,8 +486,10 @@ void check_conservation(struct check *check, const struct history *history,
             continue;
         }
         check_mark_examined(check);
-        exact += account->on_hand.low == account->on_hand.high &&
-                 account->reserved.low == account->reserved.high;
+        if (account->on_hand.low == account->on_hand.high &&
+            account->reserved.low == account->reserved.high) {
+            exact++;
+        }
         sold += account->sold;
         received += account->received;
         compare(&conservation, i);

@@ -211,9 +211,11 @@ static uint32_t count_matching_rows(const struct rows *rows, const struct operat
         }
     }
     for (; low < read->answered_count && all[low].log_index == command->log_index; low++) {
-        matches += all[low].op == op && all[low].on_hand_change == on_hand &&
-                   all[low].reserved_change == held &&
-                   (command->order == NAME_NONE || all[low].order == command->order);
+        if (all[low].op == op && all[low].on_hand_change == on_hand &&
+            all[low].reserved_change == held &&
+            (command->order == NAME_NONE || all[low].order == command->order)) {
+            matches++;
+        }
     }
     return matches;
 }
@@ -251,11 +253,14 @@ static void check_order_command(struct rows *rows, uint32_t at)
     for (uint32_t i = 0; i < reserve->asked_count; i++) {
         uint32_t stock = rows->history->lines.items[reserve->asked + i].stock;
         int64_t units = units_requested_by(rows->history, facts->granted, stock);
-        check_row_exists(rows, at, stock, op_of(command),
-                         op_of(command) == HF_OP_DEDUCT ? -units : 0,
-                         command->function == FUNCTION_RESERVE      ? units
-                         : command->function == FUNCTION_DEDUCT_NOW ? 0
-                                                                    : -units);
+        int64_t on_hand_change = op_of(command) == HF_OP_DEDUCT ? -units : 0;
+        int64_t held_change = -units;
+        if (command->function == FUNCTION_RESERVE) {
+            held_change = units;
+        } else if (command->function == FUNCTION_DEDUCT_NOW) {
+            held_change = 0;
+        }
+        check_row_exists(rows, at, stock, op_of(command), on_hand_change, held_change);
     }
 }
 
@@ -265,7 +270,10 @@ static void check_transfer(struct rows *rows, uint32_t at)
 {
     const struct history *history = rows->history;
     const struct operation *transfer = operation_at(rows, at);
-    for (uint32_t i = 0; transfer->places > 0 && i < transfer->asked_count; i++) {
+    if (transfer->places == 0) {
+        return; /* it names no destination */
+    }
+    for (uint32_t i = 0; i < transfer->asked_count; i++) {
         const struct history_line *line = &history->lines.items[transfer->asked + i];
         if (!transfer->from_outside) {
             check_row_exists(rows, at, line->stock, HF_OP_TRANSFER_OUT, -line->quantity, 0);

@@ -60,8 +60,12 @@ static struct element *element_of(struct set *set, uint32_t order)
             set->elements =
                 memory_realloc(set->elements, set->element_capacity * sizeof *set->elements);
         }
-        set->elements[set->element_count] = (struct element){
-            order, NAME_NONE, HISTORY_NEVER, NAME_NONE, NAME_NONE, NAME_NONE, false};
+        set->elements[set->element_count] = (struct element){.order = order,
+                                                             .reserve = NAME_NONE,
+                                                             .known = HISTORY_NEVER,
+                                                             .missed = NAME_NONE,
+                                                             .last_missed = NAME_NONE,
+                                                             .seen = NAME_NONE};
         set->element_numbers[order] = ++set->element_count;
     }
     return &set->elements[set->element_numbers[order] - 1];
@@ -119,7 +123,9 @@ static void record_missing(struct set *set, uint32_t read_index)
         if (element->known < read->invoked) {
             element->was_checked = true;
             if (!seen) {
-                element->missed = element->missed == NAME_NONE ? read_index : element->missed;
+                if (element->missed == NAME_NONE) {
+                    element->missed = read_index;
+                }
                 element->last_missed = read_index;
             }
         }
@@ -177,6 +183,17 @@ static void find_history_reads(struct set *set, uint32_t stock)
     }
 }
 
+static bool has_history_read(const struct set *set)
+{
+    for (uint32_t i = 0; i < set->history->operations.count; i++) {
+        const struct operation *operation = operation_at(set, i);
+        if (operation->function == FUNCTION_READ_HISTORY && operation->verdict == HF_OK) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void check_set(struct check *check, const struct history *history,
                const struct check_options *options)
 {
@@ -188,16 +205,13 @@ void check_set(struct check *check, const struct history *history,
                           memory_alloc((history->operations.count + 1u) * sizeof(uint32_t)),
                       .element_numbers = memory_zalloc(texts * sizeof(uint32_t)),
                       .last_seen_in = memory_zalloc(texts * sizeof(uint32_t))};
-    bool any = false;
-    for (uint32_t i = 0; i < history->operations.count && !any; i++) {
-        any = operation_at(&set, i)->function == FUNCTION_READ_HISTORY &&
-              operation_at(&set, i)->verdict == HF_OK;
-    }
-    for (uint32_t stock = 0; any && stock < history_stock_count(history); stock++) {
-        find_history_reads(&set, stock);
-        if (set.history_read_count > 0) {
-            check_mark_examined(check);
-            check_stock(&set, stock);
+    if (has_history_read(&set)) {
+        for (uint32_t stock = 0; stock < history_stock_count(history); stock++) {
+            find_history_reads(&set, stock);
+            if (set.history_read_count > 0) {
+                check_mark_examined(check);
+                check_stock(&set, stock);
+            }
         }
     }
     check_add_fact(check, "stable", set.stable);

@@ -135,7 +135,8 @@ static void report_violation(struct settings *settings, uint32_t at, enum settin
                   setting_names[setting]);
 }
 
-/* Checks a command that the limit did not refuse: the setting must have been at least `asked`. */
+/* Checks a command that the limit did not refuse: the setting must have been at least `asked`. An
+ * `asked` of 0 means that the limit does not apply. */
 static void check_accepted(struct settings *settings, uint32_t at, enum setting setting,
                            int64_t asked)
 {
@@ -154,7 +155,9 @@ static int64_t count_stocks(const struct history *history, const struct operatio
         for (uint32_t k = 0; k < i; k++) {
             is_new &= lines[k].stock != lines[i].stock;
         }
-        count += is_new;
+        if (is_new) {
+            count++;
+        }
     }
     return count;
 }

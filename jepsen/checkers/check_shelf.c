@@ -112,7 +112,9 @@ static void split(struct shelves *shelves, const struct operation *command, stru
         bool second_has_all = shelves->last_set[order->second_stock] >= order->units;
         order->second_units = second_has_all ? order->units : order->units - in_first;
         order->units -= order->second_units;
-        shelves->split_orders += !second_has_all;
+        if (!second_has_all) {
+            shelves->split_orders++;
+        }
     }
 }
 
@@ -136,11 +138,14 @@ static void add_order_command(struct shelves *shelves, const struct request_span
         return;
     }
     bool is_confirmed = command->confirm || command->function == FUNCTION_CONFIRM;
-    for (int part = 0; part <= (order->second_units != 0); part++) {
+    int parts = order->second_units != 0 ? 2 : 1;
+    for (int part = 0; part < parts; part++) {
         struct step *step =
             add_step(shelves, request_span, part == 0 ? order->stock : order->second_stock);
         int64_t units = part == 0 ? order->units : order->second_units;
-        step->units[CONFIRMED] = units * (is_confirmed - order->is_confirmed);
+        if (is_confirmed != order->is_confirmed) {
+            step->units[CONFIRMED] = is_confirmed ? units : -units;
+        }
         step->units[ON_HAND] = command->function == FUNCTION_DEDUCT ? -units : 0;
     }
     order->is_confirmed = is_confirmed;
@@ -187,12 +192,16 @@ static void add_observation(struct shelves *shelves, const struct request_span *
 {
     struct step *step = add_step(shelves, request_span, operation_stock(shelves->history, command));
     step->kind = STEP_OBSERVATION;
-    step->at_ms = command->has_time ? step->at_ms : INT64_MAX;
+    if (!command->has_time) {
+        step->at_ms = INT64_MAX; /* it counts as newer than every movement */
+    }
     step->units[ON_HAND] = operation_quantity(shelves->history, command);
     step->import = command->order;
     step->net_of_confirmed = command->net_of_confirmed;
     step->net_of_unsellable = command->net_of_unsellable;
-    shelves->net_observations += command->net_of_confirmed || command->net_of_unsellable;
+    if (command->net_of_confirmed || command->net_of_unsellable) {
+        shelves->net_observations++;
+    }
     shelves->last_set[step->stock] = step->units[ON_HAND];
     if (step->import != NAME_NONE) {
         shelves->documents[step->import].stock = step->stock;
@@ -315,16 +324,20 @@ static void recompute_on_hand(struct level *level, const struct step *first,
 
 static void apply(struct level *level, struct step *first, const struct step *step)
 {
-    level->certain_from = step->until > level->certain_from ? step->until : level->certain_from;
+    if (step->until > level->certain_from) {
+        level->certain_from = step->until;
+    }
     if (step->kind == STEP_CHANGE) {
         for (int i = 0; i < QUANTITIES; i++) {
             level->units[i] += i == ON_HAND ? on_hand_delta(&level->basis, step) : step->units[i];
         }
         return;
     }
-    for (struct step *earlier = first; step->kind == STEP_UNDO && earlier < step; earlier++) {
-        if (earlier->kind == STEP_OBSERVATION && earlier->import == step->import) {
-            earlier->undone_by = step->until;
+    if (step->kind == STEP_UNDO) {
+        for (struct step *earlier = first; earlier < step; earlier++) {
+            if (earlier->kind == STEP_OBSERVATION && earlier->import == step->import) {
+                earlier->undone_by = step->until;
+            }
         }
     }
     recompute_on_hand(level, first, step);
@@ -411,13 +424,20 @@ static void check_item(struct shelves *shelves, uint32_t at)
         const struct operation *put = &operations[names[i].first];
         if (put->order == read->order) {
             cutoff = request_overwrite_cutoff(cutoff, &names[i], key_of(read));
-            matching_put = put->request == read->note ? &names[i] : matching_put;
+            if (put->request == read->note) {
+                matching_put = &names[i];
+            }
         }
     }
     shelves->item_reads++;
-    if (read->note == NAME_NONE
-            ? cutoff != 0
-            : matching_put == NULL || !request_may_be_latest(matching_put, cutoff, key_of(read))) {
+    bool is_valid;
+    if (read->note == NAME_NONE) {
+        is_valid = cutoff == 0; /* no PutItem certainly precedes the read */
+    } else {
+        is_valid =
+            matching_put != NULL && request_may_be_latest(matching_put, cutoff, key_of(read));
+    }
+    if (!is_valid) {
         check_invalid(shelves->check, CHECK_NAMES(at), "the item does not have its last name");
     }
 }

@@ -85,10 +85,14 @@ void check_stale(struct check *check, const struct history *history,
         }
         if (is_read(operation)) {
             check_mark_examined(check);
-            linearizable += !operation->stale;
-            stale += operation->stale;
-            max_age_ms =
-                operation->stale && operation->age_ms > max_age_ms ? operation->age_ms : max_age_ms;
+            if (operation->stale) {
+                stale++;
+            } else {
+                linearizable++;
+            }
+            if (operation->stale && operation->age_ms > max_age_ms) {
+                max_age_ms = operation->age_ms;
+            }
             check_read(check, history, at, newest_at[at], &progress, options);
         }
     }

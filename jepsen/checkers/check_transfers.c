@@ -89,10 +89,13 @@ static void find_skus(struct transfers *transfers)
     }
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *command = operation_at(transfers, i);
-        bool is_transfer = function_is_transfer((enum event_function)command->function);
+        bool is_transfer =
+            function_is_transfer((enum event_function)command->function) && command->places > 0;
         bool is_count = function_is_count((enum event_function)command->function);
-        is_transfer = is_transfer && command->places > 0;
-        for (uint32_t k = 0; (is_transfer || is_count) && k < command->asked_count; k++) {
+        if (!is_transfer && !is_count) {
+            continue;
+        }
+        for (uint32_t k = 0; k < command->asked_count; k++) {
             uint32_t stock = history->lines.items[command->asked + k].stock;
             transfers->skus[transfers->sku_of[stock]].transferred |= is_transfer;
             transfers->skus[transfers->sku_of[stock]].excluded |= command->from_outside || is_count;
@@ -134,10 +137,13 @@ static uint32_t more_precise_call(const struct transfers *transfers, uint32_t kn
     if (succeeded != other_succeeded) {
         return succeeded ? at : known;
     }
-    return succeeded && (adjust->replayed != other->replayed ? !adjust->replayed
-                                                             : key_of(adjust) < key_of(other))
-               ? at
-               : known;
+    if (!succeeded) {
+        return known;
+    }
+    if (adjust->replayed != other->replayed) {
+        return adjust->replayed ? known : at;
+    }
+    return key_of(adjust) < key_of(other) ? at : known;
 }
 
 static void account_for_adjustments(struct transfers *transfers)
@@ -180,9 +186,9 @@ static void find_reads(struct transfers *transfers)
         const struct operation *read = operation_at(transfers, i);
         if (read->function == FUNCTION_READ_ORDER && read->outcome == OUTCOME_OK && !read->stale) {
             uint32_t *last = &transfers->reads[read->order];
-            *last = *last == NAME_NONE || key_of(read) >= key_of(operation_at(transfers, *last))
-                        ? i
-                        : *last;
+            if (*last == NAME_NONE || key_of(read) >= key_of(operation_at(transfers, *last))) {
+                *last = i;
+            }
         }
     }
 }
@@ -231,7 +237,10 @@ static void account_for_order_read(struct transfers *transfers, uint32_t order)
     const struct history *history = transfers->history;
     const struct order_facts *facts = &transfers->orders[order];
     const struct operation *read = operation_at(transfers, transfers->reads[order]);
-    for (uint32_t i = 0; i < read->answered_count && facts->last < read->invoked; i++) {
+    if (facts->last >= read->invoked) {
+        return;
+    }
+    for (uint32_t i = 0; i < read->answered_count; i++) {
         const struct history_order_line *line = &history->order_lines.items[read->answered + i];
         int64_t sold = line->deducted - line->returned;
         add_step(transfers, line->stock, key_of(read), -sold, -sold);
@@ -319,12 +328,10 @@ static void compare(struct transfers *transfers, uint32_t at, uint32_t first)
         if (transfers->sku_of[results[i].stock] == sku) {
             stocks++;
             sum += results[i].on_hand + results[i].incoming;
-            first = i < first ? i : first;
         }
     }
     const struct step *bounds = bounds_at(transfers, sku, key_of(read));
-    if (transfers->sku_of[results[first].stock] != sku || stocks != transfers->skus[sku].stocks ||
-        bounds == NULL) {
+    if (stocks != transfers->skus[sku].stocks || bounds == NULL) {
         return;
     }
     check_mark_examined(transfers->check);
@@ -343,8 +350,10 @@ static void compare_all(struct transfers *transfers)
     const struct history *history = transfers->history;
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *read = operation_at(transfers, i);
-        for (uint32_t k = 0; read->function == FUNCTION_READ_STOCK && k < read->answered_count;
-             k++) {
+        if (read->function != FUNCTION_READ_STOCK) {
+            continue;
+        }
+        for (uint32_t k = 0; k < read->answered_count; k++) {
             uint32_t stock = history->stocks.items[read->answered + k].stock;
             const struct sku *sku = &transfers->skus[transfers->sku_of[stock]];
             bool is_first = true;

@@ -312,8 +312,10 @@ bool tls_session_receive(struct tls_session *session, struct bytes input, struct
     session->input = input;
     session->out = out;
     ERR_clear_error();
-    bool ok = (session->is_open || continue_handshake(session, error)) &&
-              (!session->is_open || read_all(session, plain, error));
+    bool ok = session->is_open || continue_handshake(session, error);
+    if (ok && session->is_open) { /* the handshake may have just completed */
+        ok = read_all(session, plain, error);
+    }
     session->out = NULL;
     return ok;
 }

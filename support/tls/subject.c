@@ -20,11 +20,10 @@ static char take_character(const char **at)
     }
     (*at)++;
     if (isxdigit((unsigned char)(*at)[0]) && isxdigit((unsigned char)(*at)[1])) {
-        int high = tolower((unsigned char)(*at)[0]);
-        int low = tolower((unsigned char)(*at)[1]);
+        int high = hex_value((*at)[0]);
+        int low = hex_value((*at)[1]);
         *at += 2;
-        return (char)((high > '9' ? high - 'a' + 10 : high - '0') << 4 |
-                      (low > '9' ? low - 'a' + 10 : low - '0'));
+        return (char)(high << 4 | low);
     }
     return **at != '\0' ? *(*at)++ : '\0';
 }

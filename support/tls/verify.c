@@ -25,10 +25,13 @@ static void append_name(struct buffer *out, const GENERAL_NAME *name)
         buffer_printf(out, "%s%.*s", separator, ASN1_STRING_length(name->d.dNSName),
                       (const char *)ASN1_STRING_get0_data(name->d.dNSName));
     } else if (name->type == GEN_IPADD) {
-        int family = ASN1_STRING_length(name->d.iPAddress) == 4 ? AF_INET : AF_INET6;
-        if ((family == AF_INET || ASN1_STRING_length(name->d.iPAddress) == 16) &&
-            inet_ntop(family, ASN1_STRING_get0_data(name->d.iPAddress), text, sizeof text) !=
-                NULL) {
+        int len = ASN1_STRING_length(name->d.iPAddress);
+        if (len != sizeof(struct in_addr) && len != sizeof(struct in6_addr)) {
+            return;
+        }
+        int family = len == sizeof(struct in_addr) ? AF_INET : AF_INET6;
+        if (inet_ntop(family, ASN1_STRING_get0_data(name->d.iPAddress), text, sizeof text) !=
+            NULL) {
             buffer_printf(out, "%s%s", separator, text);
         }
     }

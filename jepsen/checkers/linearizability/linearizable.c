@@ -99,9 +99,10 @@ static void leave_out_unmodelled(struct partition *partition)
         if (command->function == FUNCTION_SET_POLICY || command->function == FUNCTION_RETIRE_SKU) {
             partition->parts[operation_stock(history, command)].left_out = true;
         }
-        for (uint32_t stock = 0;
-             command->function == FUNCTION_PUT_WAREHOUSE && stock < history_stock_count(history);
-             stock++) {
+        if (command->function != FUNCTION_PUT_WAREHOUSE) {
+            continue;
+        }
+        for (uint32_t stock = 0; stock < history_stock_count(history); stock++) {
             partition->parts[stock].left_out |=
                 history_warehouse(history, stock) == command->number;
         }
@@ -146,10 +147,12 @@ static uint32_t expiry_event(const struct partition *partition, const struct ope
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
         uint32_t at = history->event_operations.items[middle];
-        const struct operation *operation = at != NAME_NONE ? &history->operations.items[at] : NULL;
-        int64_t event_ns = operation == NULL ? time_ns /* a fault: search the earlier half */
-                           : operation->invoked == middle ? operation->invoked_ns
-                                                          : operation->completed_ns;
+        int64_t event_ns = time_ns; /* for a fault event, search the earlier half */
+        if (at != NAME_NONE) {
+            const struct operation *operation = &history->operations.items[at];
+            event_ns =
+                operation->invoked == middle ? operation->invoked_ns : operation->completed_ns;
+        }
         if (event_ns < time_ns) {
             low = middle + 1;
         } else {
@@ -282,7 +285,10 @@ static void add_operation(struct partition *partition, uint32_t at)
     if (function == FUNCTION_CHECK_STOCK) {
         add_stock_check(partition, at);
     }
-    for (uint32_t i = 0; function == FUNCTION_READ_STOCK && i < operation->answered_count; i++) {
+    if (function != FUNCTION_READ_STOCK) {
+        return;
+    }
+    for (uint32_t i = 0; i < operation->answered_count; i++) {
         uint32_t result = operation->answered + i;
         add_read(partition, at, history->stocks.items[result].stock, SEARCH_READ_STOCK, result);
     }

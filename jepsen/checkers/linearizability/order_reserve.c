@@ -42,14 +42,19 @@ static bool conflicts(struct order_state *order, const struct order_request_line
 {
     uint32_t remaining_lines = 0;
     for (uint32_t i = 0; i < order->line_count; i++) {
-        remaining_lines += order_units_left(&order->lines[i]) > 0;
+        if (order_units_left(&order->lines[i]) > 0) {
+            remaining_lines++;
+        }
     }
     if (!add_lines && requested->count != remaining_lines) {
         return true;
     }
     for (uint32_t i = 0; i < requested->count; i++) {
         const struct order_line_state *line = order_line(order, requested->items[i].stock);
-        if (line == NULL ? !add_lines : order_units_left(line) != requested->items[i].quantity) {
+        if (line == NULL && !add_lines) {
+            return true;
+        }
+        if (line != NULL && order_units_left(line) != requested->items[i].quantity) {
             return true;
         }
     }
@@ -70,7 +75,8 @@ bool order_hold_new_lines(struct order_state *order, const struct order_request_
         }
         order->lines[order->line_count++] =
             (struct order_line_state){.stock = stock, .reserved = quantity};
-        order_add_effect(effects, (struct order_effect){stock, 0, quantity, quantity, 0});
+        order_add_effect(
+            effects, (struct order_effect){.stock = stock, .reserved = quantity, .need = quantity});
     }
     return true;
 }
@@ -96,8 +102,9 @@ static void edit_lines(struct order_state *order, const struct order_request_lin
         int64_t delta = requested_units(requested, line.stock) - order_open_units(&line);
         line.reserved += delta;
         if (delta != 0) {
-            order_add_effect(effects,
-                             (struct order_effect){line.stock, 0, delta, delta > 0 ? delta : 0, 0});
+            int64_t need = delta > 0 ? delta : 0;
+            order_add_effect(effects, (struct order_effect){
+                                          .stock = line.stock, .reserved = delta, .need = need});
         }
         if (line.reserved > 0) {
             order->lines[kept++] = line;

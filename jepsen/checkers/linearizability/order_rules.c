@@ -42,7 +42,10 @@ static void request_all_units(struct order_state *order, struct order_request_li
  * payment could reacquire. Otherwise returns 0. */
 static int reacquirable_verdict(const struct order_state *order)
 {
-    for (uint32_t i = 0; order->state != HF_STATE_ACTIVE && i < order->line_count; i++) {
+    if (order->state == HF_STATE_ACTIVE) {
+        return 0;
+    }
+    for (uint32_t i = 0; i < order->line_count; i++) {
         if (order->lines[i].last > 0) {
             return order->lines[i].expired > 0 ? HF_ORDER_EXPIRED : HF_ORDER_RELEASED;
         }
@@ -85,11 +88,16 @@ static void deduct(struct order_state *order, struct order_request_lines *reques
         int64_t quantity = requested->items[i].quantity;
         struct order_line_state *line = order_line(order, requested->items[i].stock);
         line->deducted += quantity;
-        *(line->expired > 0 ? &line->expired : &line->released) -= reacquire ? quantity : 0;
-        line->last -= reacquire ? quantity : 0;
-        order_add_effect(effects,
-                         (struct order_effect){line->stock, -quantity, reacquire ? 0 : -quantity,
-                                               reacquire ? quantity : 0, 0});
+        struct order_effect effect = {.stock = line->stock, .on_hand = -quantity};
+        if (reacquire) { /* the units are no longer held, so they must be available */
+            int64_t *given_up = line->expired > 0 ? &line->expired : &line->released;
+            *given_up -= quantity;
+            line->last -= quantity;
+            effect.need = quantity;
+        } else {
+            effect.reserved = -quantity;
+        }
+        order_add_effect(effects, effect);
     }
     if (command->final && !reacquire) {
         order_release_open(order, false, effects);
@@ -146,11 +154,13 @@ static void return_units(struct order_state *order, struct order_request_lines *
         answer->verdict = HF_ORDER_NOT_FOUND;
         return;
     }
-    for (uint32_t i = 0; whole && i < order->line_count; i++) {
-        int64_t returnable = order->lines[i].deducted - order->lines[i].returned;
-        if (returnable > 0) {
-            requested->items[requested->count].stock = order->lines[i].stock;
-            requested->items[requested->count++].quantity = returnable;
+    if (whole) {
+        for (uint32_t i = 0; i < order->line_count; i++) {
+            int64_t returnable = order->lines[i].deducted - order->lines[i].returned;
+            if (returnable > 0) {
+                requested->items[requested->count].stock = order->lines[i].stock;
+                requested->items[requested->count++].quantity = returnable;
+            }
         }
     }
     /* This refusal stands unless the last loop returns at least one line. */

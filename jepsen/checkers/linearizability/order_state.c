@@ -11,9 +11,14 @@ static bool has_unknown_source(const struct operation *command)
 /* Without `split`, one source supplies all lines. With it, each line can come from any source. */
 uint32_t order_source_choices(const struct operation *command)
 {
-    uint32_t choices = has_unknown_source(command) ? command->places : 1;
-    for (uint32_t i = 1; has_unknown_source(command) && command->split && i < command->asked_count;
-         i++) {
+    if (!has_unknown_source(command)) {
+        return 1;
+    }
+    uint32_t choices = command->places;
+    if (!command->split) {
+        return choices;
+    }
+    for (uint32_t i = 1; i < command->asked_count; i++) {
         choices *= command->places;
         if (choices > ORDER_SOURCE_CHOICES) {
             return 0;
@@ -28,8 +33,10 @@ static uint32_t stock_of_line(const struct history *history, const struct operat
     if (!has_unknown_source(command)) {
         return history->lines.items[command->asked + line].stock;
     }
-    for (uint32_t i = 0; command->split && i < line; i++) {
-        choice /= command->places;
+    if (command->split) { /* `choice` has one digit per line, in base `places` */
+        for (uint32_t i = 0; i < line; i++) {
+            choice /= command->places;
+        }
     }
     return operation_stock_at(history, command, choice % command->places, line);
 }
@@ -89,15 +96,21 @@ void order_add_effect(struct order_effects *effects, struct order_effect effect)
 
 uint8_t order_reported_state(const struct order_state *order)
 {
+    if (order->state <= HF_STATE_ACTIVE) {
+        return order->state; /* the order is not closed */
+    }
     int64_t sold = 0;
     int64_t returned = 0;
-    for (uint32_t i = 0; order->state > HF_STATE_ACTIVE && i < order->line_count; i++) {
+    for (uint32_t i = 0; i < order->line_count; i++) {
         sold += order->lines[i].deducted;
         returned += order->lines[i].returned;
     }
     /* A closed order that sold any units is reported as deducted, whichever command closed it. If
      * all those units were returned, it is reported as returned. */
-    return sold == 0 ? order->state : sold == returned ? HF_STATE_RETURNED : HF_STATE_DEDUCTED;
+    if (sold == 0) {
+        return order->state;
+    }
+    return sold == returned ? HF_STATE_RETURNED : HF_STATE_DEDUCTED;
 }
 
 int order_closed_verdict(const struct order_state *order)
@@ -142,7 +155,11 @@ void order_release_open(struct order_state *order, bool expired, struct order_ef
         struct order_line_state *line = &order->lines[i];
         int64_t open = order_open_units(line);
         if (open > 0) {
-            *(expired ? &line->expired : &line->released) += open;
+            if (expired) {
+                line->expired += open;
+            } else {
+                line->released += open;
+            }
             line->last = open;
             order_add_effect(effects, (struct order_effect){line->stock, 0, -open, 0, 0});
         }

@@ -3,10 +3,13 @@
 
 #include "order_rules.h"
 
-static bool returned_earlier(const struct history *history, uint32_t at, uint32_t other)
+/* Stores the operation `at` in `*first`, unless the one stored there completed no later. */
+static void keep_first_completed(const struct history *history, uint32_t at, uint32_t *first)
 {
-    return other == NAME_NONE ||
-           history->operations.items[at].completed < history->operations.items[other].completed;
+    const struct operation *operations = history->operations.items;
+    if (*first == NAME_NONE || operations[at].completed < operations[*first].completed) {
+        *first = at;
+    }
 }
 
 /* Returns whether the hold can have expired before the history ended. */
@@ -36,7 +39,9 @@ static void summarize_command(struct order_facts *facts, const struct history *h
     }
     bool indeterminate = command->outcome == OUTCOME_UNKNOWN || command->attempts > 1;
     uint32_t last = indeterminate ? HISTORY_NEVER : command->completed;
-    facts->last = last > facts->last ? last : facts->last;
+    if (last > facts->last) {
+        facts->last = last;
+    }
     facts->uncertain |= indeterminate;
     facts->returns |= function == FUNCTION_RETURN_ORDER || function == FUNCTION_CANCEL;
     facts->edited |= command->set_lines;
@@ -46,24 +51,25 @@ static void summarize_command(struct order_facts *facts, const struct history *h
     facts->partial |= operation_is_sourced(command) && !command->placed && succeeded;
     facts->partial |= reserve ? command->add_lines : command->asked_count > 0 || command->final;
     if (reserve) {
-        facts->reserve = facts->reserve == NAME_NONE ? at : facts->reserve;
-        facts->possible |=
-            command->outcome == OUTCOME_UNKNOWN || command->attempts > 1 || succeeded;
+        if (facts->reserve == NAME_NONE) {
+            facts->reserve = at;
+        }
+        facts->possible |= indeterminate || succeeded;
         facts->uncertain |= function == FUNCTION_RESERVE && may_expire(history, command, options);
         if (succeeded && !command->replayed) {
             /* Unless the order was edited, a second successful Reserve has extended the hold. */
             facts->uncertain |= facts->granted != NAME_NONE && !facts->edited;
-            facts->granted = returned_earlier(history, at, facts->granted) ? at : facts->granted;
+            keep_first_completed(history, at, &facts->granted);
         }
     }
     if (succeeded && (function == FUNCTION_DEDUCT_NOW ||
                       (function == FUNCTION_DEDUCT && command->asked_count == 0))) {
-        facts->deducted = returned_earlier(history, at, facts->deducted) ? at : facts->deducted;
+        keep_first_completed(history, at, &facts->deducted);
     } else if (succeeded && function == FUNCTION_RELEASE && command->asked_count == 0 &&
                command->existed) {
-        facts->released = returned_earlier(history, at, facts->released) ? at : facts->released;
+        keep_first_completed(history, at, &facts->released);
     } else if (succeeded && function == FUNCTION_CANCEL) {
-        facts->cancelled = returned_earlier(history, at, facts->cancelled) ? at : facts->cancelled;
+        keep_first_completed(history, at, &facts->cancelled);
     }
 }
 
@@ -79,7 +85,9 @@ static void summarize_second_order(struct order_facts *facts, const struct histo
     facts->uncertain = facts->partial = true;
     facts->last = HISTORY_NEVER;
     if (command->function == FUNCTION_RETURN_ORDER) {
-        facts->reserve = facts->reserve == NAME_NONE ? at : facts->reserve;
+        if (facts->reserve == NAME_NONE) {
+            facts->reserve = at;
+        }
         facts->possible = true;
     }
 }

@@ -137,11 +137,18 @@ void orders_merge_effects(struct orders *orders)
                 witness_add_effect(witness, *effect);
                 continue;
             }
-            known->from = effect->from < known->from ? effect->from : known->from;
-            known->until = effect->until > known->until ? effect->until : known->until;
+            if (effect->from < known->from) {
+                known->from = effect->from;
+            }
+            if (effect->until > known->until) {
+                known->until = effect->until;
+            }
         }
     }
-    for (uint32_t i = first; i < witness->effects.count && orders->count > 1; i++) {
+    if (orders->count <= 1) {
+        return; /* the effects of a single world are all sure */
+    }
+    for (uint32_t i = first; i < witness->effects.count; i++) {
         struct witness_effect *effect = &witness->effects.items[i];
         for (uint32_t k = 0; k < orders->count; k++) {
             effect->sure &= world_has(orders, &orders->worlds[k], effect);

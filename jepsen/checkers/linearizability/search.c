@@ -32,8 +32,13 @@
 
 #define SEEN_BITS 26 /* the memo table has at most 2^SEEN_BITS slots, and is filled to half */
 
+#define CONFIGURATIONS_PER_CLOCK_READ 256
+
 /* A search that is inconclusive with the first limits is repeated with the second. */
-static const struct effort efforts[] = {{64, 20000, 2}, {1024, 2000000, CHAIN_MAX}};
+static const struct effort efforts[] = {
+    {.chains = 64, .work = 20000, .max_extra_length = 2},
+    {.chains = 1024, .work = 2000000, .max_extra_length = CHAIN_MAX},
+};
 
 /* ---- the search ---- */
 
@@ -115,7 +120,8 @@ static enum search_outcome walk(struct search *search, int64_t deadline_ns)
                 chain = frame->chains[frame->chain_next];
             }
             frame->chain_next++;
-            if ((++*examined & 255) == 0 && clock_cpu_ns() > deadline_ns) {
+            (*examined)++;
+            if (*examined % CONFIGURATIONS_PER_CLOCK_READ == 0 && clock_cpu_ns() > deadline_ns) {
                 return SEARCH_GAVE_UP;
             }
             if (advance(search, frame, &chain)) {
@@ -152,10 +158,10 @@ struct endpoint {
     bool call;
 };
 
-static int by_event(const void *left, const void *ok)
+static int by_event(const void *left, const void *right)
 {
     const struct endpoint *a = left;
-    const struct endpoint *b = ok;
+    const struct endpoint *b = right;
     if (a->event != b->event) {
         return a->event < b->event ? -1 : 1;
     }
@@ -183,8 +189,8 @@ static void make_list(struct search *search)
         search->entries[i + 1] =
             (struct entry){i, i + 1 < count ? i + 2 : NO_ENTRY, endpoints[i].event,
                            endpoints[i].item, endpoints[i].call};
-        *(endpoints[i].call ? &search->calls[endpoints[i].item]
-                            : &search->returns[endpoints[i].item]) = i + 1;
+        uint32_t *entry_of = endpoints[i].call ? search->calls : search->returns;
+        entry_of[endpoints[i].item] = i + 1;
     }
     free(endpoints);
 }
@@ -240,7 +246,10 @@ static void number_orders(struct search *search)
             continue;
         }
         uint32_t number = find_order(search, i, numbers);
-        search->order_of[i] = number != NAME_NONE ? number : search->order_count++;
+        if (number == NAME_NONE) {
+            number = search->order_count++;
+        }
+        search->order_of[i] = number;
         if (numbers != NULL) {
             numbers[name] = search->order_of[i];
         }

@@ -40,11 +40,14 @@ static bool has_same_effect(const struct search *search, uint32_t a, uint32_t b)
     return operation_quantity(search->history, one) == operation_quantity(search->history, other);
 }
 
-/* Returns whether an unused item before search->optional[place] is interchangeable with it. */
+/* Returns whether an unused item before search->optional[position] is interchangeable with it. */
 static bool has_interchangeable(const struct search *search, uint32_t position)
 {
     uint32_t item = search->optional[position];
-    for (uint32_t i = 0; is_only_item_of_order(search, item) && i < position; i++) {
+    if (!is_only_item_of_order(search, item)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < position; i++) {
         uint32_t other = search->optional[i];
         if (!search->used[other] && is_only_item_of_order(search, other) &&
             has_same_effect(search, item, other)) {
@@ -139,11 +142,14 @@ static bool shares_order(const struct search *search, uint32_t item, uint32_t or
                          const struct chain *chain)
 {
     uint32_t own = search->order_of[item];
-    bool bound = own != NAME_NONE && own == order;
-    for (uint32_t i = 0; own != NAME_NONE && i < chain->count; i++) {
-        bound |= search->order_of[chain->items[i]] == own;
+    if (own == NAME_NONE) {
+        return false;
     }
-    return bound;
+    bool is_shared = own == order;
+    for (uint32_t i = 0; i < chain->count; i++) {
+        is_shared |= search->order_of[chain->items[i]] == own;
+    }
+    return is_shared;
 }
 
 /* Returns whether `large` consists of `small` plus items that can be postponed. An extra item can
@@ -167,7 +173,9 @@ static uint32_t latest_end(const struct search *search, const struct chain *chai
     uint32_t latest = 0;
     for (uint32_t i = 0; i < chain->count; i++) {
         uint32_t ends = search->items[chain->items[i]].ends;
-        latest = ends > latest ? ends : latest;
+        if (ends > latest) {
+            latest = ends;
+        }
     }
     return latest;
 }

@@ -25,13 +25,13 @@ struct order_search {
     uint32_t item_indexes[MAX_ITEMS]; /* indexes into `items` of this order's items */
     uint32_t count;
     uint32_t required_count; /* number of required items */
-    uint64_t done;           /* items linearized so far; bit i stands for places[i] */
+    uint64_t done;           /* items linearized so far; bit i stands for item_indexes[i] */
     uint32_t work;
     uint64_t ever;              /* items that appear in at least one linearization */
     uint64_t always;            /* items that appear in every linearization */
     uint64_t before[MAX_ITEMS]; /* [i]: items that precede item i in some linearization */
-    uint64_t
-        after[MAX_ITEMS]; /* [i]: items that follow item i, or are absent, in some linearization */
+    /* [i]: items that follow item i, or are absent, in some linearization */
+    uint64_t after[MAX_ITEMS];
     bool found;
     bool given_up;
 };
@@ -100,6 +100,21 @@ static void note_found(struct order_search *order_search, const uint64_t *predec
     order_search->found = true;
 }
 
+/* Returns whether the item is an earlier attempt whose final attempt is already linearized. */
+static bool is_too_late(const struct order_search *order_search, const struct search_item *item)
+{
+    if (!item->optional || item->before == NAME_NONE) {
+        return false;
+    }
+    for (uint32_t k = 0; k < order_search->count; k++) {
+        if (order_search->item_indexes[k] == item->before && (order_search->done >> k & 1) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Enumerates the linearizations that continue from `order`. `left` required items remain. */
 static void walk(struct order_search *order_search, const struct order_state *order,
                  uint64_t *predecessors, uint32_t left)
 {
@@ -122,22 +137,17 @@ static void walk(struct order_search *order_search, const struct order_state *or
     for (uint32_t i = 0; i < order_search->count; i++) {
         const struct search_item *item = &order_search->items[order_search->item_indexes[i]];
         struct order_state next;
-        bool late = false;
         if ((order_search->done >> i & 1) != 0 || item->begins > first_end) {
             continue;
         }
-        for (uint32_t k = 0; item->optional && item->before != NAME_NONE && k < order_search->count;
-             k++) {
-            late |=
-                order_search->item_indexes[k] == item->before && (order_search->done >> k & 1) != 0;
-        }
         order_copy(&next, order);
-        if (late || !try_item(order_search, item, &next)) {
+        if (is_too_late(order_search, item) || !try_item(order_search, item, &next)) {
             continue;
         }
         predecessors[i] = order_search->done;
         order_search->done |= UINT64_C(1) << i;
-        walk(order_search, &next, predecessors, left - !item->optional);
+        uint32_t next_left = item->optional ? left : left - 1;
+        walk(order_search, &next, predecessors, next_left);
         order_search->done &= ~(UINT64_C(1) << i);
         predecessors[i] = 0;
     }
@@ -225,7 +235,9 @@ void search_refine(const struct history *history, struct search_item *items, uin
             if (order_search->count < MAX_ITEMS) {
                 order_search->item_indexes[order_search->count++] = sorted[end].item_index;
             }
-            order_search->required_count += !items[sorted[end].item_index].optional;
+            if (!items[sorted[end].item_index].optional) {
+                order_search->required_count++;
+            }
         }
         if (end - i <= MAX_ITEMS && order_search->required_count < order_search->count) {
             refine_order(order_search);

@@ -69,7 +69,9 @@ bool search_memoize(struct search *search)
         return true; /* the table is full, so a configuration may be explored again */
     }
     uint64_t mask = search->seen_size - 1;
-    hash.low |= hash.low == 0 && hash.high == 0;
+    if (hash.low == 0 && hash.high == 0) {
+        hash.low = 1; /* zero marks an empty slot */
+    }
     for (uint64_t at = hash.low & mask;; at = (at + 1) & mask) {
         struct hash_pair *slot = &search->seen[at];
         if (slot->low == 0 && slot->high == 0) {
@@ -182,7 +184,9 @@ static void add_effect(struct stock_state *stock, const struct order_effects *ef
     for (uint32_t i = 0; i < effects->count; i++) {
         stock->on_hand += effects->items[i].on_hand;
         stock->reserved += effects->items[i].reserved;
-        stock->version += effects->items[i].on_hand != 0;
+        if (effects->items[i].on_hand != 0) {
+            stock->version++;
+        }
     }
 }
 
@@ -206,9 +210,11 @@ static bool agrees_with_refusal(const struct search *search, const struct operat
     for (uint32_t i = 0; i < command->answered_count; i++) {
         const struct history_failed_line *line =
             &search->history->failed.items[command->answered + i];
-        if (line->reason == HF_SKU_NOT_FOUND
-                ? search->stock.found
-                : !search->stock.found || line->available != available + line->requested - need) {
+        if (line->reason == HF_SKU_NOT_FOUND) {
+            if (search->stock.found) {
+                return false;
+            }
+        } else if (!search->stock.found || line->available != available + line->requested - need) {
             return false;
         }
     }

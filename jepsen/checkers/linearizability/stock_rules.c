@@ -11,12 +11,12 @@ bool stock_is_sound(const struct stock_state *stock)
 
 bool stock_matches_response(const struct stock_state *stock, const struct history_stock *seen)
 {
-    return seen->found
-               ? stock->found && stock->on_hand == seen->on_hand &&
-                     stock->reserved == seen->reserved && stock->version == seen->version &&
-                     stock->incoming == seen->incoming &&
-                     stock->safety_stock == seen->safety_stock && stock->retired == seen->retired
-               : !stock->found;
+    if (!seen->found) {
+        return !stock->found;
+    }
+    return stock->found && stock->on_hand == seen->on_hand && stock->reserved == seen->reserved &&
+           stock->version == seen->version && stock->incoming == seen->incoming &&
+           stock->safety_stock == seen->safety_stock && stock->retired == seen->retired;
 }
 
 bool stock_states_equal(const struct stock_state *a, const struct stock_state *b)
@@ -32,7 +32,9 @@ static int set(struct stock_state *stock, int64_t quantity)
     if (quantity < stock->reserved) {
         return HF_BELOW_RESERVED;
     }
-    stock->version += !stock->found || quantity != stock->on_hand;
+    if (!stock->found || quantity != stock->on_hand) {
+        stock->version++;
+    }
     stock->found = true;
     stock->retired = false;
     stock->on_hand = quantity;

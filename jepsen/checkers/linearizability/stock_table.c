@@ -27,7 +27,10 @@ struct stock_facts *stock_table(const struct history *history)
             !operation->stale) {
             note_history_read(table, history, i);
         }
-        for (uint32_t k = 0; (operation->allow_backorder || is_count) && k < lines; k++) {
+        if (!operation->allow_backorder && !is_count) {
+            continue;
+        }
+        for (uint32_t k = 0; k < lines; k++) {
             struct stock_facts *facts = &table[history->lines.items[operation->asked + k].stock];
             facts->may_be_backordered |= operation->allow_backorder;
             facts->counted |= is_count;

@@ -18,8 +18,11 @@ bool world_is_placed(const struct world *world, uint32_t slot)
 void world_set_placed(struct world *world, uint32_t slot, bool placed)
 {
     uint64_t bit = UINT64_C(1) << slot % 64;
-    world->placed[slot / 64] =
-        placed ? world->placed[slot / 64] | bit : world->placed[slot / 64] & ~bit;
+    if (placed) {
+        world->placed[slot / 64] |= bit;
+    } else {
+        world->placed[slot / 64] &= ~bit;
+    }
 }
 
 /* ---- applying effects ---- */
@@ -38,7 +41,9 @@ void world_add(struct world *world, const struct witness_effect *effect)
     world->stock.on_hand += effect->on_hand;
     world->stock.reserved += effect->reserved;
     world->stock.incoming += effect->incoming;
-    world->stock.version += effect->on_hand != 0 || creates;
+    if (effect->on_hand != 0 || creates) {
+        world->stock.version++;
+    }
 }
 
 bool stocks_place(const struct stocks *stocks, struct world *world, uint32_t slot)
@@ -146,16 +151,20 @@ const struct witness_effect *stocks_effect_in(const struct stocks *stocks, uint3
 static uint32_t count_inversions(const struct stocks *stocks, const struct world *world)
 {
     uint32_t inversions = 0;
-    for (uint32_t slot = 0; slot < STOCK_OPEN && stocks->open_count > 0; slot++) {
+    if (stocks->open_count == 0) {
+        return 0;
+    }
+    for (uint32_t slot = 0; slot < STOCK_OPEN; slot++) {
         if (stocks->open[slot] == 0 || !stocks_effect_in(stocks, slot)->expiry ||
             !world_is_placed(world, slot)) {
             continue;
         }
         for (uint32_t other = 0; other < STOCK_OPEN; other++) {
-            inversions +=
-                stocks->open[other] != 0 && stocks_effect_in(stocks, other)->expiry &&
+            if (stocks->open[other] != 0 && stocks_effect_in(stocks, other)->expiry &&
                 !world_is_placed(world, other) &&
-                stocks_effect_in(stocks, other)->due_ns < stocks_effect_in(stocks, slot)->due_ns;
+                stocks_effect_in(stocks, other)->due_ns < stocks_effect_in(stocks, slot)->due_ns) {
+                inversions++;
+            }
         }
     }
     return inversions;
@@ -168,7 +177,9 @@ static void drop_least_likely(struct stocks *stocks, const struct world *world)
     uint32_t worst = 0;
     stocks->dropped = true;
     for (uint32_t i = 1; i < STOCK_WORLDS; i++) {
-        worst = stocks->next[i].inversions > stocks->next[worst].inversions ? i : worst;
+        if (stocks->next[i].inversions > stocks->next[worst].inversions) {
+            worst = i;
+        }
     }
     if (world->inversions < stocks->next[worst].inversions) {
         stocks->next[worst] = *world;
@@ -300,7 +311,8 @@ static void try_chosen(struct stocks *stocks, const struct world *from)
     if (includes_known_explanation(stocks)) {
         return;
     }
-    for (int first = 0; first <= (stocks->open_commands > 0); first++) {
+    int sequences = stocks->open_commands > 0 ? 2 : 1;
+    for (int first = 0; first < sequences; first++) {
         struct world world = *from;
         if (place_chosen(stocks, &world, kinds[first]) &&
             place_chosen(stocks, &world, kinds[1 - first]) && stocks_apply_step(stocks, &world)) {

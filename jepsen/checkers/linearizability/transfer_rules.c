@@ -17,7 +17,8 @@ static void remove_from_source(struct order_effects *effects, const struct opera
                                uint32_t from, int64_t quantity)
 {
     if (!command->from_outside) {
-        order_add_effect(effects, (struct order_effect){from, -quantity, 0, quantity, 0});
+        order_add_effect(
+            effects, (struct order_effect){.stock = from, .on_hand = -quantity, .need = quantity});
     }
 }
 
@@ -28,7 +29,7 @@ static void transfer_immediately(const struct history *history, const struct ope
         const struct history_line *line = &history->lines.items[command->asked + i];
         uint32_t to = operation_stock_at(history, command, 0, i);
         remove_from_source(effects, command, line->stock, line->quantity);
-        order_add_effect(effects, (struct order_effect){to, line->quantity, 0, 0, 0});
+        order_add_effect(effects, (struct order_effect){.stock = to, .on_hand = line->quantity});
     }
     answer->verdict = HF_OK;
     answer->on_stock = true;
@@ -50,7 +51,7 @@ static void ship(struct order_state *transfer, const struct history *history,
         transfer->lines[transfer->line_count++] =
             (struct order_line_state){.stock = line->stock, .to = to, .reserved = line->quantity};
         remove_from_source(effects, command, line->stock, line->quantity);
-        order_add_effect(effects, (struct order_effect){to, 0, 0, 0, line->quantity});
+        order_add_effect(effects, (struct order_effect){.stock = to, .incoming = line->quantity});
     }
     answer->verdict = HF_OK;
     answer->on_stock = !command->from_outside;
@@ -75,7 +76,9 @@ static void receive(struct order_state *transfer, const struct order_request_lin
             received += requested->items[k].stock == line->stock ? requested->items[k].quantity : 0;
         }
         if (received > 0) {
-            order_add_effect(effects, (struct order_effect){line->to, received, 0, 0, -received});
+            order_add_effect(effects, (struct order_effect){.stock = line->to,
+                                                            .on_hand = received,
+                                                            .incoming = -received});
         }
         line->reserved -= received;
         left += line->reserved;
@@ -95,9 +98,11 @@ static void cancel_transfer(struct order_state *transfer, struct order_answer *a
             continue;
         }
         if (!transfer->from_outside) {
-            order_add_effect(effects, (struct order_effect){line->stock, line->reserved, 0, 0, 0});
+            order_add_effect(
+                effects, (struct order_effect){.stock = line->stock, .on_hand = line->reserved});
         }
-        order_add_effect(effects, (struct order_effect){line->to, 0, 0, 0, -line->reserved});
+        order_add_effect(effects,
+                         (struct order_effect){.stock = line->to, .incoming = -line->reserved});
     }
     answer->verdict = HF_OK;
     clear_transfer(transfer);

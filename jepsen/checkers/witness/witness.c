@@ -10,8 +10,8 @@
  *    larger key. A linearizable read must have a key that is at least as large. No two commands may
  *    have the same key.
  * 2. Orders and transfers (witness_groups.c, witness_orders.c). The commands and reads of each
- * order are replayed in key order against the order model. This yields the order's effects on stock
- *    levels. A command that names two orders is replayed for both.
+ *    order are replayed in key order against the order model. This yields the order's effects on
+ *    stock levels. A command that names two orders is replayed for both.
  * 3. Stock levels (witness_stocks.c). The effects on each stock level are replayed in key order and
  *    compared with the "facts" about it. Facts come from reads, from failed lines, and from granted
  *    lines, which imply that there was enough stock.
@@ -68,7 +68,9 @@ void witness_add_effect(struct witness *witness, struct witness_effect effect)
     witness->effects.items = grow_list(witness->effects.items, witness->effects.count,
                                        &witness->effects.capacity, sizeof effect);
     witness->effects.items[witness->effects.count++] = effect;
-    witness->undecided += effect.from != effect.until;
+    if (effect.from != effect.until) {
+        witness->undecided++;
+    }
 }
 
 void witness_add_fact(struct witness *witness, struct witness_fact fact)
@@ -105,8 +107,12 @@ static void check_invocation(struct witness *witness, uint32_t at)
     if (!must_respect_real_time(operation)) {
         return;
     }
-    if (operation_is_command(operation) ? key_of(operation) <= reached && reached != 0
-                                        : key_of(operation) < reached) {
+    /* A read may share the key that had been reached, but a command must come after it. A `reached`
+     * of 0 means that nothing had returned yet. */
+    bool is_too_early = operation_is_command(operation)
+                            ? key_of(operation) <= reached && reached != 0
+                            : key_of(operation) < reached;
+    if (is_too_early) {
         check_invalid(witness->check,
                       CHECK_NAMES(at, operation_with_key(witness, operation->invoked, reached)),
                       operation_is_command(operation)
@@ -169,7 +175,9 @@ static void bound_timestamps(struct witness *witness, const uint32_t *sorted, ui
     for (uint32_t i = 0; i < count; i++) {
         const struct operation *operation = &history->operations.items[sorted[i]];
         if (operation_is_command(operation)) {
-            latest_ns = operation->invoked_ns > latest_ns ? operation->invoked_ns : latest_ns;
+            if (operation->invoked_ns > latest_ns) {
+                latest_ns = operation->invoked_ns;
+            }
             witness->stamps_ns[sorted[i]] = latest_ns;
         }
     }
@@ -231,8 +239,10 @@ static void add_reads(struct witness *witness, const uint32_t *sorted, uint32_t 
         if (operation->function == FUNCTION_CHECK_STOCK) {
             add_check_stock(witness, sorted[i]);
         }
-        for (uint32_t k = 0;
-             operation->function == FUNCTION_READ_STOCK && k < operation->answered_count; k++) {
+        if (operation->function != FUNCTION_READ_STOCK) {
+            continue;
+        }
+        for (uint32_t k = 0; k < operation->answered_count; k++) {
             uint32_t seen = operation->answered + k;
             witness_add_fact(witness, (struct witness_fact){key_of(operation), seen,
                                                             history->stocks.items[seen].stock,
