@@ -39,7 +39,7 @@ static size_t comment_at(struct bytes text, enum option_kind kind)
 
 char *option_trim(char *text)
 {
-    struct bytes inner = bytes_trim(bytes_of_string(text));
+    struct bytes inner = bytes_trim(bytes_of(text, strlen(text)));
     size_t leading_len = (size_t)((const char *)inner.data - text);
     text += leading_len;
     text[inner.len] = '\0';
