@@ -506,8 +506,15 @@ class Playground(unittest.TestCase):
         self.fail("the nodes were not started")
 
     def assert_gone(self, pids):
+        def is_running(pid):
+            """An orphan that has exited stays a zombie in a container whose first process does not reap it."""
+            try:
+                return pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0] != "Z"
+            except (FileNotFoundError, ProcessLookupError):
+                return False
+
         until = time.monotonic() + 30
-        while any(pathlib.Path(f"/proc/{pid}").exists() for pid in pids):
+        while any(is_running(pid) for pid in pids):
             self.assertLess(time.monotonic(), until, "a node outlived its playground")
             time.sleep(0.01)
 
