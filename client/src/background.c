@@ -623,6 +623,10 @@ err_after_lock:
 
 hf_verdict hf_client_set_token(hf_client *handle, const char *token)
 {
+    if (handle == NULL) {
+        error_set(&last_error, "client is NULL: hf_client_open failed or was not called");
+        return HF_CLOSED;
+    }
     struct background *client = handle->background;
     char *authorization = NULL;
     last_error.text[0] = '\0';

@@ -75,7 +75,8 @@ HF_API HF_MUST_CHECK hf_client *hf_client_open_tls(const hf_options *options, co
 
 /* Sets the token for all later attempts: one from `holdfast user token add`, or a JWT. NULL clears
  * it. May be called at any time. Returns HF_OK, or HF_INVALID_ARGUMENT if the token exceeds 8,192
- * bytes or has invalid characters; the previous token is then kept. See hf_last_error. */
+ * bytes or has invalid characters; the previous token is then kept. Returns HF_CLOSED if `client`
+ * is NULL. See hf_last_error. */
 HF_API HF_MUST_CHECK hf_verdict hf_client_set_token(hf_client *client, const char *token);
 
 /*

@@ -245,6 +245,8 @@ static void what_is_no_token_is_refused_with_a_reason(void **state)
     assert_int_equal(hf_client_set_token(fixture->client, "hf_a-b_c.d~e+f/g="), HF_OK);
     assert_string_equal(hf_last_error(), "");
     assert_int_equal(hf_client_set_token(fixture->client, NULL), HF_OK);
+    assert_int_equal(hf_client_set_token(NULL, "token"), HF_CLOSED);
+    assert_non_null(strstr(hf_last_error(), "client is NULL"));
 }
 
 static void wrong_arguments_never_leave_the_process(void **state)
