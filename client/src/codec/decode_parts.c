@@ -40,7 +40,13 @@ int64_t decode_duration_ms(const Google__Protobuf__Duration *duration)
     if (duration == NULL) {
         return 0;
     }
-    return duration->seconds * 1000 + (duration->nanos + 999999) / 1000000; /* rounded up */
+    int64_t fraction_ms = ((int64_t)duration->nanos + 999999) / 1000000; /* rounded up */
+    int64_t ms;
+    if (__builtin_mul_overflow(duration->seconds, 1000, &ms) ||
+        __builtin_add_overflow(ms, fraction_ms, &ms)) {
+        return duration->seconds < 0 ? INT64_MIN : INT64_MAX;
+    }
+    return ms;
 }
 
 const char *decode_text(struct arena *arena, const char *text)

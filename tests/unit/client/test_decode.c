@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 
+#include "codec/decode_parts.h"
 #include "decode_fixture.h"
 #include "holdfast/v1/cluster.pb-c.h"
 
@@ -134,6 +135,26 @@ static void times_beyond_the_range_are_clamped(void **state)
         assert_true(result->expires_at_ms == cases[i].ms);
         assert_string_equal(result->message, hf_verdict_text(HF_OK)); /* the node sent no words */
         hf_free(result);
+    }
+}
+
+static void durations_beyond_the_range_are_clamped(void **state)
+{
+    (void)state;
+    static const struct {
+        int64_t seconds;
+        int32_t nanos;
+        int64_t ms;
+    } cases[] = {{1, 1, 1001},
+                 {0, INT32_MAX, 2148},
+                 {INT64_MAX / 1000, 999999999, INT64_MAX},
+                 {INT64_MAX, 0, INT64_MAX},
+                 {INT64_MIN, 0, INT64_MIN}};
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        Google__Protobuf__Duration duration = GOOGLE__PROTOBUF__DURATION__INIT;
+        duration.seconds = cases[i].seconds;
+        duration.nanos = cases[i].nanos;
+        assert_int_equal(decode_duration_ms(&duration), cases[i].ms);
     }
 }
 
@@ -393,6 +414,7 @@ int main(void)
         cmocka_unit_test(a_result_has_every_field),
         cmocka_unit_test(an_order_has_places_and_waits),
         cmocka_unit_test(times_beyond_the_range_are_clamped),
+        cmocka_unit_test(durations_beyond_the_range_are_clamped),
         cmocka_unit_test(an_empty_reply_is_no_success),
         cmocka_unit_test(a_negative_verdict_on_the_wire_is_no_reply),
         cmocka_unit_test(a_batch_tells_its_first_refusal),
