@@ -105,11 +105,12 @@ bool check_id(const char *what, struct bytes id, struct error *error)
 
 static bool parse_quantity(const char *text, struct line_argument *out, struct error *error)
 {
-    /* A valid number has at most 20 characters, so longer text may be truncated. */
-    char quantity[32];
-    snprintf(quantity, sizeof quantity, "%s", text);
+    char *quantity = memory_strdup(text);
     quantity[strcspn(quantity, "@")] = '\0';
-    if (!parse_number("the quantity", quantity, 1, LIMIT_QUANTITY, &out->quantity, error)) {
+    bool is_valid =
+        parse_number("the quantity", quantity, 1, LIMIT_QUANTITY, &out->quantity, error);
+    free(quantity);
+    if (!is_valid) {
         return false;
     }
     const char *at = strchr(text, '@');

@@ -240,6 +240,8 @@ static void lines(void **state)
     assert_string_equal(line.sku, "a=b@c"); /* the last '=' counts, and '@' only after it */
     assert_int_equal(line.quantity, LIMIT_QUANTITY);
     assert_string_equal(line.warehouse, "4294967295");
+    assert_true(line_of("apple=0000000000000000000000000000001234@2", &line, &error));
+    assert_int_equal(line.quantity, 1234);
     static const struct {
         const char *text;
         const char *error;
@@ -251,6 +253,7 @@ static void lines(void **state)
         {"apple=-1", "not between 1 and"},
         {"apple=9007199254740992", "not between 1 and"},
         {"apple=1.5", "not a whole number"},
+        {"apple=0000000000000000000000000000001x", "not a whole number"},
         {"apple=1@", "the warehouse"},
 
         {"\xc3=1", "not valid UTF-8"},
