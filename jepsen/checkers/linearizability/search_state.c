@@ -45,6 +45,7 @@ struct hash_pair search_hash_of_order(const struct search *search, uint32_t numb
         mix_in(&hash, (uint64_t)order->lines[i].released);
         mix_in(&hash, (uint64_t)order->lines[i].expired);
         mix_in(&hash, (uint64_t)order->lines[i].returned);
+        mix_in(&hash, (uint64_t)order->lines[i].last);
     }
     for (uint32_t i = 0; i < order->request_count; i++) { /* XOR ignores the requests' order */
         search_xor_hash(&hash, mix(order->requests[i], number));

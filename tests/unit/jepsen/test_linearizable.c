@@ -92,6 +92,29 @@ static void test_attempts(void **state)
                       ":log-index 1}}\n");
 }
 
+#define RELEASE(process, quantity)                                                                 \
+    "{:type :invoke, :process " #process                                                           \
+    ", :f :release, :value {:order 'o', :lines [['A' " #quantity                                   \
+    "]], :request-id 'release-" #process "'}}\n"
+#define RELEASED(process)                                                                          \
+    "{:type :ok, :process " #process                                                               \
+    ", :f :release, :value {:verdict :ok, :existed true, :log-index 1}}\n"
+#define PAY_LATE(process)                                                                          \
+    "{:type :invoke, :process " #process ", :f :deduct, :value {:order 'o', :reacquire true}}\n"
+
+/* A late payment reacquires the units of the release that closed the order. Either of two
+ * concurrent releases can be that one, and the resulting states differ only in `last`. */
+static void test_late_payment_after_concurrent_releases(void **state)
+{
+    (void)state;
+    expect(check_linearizable, CHECK_VALID, NULL,
+           SET_A(3) ASK(1, "o", 3) OK(1, "reserve") RELEASE(1, 1) RELEASE(2, 2) RELEASED(1)
+               RELEASED(2) PAY_LATE(1) OK(1, "deduct") READ(1) SEEN(1, 1, 0, 2));
+    expect(check_linearizable, CHECK_VALID, NULL,
+           SET_A(3) ASK(1, "o", 3) OK(1, "reserve") RELEASE(1, 1) RELEASE(2, 2) RELEASED(1)
+               RELEASED(2) PAY_LATE(1) OK(1, "deduct") READ(1) SEEN(1, 2, 0, 2));
+}
+
 /* What hangs together by an order with two stocks is left out. */
 static void test_left_out(void **state)
 {
@@ -124,9 +147,13 @@ static void test_no_time(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_in_sequence),      cmocka_unit_test(test_at_once),
-        cmocka_unit_test(test_unknown_outcomes), cmocka_unit_test(test_attempts),
-        cmocka_unit_test(test_left_out),         cmocka_unit_test(test_no_time),
+        cmocka_unit_test(test_in_sequence),
+        cmocka_unit_test(test_at_once),
+        cmocka_unit_test(test_unknown_outcomes),
+        cmocka_unit_test(test_attempts),
+        cmocka_unit_test(test_left_out),
+        cmocka_unit_test(test_no_time),
+        cmocka_unit_test(test_late_payment_after_concurrent_releases),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
