@@ -182,7 +182,8 @@ static size_t leading_space_len(struct bytes text)
     if (text.len == 0 || text.data[0] < 0x80) {
         return text.len > 0 && isspace(text.data[0]) ? 1 : 0;
     }
-    if (text.len >= 3 && memcmp(text.data, "\xe2\x80", 2) == 0 && text.data[2] <= 0x8b) {
+    if (text.len >= 3 && memcmp(text.data, "\xe2\x80", 2) == 0 && text.data[2] >= 0x80 &&
+        text.data[2] <= 0x8b) {
         return 3; /* U+2000 to U+200B, the typographic spaces */
     }
     for (size_t i = 0; i < sizeof wide / sizeof *wide; i++) {

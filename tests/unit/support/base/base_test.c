@@ -26,6 +26,8 @@ static void test_trim(void **state)
     /* The last byte of another character is no blank. */
     assert_int_equal(bytes_trim(BYTES_LITERAL("\xc3\xa0")).len, 2);
     assert_int_equal(bytes_trim(BYTES_LITERAL("x\x80\x80")).len, 3);
+    /* A truncated character is not white space, and neither is the byte that follows it. */
+    assert_int_equal(bytes_trim(BYTES_LITERAL("\xe2\x80MUG")).len, 5);
 }
 
 static void test_utf8(void **state)
