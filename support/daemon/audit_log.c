@@ -169,8 +169,15 @@ void audit_log_tick(struct audit_log *log)
         log_suppressed_count(log);
     }
     if (log->path != NULL && (log->fd < 0 || !is_same_file(log))) {
+        bool was_open = log->fd >= 0; /* otherwise the failure has already been reported */
         close_file(log);
-        (void)open_file(log, &error); /* on failure, records go to the main log */
+        if (!open_file(log, &error) && was_open) {
+            char message[sizeof error.text + 100];
+            snprintf(message, sizeof message,
+                     "cannot reopen %s; audit records go to this log until it is writable again",
+                     error.text);
+            log_error("audit-log", LOG_TEXT("message", message));
+        }
     }
 }
 

@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/bytes.h"
@@ -98,6 +99,33 @@ static void a_file_that_is_moved_away_begins_anew(void **state)
     assert_int_equal(count(path, "\"node\":7"), 1);
 }
 
+static void a_failed_reopen_is_reported_once(void **state)
+{
+    (void)state;
+    struct audit_log log;
+    struct error error;
+    assert_true(audit_log_open(&log, path, 7, &error));
+    assert_int_equal(unlink(path), 0);
+    assert_int_equal(mkdir(path, 0700), 0); /* makes the reopen fail, even for root */
+
+    FILE *main_log = fopen(moved, "w");
+    assert_non_null(main_log);
+    int saved_stderr = dup(STDERR_FILENO);
+    dup2(fileno(main_log), STDERR_FILENO);
+    audit_log_tick(&log);
+    audit_log_tick(&log);
+    dup2(saved_stderr, STDERR_FILENO);
+    close(saved_stderr);
+    fclose(main_log);
+
+    assert_int_equal(rmdir(path), 0);
+    audit_log_tick(&log);
+    audit_log_admin_action(&log, &event);
+    audit_log_close(&log);
+    assert_int_equal(count(moved, "Is a directory"), 1);
+    assert_int_equal(count(path, "\"node\":7"), 1);
+}
+
 static void a_file_that_can_not_be_made_is_told(void **state)
 {
     (void)state;
@@ -114,6 +142,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         IN_DIRECTORY(no_refusal_is_lost_without_a_word),
         IN_DIRECTORY(a_file_that_is_moved_away_begins_anew),
+        IN_DIRECTORY(a_failed_reopen_is_reported_once),
         cmocka_unit_test(a_file_that_can_not_be_made_is_told),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
