@@ -421,6 +421,7 @@ static hf_verdict wait_for_end(struct request *request, const char *path,
     if (!post_call(request, path, options)) {
         uv_sem_destroy(&waiter.ended);
         end_preparing(request);
+        last_error = request->error; /* a rejected batch may have no result to hold the message */
         decode_failure(
             call->shape, request->object,
             &(struct reply_failure){.verdict = request->refusal, .message = request->error.text});

@@ -98,8 +98,8 @@ HF_API void hf_client_set_leader_hints(hf_client *client, bool follow);
 HF_API void hf_client_close(hf_client *client);
 
 /* Returns the error message of this thread's last call to hf_client_open, hf_submit*, an iterator
- * or hf_test_node_start, or "" if there is none. The string is valid until the thread's next
- * call. */
+ * or hf_test_node_start, or "" if there is none. A blocking call also sets it if the library
+ * rejects the call without sending it. The string is valid until the thread's next call. */
 HF_API const char *hf_last_error(void);
 
 /* Frees any object returned by the library. Accepts NULL. */

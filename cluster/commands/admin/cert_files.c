@@ -102,6 +102,9 @@ bool cert_files_make(const char *directory, const char *name,
                          strcmp(name, CERT_AUTHORITY) == 0 ? " and belongs to the CA"
                                                            : "; to replace it, use --overwrite");
     }
+    if (!overwrite && file_exists(created->key)) {
+        return error_set(error, "%s already exists; to replace it, use --overwrite", created->key);
+    }
     bool done = cert_files_read_authority(directory, &authority, error) &&
                 tls_issue(spec, &authority, &pair, error) && write_pair(created, &pair, error);
     tls_pair_free(&authority);

@@ -32,8 +32,8 @@ bool cert_files_make_authority(const char *directory, int days, struct cert_path
  * a failure. */
 bool cert_files_read_authority(const char *directory, struct tls_pair *authority,
                                struct error *error);
-/* Creates NAME.crt and NAME.key, signed by the directory's CA. Fails if NAME.crt exists, unless
- * `overwrite` is set. Each file is replaced atomically, the key first. */
+/* Creates NAME.crt and NAME.key, signed by the directory's CA. Fails if either file exists,
+ * unless `overwrite` is set. Each file is replaced atomically, the key first. */
 bool cert_files_make(const char *directory, const char *name,
                      const struct tls_certificate_spec *spec, bool overwrite,
                      struct cert_paths *created, struct error *error);

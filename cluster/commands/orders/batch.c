@@ -67,6 +67,11 @@ static void collect_request(void *user, const hf_request *given)
     }
     hf_request *taken = &batch->requests[batch->count];
     *taken = *given;
+    /* free_batch frees these arrays, so never keep the caller's pointer, even to an empty one. */
+    taken->command.lines = NULL;
+    taken->sources = NULL;
+    taken->grants = NULL;
+    taken->limits = NULL;
     if (given->command.line_count > 0) {
         taken->command.lines = memory_copy(given->command.lines, given->command.line_count *
                                                                      sizeof *given->command.lines);
@@ -229,22 +234,33 @@ static void print_table(const struct batch *batch, const hf_results *results)
 }
 
 /* Reports a failed call. The library and the node identify an invalid command by its position, as
- * in "commands[3]: reason". This function converts that position to a line number. */
+ * in "commands[3]: reason". This function converts that position to a line number. An error without
+ * a position is about the whole batch, unless the batch has only one command. */
 static void report_failed_call(struct batch *batch, const hf_results *results)
 {
-    const char *why = results->items[0].message;
+    /* There are no results if the library rejected the batch without sending it. */
+    const hf_result *first = results->count > 0 ? &results->items[0] : NULL;
+    const char *why = first != NULL ? first->message : hf_last_error();
+    if (results->verdict != HF_INVALID_ARGUMENT) {
+        cli_fail_call(batch->cli, results->verdict, why, first);
+        return;
+    }
     const char *at = strstr(why, "commands[");
     unsigned long number = 0;
+    bool has_line = batch->count == 1;
     if (at != NULL) {
         char *end;
         number = strtoul(at + strlen("commands["), &end, 10);
-        why = end + strspn(end, "]: ");
+        has_line = *end == ']' && number < batch->count; /* not a range such as commands[0..3] */
+        if (has_line) {
+            why = end + strspn(end, "]: ");
+        }
     }
-    if (results->verdict == HF_INVALID_ARGUMENT && number < batch->count) {
+    if (has_line) {
         cli_fail(batch->cli, EXIT_CODE_USAGE, "%s:%" PRIu32 ": %s; nothing was changed",
                  batch->file, batch->lines[number], why);
     } else {
-        cli_fail_call(batch->cli, results->verdict, results->items[0].message, &results->items[0]);
+        cli_fail(batch->cli, EXIT_CODE_USAGE, "%s: %s; nothing was changed", batch->file, why);
     }
 }
 

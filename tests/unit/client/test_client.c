@@ -268,6 +268,7 @@ static void wrong_arguments_never_leave_the_process(void **state)
     assert_int_equal(results->count, 0);
     hf_free(results);
     assert_int_equal(hf_execute(client, &command, 10001, NULL, NULL), HF_INVALID_ARGUMENT);
+    assert_string_equal(hf_last_error(), "10001 commands given; expected 1 to 10000");
     assert_int_equal(hf_execute(client, NULL, 1, NULL, NULL), HF_INVALID_ARGUMENT);
     assert_int_equal(hf_get_stocks(client, NULL, 1, NULL, NULL), HF_INVALID_ARGUMENT);
     hf_stock_key key = {"A", 1};

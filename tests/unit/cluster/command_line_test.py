@@ -235,6 +235,15 @@ class Certificates(unittest.TestCase):
         self.cert("client", "orders", "--overwrite")
         self.assertNotEqual((self.directory / "certs/orders.crt").read_bytes(), before)
 
+    def test_a_key_without_a_certificate_is_kept(self):
+        self.cert("ca")
+        key = self.directory / "certs/orders.key"
+        key.write_text("existing key")
+        self.assertIn("orders.key already exists; to replace it, use --overwrite", self.cert("client", "orders", code=2))
+        self.assertEqual(key.read_text(), "existing key")
+        self.cert("client", "orders", "--overwrite")
+        self.assertIn("PRIVATE KEY", key.read_text())
+
     def test_names_that_are_none(self):
         self.cert("ca")
         self.assertIn("omit the port", self.cert("node", "10.0.0.1:7070", code=2))
@@ -384,6 +393,25 @@ class Usage(unittest.TestCase):
             self.assert_wrong(["stock", "list", "--endpoints", endpoints], b"contains a URL; use HOST:PORT")
         self.assertEqual(holdfast("stock", "list", HOLDFAST_ENDPOINTS=b"\xff").returncode, 2)
         self.assertEqual(holdfast("stock", "list", "--help", HOLDFAST_ENDPOINTS=b"\xff").returncode, 0)
+
+
+class Batch(unittest.TestCase):
+    def batch(self, text):
+        """Runs a batch file against a port that refuses connections."""
+        with socket.socket() as unused, tempfile.NamedTemporaryFile("w", suffix=".txt") as file:
+            unused.bind(("127.0.0.1", 0))
+            file.write(text)
+            file.flush()
+            return holdfast("batch", file.name, "--endpoints", f"127.0.0.1:{unused.getsockname()[1]}", "--timeout", "300ms")
+
+    def test_a_count_without_skus_does_not_crash(self):
+        result = self.batch("count open year-end\n")
+        self.assertEqual(result.returncode, 3, result.stderr)
+
+    def test_an_error_about_the_whole_batch_names_no_line(self):
+        result = self.batch("stock set a 1\n" * 10001)
+        self.assertEqual(result.returncode, 2, result.stderr)
+        self.assertIn(b".txt: 10001 commands given; expected 1 to 10000; nothing was changed", result.stderr)
 
 
 class NoCluster(unittest.TestCase):
