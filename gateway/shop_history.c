@@ -10,8 +10,8 @@
 #define IDS_PER_LOG_ENTRY 100000 /* greater than the number of changes in any log entry */
 
 /* Returns false for history rows that change neither on_hand nor reserved: alerts, order
- * confirmations and changes of condition (marks). The alerts are HF_OP_LOW_STOCK and all higher
- * values. */
+ * confirmations and changes of condition (marks). HF_OP_LOW_STOCK and all higher values are
+ * alerts or other notices that change no quantity. */
 static bool is_change(hf_history_op op)
 {
     return op != HF_OP_CONFIRM && op != HF_OP_MARK && op < HF_OP_LOW_STOCK;
