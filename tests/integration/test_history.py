@@ -1,6 +1,8 @@
 #!/usr/bin/python3
 """The past, asked of real nodes: changes by time, order and actor, sums beside orders that go on, stocks as they were."""
 
+import uuid
+
 import harness  # first: it finds grpcio and the stubs
 import grpc
 from cluster import adjust_stock, deduct, execute, get_stock, history_of, list_all, reserve, set_stock, verdict_name
@@ -40,6 +42,9 @@ class History(harness.TestCase):
         self.ledger.SetStock(set_stock("find-a", 10, actor="ann"))
         self.ledger.SetStock(set_stock("find-b", 10, warehouse=2))
         self.ledger.Reserve(reserve("find-o", ("find-a", 2), ("find-b", 1, 2)))
+        reserved_ms = self.ledger.GetStock(get_stock("find-a")).stock.updated_at.ToMilliseconds()
+        wait_until(lambda: self.ledger.AdjustStock(adjust_stock("find-b", 1, f"find-{uuid.uuid4()}", warehouse=2)).stock.updated_at.ToMilliseconds() > reserved_ms,
+                   "ledger time stands still")  # fmt: skip
         self.ledger.Deduct(deduct("find-o", ("find-a", 1), request_id="find-d"))
         self.ledger.SetStock(set_stock("find-a", 20, actor="find-bob"))
         self.ledger.Deduct(deduct("find-o"))
