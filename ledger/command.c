@@ -145,6 +145,9 @@ bool ledger_batch_member_check(const struct ledger_command *command, struct erro
             error,
             "adjustments cannot be approved or rejected in a batch; send each decision separately");
     }
+    if (command->dry_run) {
+        return error_set(error, "a dry run cannot be part of a batch; send it separately");
+    }
     if (command->request_id.len != 0 || command->requested_at_ms != 0 || command->resent) {
         return error_set(error, "a command in a batch must not set request_id, requested_at or "
                                 "resent; set them on the batch");
@@ -180,6 +183,13 @@ static bool check_batch(const struct ledger_command *batch, struct error *error)
             error_set(error, "the commands have more than %d lines in total", LIMIT_LINES));
 }
 
+/* A quantity that leaves out the units of orders is negative if the orders exceed the stock. */
+static bool may_be_negative(const struct ledger_command *command, unsigned number)
+{
+    return number == LEDGER_FIELD_on_hand &&
+           (command->net_of_confirmed || command->net_of_backordered);
+}
+
 /* Validates the value of a field that is set. */
 static bool check_field(const struct ledger_command *command, unsigned number, struct error *error)
 {
@@ -191,7 +201,8 @@ static bool check_field(const struct ledger_command *command, unsigned number, s
     case FIELD_TEXT:
         return ledger_text_check(field->name, *(const struct bytes *)value, error);
     case FIELD_QUANTITY:
-        return check_quantity(field->name, *(const int64_t *)value, 0, error);
+        return check_quantity(field->name, *(const int64_t *)value,
+                              may_be_negative(command, number) ? -LIMIT_QUANTITY : 0, error);
     case FIELD_CHANGE:
         return check_quantity(field->name, *(const int64_t *)value, -LIMIT_QUANTITY, error);
     case FIELD_CHOICE:
@@ -256,13 +267,49 @@ static bool check_fields(const struct ledger_command *command, unsigned *since, 
     if (command->confirm && command->kind == LEDGER_RETURN_ORDER && command->hold_again.len == 0) {
         return error_set(error, "confirm requires hold_again");
     }
-    if (command->occurred_at_ms != 0 && command->hold_again.len != 0) {
+    if (command->occurred_at_ms != 0 && command->hold_again.len != 0 && !command->force) {
         return error_set(
             error, "occurred_at cannot be combined with hold_again, because the returned units "
-                   "may have been sold since; reserve them separately");
+                   "may have been sold since; reserve them separately, or set force");
     }
     return !(command->split || command->split_lines) || command->sources.count != 0 ||
            error_set(error, "%s requires sources", command->split ? "split" : "split_lines");
+}
+
+static bool check_force(const struct ledger_command *command, struct error *error)
+{
+    if (command->force && command->kind == LEDGER_RESERVE && !command->confirm) {
+        return error_set(error,
+                         "force requires confirm: only a paid order can displace other holds");
+    }
+    if (command->force && command->kind == LEDGER_RETURN_ORDER && command->hold_again.len == 0) {
+        return error_set(error, "force requires hold_again: a return needs no stock");
+    }
+    return true;
+}
+
+static bool check_observation(const struct ledger_command *command, struct error *error)
+{
+    bool is_net_of_orders = command->net_of_confirmed || command->net_of_backordered;
+    if (command->orders_until_ms != 0 && !is_net_of_orders) {
+        return error_set(error, "orders_until requires net_of_confirmed or net_of_backordered");
+    }
+    int64_t marked = command->damaged + command->inspection;
+    if (marked > 0 && marked > command->quantity && !is_net_of_orders &&
+        !command->net_of_unsellable) {
+        return error_set(error,
+                         "damaged and inspection add up to %" PRId64 ", but on_hand is %" PRId64
+                         "; if on_hand leaves them out, set net_of_unsellable",
+                         marked, command->quantity);
+    }
+    return true;
+}
+
+static bool check_dry_run(const struct ledger_command *command, struct error *error)
+{
+    bool has_cursor = command->sku.len != 0 || command->warehouse != 0;
+    return command->kind != LEDGER_UNDO_IMPORT || command->dry_run || !has_cursor ||
+           error_set(error, "sku and warehouse require dry_run: an undo covers the whole import");
 }
 
 /* Validates the source and destination warehouses of a transfer. */
@@ -297,6 +344,10 @@ static bool check_condition(const struct ledger_command *command, struct error *
         (command->discard || command->has_destination || command->condition > LEDGER_SELLABLE)) {
         return error_set(error, "hold_again holds sellable units in their own warehouse: omit "
                                 "destination, condition and discard");
+    }
+    if (command->from_outside && command->from_condition != LEDGER_CONDITION_UNSPECIFIED) {
+        return error_set(error, "from_condition cannot be combined with from_outside; set the "
+                                "condition when the units are received");
     }
     if (command->kind != LEDGER_MARK_STOCK) {
         return true;
@@ -397,7 +448,8 @@ bool ledger_command_check(const struct ledger_command *command, struct ledger_co
     unsigned since = LEDGER_SINCE_LATER;
     if (!check_fields(command, &since, error) || !check_transfer_route(command, error) ||
         !check_condition(command, error) || !check_count_lines(command, error) ||
-        !check_token_hash(command, error)) {
+        !check_token_hash(command, error) || !check_force(command, error) ||
+        !check_observation(command, error) || !check_dry_run(command, error)) {
         verdict = LEDGER_MALFORMED_COMMAND;
     } else if (!sums_fit(command)) {
         error_set(error, "the total quantity for one SKU and warehouse exceeds %" PRId64,

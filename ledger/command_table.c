@@ -150,6 +150,11 @@ unsigned ledger_command_since(const struct ledger_command *command, ledger_field
     if (command->authenticated && since < LEDGER_VERSION_REQUEST_OWNERS) {
         since = LEDGER_VERSION_REQUEST_OWNERS;
     }
+    bool is_negative_observation = command->kind == LEDGER_SET_STOCK && command->quantity < 0;
+    if ((command->lacks_stock_role || is_negative_observation) &&
+        since < LEDGER_VERSION_SIGNED_STOCK) {
+        since = LEDGER_VERSION_SIGNED_STOCK;
+    }
     for (size_t i = 0; i < LEDGER_ROW_VERSIONS && row->versions[i].since != 0; i++) {
         if (row->versions[i].since > since && (i == 0 || (fields & row->versions[i].fields) != 0)) {
             since = row->versions[i].since;

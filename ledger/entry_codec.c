@@ -57,7 +57,8 @@ enum {
     FLAG_RESENT = 16,
     FLAG_FIELDS = 32,
     FLAG_AUTHENTICATED = 64,
-    CLIENT_FLAGS = FLAG_FIELDS | FLAG_RESENT | FLAG_AUTHENTICATED,
+    FLAG_LACKS_STOCK_ROLE = 128,
+    CLIENT_FLAGS = FLAG_FIELDS | FLAG_RESENT | FLAG_AUTHENTICATED | FLAG_LACKS_STOCK_ROLE,
 };
 
 void ledger_entry_begin(struct buffer *out, const struct ledger_entry_header *header)
@@ -261,6 +262,7 @@ void ledger_command_encode(struct buffer *out, const struct ledger_command *comm
     ledger_field_set fields = ledger_command_later_fields(command);
     int flags = (command->resent ? FLAG_RESENT : 0) |
                 (command->authenticated ? FLAG_AUTHENTICATED : 0) |
+                (command->lacks_stock_role ? FLAG_LACKS_STOCK_ROLE : 0) |
                 (has_fixed ? fixed_field_flags(command) : 0) |
                 (!has_fixed || fields != 0 ? FLAG_FIELDS : 0);
     assert((flags & ~allowed_flags(command->kind)) == 0);
@@ -526,6 +528,7 @@ static void read_command(struct reader *in, struct ledger_command *command, int 
     command->reacquire = (flags & FLAG_REACQUIRE) != 0;
     command->resent = (flags & FLAG_RESENT) != 0 && !PLANTED(RESENT_FORGOTTEN);
     command->authenticated = (flags & FLAG_AUTHENTICATED) != 0;
+    command->lacks_stock_role = (flags & FLAG_LACKS_STOCK_ROLE) != 0;
     command->request_id = read_bytes16(in);
     command->requested_at_ms = read_i64(in);
     command->actor = read_bytes16(in);
@@ -580,4 +583,12 @@ bool ledger_entry_next(struct ledger_entry_reader *reader, struct ledger_command
     reader->rest = bytes_of(in.next, reader_left(&in));
     reader->read++;
     return true;
+}
+
+bool ledger_command_decode(struct bytes encoded, struct ledger_command *command,
+                           struct ledger_command_lines *lines, struct error *error)
+{
+    struct ledger_entry_reader reader = ledger_batch_open(&(struct ledger_commands){1, encoded});
+    return ledger_entry_next(&reader, command, lines, error) &&
+           (ledger_command_row(command->kind) != NULL || error_set(error, "unknown command"));
 }

@@ -30,6 +30,7 @@
 #include "commands/orders/due.h"
 #include "commands/orders/refusal.h"
 #include "commands/shared_ids.h"
+#include "commands/stock/limits.h"
 #include "commands/stock/observation.h"
 #include "prefetch.h"
 #include "queries/changes.h"
@@ -177,14 +178,9 @@ const struct ledger_moves *ledger_last_moves(const struct ledger *ledger)
 
 /* ---- one command ---- */
 
-static void dispatch(struct ledger *ledger, const struct ledger_command *command,
-                     struct ledger_result *result)
+void ledger_execute_kind(struct ledger *ledger, const struct ledger_command *command,
+                         struct ledger_result *result)
 {
-    if ((command->as_of_ms | command->occurred_at_ms) != 0 &&
-        ledger_has_future_time(ledger, command, result)) {
-        result->verdict = LEDGER_TIME_OUT_OF_RANGE;
-        return;
-    }
     switch (command->kind) {
 #define X(number, NAME, name, ...)                                                                 \
     case LEDGER_##NAME:                                                                            \
@@ -196,11 +192,28 @@ static void dispatch(struct ledger *ledger, const struct ledger_command *command
     assert(false && "ledger_command_check must reject unknown command kinds");
 }
 
+static void dispatch(struct ledger *ledger, const struct ledger_command *command,
+                     struct ledger_result *result)
+{
+    if ((command->as_of_ms | command->occurred_at_ms) != 0 &&
+        ledger_has_future_time(ledger, command, result)) {
+        result->verdict = LEDGER_TIME_OUT_OF_RANGE;
+        return;
+    }
+    ledger->result = result;
+    if (ledger_may_exceed_limits(ledger, command)) {
+        ledger_execute_within_limits(ledger, command, result);
+    } else {
+        ledger_execute_kind(ledger, command, result);
+    }
+    ledger->result = NULL;
+}
+
 static void execute(struct ledger *ledger, const struct ledger_command *command,
                     struct ledger_result *result)
 {
-    if (ledger->wall_offset_ms == 0 ||
-        (command->as_of_ms | command->occurred_at_ms | command->counted_at_ms) == 0) {
+    if (ledger->wall_offset_ms == 0 || (command->as_of_ms | command->occurred_at_ms |
+                                        command->counted_at_ms | command->orders_until_ms) == 0) {
         dispatch(ledger, command, result);
         return;
     }

@@ -51,7 +51,7 @@ struct ledger_state {
     uint64_t changes_index;      /* the log index of the last row, if it is in the current entry */
 };
 
-/* What is needed to revert a batch (store_access.c). */
+/* What is needed to revert a batch, or a command that exceeds a limit (store_access.c). */
 struct undo_log {
     bool is_open;
     struct buffer records; /* the previous value of each record written, the latest last */
@@ -59,11 +59,28 @@ struct undo_log {
     struct buffer changes;
 };
 
+enum excess_kind {
+    EXCESS_SIZE,      /* the command creates or destroys more units than largest_adjustment */
+    EXCESS_UNMATCHED, /* its unmatched units exceed the stock level's allowance */
+    EXCESS_HOLD,      /* hold_again would hold returned units that did not become sellable */
+};
+
+/* The largest change by which the current command exceeds a limit (commands/stock/limits.h). */
+struct limit_excess {
+    int64_t change; /* 0 if the command is within the limits */
+    enum excess_kind kind;
+    int64_t allowed;
+    struct ledger_key level; /* a STOCK key, which outlives the rollback of the command */
+};
+
 struct ledger {
     struct ledger_store store;
     struct error error; /* the first storage error; empty if there is none */
     struct ledger_state state;
     struct undo_log undo;
+    bool is_in_batch;
+    struct limit_excess excess;
+    struct ledger_result *result; /* of the current command, for the warnings of its postings */
     struct record_cache cache;
     bool has_looked_for_shared_ids; /* commands/shared_ids.h */
     bool may_have_shared_ids;

@@ -11,6 +11,7 @@
 #ifndef LEDGER_VERSIONS_H
 #define LEDGER_VERSIONS_H
 
+#include "ledger/command.h"
 #include "ledger/record.h"
 
 /* Each value is the first ledger version that has the feature. Each comment describes the OLD
@@ -62,6 +63,20 @@ enum ledger_feature {
     FEATURE_TRANSFER_PROGRESS = LEDGER_VERSION_OBSERVATIONS,
     /* The names of unauthenticated actors were compared byte by byte. */
     FEATURE_NORMALIZED_ACTORS = LEDGER_VERSION_OBSERVATIONS,
+
+    /* Only an earlier arrival repaid a shortfall, marks shrank for good, releases had no time, and
+     * units could return before they had left (commands/stock/legacy_movement.c). */
+    FEATURE_SIGNED_STOCK = LEDGER_VERSION_SIGNED_STOCK,
+    /* largest_adjustment limited only SetStock, AdjustStock, counts and MarkStock, and only the
+     * first two could wait for approval. A stock level could have several pending SetStocks. */
+    FEATURE_LIMITS_BY_EFFECT = LEDGER_VERSION_SIGNED_STOCK,
+    /* An undo left the import's pending adjustments, and lost track of repeated feeds. */
+    FEATURE_COMPLETE_UNDO = LEDGER_VERSION_SIGNED_STOCK,
+    /* Overcommitted units did not count against the backorder limit. */
+    FEATURE_OVERCOMMIT_IS_BACKORDER = LEDGER_VERSION_SIGNED_STOCK,
+    /* A count line remembered only its last contributor, and a counted_at just before the opening
+     * of the count was moved to the opening. */
+    FEATURE_EXACT_COUNT_LINES = LEDGER_VERSION_SIGNED_STOCK,
 };
 
 static inline bool version_has(unsigned version, enum ledger_feature feature)

@@ -67,6 +67,7 @@ static enum event_function function_of(hf_command_kind kind)
         return FUNCTION_PUT_ITEM;
     case HF_APPROVE_ADJUSTMENT: /* no workload sends these commands */
     case HF_REJECT_ADJUSTMENT:
+    case HF_COMPLETE_IMPORT:
     case HF_SET_USER:
     case HF_REMOVE_USER:
     case HF_ADD_TOKEN:

@@ -391,6 +391,7 @@ static bool check_records(struct audit_run *run, struct error *error)
            check_kind(run, LEDGER_KIND_ADJUSTMENT, audit_adjustment, error) &&
            check_kind(run, LEDGER_KIND_PENDING, audit_pending, error) &&
            check_kind(run, LEDGER_KIND_IMPORT, audit_import, error) &&
+           check_kind(run, LEDGER_KIND_CUTOFF, audit_cutoffs, error) &&
            check_kind(run, LEDGER_KIND_BACKORDER, audit_backorder, error) &&
            check_kind(run, LEDGER_KIND_TO_COVER, audit_backorder, error) &&
            check_kind(run, LEDGER_KIND_ITEM, check_item, error) &&

@@ -51,6 +51,13 @@ bool audit_adjustment(struct audit_run *run, struct bytes key, struct bytes valu
             run, "adjustment %" PRIu64 " is pending, but the last number assigned is %" PRIu64,
             number, run->adjustments.last);
     }
+    struct ledger_command_lines lines = {0};
+    struct ledger_command command;
+    if (adjustment.command.len != 0 &&
+        !ledger_command_decode(adjustment.command, &command, &lines, &why)) {
+        audit_violation(run, "the command of adjustment %" PRIu64 ": %s", number, why.text);
+    }
+    ledger_command_lines_free(&lines);
     char id[32];
     int length = snprintf(id, sizeof id, "adjustment %" PRIu64, number);
     struct ledger_key row;

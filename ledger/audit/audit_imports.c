@@ -45,3 +45,18 @@ bool audit_import(struct audit_run *run, struct bytes key, struct bytes value, s
     ledger_key_purge(&row, import.purge_ms, LEDGER_KIND_IMPORT, key);
     return audit_due_row(run, &row, "the purge row of", BYTES_LITERAL("an import"), error);
 }
+
+/* A cutoff may outlive its import, so only the record itself is checked. */
+bool audit_cutoffs(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
+{
+    struct cutoff cutoffs[LIMIT_CUTOFFS];
+    struct error why;
+    uint32_t warehouse;
+    (void)error;
+    if (!ledger_key_read_warehouse(key, &warehouse)) {
+        audit_violation(run, "invalid cutoff key (%zu bytes)", key.len);
+    } else if (cutoffs_record_decode(value, cutoffs, &why) == 0) {
+        audit_violation(run, "complete feeds of warehouse %" PRIu32 ": %s", warehouse, why.text);
+    }
+    return true;
+}

@@ -188,6 +188,7 @@ audit_record audit_count;
 audit_record audit_adjustment;
 audit_record audit_pending;
 audit_record audit_import;
+audit_record audit_cutoffs;
 audit_record audit_backorder;
 audit_record audit_user;
 audit_record audit_token;

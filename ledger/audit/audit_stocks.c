@@ -177,7 +177,8 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
 
 /* ---- history ---- */
 
-/* Checks that only corrections, marks and write-offs make a stock level more overcommitted. The
+/* Checks that only corrections, marks, write-offs, forced commands and holds that are booked late
+ * make a stock level more overcommitted. The
  * comparison is with the start of the log entry, because one command may release units and hold
  * them again. */
 static void check_overcommitted(struct audit_run *run, struct level_totals *total,
@@ -192,7 +193,8 @@ static void check_overcommitted(struct audit_run *run, struct level_totals *tota
         total->overcommitted = before.reserved - STOCK_SELLABLE(&before);
     }
     if (history_op_is_correction(row->op) || row->op == HISTORY_MARK ||
-        row->op == HISTORY_WRITE_OFF) {
+        row->op == HISTORY_WRITE_OFF || row->forced ||
+        (row->op == HISTORY_RESERVE && row->occurred_ms != 0)) {
         if (missing > total->overcommitted) {
             total->overcommitted = missing;
         }

@@ -92,7 +92,9 @@ void ledger_execute_batch(struct ledger *ledger, const struct ledger_command *co
     results_clear(&ledger->batch);
     result->verdict = LEDGER_OK;
     ledger_begin_undo(ledger);
+    ledger->is_in_batch = true;
     execute_all(ledger, command, result);
+    ledger->is_in_batch = false;
     if (result->verdict != LEDGER_OK) {
         /* Copy only the refusal. The other fields describe a state that is being rolled back. */
         const struct ledger_result *refused = &ledger->batch.items[ledger->batch.count - 1];

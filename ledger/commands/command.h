@@ -7,7 +7,8 @@
  * no reason to refuse.
  *
  * `apply` runs if ledger_should_apply returns true. It cannot refuse, and asserts the conditions
- * that `check` established.
+ * that `check` established. Only the limits on a command's effect are tested afterwards, and roll
+ * it back (stock/limits.h).
  *
  * Neither step handles storage errors, which are sticky (state.h).
  */
@@ -28,6 +29,9 @@ static inline bool ledger_should_apply(const struct ledger *ledger,
     return result->verdict == LEDGER_OK && !result->replayed && !ledger_failed(ledger);
 }
 
+/* Calls the ledger_execute_NAME of a valid command. */
+void ledger_execute_kind(struct ledger *ledger, const struct ledger_command *command,
+                         struct ledger_result *result);
 /* Validates a command and executes it. The caller has handled retries. */
 void ledger_execute(struct ledger *ledger, const struct ledger_command *command,
                     struct ledger_result *result);

@@ -20,6 +20,20 @@ void ledger_load_stocks(struct ledger *ledger, struct line_set *lines)
     }
 }
 
+void ledger_force_lines(const struct ledger_command *command, struct line_set *lines, bool is_hold)
+{
+    for (uint32_t i = 0; command->force && i < lines->count; i++) {
+        struct summed_line *line = &lines->items[i];
+        if (line->reason == LEDGER_INSUFFICIENT_STOCK || line->reason == LEDGER_SKU_NOT_FOUND ||
+            line->reason == LEDGER_WAREHOUSE_DISABLED) {
+            const struct stock_record *stock = &line->stock->record;
+            line->reason = LEDGER_VERDICT_UNSPECIFIED;
+            line_check_capacity(line, LIMIT_QUANTITY -
+                                          (is_hold ? stock->reserved : stock->observed.shortfall));
+        }
+    }
+}
+
 void ledger_add_failed_line(struct ledger *ledger, struct ledger_result *result,
                             struct ledger_failed_line line)
 {

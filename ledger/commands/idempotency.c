@@ -201,7 +201,7 @@ struct order_request ledger_order_request(const struct order_context *context)
     const struct ledger_command *command = ledger_as_sent(ledger, context->command);
     /* A batch has its own request record, and may contain several commands for one order. */
     if (command->request_id.len == 0 || !ledger_has(ledger, FEATURE_ORDER_REQUESTS) ||
-        ledger->undo.is_open) {
+        ledger->is_in_batch) {
         return (struct order_request){0};
     }
     return (struct order_request){.id = hash128_of(command->request_id).low,
@@ -337,6 +337,9 @@ bool ledger_should_store_request(const struct ledger *ledger, const struct ledge
 {
     if (result->verdict == LEDGER_IDEMPOTENCY_MISMATCH) {
         return false; /* the id belongs to the request that created the order */
+    }
+    if (command->dry_run) {
+        return false; /* it changes nothing, and a retry should show the current state */
     }
     if ((command->resent && result->verdict != LEDGER_OK) ||
         ledger_should_record_refusal(ledger, command, result)) {

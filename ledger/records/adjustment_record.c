@@ -6,6 +6,7 @@
  *                purge i64, request_id, actor, reason, remark, trace_id
  *   format 2     format 1, then from (index i64, sub u32), given, quantity i64, net_of u8,
  *                import_id, is_superseded u8
+ *   format 3     format 2, then the command: length u32, bytes as in a log entry
  *
  *   adjustments  last u64, waiting u32
  */
@@ -13,10 +14,19 @@
 #include "record_parts.h"
 
 #define OBSERVATION_FORMAT 2
+#define COMMAND_FORMAT     3
+
+static uint8_t format_of(const struct adjustment_record *adjustment)
+{
+    if (adjustment->command.len != 0) {
+        return COMMAND_FORMAT;
+    }
+    return adjustment->from.index != 0 ? OBSERVATION_FORMAT : RECORD_FORMAT;
+}
 
 void adjustment_record_encode(struct buffer *out, const struct adjustment_record *adjustment)
 {
-    write_u8(out, adjustment->from.index != 0 ? OBSERVATION_FORMAT : RECORD_FORMAT);
+    write_u8(out, format_of(adjustment));
     write_u8(out, adjustment->is_set);
     write_u8(out, adjustment->force);
     write_bytes16(out, adjustment->sku);
@@ -39,6 +49,9 @@ void adjustment_record_encode(struct buffer *out, const struct adjustment_record
         write_bytes16(out, adjustment->import_id);
         write_u8(out, adjustment->is_superseded);
     }
+    if (adjustment->command.len != 0) {
+        write_bytes32(out, adjustment->command);
+    }
 }
 
 bool adjustment_record_decode(struct bytes value, struct adjustment_record *adjustment,
@@ -46,7 +59,7 @@ bool adjustment_record_decode(struct bytes value, struct adjustment_record *adju
 {
     struct reader in = reader_of(value);
     *adjustment = (struct adjustment_record){0};
-    uint8_t format = read_format_up_to(&in, "adjustment", OBSERVATION_FORMAT, error);
+    uint8_t format = read_format_up_to(&in, "adjustment", COMMAND_FORMAT, error);
     if (format == 0) {
         return false;
     }
@@ -64,13 +77,17 @@ bool adjustment_record_decode(struct bytes value, struct adjustment_record *adju
     adjustment->reason = read_bytes16(&in);
     adjustment->remark = read_bytes16(&in);
     adjustment->trace_id = read_bytes16(&in);
-    if (format == OBSERVATION_FORMAT) {
+    if (format >= OBSERVATION_FORMAT) {
         adjustment->from = read_row_link(&in);
         adjustment->given_ms = read_within(&in, LIMIT_TIME_MS);
         adjustment->quantity = read_quantity(&in);
         adjustment->net_of = read_enum(&in, 0, NET_OF_ALL);
         adjustment->import_id = read_bytes16(&in);
         adjustment->is_superseded = read_flag(&in);
+    }
+    if (format == COMMAND_FORMAT) {
+        adjustment->command = read_bytes32(&in);
+        in.failed = in.failed || adjustment->command.len == 0;
     }
     in.failed = in.failed || adjustment->sku.len == 0 || adjustment->sku.len > LIMIT_ID_BYTES ||
                 adjustment->warehouse == 0 || adjustment->request_id.len == 0 ||

@@ -8,6 +8,7 @@
  *   line      state u8 (0: to be counted, 1: counted, 2: posted)
  *             if state is not 0: counted, expected i64, version u64, counted_ms i64, actor
  *   format 2  format 1, then from (index i64, sub u32), until i64. `expected` may be negative.
+ *   format 3  format 2, then contributors
  */
 #include "ledger/record.h"
 #include "record_parts.h"
@@ -69,11 +70,31 @@ bool count_record_decode(struct bytes value, struct count_record *count, struct 
 
 enum { LINE_TO_COUNT, LINE_COUNTED, LINE_POSTED };
 
-#define OBSERVATION_FORMAT 2
+#define OBSERVATION_FORMAT  2
+#define CONTRIBUTORS_FORMAT 3
+
+static uint8_t line_format(const struct count_line *line)
+{
+    if (line->contributors.len != 0) {
+        return CONTRIBUTORS_FORMAT;
+    }
+    return line->from.index != 0 ? OBSERVATION_FORMAT : RECORD_FORMAT;
+}
+
+static struct bytes read_contributors(struct reader *in)
+{
+    struct bytes contributors = read_bytes16(in);
+    struct reader names = reader_of(contributors);
+    while (reader_left(&names) > 0 && !names.failed) {
+        (void)read_bytes16(&names);
+    }
+    in->failed = in->failed || names.failed || contributors.len == 0;
+    return contributors;
+}
 
 void count_line_encode(struct buffer *out, const struct count_line *line)
 {
-    write_u8(out, line->from.index != 0 ? OBSERVATION_FORMAT : RECORD_FORMAT);
+    write_u8(out, line_format(line));
     write_u8(out, !line->is_counted ? LINE_TO_COUNT : line->is_posted ? LINE_POSTED : LINE_COUNTED);
     if (line->is_counted) {
         write_i64(out, line->counted);
@@ -86,13 +107,16 @@ void count_line_encode(struct buffer *out, const struct count_line *line)
         write_row_link(out, line->from);
         write_i64(out, line->until_ms);
     }
+    if (line->contributors.len != 0) {
+        write_bytes16(out, line->contributors);
+    }
 }
 
 bool count_line_decode(struct bytes value, struct count_line *line, struct error *error)
 {
     struct reader in = reader_of(value);
     *line = (struct count_line){0};
-    uint8_t format = read_format_up_to(&in, "count line", OBSERVATION_FORMAT, error);
+    uint8_t format = read_format_up_to(&in, "count line", CONTRIBUTORS_FORMAT, error);
     if (format == 0) {
         return false;
     }
@@ -101,16 +125,19 @@ bool count_line_decode(struct bytes value, struct count_line *line, struct error
     line->is_posted = state == LINE_POSTED;
     if (line->is_counted) {
         line->counted = read_quantity(&in);
-        line->expected = format == OBSERVATION_FORMAT ? read_i64(&in) : read_quantity(&in);
+        line->expected = format >= OBSERVATION_FORMAT ? read_i64(&in) : read_quantity(&in);
         line->version = read_u64(&in);
         line->counted_ms = read_time(&in);
         line->actor = read_bytes16(&in);
     }
-    if (format == OBSERVATION_FORMAT) {
+    if (format >= OBSERVATION_FORMAT) {
         line->from = read_row_link(&in);
         line->until_ms = read_time(&in);
         in.failed = in.failed || line->expected < -2 * LIMIT_EXPECTED ||
                     line->expected > 2 * LIMIT_EXPECTED;
+    }
+    if (format == CONTRIBUTORS_FORMAT) {
+        line->contributors = read_contributors(&in);
     }
     return read_end(&in, "count line", error);
 }

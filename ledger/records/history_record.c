@@ -133,6 +133,7 @@ static const struct sparse_number numbers[] = {
     {AT(occurred_ms), 0, LIMIT_TIME_MS},
     {AT(previous_dated.index), 0, INT64_MAX},
     {AT(previous_dated.sub), 0, UINT32_MAX},
+    {AT(confirmed_ms), 0, LIMIT_TIME_MS},
 };
 
 static const size_t texts[] = {
@@ -140,7 +141,13 @@ static const size_t texts[] = {
     AT(trace_id), AT(approved_by), AT(asked_by), AT(import_id),
 };
 
-enum { ROW_RETIRED = 1, ROW_WAREHOUSE_DISABLED = 2, ROW_CROSSED_ZERO = 4, ROW_FLAGS = 7 };
+enum {
+    ROW_RETIRED = 1,
+    ROW_WAREHOUSE_DISABLED = 2,
+    ROW_CROSSED_ZERO = 4,
+    ROW_FORCED = 8,
+    ROW_FLAGS = 15
+};
 
 static void write_sparse(struct buffer *out, const struct history_record *row)
 {
@@ -148,7 +155,8 @@ static void write_sparse(struct buffer *out, const struct history_record *row)
     write_u8(out, (uint8_t)row->op);
     write_u8(out, (uint8_t)((row->retired ? ROW_RETIRED : 0) |
                             (row->warehouse_disabled ? ROW_WAREHOUSE_DISABLED : 0) |
-                            (row->crossed_zero ? ROW_CROSSED_ZERO : 0)));
+                            (row->crossed_zero ? ROW_CROSSED_ZERO : 0) |
+                            (row->forced ? ROW_FORCED : 0)));
     sparse_write(out, row, numbers, SPARSE_COUNT(numbers));
     size_t mask_at = out->len;
     unsigned mask = 0;
@@ -173,6 +181,7 @@ static void read_sparse(struct reader *in, struct history_record *row)
     row->retired = (flags & ROW_RETIRED) != 0;
     row->warehouse_disabled = (flags & ROW_WAREHOUSE_DISABLED) != 0;
     row->crossed_zero = (flags & ROW_CROSSED_ZERO) != 0;
+    row->forced = (flags & ROW_FORCED) != 0;
     sparse_read(in, row, numbers, SPARSE_COUNT(numbers));
     unsigned mask = read_u16(in);
     in->failed = in->failed || mask >> SPARSE_COUNT(texts) != 0;

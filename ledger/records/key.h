@@ -14,7 +14,7 @@
  *   PURGE      due time u64 (retention time), kind u8 and id of the record to purge
  *   NODE       node id u64
  *   CHANGES    index u64, sub u32 of the last history row that the record lists
- *   WAREHOUSE, DISABLED  warehouse u32
+ *   WAREHOUSE, DISABLED, CUTOFF  warehouse u32
  *   TRANSFER, CLOSED_TRANSFER  transfer id
  *   ARRIVALS   sku NUL warehouse u32, expected time u64 (0 if unknown)
  *   COUNT      count id
@@ -115,7 +115,7 @@ bool ledger_key_read_count_line(struct bytes key, struct bytes *sku);
 struct ledger_key *ledger_key_backorder(struct ledger_key *key, struct stock_key level,
                                         uint64_t index, uint32_t sub);
 struct ledger_key *ledger_key_to_cover(struct ledger_key *key, struct stock_key level);
-/* `kind` is LEDGER_KIND_WAREHOUSE or LEDGER_KIND_DISABLED. */
+/* `kind` is LEDGER_KIND_WAREHOUSE, LEDGER_KIND_DISABLED or LEDGER_KIND_CUTOFF. */
 struct ledger_key *ledger_key_warehouse(struct ledger_key *key, enum ledger_kind kind,
                                         uint32_t warehouse);
 bool ledger_key_read_warehouse(struct bytes key, uint32_t *warehouse);

@@ -22,6 +22,8 @@
  *               8  the order was closed at ledger version 1, so `expires` is in hold time
  *              16  each line ends with backordered i64 and, if that is not 0, waits_index u64
  *                  and waits_sub u32
+ *              32  all deducted units left when the order closed, and none are unmatched
+ *              64  the record ends with released_ms i64 and each line's departure (stock_parts.h)
  *   format 3 Format 2, then confirmed i64, replaced_by. At least one of the two is set. In an
  *            open confirmed order, `expires` is ORDER_CONFIRMED_ROWS_MS + confirmed.
  *
@@ -52,6 +54,7 @@
 
 #include "commands/lines.h"
 #include "record_parts.h"
+#include "stock_parts.h"
 #include "stock_record.h"
 
 #define ORDER_FORMAT     2
@@ -102,8 +105,10 @@ enum {
     ORDER_CHANGED = 4,
     ORDER_CLOSED_AT_VERSION_1 = 8,
     ORDER_BACKORDERED = 16,
-    ORDER_PARTS =
-        ORDER_RELEASED_LAST | ORDER_CHANGED | ORDER_CLOSED_AT_VERSION_1 | ORDER_BACKORDERED
+    ORDER_LEFT_AT_CLOSING = 32,
+    ORDER_DEPARTURES = 64,
+    ORDER_PARTS = ORDER_RELEASED_LAST | ORDER_CHANGED | ORDER_CLOSED_AT_VERSION_1 |
+                  ORDER_BACKORDERED | ORDER_LEFT_AT_CLOSING | ORDER_DEPARTURES
 };
 
 static uint8_t optional_line_parts(const struct order_record *order)
@@ -114,6 +119,25 @@ static uint8_t optional_line_parts(const struct order_record *order)
         }
     }
     return 0;
+}
+
+/* Returns the flag that describes the order's departures, or 0 if it has none. Most orders are sold
+ * in one step and on time, and need no bytes for them. */
+static uint8_t departure_part(const struct order_record *order)
+{
+    bool has_any = false;
+    bool left_at_closing = true;
+    for (uint32_t i = 0; i < order->line_count; i++) {
+        const struct order_line *line = &order->lines[i];
+        int64_t usual_ms = line->deducted != 0 ? order->closed_ms : 0;
+        has_any |= line->departure.last_ms != 0;
+        left_at_closing &= line->departure.first_ms == usual_ms &&
+                           line->departure.last_ms == usual_ms && line->departure.unmatched == 0;
+    }
+    if (order->released_ms != 0 || (has_any && !left_at_closing)) {
+        return ORDER_DEPARTURES;
+    }
+    return has_any ? ORDER_LEFT_AT_CLOSING : 0;
 }
 
 static void write_backordered(struct buffer *out, const struct order_line *line)
@@ -128,8 +152,9 @@ static void write_backordered(struct buffer *out, const struct order_line *line)
 void order_record_encode(struct buffer *out, const struct order_record *order)
 {
     uint8_t line_parts = optional_line_parts(order);
-    uint8_t parts = (uint8_t)((order->tombstone ? ORDER_TOMBSTONE : 0) | line_parts |
-                              (order->changed.len != 0 ? ORDER_CHANGED : 0));
+    uint8_t parts =
+        (uint8_t)((order->tombstone ? ORDER_TOMBSTONE : 0) | line_parts | departure_part(order) |
+                  (order->changed.len != 0 ? ORDER_CHANGED : 0));
     bool is_third_format = order->confirmed_ms != 0 || order->replaced_by.len != 0;
     bool is_first_format = !is_third_format && order->expires_ms == 0 && !has_request(order) &&
                            parts <= ORDER_TOMBSTONE;
@@ -172,6 +197,12 @@ void order_record_encode(struct buffer *out, const struct order_record *order)
         write_i64(out, order->confirmed_ms);
         write_bytes16(out, order->replaced_by);
     }
+    if ((parts & ORDER_DEPARTURES) != 0) {
+        write_i64(out, order->released_ms);
+        for (uint32_t i = 0; i < order->line_count; i++) {
+            departure_write(out, &order->lines[i].departure);
+        }
+    }
 }
 
 static void read_backordered(struct reader *in, struct order_line *line)
@@ -202,6 +233,9 @@ static void read_order_lines(struct reader *in, struct order_record *order, uint
         line->expired = read_quantity(in);
         line->returned = read_quantity(in);
         line->released_last = (parts & ORDER_RELEASED_LAST) != 0 ? read_quantity(in) : 0;
+        int64_t left_ms =
+            (parts & ORDER_LEFT_AT_CLOSING) != 0 && line->deducted != 0 ? order->closed_ms : 0;
+        line->departure = (struct departure){.first_ms = left_ms, .last_ms = left_ms};
         line->backordered = 0;
         if ((parts & ORDER_BACKORDERED) != 0) {
             read_backordered(in, line);
@@ -239,6 +273,16 @@ static void read_confirmation(struct reader *in, struct order_record *order)
          (is_replaced || order->expires_hold_ms != ORDER_CONFIRMED_ROWS_MS + order->confirmed_ms));
 }
 
+static void read_departures(struct reader *in, struct order_record *order, struct order_line *lines)
+{
+    order->released_ms = read_time(in);
+    for (uint32_t i = 0; i < order->line_count; i++) {
+        lines[i].departure = departure_read(in);
+        in->failed =
+            in->failed || lines[i].departure.unmatched > lines[i].deducted - lines[i].returned;
+    }
+}
+
 bool order_record_decode(struct bytes value, struct order_record *order,
                          struct order_lines *line_buffer, struct error *error)
 {
@@ -272,6 +316,9 @@ bool order_record_decode(struct bytes value, struct order_record *order,
     }
     if (format == CONFIRMED_FORMAT) {
         read_confirmation(&in, order);
+    }
+    if ((parts & ORDER_DEPARTURES) != 0) {
+        read_departures(&in, order, line_buffer->items);
     }
     return read_end(&in, "order", error);
 }

@@ -8,11 +8,18 @@
  *               if flag 2 is set         backorder_limit, backordered i64
  *               if backordered is not 0  waits_index u64, waits_sub u32
  *   format 3  format 2, then the members in STOCK_NUMBERS (encoded as in sparse.h)
+ *   format 4  the earlier format that holds the other members u8, plus 128 if there is an
+ *             extension; the fields of that format; `allowance_numbers`; and the extension of
+ *             `observed` (stock_parts.h), if any
+ *
+ * A request record stores a stock level in one of the first three formats, because replies show
+ * nothing of format 4.
  */
 #include "stock_record.h"
 
 #include "record_parts.h"
 #include "sparse.h"
+#include "stock_parts.h"
 
 /* The members that format 3 adds, each with its maximum. The order is part of the format, so only
  * append. */
@@ -38,6 +45,15 @@ static const struct sparse_number numbers[] = {
     STOCK_NUMBERS(X)
 #undef X
 };
+
+static const struct sparse_number allowance_numbers[] = {
+    {offsetof(struct stock_allowance, observed), 0, LIMIT_QUANTITY},
+    {offsetof(struct stock_allowance, unexplained), -LIMIT_QUANTITY, LIMIT_QUANTITY},
+    {offsetof(struct stock_allowance, used), 0, LIMIT_QUANTITY},
+    {offsetof(struct stock_allowance, unexplained_ms), 0, LIMIT_TIME_MS},
+};
+
+enum { STOCK_FORMAT_SIGNED = 4, STOCK_HAS_EXTENSION = 128 };
 
 /* The flags of format 2. */
 enum { STOCK_RETIRED = 1, STOCK_BACKORDERS = 2, STOCK_COUNTED = 4 };
@@ -136,18 +152,51 @@ void stock_fields_read(struct reader *in, uint8_t format, struct stock_record *s
 
 void stock_record_encode(struct buffer *out, const struct stock_record *stock)
 {
+    const struct stock_allowance *allowance = &stock->allowance;
     uint8_t format = stock_fields_format(stock);
-    write_u8(out, format);
+    bool has_extension = observed_has_extension(&stock->observed);
+    if (!has_extension && (allowance->observed | allowance->unexplained | allowance->used) == 0) {
+        write_u8(out, format);
+        stock_fields_write(out, format, stock);
+        return;
+    }
+    write_u8(out, STOCK_FORMAT_SIGNED);
+    write_u8(out, has_extension ? format | STOCK_HAS_EXTENSION : format);
     stock_fields_write(out, format, stock);
+    sparse_write(out, allowance, allowance_numbers, SPARSE_COUNT(allowance_numbers));
+    if (has_extension) {
+        observed_extension_write(out, &stock->observed);
+    }
+}
+
+static void read_signed_format(struct reader *in, struct stock_record *stock)
+{
+    const struct stock_allowance *allowance = &stock->allowance;
+    uint8_t parts = read_u8(in);
+    uint8_t format = parts & (STOCK_HAS_EXTENSION - 1);
+    in->failed = in->failed || format == 0 || format > STOCK_FORMAT_OBSERVATIONS;
+    stock_fields_read(in, format, stock);
+    sparse_read(in, &stock->allowance, allowance_numbers, SPARSE_COUNT(allowance_numbers));
+    if ((parts & STOCK_HAS_EXTENSION) != 0) {
+        observed_extension_read(in, &stock->observed);
+        in->failed = in->failed || !observed_has_extension(&stock->observed);
+    } else {
+        in->failed =
+            in->failed || (allowance->observed | allowance->unexplained | allowance->used) == 0;
+    }
 }
 
 bool stock_record_decode(struct bytes value, struct stock_record *stock, struct error *error)
 {
     struct reader in = reader_of(value);
-    uint8_t format = read_format_up_to(&in, "stock", STOCK_FORMAT_OBSERVATIONS, error);
+    uint8_t format = read_format_up_to(&in, "stock", STOCK_FORMAT_SIGNED, error);
     if (format == 0) {
         return false;
     }
-    stock_fields_read(&in, format, stock);
+    if (format == STOCK_FORMAT_SIGNED) {
+        read_signed_format(&in, stock);
+    } else {
+        stock_fields_read(&in, format, stock);
+    }
     return read_end(&in, "stock", error);
 }

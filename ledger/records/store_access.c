@@ -99,7 +99,7 @@ static void log_old_value(struct ledger *ledger, const struct ledger_key *key)
 void ledger_begin_undo(struct ledger *ledger)
 {
     struct undo_log *undo = &ledger->undo;
-    assert(!undo->is_open); /* batches do not nest */
+    assert(!undo->is_open); /* the undo log does not nest */
     undo->is_open = true;
     undo->state = ledger->state;
     buffer_clear(&undo->records);

@@ -1,6 +1,6 @@
 /*
- * store_access.h - reads and writes records. Writes also update the digest and, during a batch, the
- * undo log. Errors are sticky (state.h), except those of ledger_load.
+ * store_access.h - reads and writes records. Writes also update the digest, and the undo log while
+ * it is open. Errors are sticky (state.h), except those of ledger_load.
  */
 #ifndef LEDGER_RECORDS_STORE_ACCESS_H
 #define LEDGER_RECORDS_STORE_ACCESS_H

@@ -3,6 +3,8 @@
  */
 #include "records/stored_times.h"
 
+#include <stdlib.h>
+
 typedef int64_t (*conversion)(const struct time_record *times, int64_t ms);
 
 static void convert_observed(const struct time_record *times, conversion convert,
@@ -12,6 +14,20 @@ static void convert_observed(const struct time_record *times, conversion convert
     observed->newest_ms = convert(times, observed->newest_ms);
     observed->basis_ms = convert(times, observed->basis_ms);
     observed->shortfall_ms = convert(times, observed->shortfall_ms);
+    observed->orders_until_ms = convert(times, observed->orders_until_ms);
+    observed->stale_ms = convert(times, observed->stale_ms);
+    observed->skipped_ms = convert(times, observed->skipped_ms);
+    observed->assumed_ms = convert(times, observed->assumed_ms);
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        observed->marks[i].stated_ms = convert(times, observed->marks[i].stated_ms);
+    }
+}
+
+static void convert_departure(const struct time_record *times, conversion convert,
+                              struct departure *departure)
+{
+    departure->first_ms = convert(times, departure->first_ms);
+    departure->last_ms = convert(times, departure->last_ms);
 }
 
 static void convert_stock(const struct time_record *times, conversion convert,
@@ -21,6 +37,7 @@ static void convert_stock(const struct time_record *times, conversion convert,
     record->updated_ms = convert(times, record->updated_ms);
     record->counted_ms = convert(times, record->counted_ms);
     convert_observed(times, convert, &record->observed);
+    record->allowance.unexplained_ms = convert(times, record->allowance.unexplained_ms);
 }
 
 bool stored_stock_decode(const struct time_record *times, struct bytes value,
@@ -50,6 +67,7 @@ static void convert_history(const struct time_record *times, conversion convert,
 {
     record->time_ms = convert(times, record->time_ms);
     record->occurred_ms = convert(times, record->occurred_ms);
+    record->confirmed_ms = convert(times, record->confirmed_ms);
 }
 
 bool stored_history_decode(const struct time_record *times, struct bytes value,
@@ -74,9 +92,16 @@ void stored_history_encode(const struct time_record *times, struct buffer *out,
     history_record_encode(out, &stored);
 }
 
+/* `lines` is writable memory for the record's lines. It may be the memory that they are in. */
 static void convert_order(const struct time_record *times, conversion convert,
-                          struct order_record *record)
+                          struct order_record *record, struct order_line *lines)
 {
+    for (uint32_t i = 0; i < record->line_count; i++) {
+        lines[i] = record->lines[i];
+        convert_departure(times, convert, &lines[i].departure);
+    }
+    record->lines = lines;
+    record->released_ms = convert(times, record->released_ms);
     record->created_ms = convert(times, record->created_ms);
     record->closed_ms = convert(times, record->closed_ms);
     record->confirmed_ms = convert(times, record->confirmed_ms);
@@ -91,7 +116,7 @@ bool stored_order_decode(const struct time_record *times, struct bytes value,
 {
     bool decoded = order_record_decode(value, record, line_buffer, error);
     if (decoded && times->rewind_count != 0) {
-        convert_order(times, time_from_stored, record);
+        convert_order(times, time_from_stored, record, line_buffer->items);
     }
     return decoded;
 }
@@ -104,12 +129,14 @@ void stored_order_encode(const struct time_record *times, struct buffer *out,
         return;
     }
     struct order_record stored = *record;
-    convert_order(times, time_to_stored, &stored);
+    struct order_line *lines = memory_alloc(record->line_count * sizeof *lines);
+    convert_order(times, time_to_stored, &stored, lines);
     if (stored.state == ORDER_ACTIVE && stored.confirmed_ms != 0) {
         /* Keep the confirmation time consistent with the key of the order's expiry row. */
         stored.confirmed_ms = stored.expires_hold_ms - ORDER_CONFIRMED_ROWS_MS;
     }
     order_record_encode(out, &stored);
+    free(lines);
 }
 
 static void convert_request(const struct time_record *times, conversion convert,
@@ -141,9 +168,15 @@ void stored_request_encode(const struct time_record *times, struct buffer *out,
     request_record_encode(out, &stored);
 }
 
+/* `lines` is as in convert_order. */
 static void convert_transfer(const struct time_record *times, conversion convert,
-                             struct transfer_record *record)
+                             struct transfer_record *record, struct transfer_line *lines)
 {
+    for (uint32_t i = 0; i < record->line_count; i++) {
+        lines[i] = record->lines[i];
+        convert_departure(times, convert, &lines[i].departure);
+    }
+    record->lines = lines;
     record->created_ms = convert(times, record->created_ms);
     record->closed_ms = convert(times, record->closed_ms);
 }
@@ -154,7 +187,7 @@ bool stored_transfer_decode(const struct time_record *times, struct bytes value,
 {
     bool decoded = transfer_record_decode(value, record, line_buffer, error);
     if (decoded && times->rewind_count != 0) {
-        convert_transfer(times, time_from_stored, record);
+        convert_transfer(times, time_from_stored, record, line_buffer->items);
     }
     return decoded;
 }
@@ -167,8 +200,10 @@ void stored_transfer_encode(const struct time_record *times, struct buffer *out,
         return;
     }
     struct transfer_record stored = *record;
-    convert_transfer(times, time_to_stored, &stored);
+    struct transfer_line *lines = memory_alloc(record->line_count * sizeof *lines);
+    convert_transfer(times, time_to_stored, &stored, lines);
     transfer_record_encode(out, &stored);
+    free(lines);
 }
 
 static void convert_count(const struct time_record *times, conversion convert,
@@ -262,6 +297,7 @@ static void convert_imported(const struct time_record *times, conversion convert
                              struct imported_level *record)
 {
     convert_observed(times, convert, &record->before);
+    convert_observed(times, convert, &record->replaced.before);
 }
 
 bool stored_imported_decode(const struct time_record *times, struct bytes value,

@@ -6,6 +6,7 @@
  *             line count u32, then for each line: sku, warehouse u32, quantity i64
  *   format 2  Like format 1, but `reason` is followed by closed, purge i64, and each line ends
  *             with shipped, received, lost i64. A line's quantity may be 0.
+ *   format 3  Format 2, then condition u8 and each line's departure (stock_parts.h).
  *
  *   arrivals  quantity i64
  */
@@ -14,8 +15,10 @@
 #include "commands/lines.h"
 #include "ledger/record.h"
 #include "record_parts.h"
+#include "stock_parts.h"
 
-#define PROGRESS_FORMAT 2
+#define PROGRESS_FORMAT  2
+#define DEPARTURE_FORMAT 3
 
 void transfer_lines_free(struct transfer_lines *lines)
 {
@@ -23,9 +26,20 @@ void transfer_lines_free(struct transfer_lines *lines)
     *lines = (struct transfer_lines){0};
 }
 
+static uint8_t format_of(const struct transfer_record *transfer)
+{
+    /* All lines leave together, so the first line shows whether departures were recorded. A
+     * delivery from outside has none, and no condition either. */
+    if (transfer->line_count != 0 && transfer->lines[0].departure.last_ms != 0) {
+        return DEPARTURE_FORMAT;
+    }
+    return transfer->has_progress ? PROGRESS_FORMAT : RECORD_FORMAT;
+}
+
 void transfer_record_encode(struct buffer *out, const struct transfer_record *transfer)
 {
-    write_u8(out, transfer->has_progress ? PROGRESS_FORMAT : RECORD_FORMAT);
+    uint8_t format = format_of(transfer);
+    write_u8(out, format);
     write_u32(out, transfer->to_warehouse);
     write_u8(out, transfer->from_outside);
     write_i64(out, transfer->created_ms);
@@ -47,6 +61,22 @@ void transfer_record_encode(struct buffer *out, const struct transfer_record *tr
             write_i64(out, transfer->lines[i].lost);
         }
     }
+    if (format == DEPARTURE_FORMAT) {
+        write_u8(out, transfer->condition);
+        for (uint32_t i = 0; i < transfer->line_count; i++) {
+            departure_write(out, &transfer->lines[i].departure);
+        }
+    }
+}
+
+static void read_departures(struct reader *in, struct transfer_record *transfer,
+                            struct transfer_line *lines)
+{
+    transfer->condition = read_enum(in, 0, LEDGER_INSPECTION);
+    for (uint32_t i = 0; i < transfer->line_count; i++) {
+        lines[i].departure = departure_read(in);
+        in->failed = in->failed || lines[i].departure.last_ms == 0;
+    }
 }
 
 bool transfer_record_decode(struct bytes value, struct transfer_record *transfer,
@@ -54,11 +84,11 @@ bool transfer_record_decode(struct bytes value, struct transfer_record *transfer
 {
     struct reader in = reader_of(value);
     *transfer = (struct transfer_record){0};
-    uint8_t format = read_format_up_to(&in, "transfer", PROGRESS_FORMAT, error);
+    uint8_t format = read_format_up_to(&in, "transfer", DEPARTURE_FORMAT, error);
     if (format == 0) {
         return false;
     }
-    transfer->has_progress = format == PROGRESS_FORMAT;
+    transfer->has_progress = format >= PROGRESS_FORMAT;
     transfer->to_warehouse = read_u32(&in);
     transfer->from_outside = read_flag(&in);
     transfer->created_ms = read_time(&in);
@@ -83,12 +113,16 @@ bool transfer_record_decode(struct bytes value, struct transfer_record *transfer
         line->shipped = transfer->has_progress ? read_quantity(&in) : line->quantity;
         line->received = transfer->has_progress ? read_quantity(&in) : 0;
         line->lost = transfer->has_progress ? read_quantity(&in) : 0;
+        line->departure = (struct departure){0};
         in.failed = in.failed || line->sku.len == 0 || line->sku.len > LIMIT_ID_BYTES ||
                     line->warehouse == 0 || line->shipped == 0 ||
                     line->quantity + line->received + line->lost > line->shipped;
     }
     transfer->lines = line_buffer->items;
     transfer->line_count = count;
+    if (format == DEPARTURE_FORMAT) {
+        read_departures(&in, transfer, line_buffer->items);
+    }
     return read_end(&in, "transfer", error);
 }
 

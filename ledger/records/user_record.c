@@ -23,8 +23,8 @@
 
 bool ledger_grant_check(const struct ledger_grant *grant, struct error *error)
 {
-    if (grant->role < LEDGER_ROLE_READ || grant->role > LEDGER_ROLE_BACKUP) {
-        return error_set(error, "role is %d: it must be READ, SELL, STOCK, BACKUP or ADMIN",
+    if (grant->role < LEDGER_ROLE_READ || grant->role > LEDGER_ROLE_RECORD) {
+        return error_set(error, "role is %d: it must be READ, SELL, RECORD, STOCK, BACKUP or ADMIN",
                          (int)grant->role);
     }
     if ((grant->role == LEDGER_ROLE_ADMIN || grant->role == LEDGER_ROLE_BACKUP) &&
@@ -63,12 +63,17 @@ bool ledger_grants_read(const struct ledger_grants *grants,
 unsigned ledger_grants_since(const struct ledger_grants *grants)
 {
     struct reader in = reader_of(grants->encoded);
+    unsigned since = 0;
     for (uint32_t i = 0; i < grants->count; i++) {
-        if (read_grant(&in).role == LEDGER_ROLE_BACKUP) {
-            return LEDGER_VERSION_BACKUP_ROLE;
+        enum ledger_role role = read_grant(&in).role;
+        if (role == LEDGER_ROLE_RECORD) {
+            return LEDGER_VERSION_RECORD_ROLE;
+        }
+        if (role == LEDGER_ROLE_BACKUP) {
+            since = LEDGER_VERSION_BACKUP_ROLE;
         }
     }
-    return 0;
+    return since;
 }
 
 bool ledger_grants_check(const struct ledger_grants *grants, struct error *error)

@@ -26,6 +26,7 @@ static enum access_need role_of(enum ledger_role role)
     case LEDGER_ROLE_READ:
         return NEED_READ;
     case LEDGER_ROLE_SELL:
+    case LEDGER_ROLE_RECORD:
         return NEED_SELL;
     case LEDGER_ROLE_STOCK:
         return NEED_STOCK;

@@ -96,7 +96,9 @@ void result_reply_pack(struct buffer *out, struct arena *arena, const struct led
             out, 10,
             &reply_stock(arena, result->stock_sku, result->stock_warehouse, &result->stock)->base);
     }
-    put_lines(out, 11, result->placed_lines, result->placed_line_count);
+    if (!result->has_undo) {
+        put_lines(out, 11, result->placed_lines, result->placed_line_count);
+    }
     put_lines(out, 12, result->backordered_lines, result->backordered_line_count);
     if (result->has_count) {
         put_count(out, 13, &result->count);
@@ -109,7 +111,11 @@ void result_reply_pack(struct buffer *out, struct arena *arena, const struct led
         put_number(out, 2, result->undo.skipped);
         put_number(out, 3, result->undo.done);
         wire_end_delimited(out, start_offset);
+        put_lines(out, 22, result->placed_lines, result->placed_line_count);
+        put_text(out, 23, result->stock_sku);
+        put_number(out, 24, result->stock_warehouse);
     }
+    put_number(out, 25, (uint64_t)result->removed_marks);
 }
 
 void result_reply_pack_item(struct buffer *out, struct arena *arena,

@@ -24,6 +24,7 @@ static const enum ledger_kind kinds[] = {
     LEDGER_KIND_ITEM_INDEX, LEDGER_KIND_USER,
     LEDGER_KIND_TOKEN,      LEDGER_KIND_CLOSED_TRANSFER,
     LEDGER_KIND_PENDING,    LEDGER_KIND_IMPORT,
+    LEDGER_KIND_CUTOFF,
 };
 
 #define KIND_COUNT (sizeof kinds / sizeof kinds[0])

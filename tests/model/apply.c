@@ -82,6 +82,7 @@ static void judge_converted(struct model *model, const struct ledger_command *co
     case LEDGER_PUT_ITEM:
         items_put(model, command, result);
         return;
+    case LEDGER_COMPLETE_IMPORT:
     case LEDGER_UNDO_IMPORT:
         imports_undo(model, command, result);
         return;

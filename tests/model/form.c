@@ -77,6 +77,7 @@ bool form_is_good(const struct ledger_command *command)
         return false;
     }
     switch (command->kind) {
+    case LEDGER_COMPLETE_IMPORT:
     case LEDGER_UNDO_IMPORT:
         return command->request_id.len > 0 && good_id(command->import_id);
     case LEDGER_SET_STOCK:

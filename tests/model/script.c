@@ -291,6 +291,7 @@ static void put_command(struct buffer *out, const struct ledger_command *command
     case LEDGER_PUT_ITEM:
         put_text(out, command->sku);
         break;
+    case LEDGER_COMPLETE_IMPORT:
     case LEDGER_UNDO_IMPORT:
         put_text(out, command->import_id);
         break;

@@ -56,6 +56,7 @@ const (
 	Ledger_ApproveAdjustment_FullMethodName      = "/holdfast.v1.Ledger/ApproveAdjustment"
 	Ledger_RejectAdjustment_FullMethodName       = "/holdfast.v1.Ledger/RejectAdjustment"
 	Ledger_UndoImport_FullMethodName             = "/holdfast.v1.Ledger/UndoImport"
+	Ledger_CompleteImport_FullMethodName         = "/holdfast.v1.Ledger/CompleteImport"
 	Ledger_SetPolicy_FullMethodName              = "/holdfast.v1.Ledger/SetPolicy"
 	Ledger_RetireSku_FullMethodName              = "/holdfast.v1.Ledger/RetireSku"
 	Ledger_PutItem_FullMethodName                = "/holdfast.v1.Ledger/PutItem"
@@ -127,6 +128,8 @@ type LedgerClient interface {
 	// Withdraws an import's observations and policies, for up to 1,000 stock levels. Repeat it with new request ids until
 	// undo.done is set. Requires request_id and ledger version 4.
 	UndoImport(ctx context.Context, in *UndoImportRequest, opts ...grpc.CallOption) (*CommandResult, error)
+	// Declares that a feed listed every stock level of a warehouse. Requires request_id and ledger version 5.
+	CompleteImport(ctx context.Context, in *CompleteImportRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Sets the safety stock, low-stock threshold or backorder limit. Requires request_id and ledger version 2.
 	SetPolicy(ctx context.Context, in *SetPolicyRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Retires a SKU in a warehouse. It is not sold or listed until SetStock restores it. Requires request_id and ledger
@@ -293,6 +296,16 @@ func (c *ledgerClient) UndoImport(ctx context.Context, in *UndoImportRequest, op
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(CommandResult)
 	err := c.cc.Invoke(ctx, Ledger_UndoImport_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *ledgerClient) CompleteImport(ctx context.Context, in *CompleteImportRequest, opts ...grpc.CallOption) (*CommandResult, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CommandResult)
+	err := c.cc.Invoke(ctx, Ledger_CompleteImport_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -854,6 +867,8 @@ type LedgerServer interface {
 	// Withdraws an import's observations and policies, for up to 1,000 stock levels. Repeat it with new request ids until
 	// undo.done is set. Requires request_id and ledger version 4.
 	UndoImport(context.Context, *UndoImportRequest) (*CommandResult, error)
+	// Declares that a feed listed every stock level of a warehouse. Requires request_id and ledger version 5.
+	CompleteImport(context.Context, *CompleteImportRequest) (*CommandResult, error)
 	// Sets the safety stock, low-stock threshold or backorder limit. Requires request_id and ledger version 2.
 	SetPolicy(context.Context, *SetPolicyRequest) (*CommandResult, error)
 	// Retires a SKU in a warehouse. It is not sold or listed until SetStock restores it. Requires request_id and ledger
@@ -990,6 +1005,9 @@ func (UnimplementedLedgerServer) RejectAdjustment(context.Context, *RejectAdjust
 }
 func (UnimplementedLedgerServer) UndoImport(context.Context, *UndoImportRequest) (*CommandResult, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method UndoImport not implemented")
+}
+func (UnimplementedLedgerServer) CompleteImport(context.Context, *CompleteImportRequest) (*CommandResult, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method CompleteImport not implemented")
 }
 func (UnimplementedLedgerServer) SetPolicy(context.Context, *SetPolicyRequest) (*CommandResult, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method SetPolicy not implemented")
@@ -1257,6 +1275,24 @@ func _Ledger_UndoImport_Handler(srv interface{}, ctx context.Context, dec func(i
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(LedgerServer).UndoImport(ctx, req.(*UndoImportRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Ledger_CompleteImport_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(CompleteImportRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).CompleteImport(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_CompleteImport_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).CompleteImport(ctx, req.(*CompleteImportRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -2234,6 +2270,10 @@ var Ledger_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "UndoImport",
 			Handler:    _Ledger_UndoImport_Handler,
+		},
+		{
+			MethodName: "CompleteImport",
+			Handler:    _Ledger_CompleteImport_Handler,
 		},
 		{
 			MethodName: "SetPolicy",

@@ -64,8 +64,7 @@ typedef struct hf_v1_stock {
     /* The time of the newest observation: a SetStock, feed row or count line. Absent if there
      * was none. */
     int64_t observed_at_ms;
-    /* the last observation gave a negative result by so many units, and on_hand became 0 */
-    int64_t shortfall;
+    int64_t shortfall; /* the units by which the quantity is below 0; arrivals repay them first */
 } hf_v1_stock;
 
 typedef struct hf_v1_line {
@@ -83,7 +82,8 @@ typedef struct hf_v1_count_totals {
 /* The progress of an undo, in stock levels. Feed rows that made no correction are not counted. */
 typedef struct hf_v1_undo_totals {
     uint64_t restored;
-    uint64_t skipped; /* observed again, or their history was purged */
+    /* observed again, their history was purged, or the import had displaced another report */
+    uint64_t skipped;
     bool done;
 } hf_v1_undo_totals;
 
@@ -99,9 +99,11 @@ typedef struct hf_v1_command_result {
     /* Reserve, Confirm, Extend, ReturnOrder with hold_again: the hold's expiry */
     int64_t expires_at_ms;
     size_t failed_lines_count;
-    /* In request order. PostCount, with OK, lists the corrected stock levels that are
-     * overcommitted. After the first 2 MiB in a batch, each result lists one line. A replay
-     * lists at most 100, or one for a refused command without lines. */
+    /* In request order. After the first 2 MiB in a batch, each result lists one line. A replay
+     * lists at most 100, or one for a refused command without lines. With OK, the lines are
+     * warnings: PostCount and UndoImport list overcommitted stock levels (INSUFFICIENT_STOCK),
+     * UndoImport those that it cannot restore, and ReturnOrder and Cancel the lines of which
+     * only `available` units were restocked (LIMIT_EXCEEDED). */
     const hf_v1_failed_line *const *failed_lines;
     /* SetStock, AdjustStock, SetPolicy, RetireSku, ApproveAdjustment: the new level */
     const hf_v1_stock *stock;
@@ -114,11 +116,19 @@ typedef struct hf_v1_command_result {
     /* With `allow_backorder`, SET_LINES or Confirm: the backordered units. Omitted like
      * placed_lines. */
     const hf_v1_line *const *backordered_lines;
-    /* SetStock, AdjustStock: the adjustment number, if approval was required */
-    uint64_t adjustment;
+    uint64_t adjustment; /* the adjustment number, if approval was required */
     /* SetStock, from ledger version 4 on: the change of on_hand; 0 in a replay */
     int64_t correction;
     const hf_v1_undo_totals *undo; /* UndoImport: the progress */
+    size_t corrected_lines_count;
+    /* UndoImport, from ledger version 5 on: each stock level whose on_hand changed, with the
+     * signed change */
+    const hf_v1_line *const *corrected_lines;
+    const char *next_sku; /* UndoImport with dry_run: the stock level at which to continue */
+    uint32_t next_warehouse;
+    /* SetStock, PostCount: the damaged and inspection marks removed because fewer units were
+     * found; 0 in a replay */
+    int64_t removed_marks;
 } hf_v1_command_result;
 
 typedef struct hf_v1_history_row {
@@ -172,6 +182,7 @@ typedef struct hf_v1_history_row {
     /* When the movement occurred or the level was observed. Absent if that was at `time`. */
     int64_t occurred_at_ms;
     const char *import_id;
+    bool forced; /* the command had `force`; from ledger version 5 on */
 } hf_v1_history_row;
 
 typedef struct hf_v1_order_line {
@@ -334,6 +345,13 @@ typedef struct hf_v1_waiting_adjustment {
     int64_t ends_at_ms; /* the deadline for approval */
     const char *request_id;
     bool force;
+    /* The command that waits, named as in the message Command: set_stock, adjust_stock,
+     * mark_stock, transfer, ship_transfer, receive_transfer, cancel_transfer or undo_import. If
+     * it exceeds the limit in several stock levels, `sku`, `warehouse` and `change` describe the
+     * largest change. */
+    const char *command;
+    const char *transfer_id;
+    const char *import_id;
 } hf_v1_waiting_adjustment;
 
 typedef struct hf_v1_list_waiting_adjustments_response {
@@ -446,6 +464,8 @@ typedef struct hf_v1_transfer_on_its_way {
     size_t progress_count;
     /* every line that was shipped; omitted in lists */
     const hf_v1_transfer_progress *const *progress;
+    /* the condition of the units in transit; absent if they are sellable */
+    hf_v1_condition condition;
 } hf_v1_transfer_on_its_way;
 
 typedef struct hf_v1_get_transfer_response {

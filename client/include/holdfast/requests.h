@@ -54,6 +54,7 @@ typedef enum hf_command_kind {
     HF_REJECT_ADJUSTMENT = 31, /* Rejects a pending adjustment. */
     /* Withdraws an import's observations and policies, for up to 1,000 stock levels. */
     HF_UNDO_IMPORT = 32,
+    HF_COMPLETE_IMPORT = 33, /* Declares that a feed listed every stock level of a warehouse. */
     HF_MARK_STOCK = 40, /* Marks units as damaged, in inspection or sellable, or writes them off. */
     /* End of generated code */
     /* clang-format on */
@@ -246,8 +247,8 @@ typedef struct hf_request {
     /* Reserve, DeductNow: Like `split`, but a line that no source has in full is divided among
      * them, in their order. Requires ledger version 4. */
     bool split_lines;
-    /* MarkStock: The units' current condition. Default: SELLABLE, but required with `discard`
-     * and with the condition SELLABLE. */
+    /* MarkStock, Transfer, ShipTransfer: The units' current condition. Default: SELLABLE, but
+     * required with `discard` and with the condition SELLABLE. */
     hf_v1_condition from_condition;
     hf_v1_condition condition; /* MarkStock, ReceiveTransfer, ReturnOrder: their new condition */
     /* MarkStock, ReceiveTransfer, ReturnOrder: write them off, which lowers on_hand; limited by
@@ -258,22 +259,36 @@ typedef struct hf_request {
      * to_warehouse */
     uint32_t destination;
     bool lost; /* CancelTransfer: write them off instead; requires ledger version 4 */
-    /* SetStock: When on_hand was observed. Movements that occurred later are added to it,
-     * whenever they are booked. It is recorded even if orders hold more, and refused with
-     * COUNT_STALE if there is a newer observation. Default: now. This field and the next three
-     * require ledger version 4. */
+    /* SetStock, CompleteImport: When on_hand was observed. Movements that occurred later are
+     * added to it, whenever they are booked. It is recorded even if orders hold more, and
+     * refused with COUNT_STALE if there is a newer observation. Default: now. This field and the
+     * next three require ledger version 4. */
     int64_t as_of_ms;
     bool net_of_confirmed; /* SetStock: on_hand leaves out the units of confirmed orders */
     bool net_of_unsellable; /* SetStock: on_hand leaves out damaged and inspection units */
-    /* SetStock, UndoImport, SetPolicy: Groups commands for UndoImport. Together with as_of it
-     * makes this a feed row, which does not revive a retired SKU, and supersedes only older feed
-     * rows if it makes no correction. Use a new id for each import. */
+    /* SetStock, UndoImport, CompleteImport, SetPolicy: Groups commands for UndoImport. Together
+     * with as_of it makes this a feed row, which does not revive a retired SKU, and supersedes
+     * only older feed rows if it makes no correction. Use a new id for each import. */
     const char *import_id;
     /* AdjustStock, MarkStock, Transfer, ShipTransfer, ReceiveTransfer, CancelTransfer, Deduct,
-     * DeductNow, Cancel, ReturnOrder: When the units came or left. Default: now. If the newest
-     * observation already includes the movement, it is booked with an offsetting CORRECTION, and
-     * on_hand stays. Requires ledger version 4. */
+     * Release, DeductNow, Cancel, ReturnOrder: When the units came or left. Default: now. If the
+     * newest observation already includes the movement, it is booked with an offsetting
+     * CORRECTION, and on_hand stays. Requires ledger version 4. */
     int64_t occurred_at_ms;
+    /* SetStock: With net_of_confirmed: the sender knew only the orders that were confirmed by
+     * this time. Default: as_of. This field and the next three require ledger version 5. */
+    int64_t orders_until_ms;
+    /* SetStock: like net_of_confirmed, and on_hand also leaves out confirmed backorders */
+    bool net_of_backordered;
+    bool has_damaged; /* SetStock */
+    int64_t damaged; /* SetStock */
+    bool has_inspection; /* SetStock */
+    int64_t inspection; /* SetStock */
+    /* UndoImport: Report what the undo would do, and change nothing. Until undo.done is set,
+     * repeat it with `sku` and `warehouse` set to the result's next_sku and next_warehouse.
+     * These three fields require ledger version 5. */
+    bool dry_run;
+    const char *sku_prefix; /* CompleteImport: the feed covers only the SKUs with this prefix */
     /* End of generated code */
     /* clang-format on */
 } hf_request;

@@ -310,10 +310,12 @@ void ledger_convert_command_times(const struct ledger *ledger, struct ledger_com
     }
     if (offset_ms > 0) {
         convert_from_ahead(ledger, &command->as_of_ms, false);
+        convert_from_ahead(ledger, &command->orders_until_ms, false);
         convert_from_ahead(ledger, &command->counted_at_ms, false);
         convert_from_ahead(ledger, &command->occurred_at_ms, true);
     } else {
         convert_from_behind(ledger, &command->as_of_ms);
+        convert_from_behind(ledger, &command->orders_until_ms);
         convert_from_behind(ledger, &command->counted_at_ms);
         convert_from_behind(ledger, &command->occurred_at_ms);
     }

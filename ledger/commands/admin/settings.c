@@ -13,13 +13,9 @@
  * rule uniform. If the previous floor still matters at the next change, the shorter of the two old
  * retentions is kept, so a request that was refused as too old is never accepted later.
  *
- * The record has two formats:
- *
- *   format 1  each setting as i64 in the order of settings.h, except larger_adjustments_wait and
- *             read_only; the floor as 2 x i64; time of the change i64; actor
- *   format 2  the same with all settings; then, if read-only: since i64, actor, reason
- *
- * Format 1 is written whenever it can represent the settings.
+ * The record is: format u8; each setting of that format as i64, in the order of settings.h; the
+ * floor as 2 x i64; time of the change i64; actor; and, if read-only, since i64, actor, reason. The
+ * oldest format that can represent the settings is written.
  */
 #include "commands/admin/settings.h"
 
@@ -126,19 +122,37 @@ enum ledger_verdict ledger_check_line_count(struct ledger *ledger, uint32_t coun
 
 /* ---- the record ---- */
 
-#define SETTINGS_FORMAT 2
+#define SETTINGS_FORMAT 3
+
+/* Returns the first format that has the setting. A setting that a format lacks is 0. */
+static uint8_t first_format(unsigned number)
+{
+    switch (number) {
+    case LEDGER_SETTING_larger_adjustments_wait:
+    case LEDGER_SETTING_read_only:
+        return 2;
+    case LEDGER_SETTING_keep_missing_marks:
+    case LEDGER_SETTING_larger_deliveries_wait:
+        return 3;
+    default:
+        return RECORD_FORMAT;
+    }
+}
 
 static bool has_setting(uint8_t format, unsigned number)
 {
-    return format == SETTINGS_FORMAT ||
-           (number != LEDGER_SETTING_larger_adjustments_wait && number != LEDGER_SETTING_read_only);
+    return format >= first_format(number);
 }
 
 void settings_record_encode(struct buffer *out, const struct settings_record *record)
 {
     struct ledger_settings settings = record->settings;
-    bool is_old = settings.larger_adjustments_wait == 0 && settings.read_only == 0;
-    uint8_t format = is_old ? RECORD_FORMAT : SETTINGS_FORMAT;
+    uint8_t format = RECORD_FORMAT;
+    for (unsigned i = 0; i < LEDGER_SETTING_COUNT; i++) {
+        if (*ledger_setting_value(&settings, i) != 0 && !has_setting(format, i)) {
+            format = first_format(i);
+        }
+    }
     write_u8(out, format);
     for (unsigned i = 0; i < LEDGER_SETTING_COUNT; i++) {
         if (has_setting(format, i)) {

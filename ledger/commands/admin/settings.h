@@ -22,4 +22,11 @@ enum ledger_verdict ledger_check_ttl(struct ledger *ledger, const struct ledger_
 enum ledger_verdict ledger_check_line_count(struct ledger *ledger, uint32_t count,
                                             struct ledger_result *result);
 
+/* Returns whether a correction, adjustment or write-off exceeds the setting largest_adjustment. */
+static inline bool ledger_exceeds_adjustment_limit(const struct ledger *ledger, int64_t change)
+{
+    int64_t limit = ledger->state.settings.largest_adjustment;
+    return limit != 0 && (change > limit || change < -limit);
+}
+
 #endif

@@ -13,6 +13,7 @@
 #include <stdio.h>
 
 #include "base/planted.h"
+#include "commands/admin/settings.h"
 #include "commands/command.h"
 #include "commands/command_lines.h"
 #include "commands/counts/count.h"
@@ -108,34 +109,39 @@ static struct observation observation_of(const struct count_command *post,
 {
     int64_t expected = PLANTED(COUNT_FORGETS_SALES) ? stock->on_hand : line->expected;
     struct observation observation = {.time_ms = line->counted_ms,
-                                      .difference = line->counted - expected};
+                                      .from = line->from,
+                                      .difference = line->counted - expected,
+                                      .found = line->counted};
     if (!post->count->record.observes) {
         observation.time_ms = ledger_now_ms(post->ledger);
         observation.difference = observation_correction(&observation, stock);
+        observation.found = stock->on_hand + observation.difference;
     }
     return observation;
 }
 
-/* Returns the posting for a line. Its amount is the full difference, even if that would make
- * on_hand negative. */
-static struct posting correction_of(const struct count_command *post, struct stock_slot *level,
-                                    const struct count_line *line)
+static bool may_approve(const struct count_command *post, struct bytes contributor)
 {
-    return (struct posting){.stock = level,
-                            .op = HISTORY_COUNT,
-                            .change.on_hand = line->counted - line->expected,
-                            .document = post->command->count_id,
-                            .command = post->command};
+    return post->command->actor.len != 0 && contributor.len != 0 &&
+           !ledger_is_same_person(post->ledger, post->command, contributor);
 }
 
-static bool needs_other_approver(const struct count_command *post, struct stock_slot *level,
+static bool needs_other_approver(const struct count_command *post, const struct stock_slot *level,
                                  const struct count_line *line)
 {
-    const struct posting correction = correction_of(post, level, line);
-    return ledger_exceeds_adjustment_limit(post->ledger, &correction) &&
-           post->ledger->state.settings.larger_adjustments_wait != 0 &&
-           (post->command->actor.len == 0 || line->actor.len == 0 ||
-            ledger_is_same_person(post->ledger, post->command, line->actor));
+    int64_t change = line->counted - line->expected;
+    if (ledger_has(post->ledger, FEATURE_SIGNED_STOCK)) {
+        change += level->record.observed.shortfall; /* the count replaces it */
+    }
+    if (post->ledger->state.settings.larger_adjustments_wait == 0 ||
+        !ledger_exceeds_adjustment_limit(post->ledger, change)) {
+        return false;
+    }
+    bool is_approved = may_approve(post, line->actor);
+    for (struct reader others = reader_of(line->contributors); reader_left(&others) > 0;) {
+        is_approved = may_approve(post, read_bytes16(&others)) && is_approved;
+    }
+    return !is_approved;
 }
 
 /* Checks one line, and sets its refusal reason if it cannot be posted. Returns a message if the
@@ -155,10 +161,15 @@ static const char *check_line(struct count_command *post, struct summed_line *li
     }
     const char *stale =
         ledger_review_count_line(post->ledger, &post->count->record, level, &counted);
-    const struct observation observation = observation_of(post, &counted, &level->record);
+    struct observation observation = observation_of(post, &counted, &level->record);
+    bool overflows = observation_overflows(&observation, &level->record);
+    if (stale == NULL && !overflows) {
+        observation.signed_change = observation.difference + level->record.observed.shortfall;
+        stale = ledger_check_later_returns(post->ledger, level, &observation);
+    }
     if (stale != NULL) {
         line->reason = LEDGER_COUNT_STALE;
-    } else if (observation_overflows(&observation, &level->record)) {
+    } else if (overflows) {
         line->reason = LEDGER_OVERFLOW;
     } else if (needs_other_approver(post, level, &counted)) {
         line->reason = LEDGER_NOT_APPROVED;
@@ -188,7 +199,7 @@ static enum ledger_verdict check(struct count_command *post)
         : verdict == LEDGER_COUNT_STALE ? stale
         : verdict == LEDGER_NOT_APPROVED
             ? "a line's difference exceeds the setting largest_adjustment: it must be posted by "
-              "someone other than the person who counted it, and both must set actor"
+              "someone other than the people who counted it, and all of them must set actor"
             : NULL;
     return verdict;
 }
@@ -206,15 +217,22 @@ static void post_line(struct count_command *post, const struct summed_line *line
         ledger_review_count_line(ledger, &post->count->record, level, &posted) != NULL) {
         return; /* posted earlier, or the store has failed since the check */
     }
-    const struct observation observation = observation_of(post, &posted, &level->record);
-    if (observation_correction(&observation, &level->record) != observation.difference) {
+    struct observation observation = observation_of(post, &posted, &level->record);
+    ledger_plan_observation(ledger, level, post->command, &observation);
+    post->result->removed_marks =
+        smaller(post->result->removed_marks + observation.removed_marks, LIMIT_QUANTITY);
+    if (observation.change.on_hand != observation.difference) {
         snprintf(ledger->message, sizeof ledger->message,
                  "more units of %.*s have left since it was counted than were found, so its "
                  "on_hand is 0",
                  (int)line->sku.len, (const char *)line->sku.data);
         post->result->message = ledger->message;
     }
-    ledger_observe(ledger, &observation, correction_of(post, level, &posted));
+    ledger_observe(ledger, &observation,
+                   (struct posting){.stock = level,
+                                    .op = HISTORY_COUNT,
+                                    .document = post->command->count_id,
+                                    .command = post->command});
     posted.is_posted = true;
     if (post->count->record.observes) { /* the line's own correction must not make it stale */
         posted.version = level->record.version;

@@ -16,6 +16,7 @@
 #include "commands/command.h"
 #include "commands/command_lines.h"
 #include "commands/counts/count.h"
+#include "records/store_access.h"
 
 struct submission {
     struct count_command base; /* must be first: the callbacks cast it to struct submission */
@@ -67,6 +68,30 @@ static const char *observe_line(struct count_command *submit, const struct stock
     return refusal;
 }
 
+/* Keeps the names of everyone who added to the line, because none of them may approve it. Returns
+ * NULL, or a message that explains the refusal. */
+static const char *add_contributor(struct ledger *ledger, const struct count_line *earlier,
+                                   struct count_line *line)
+{
+    bool is_listed = bytes_equal(earlier->actor, line->actor);
+    uint32_t count = 1;
+    for (struct reader names = reader_of(earlier->contributors); reader_left(&names) > 0; count++) {
+        is_listed = bytes_equal(read_bytes16(&names), earlier->actor) || is_listed;
+    }
+    line->contributors = earlier->contributors;
+    if (is_listed) {
+        return NULL;
+    }
+    if (count >= LIMIT_COUNT_CONTRIBUTORS) {
+        return "too many people have added to the line; submit the total in its place";
+    }
+    struct buffer *names = ledger_encode_buffer(ledger);
+    buffer_append_bytes(names, earlier->contributors);
+    write_bytes16(names, earlier->actor);
+    line->contributors = record_cache_copy(&ledger->cache, buffer_bytes(names));
+    return NULL;
+}
+
 /* Builds the line that replaces the stored one. Returns NULL, or a message that explains the
  * refusal. */
 static const char *make_line(struct submission *submit, uint32_t i, const struct count_line *stored,
@@ -84,7 +109,11 @@ static const char *make_line(struct submission *submit, uint32_t i, const struct
         .actor = base->command->actor,
     };
     if (base->count->record.observes) {
-        return observe_line(base, level, &earlier, line);
+        const char *refusal = observe_line(base, level, &earlier, line);
+        bool has_contributors =
+            earlier.is_counted && ledger_has(base->ledger, FEATURE_EXACT_COUNT_LINES);
+        return refusal == NULL && has_contributors ? add_contributor(base->ledger, &earlier, line)
+                                                   : refusal;
     }
     legacy_count_complete_line(base, level, submit->later_index, &earlier, line);
     return NULL;
@@ -103,9 +132,12 @@ static enum ledger_verdict check_time(struct submission *submit)
     int64_t now_ms = ledger_now_ms(ledger);
     int64_t opened_ms = submit->base.count->record.opened_ms;
     int64_t given_ms = submit->base.command->counted_at_ms;
-    submit->counted_ms = given_ms == 0 || given_ms > now_ms ? now_ms
-                         : given_ms > opened_ms             ? given_ms
-                                                            : opened_ms;
+    bool keeps_time =
+        submit->base.count->record.observes && ledger_has(ledger, FEATURE_EXACT_COUNT_LINES);
+    submit->counted_ms = ledger_time_or_now(ledger, given_ms);
+    if (given_ms != 0 && given_ms <= now_ms && !keeps_time) {
+        submit->counted_ms = larger(given_ms, opened_ms);
+    }
     if (given_ms == 0) {
         return LEDGER_OK;
     }

@@ -25,7 +25,8 @@
 
 /* ---- checks ---- */
 
-void ledger_check_backorder(struct summed_line *line, struct own_units own)
+void ledger_check_backorder(const struct ledger *ledger, struct summed_line *line,
+                            struct own_units own)
 {
     const struct stock_slot *stock = line->stock;
     if (line->reason == LEDGER_VERDICT_UNSPECIFIED) {
@@ -33,6 +34,9 @@ void ledger_check_backorder(struct summed_line *line, struct own_units own)
     }
     /* A SKU that is no longer for sale accepts no new backorders, but existing ones remain. */
     int64_t other_backorders = stock->record.backordered - own.backordered;
+    if (ledger_has(ledger, FEATURE_OVERCOMMIT_IS_BACKORDER)) { /* these are promised too */
+        other_backorders += stock_overcommitted(&stock->record);
+    }
     int64_t allowance = line->reason == LEDGER_INSUFFICIENT_STOCK
                             ? stock->record.backorder_limit - other_backorders
                             : own.backordered;

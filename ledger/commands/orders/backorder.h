@@ -6,7 +6,8 @@
 
 /* Accepts a refused line if its missing units can be backordered: clears its refusal reason and
  * sets its `backordered`. Call it after ledger_check_line_hold. */
-void ledger_check_backorder(struct summed_line *line, struct own_units own);
+void ledger_check_backorder(const struct ledger *ledger, struct summed_line *line,
+                            struct own_units own);
 /* Like ledger_check_backorder, but accepts the line only if no more units are missing than the
  * order has already backordered. */
 void ledger_keep_backorder(struct summed_line *line, int64_t backordered);

@@ -37,7 +37,7 @@ static void apply(const struct order_context *cancel)
     }
     if (order->record.state == ORDER_ACTIVE) {
         ledger_release_open_units(cancel->ledger, order, cancel->command, NULL);
-        ledger_settle_order(cancel->ledger, order, ORDER_RELEASED);
+        ledger_settle_released_order(cancel);
     } else {
         ledger_save_order(cancel->ledger, order);
     }

@@ -9,6 +9,9 @@
  * With `reacquire`, a late payment can deduct the units that expired, or that were freed by the
  * Release that closed the order. They must be available, and leave on_hand immediately.
  *
+ * With `force`, the units have already left. They are deducted even if they are backordered,
+ * missing or held by other orders, and a closed order is reacquired.
+ *
  * Refusals, in order of precedence:
  * - The order is unknown.
  * - The order is closed. Repeating a whole-order Deduct is OK and replayed instead.
@@ -23,7 +26,27 @@
 #include "commands/idempotency.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
-#include "commands/stock/late_movement.h"
+#include "commands/stock/movement.h"
+
+/* For a shipment that left before its confirmed order was released, returns the time of that
+ * release. The release never really happened, so it must be taken back as of that time. Returns 0
+ * for any other Deduct. */
+static int64_t mistaken_release_ms(const struct order_context *deduct,
+                                   const struct summed_line *line)
+{
+    const struct order_record *order = &deduct->order->record;
+    const struct stock_record *stock = &line->stock->record;
+    if (order->state == ORDER_ACTIVE || order->confirmed_ms == 0 ||
+        !ledger_has(deduct->ledger, FEATURE_SIGNED_STOCK) ||
+        !ledger_is_backdated(deduct->ledger, deduct->command) ||
+        line->quantity > LIMIT_QUANTITY - stock->reserved) {
+        return 0;
+    }
+    int64_t released_ms = order->released_ms != 0
+                              ? order->released_ms
+                              : stock_time_after_observation(stock, order->closed_ms);
+    return deduct->command->occurred_at_ms < released_ms ? released_ms : 0;
+}
 
 /* Checks each line against its stock level. Held units must be physically present, and reacquired
  * units must be available. */
@@ -36,19 +59,20 @@ static void check_stock_levels(struct order_context *deduct, bool reacquires)
         if (line->reason != LEDGER_VERDICT_UNSPECIFIED) {
             continue;
         }
+        bool is_omitted = ledger_observation_omits_order(deduct->ledger, &stock->record,
+                                                         deduct->order->record.confirmed_ms);
         if (reacquires) {
+            bool was_open_then = mistaken_release_ms(deduct, line) > stock_basis_ms(&stock->record);
             ledger_check_line_hold(line, (struct own_units){0});
-            ledger_allow_observed_departure(deduct->ledger, deduct->command, line);
+            if (!(is_omitted && was_open_then)) {
+                ledger_allow_observed_departure(deduct->ledger, deduct->command, line);
+            }
             continue;
         }
         int64_t held = order_line_held(line->selected);
         int64_t present = ledger_shippable(deduct->order, &stock->record);
         ledger_check_line_available(line, held < present ? held : present);
-        /* If the last observation did not count confirmed units, it cannot reflect their
-         * shipment. */
-        bool excluded_from_observation = deduct->order->record.confirmed_ms != 0 &&
-                                         (stock->record.observed.net_of & NET_OF_CONFIRMED) != 0;
-        if (line->quantity <= held && !excluded_from_observation) {
+        if (line->quantity <= held && !is_omitted) {
             ledger_allow_observed_departure(deduct->ledger, deduct->command, line);
         }
     }
@@ -61,7 +85,7 @@ static enum ledger_verdict check(struct order_context *deduct)
         return LEDGER_ORDER_NOT_FOUND;
     }
     bool is_closed = order->state != ORDER_ACTIVE;
-    if (is_closed && !(deduct->command->reacquire && ledger_can_reacquire(deduct))) {
+    if (is_closed && !(ledger_asks_to_reacquire(deduct->command) && ledger_can_reacquire(deduct))) {
         return ledger_check_closed(deduct, deduct->command->line_count == 0);
     }
     if (!ledger_order_request_is_timely(deduct->ledger, deduct->command)) {
@@ -69,6 +93,7 @@ static enum ledger_verdict check(struct order_context *deduct)
     }
     ledger_select_units(deduct, is_closed ? order_line_reacquirable : order_line_open);
     check_stock_levels(deduct, is_closed);
+    ledger_force_lines(deduct->command, deduct->lines, false);
     enum ledger_verdict verdict =
         ledger_lines_verdict(deduct->ledger, deduct->lines, deduct->result);
     if (verdict == LEDGER_INSUFFICIENT_STOCK &&
@@ -80,23 +105,44 @@ static enum ledger_verdict check(struct order_context *deduct)
     return verdict;
 }
 
+static void deduct_line(const struct order_context *deduct, const struct summed_line *line)
+{
+    struct order_line *order_line = line->selected;
+    assert(order_line != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED);
+    struct line_change change = {.op = HISTORY_DEDUCT,
+                                 .command = deduct->command,
+                                 .stock = line->stock,
+                                 .deducted = line->quantity};
+    if (deduct->order->record.state == ORDER_ACTIVE) {
+        change.backordered = smaller(order_line_held(order_line) - line->quantity, 0);
+        assert(change.backordered == 0 || deduct->command->force);
+    } else if (mistaken_release_ms(deduct, line) == 0) {
+        line_change_reacquire(&change, order_line, line->quantity);
+    } else {
+        struct line_change hold = {.op = HISTORY_RESERVE,
+                                   .command = deduct->command,
+                                   .stock = line->stock,
+                                   .occurred_ms = mistaken_release_ms(deduct, line),
+                                   .more_follows = true};
+        line_change_reacquire(&hold, order_line, line->quantity);
+        ledger_change_line(deduct->ledger, deduct->order, order_line, &hold);
+    }
+    ledger_change_line(deduct->ledger, deduct->order, order_line, &change);
+}
+
 static void apply(const struct order_context *deduct)
 {
     struct order_slot *order = deduct->order;
-    bool reacquires = order->record.state != ORDER_ACTIVE;
-    assert(deduct->lines != NULL && (!reacquires || deduct->command->reacquire));
+    struct order_record *record = &order->record;
+    bool reacquires = record->state != ORDER_ACTIVE;
+    assert(deduct->lines != NULL && (!reacquires || ledger_asks_to_reacquire(deduct->command)));
     for (uint32_t i = 0; i < deduct->lines->count; i++) {
-        const struct summed_line *line = &deduct->lines->items[i];
-        struct order_line *order_line = line->selected;
-        assert(order_line != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED);
-        struct line_change change = {.op = HISTORY_DEDUCT,
-                                     .command = deduct->command,
-                                     .stock = line->stock,
-                                     .deducted = line->quantity};
-        if (reacquires) {
-            line_change_reacquire(&change, order_line, line->quantity);
-        }
-        ledger_change_line(deduct->ledger, order, order_line, &change);
+        deduct_line(deduct, &deduct->lines->items[i]);
+    }
+    /* The order is about to get a new closed_ms, and more of it may be reacquired later. */
+    if (reacquires && record->confirmed_ms != 0 && record->released_ms == 0 &&
+        ledger_has(deduct->ledger, FEATURE_SIGNED_STOCK)) {
+        record->released_ms = record->closed_ms;
     }
     if (deduct->command->final) {
         ledger_release_open_units(deduct->ledger, order, deduct->command, NULL);

@@ -17,7 +17,7 @@
 #include "commands/idempotency.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
-#include "commands/stock/late_movement.h"
+#include "commands/stock/movement.h"
 #include "records/store_access.h"
 
 static enum ledger_verdict check_existing(struct order_context *sale)
@@ -64,8 +64,8 @@ static void check_line(const struct order_context *sale, struct summed_line *lin
     }
     /* If the last observation did not count confirmed units, it cannot reflect their sale, so those
      * units must be in stock. */
-    if ((stock->observed.net_of & NET_OF_CONFIRMED) == 0 ||
-        line->confirmed <= stock_sellable(stock)) {
+    if (line->confirmed <= stock_sellable(stock) ||
+        !ledger_observation_omits_order(sale->ledger, stock, sale->replaced->record.confirmed_ms)) {
         ledger_allow_observed_departure(sale->ledger, sale->command, line);
     }
 }
@@ -95,6 +95,7 @@ static enum ledger_verdict check(struct order_context *sale)
         check_line(sale, line,
                    sale->replaced != NULL ? ledger_order_line(sale->replaced, &at, line) : NULL);
     }
+    ledger_force_lines(sale->command, sale->lines, false);
     return ledger_lines_verdict(ledger, sale->lines, sale->result);
 }
 
@@ -117,12 +118,14 @@ static void apply(struct order_context *sale, struct order_request request)
     assert(order->record.line_count == sale->lines->count);
     for (uint32_t i = 0; i < sale->lines->count; i++) {
         const struct summed_line *line = &sale->lines->items[i];
-        const struct line_change change = {.op = HISTORY_DEDUCT,
-                                           .command = sale->command,
-                                           .stock = line->stock,
-                                           .ordered = line->quantity,
-                                           .deducted = line->quantity,
-                                           .confirmed = -line->confirmed};
+        const struct line_change change = {
+            .op = HISTORY_DEDUCT,
+            .command = sale->command,
+            .stock = line->stock,
+            .ordered = line->quantity,
+            .deducted = line->quantity,
+            .confirmed = -line->confirmed,
+            .confirmed_ms = line->confirmed != 0 ? sale->replaced->record.confirmed_ms : 0};
         assert(line->reason == LEDGER_VERDICT_UNSPECIFIED && line->backordered == 0);
         if (PLANTED(SALE_STAYS_ON_HAND)) {
             order->lines[i].reserved = order->lines[i].deducted = line->quantity;

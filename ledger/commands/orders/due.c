@@ -173,7 +173,7 @@ static void sweep_expiry(struct ledger *ledger, uint32_t order_limit, uint64_t l
 _Static_assert(LIMIT_LINES <= LIMIT_EXPIRED_LINES_PER_ENTRY, "each entry can expire any order");
 _Static_assert((1 + LIMIT_TRIMMED_COUNT_LINES) * COUNT_LINE_BYTES < LIMIT_TRIMMED_BYTES_PER_ENTRY,
                "each entry can trim a part of any count");
-_Static_assert(LIMIT_LINES *(LIMIT_ID_BYTES + 46) + 1024 < LIMIT_TRIMMED_BYTES_PER_ENTRY,
+_Static_assert(LIMIT_LINES *(LIMIT_ID_BYTES + 92) + 1024 < LIMIT_TRIMMED_BYTES_PER_ENTRY,
                "each entry can trim any order");
 
 /* ---- purging ---- */

@@ -68,7 +68,7 @@ void ledger_check_availability(struct order_context *context, struct order_slot 
         struct own_units own = {freed.held + kept.held, freed.backordered + kept.backordered};
         ledger_check_line_hold(line, own);
         if (may_backorder) {
-            ledger_check_backorder(line, own);
+            ledger_check_backorder(context->ledger, line, own);
         } else if (kept.backordered > 0 && !context->command->allow_backorder &&
                    ledger_has(context->ledger, FEATURE_EDITS_KEEP_BACKORDERS)) {
             ledger_keep_backorder(line, kept.backordered);

@@ -54,6 +54,11 @@ void ledger_release_replaced(const struct order_context *context, bool more_foll
 
 /* ---- reacquire.c ---- */
 
+static inline bool ledger_asks_to_reacquire(const struct ledger_command *command)
+{
+    return command->reacquire || command->force;
+}
+
 /* Returns true if a closed order may reacquire units that it lost when its hold ended. */
 bool ledger_can_reacquire(const struct order_context *context);
 /* Returns the verdict of a Deduct or Confirm on a closed order. This is a refusal, unless

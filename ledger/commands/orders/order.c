@@ -18,7 +18,7 @@
 #include "commands/admin/ledger_time.h"
 #include "commands/admin/settings.h"
 #include "commands/command_lines.h"
-#include "commands/stock/stock.h"
+#include "commands/stock/movement.h"
 #include "records/purge_row.h"
 #include "records/store_access.h"
 
@@ -259,6 +259,7 @@ void ledger_open_order(struct ledger *ledger, struct order_slot *order, int64_t 
         remove_purge_row(ledger, order);
         add_change_time(ledger, order, record->closed_ms);
         record->closed_ms = 0;
+        record->released_ms = 0;
         record->purge_ms = 0;
         record->expires_ms = 0;
     }
@@ -336,6 +337,18 @@ void ledger_settle_order(struct ledger *ledger, struct order_slot *order,
     } else {
         close_order(ledger, order, closed_state);
     }
+}
+
+void ledger_settle_released_order(const struct order_context *context)
+{
+    struct ledger *ledger = context->ledger;
+    struct order_record *order = &context->order->record;
+    if (order->confirmed_ms != 0 && ledger_is_backdated(ledger, context->command) &&
+        ledger_has(ledger, FEATURE_SIGNED_STOCK) &&
+        !ledger_order_has_units(order, order_line_open)) {
+        order->released_ms = context->command->occurred_at_ms;
+    }
+    ledger_settle_order(ledger, context->order, ORDER_RELEASED);
 }
 
 void ledger_extend_order(struct ledger *ledger, struct order_slot *order, int64_t expires_hold_ms)

@@ -41,6 +41,8 @@ void ledger_save_closed_order(struct ledger *ledger, struct order_slot *order);
 /* Saves the order. If no unit is open any longer, closes it first with the state `closed_state`. */
 void ledger_settle_order(struct ledger *ledger, struct order_slot *order,
                          enum order_state closed_state);
+/* Like ledger_settle_order, after a Release or Cancel. Also records when the hold ended. */
+void ledger_settle_released_order(const struct order_context *context);
 /* Saves an unknown order as released, so that a Reserve that arrives late holds nothing. */
 void ledger_leave_tombstone(struct ledger *ledger, struct order_slot *order,
                             const struct ledger_command *command);

@@ -6,7 +6,8 @@
 #include <assert.h>
 
 #include "commands/orders/backorder.h"
-#include "commands/stock/condition.h"
+#include "commands/stock/arrival.h"
+#include "commands/stock/movement.h"
 
 static void update_line(struct order_line *line, const struct line_change *change)
 {
@@ -25,6 +26,44 @@ static void update_line(struct order_line *line, const struct line_change *chang
     assert(line->backordered >= 0 && order_line_held(line) >= 0);
 }
 
+/* Records when the units of a sale left. `earlier_units` were deducted before. */
+static void note_departure(struct departure *departure, int64_t earlier_units, int64_t time_ms)
+{
+    if (earlier_units == 0 || time_ms < departure->first_ms) {
+        departure->first_ms = time_ms;
+    }
+    departure->last_ms = larger(departure->last_ms, time_ms);
+}
+
+/* Adds what ledger version 5 records about the order to the posting. */
+static inline void describe_order(const struct ledger *ledger, const struct order_slot *order,
+                                  struct order_line *line, const struct line_change *change,
+                                  struct posting *posting)
+{
+    if ((posting->change.confirmed | posting->change.backordered) != 0) {
+        posting->confirmed_ms =
+            change->confirmed_ms != 0 ? change->confirmed_ms : order->record.confirmed_ms;
+    }
+    if (change->deducted != 0) {
+        note_departure(&line->departure, line->deducted - change->deducted,
+                       ledger_movement_ms(ledger, change->command, &posting->stock->record));
+    }
+    if ((change->deducted | change->occurred_ms) != 0) {
+        posting->departure = &line->departure;
+    }
+}
+
+static void post_return(struct ledger *ledger, struct order_line *line,
+                        const struct posting *posting)
+{
+    ledger_post_arrival(ledger, (struct arrival){.posting = *posting,
+                                                 .condition = posting->command->condition,
+                                                 .departure = &line->departure,
+                                                 .source = STOCK_KEY_OF(line),
+                                                 .away = line->deducted - line->returned +
+                                                         posting->change.on_hand});
+}
+
 void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
                         struct order_line *line, const struct line_change *change)
 {
@@ -41,7 +80,7 @@ void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
     if (change->returned != 0) {
         level.warehouse = ledger_destination(change->command, level.warehouse);
     }
-    const struct posting posting = {
+    struct posting posting = {
         .stock = change->stock != NULL ? change->stock : ledger_load_stock(ledger, level),
         .op = change->op,
         .change = {.on_hand = change->returned - change->deducted,
@@ -50,12 +89,22 @@ void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
                    .confirmed = change->confirmed + (order->record.confirmed_ms != 0 ? held : 0)},
         .document = order->id,
         .command = change->command,
+        .occurred_ms = change->occurred_ms,
         .more_follows = change->more_follows,
     };
     assert(!quantities_are_zero(posting.change));
+    if (ledger_has(ledger, FEATURE_SIGNED_STOCK)) {
+        describe_order(ledger, order, line, change, &posting);
+    }
     if (change->returned != 0) {
-        ledger_post_arrival(ledger, posting);
-    } else {
-        ledger_post(ledger, &posting);
+        post_return(ledger, line, &posting);
+        return;
+    }
+    ledger_post(ledger, &posting);
+    if (change->deducted != 0 && line->departure.unmatched != 0) {
+        /* A hold that was booked late and its sale may both have counted the same units. */
+        struct departure *departure = &line->departure;
+        departure->unmatched = smaller(departure->unmatched, line->deducted - line->returned);
+        departure->owed = smaller(departure->owed, departure->unmatched);
     }
 }

@@ -52,7 +52,7 @@ enum ledger_verdict ledger_check_closed(const struct order_context *context, boo
         return LEDGER_OK;
     }
     enum ledger_verdict verdict = ledger_closed_verdict(context);
-    if (context->command->reacquire && is_final(context)) {
+    if (ledger_asks_to_reacquire(context->command) && is_final(context)) {
         return verdict;
     }
     if (ledger_has(context->ledger, FEATURE_REACQUIRE_REST) &&

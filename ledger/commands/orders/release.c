@@ -60,7 +60,7 @@ static void apply(const struct order_context *release)
                                            .backordered = -backordered};
         ledger_change_line(ledger, order, order_line, &change);
     }
-    ledger_settle_order(ledger, order, ORDER_RELEASED);
+    ledger_settle_released_order(release);
 }
 
 void ledger_execute_release(struct ledger *ledger, const struct ledger_command *command,

@@ -9,6 +9,9 @@
  *
  * With `allow_backorder`, missing units may be backordered (backorder.c). Without it, backordered
  * units do not satisfy a line. A refusal leaves the order unchanged, and does not use up its id.
+ *
+ * With `force`, a paid order holds its units even if that overcommits the stock level. Confirmed
+ * orders ship first, so it displaces unconfirmed holds.
  */
 #include <assert.h>
 
@@ -64,7 +67,7 @@ static enum ledger_verdict check_confirmation(struct order_context *reserve)
 {
     const struct order_record *order = &reserve->order->record;
     if (reserve->confirmed_ms == order->confirmed_ms || order->state != ORDER_ACTIVE ||
-        is_edit(reserve)) {
+        is_edit(reserve) || reserve->command->force) {
         return LEDGER_OK;
     }
     enum ledger_verdict verdict = ledger_check_confirmable(reserve);
@@ -106,6 +109,7 @@ static enum ledger_verdict check(struct order_context *reserve)
         return verdict;
     }
     ledger_check_availability(reserve, NULL, reserve->command->allow_backorder);
+    ledger_force_lines(reserve->command, reserve->lines, true);
     return ledger_lines_verdict(ledger, reserve->lines, result);
 }
 

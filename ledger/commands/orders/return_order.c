@@ -3,10 +3,11 @@
  *
  * The command returns the listed units or, without lines, all units that were sold and not yet
  * returned. The order's lines count them as returned, and a closed order stays closed. The units
- * may go to another warehouse, or be marked or discarded on arrival (condition.h).
+ * may go to another warehouse, or be marked or discarded on arrival (arrival.h).
  *
  * `hold_again` is for failed shipments. It names a new order that immediately holds the returned
- * units for the default TTL, so that no other order can take them.
+ * units for the default TTL, so that no other order can take them. Without `force`, the command is
+ * refused if they do not become sellable, for example because they repay a shortfall.
  *
  * Refusals, in order of precedence:
  * - The order is unknown.
@@ -23,7 +24,8 @@
 #include "commands/command_lines.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
-#include "commands/stock/condition.h"
+#include "commands/stock/arrival.h"
+#include "commands/stock/limits.h"
 #include "records/store_access.h"
 
 static int64_t returnable_units(const struct order_line *line)
@@ -95,12 +97,48 @@ static enum ledger_verdict check(struct order_context *context)
     return verdict;
 }
 
+/* Sets each line's `available` to the sellable units of its stock level. */
+static void note_sellable_units(const struct order_context *context)
+{
+    ledger_load_stocks(context->ledger, context->lines);
+    for (uint32_t i = 0; i < context->lines->count; i++) {
+        struct summed_line *line = &context->lines->items[i];
+        line->available = stock_sellable(&line->stock->record);
+    }
+}
+
+/* Returns whether the returned units can be held without overcommitting their stock levels further.
+ * If not, the command is rolled back. */
+static bool can_hold_again(const struct order_context *context)
+{
+    bool can_hold = true;
+    for (uint32_t i = 0; i < context->lines->count; i++) {
+        const struct summed_line *line = &context->lines->items[i];
+        const struct stock_record *stock = &line->stock->record;
+        int64_t restocked = stock_sellable(stock) - line->available;
+        int64_t allowed = context->command->force
+                              ? LIMIT_QUANTITY
+                              : larger(restocked, stock_sellable(stock) - stock->reserved);
+        allowed = clamp(allowed, 0, LIMIT_QUANTITY - stock->reserved);
+        if (line->quantity > allowed && ledger_has(context->ledger, FEATURE_SIGNED_STOCK)) {
+            limits_note_excess(context->ledger, EXCESS_HOLD, line->stock->key, line->quantity,
+                               allowed);
+            can_hold = false;
+        }
+    }
+    return can_hold;
+}
+
 static void apply(const struct order_context *context)
 {
     assert(context->order->found && context->lines->count > 0);
+    bool holds_again = context->command->hold_again.len != 0;
+    if (holds_again) {
+        note_sellable_units(context);
+    }
     ledger_return_units(context);
     ledger_save_order(context->ledger, context->order);
-    if (context->command->hold_again.len != 0) {
+    if (holds_again && can_hold_again(context)) {
         struct order_context again = *context;
         again.order = ledger_load_order(context->ledger, context->command->hold_again);
         assert(!again.order->found && !context->command->has_destination);

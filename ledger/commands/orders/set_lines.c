@@ -90,6 +90,7 @@ enum ledger_verdict ledger_check_set_lines(struct order_context *context)
         return verdict;
     }
     ledger_check_availability(context, context->order, context->command->allow_backorder);
+    ledger_force_lines(context->command, context->lines, true);
     check_overflow(context);
     verdict = ledger_lines_verdict(context->ledger, context->lines, context->result);
     context->result->replayed =

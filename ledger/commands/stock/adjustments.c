@@ -1,14 +1,9 @@
 /*
- * adjustments.c - pending adjustments, ApproveAdjustment and RejectAdjustment.
+ * adjustments.c - the records of pending adjustments. approval.c decides about them.
  *
- * With the setting larger_adjustments_wait, a SetStock or AdjustStock above largest_adjustment is
- * stored as a numbered pending adjustment. When another person approves it, the command is
- * evaluated against the current stock level. If that evaluation refuses it, it stays pending.
- *
- * An approved adjustment is an observation or a movement, dated at the time that it states or else
- * at the time of the request. A later observation ends a pending adjustment (observation.h). An
- * adjustment that was requested before ledger version 4 applies its difference at the time of
- * approval.
+ * With the setting larger_adjustments_wait, a command that exceeds a limit (limits.h) is stored as
+ * a numbered pending adjustment. It ends when it is approved or rejected, when it expires, when its
+ * import is undone, or when a later observation supersedes it (observation.h).
  *
  * A retry of the original request returns the outcome, because the request record outlives the
  * adjustment and is rewritten when the adjustment ends.
@@ -21,62 +16,15 @@
 
 #include "commands/command.h"
 #include "commands/shared_ids.h"
+#include "commands/stock/imports.h"
 #include "records/store_access.h"
 
 enum { LIFE_DAYS = LEDGER_APPROVAL_TIMEOUT_MS / SETTING_DAY_MS };
 
-static const char SUPERSEDED[] =
-    "the stock level was set or counted after this adjustment was requested, so the "
-    "adjustment has ended; request it again if it is still needed";
-
-/* ---- comparing actors ---- */
-
-/* Reads the next character of a UTF-8 name, and returns it in lowercase if it is Latin, Greek or
- * Cyrillic. Characters longer than two bytes are read byte by byte. Locales are not used, because
- * all nodes must agree. */
-static unsigned read_lowercase(struct reader *name)
-{
-    unsigned c = read_u8(name);
-    if ((c & 0xe0) != 0xc0) {
-        return c >= 'A' && c <= 'Z' ? c + 0x20 : c < 0x80 ? c : c << 16;
-    }
-    c = (c & 0x1f) << 6 | (read_u8(name) & 0x3fu);
-    if ((c >= 0xc0 && c <= 0xde) || (c >= 0x391 && c <= 0x3ab) || (c >= 0x410 && c <= 0x42f)) {
-        return c + 0x20;
-    }
-    if ((c >= 0x139 && c <= 0x148) || (c >= 0x179 && c <= 0x17e)) {
-        return c + (c & 1);
-    }
-    return c >= 0x100 && c <= 0x177 ? c | 1 : c >= 0x400 && c <= 0x40f ? c + 0x50 : c;
-}
-
-static struct reader trim_spaces(struct bytes name)
-{
-    struct reader in = reader_of(name);
-    while (in.next != in.end && in.next[0] == ' ') {
-        in.next++;
-    }
-    while (in.next != in.end && in.end[-1] == ' ') {
-        in.end--;
-    }
-    return in;
-}
-
-bool ledger_is_same_person(const struct ledger *ledger, const struct ledger_command *command,
-                           struct bytes actor)
-{
-    if (command->authenticated || !ledger_has(ledger, FEATURE_NORMALIZED_ACTORS)) {
-        return bytes_equal(command->actor, actor);
-    }
-    struct reader a = trim_spaces(command->actor);
-    struct reader b = trim_spaces(actor);
-    while (reader_left(&a) > 0 && reader_left(&b) > 0) {
-        if (read_lowercase(&a) != read_lowercase(&b)) {
-            return false;
-        }
-    }
-    return reader_left(&a) == reader_left(&b);
-}
+const char ADJUSTMENT_SUPERSEDED[] =
+    "the stock level was set or counted after this adjustment was requested, or a newer "
+    "observation of it is pending, so the adjustment has ended; request it again if it is still "
+    "needed";
 
 /* ---- records ---- */
 
@@ -108,7 +56,7 @@ static void save_totals(struct ledger *ledger, const struct totals_slot *totals)
                totals->found ? &totals->hash : NULL, buffer_bytes(value), NULL);
 }
 
-static struct adjustment_slot *load(struct ledger *ledger, uint64_t number)
+struct adjustment_slot *ledger_load_adjustment(struct ledger *ledger, uint64_t number)
 {
     struct ledger_key key;
     struct bytes value;
@@ -124,72 +72,63 @@ static struct adjustment_slot *load(struct ledger *ledger, uint64_t number)
     return slot;
 }
 
-/* ---- a new pending adjustment ---- */
-
-enum ledger_verdict ledger_check_pending(struct ledger *ledger,
-                                         const struct ledger_command *command,
-                                         struct ledger_result *result)
+bool ledger_adjustment_command(struct ledger *ledger, const struct adjustment_record *record,
+                               struct ledger_command_lines *lines, struct ledger_command *command)
 {
-    if (ledger->undo.is_open) {
-        result->message = "the change exceeds the setting largest_adjustment, and a command in a "
-                          "batch cannot wait for approval; send it separately";
-    } else if (command->actor.len == 0) {
-        result->message =
-            "the change exceeds the setting largest_adjustment; set actor to submit it "
-            "for approval";
-    } else if (load_totals(ledger).record.waiting >= LIMIT_WAITING_ADJUSTMENTS) {
-        snprintf(ledger->message, sizeof ledger->message,
-                 "the change exceeds the setting largest_adjustment, and %d adjustments are "
-                 "already pending; approve or reject some first",
-                 LIMIT_WAITING_ADJUSTMENTS);
-        result->message = ledger->message;
-    } else {
-        return LEDGER_AWAITS_APPROVAL;
+    struct error why;
+    if (!ledger_command_decode(record->command, command, lines, &why)) {
+        ledger_inconsistent(ledger, "the command of a pending adjustment is damaged: %s", why.text);
+        return false;
     }
-    return LEDGER_LIMIT_EXCEEDED;
+    return true;
 }
 
-void ledger_add_pending(struct ledger *ledger, const struct ledger_command *command,
-                        const struct stock_record *stock, int64_t change,
-                        struct ledger_result *result)
+/* ---- the index of pending adjustments ---- */
+
+static bool collect_number(void *context, struct bytes key, struct bytes value)
 {
-    assert(command->actor.len != 0 && command->approved_by.len == 0 && !ledger->undo.is_open);
-    struct totals_slot totals = load_totals(ledger);
-    struct adjustment_record record = {
-        .is_set = command->kind == LEDGER_SET_STOCK,
-        .force = command->force,
-        .sku = command->sku,
-        .warehouse = ledger_warehouse(command->warehouse),
-        .change = change,
-        .on_hand = stock->on_hand,
-        .version = stock->version,
-        .asked_ms = ledger_now_ms(ledger),
-        .purge_ms = ledger_retention_now_ms(ledger) + LEDGER_APPROVAL_TIMEOUT_MS,
-        .request_id = command->request_id,
-        .actor = command->actor,
-        .reason = command->reason,
-        .remark = command->remark,
-        .trace_id = command->trace_id,
-    };
-    totals.record.waiting++;
-    result->adjustment = ++totals.record.last;
-    ledger_explain_adjustment(ledger, &(struct request_record){0}, result);
-    struct ledger_key key;
-    if (ledger_has(ledger, FEATURE_OBSERVATIONS)) {
-        record.from = ledger_next_row(ledger);
-        record.given_ms = record.is_set ? command->as_of_ms : command->occurred_at_ms;
-        record.quantity = record.is_set ? command->quantity : 0;
-        record.net_of = command_net_of(command);
-        record.import_id = command->import_id;
-        ledger_put_row(ledger, ledger_key_pending(&key, STOCK_KEY_OF(&record), result->adjustment));
-        key_cache_invalidate(&ledger->pending_keys);
+    uint64_t number = 0; /* adjustment numbers start at 1 */
+    (void)value;
+    (void)ledger_key_read_pending(key, &number);
+    write_u64(context, number);
+    return true;
+}
+
+/* Lists the numbers of the stock level's pending adjustments, or of all if `level` is NULL. Those
+ * from before ledger version 4 are not in the index. The list lives in the record cache. */
+static struct reader list_pending(struct ledger *ledger, const struct stock_key *level)
+{
+    struct buffer numbers = {0};
+    struct ledger_key first;
+    struct ledger_key end;
+    if (level == NULL) {
+        ledger_scan(ledger, LEDGER_KIND_PENDING, bytes_of(NULL, 0), bytes_of(NULL, 0),
+                    collect_number, &numbers);
+    } else if (key_cache_has_prefix(ledger, &ledger->pending_keys, LEDGER_KIND_PENDING,
+                                    ledger_key_bytes(ledger_key_stock(&first, *level)))) {
+        ledger_key_pending(&first, *level, 0);
+        ledger_key_pending(&end, *level, UINT64_MAX);
+        ledger_scan(ledger, LEDGER_KIND_PENDING, ledger_key_bytes(&first), ledger_key_bytes(&end),
+                    collect_number, &numbers);
     }
-    ledger_key_adjustment(&key, result->adjustment);
-    struct buffer *value = ledger_encode_buffer(ledger);
-    stored_adjustment_encode(&ledger->times, value, &record);
-    ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL);
-    ledger_schedule_purge(ledger, LEDGER_KIND_ADJUSTMENT, ledger_key_bytes(&key), record.purge_ms);
-    save_totals(ledger, &totals);
+    struct reader list = reader_of(record_cache_copy(&ledger->cache, buffer_bytes(&numbers)));
+    buffer_free(&numbers);
+    return list;
+}
+
+/* Loads the next adjustment of such a list. Returns NULL at its end. */
+static struct adjustment_slot *next_pending(struct ledger *ledger, struct reader *list)
+{
+    if (reader_left(list) == 0) {
+        return NULL;
+    }
+    struct adjustment_slot *slot = ledger_load_adjustment(ledger, read_u64(list));
+    ledger_touch(ledger, 1);
+    if (!slot->found) {
+        ledger_inconsistent(ledger, "pending adjustment %" PRIu64 " is missing", slot->number);
+        return NULL;
+    }
+    return slot;
 }
 
 void ledger_explain_adjustment(struct ledger *ledger, const struct request_record *request,
@@ -208,7 +147,7 @@ void ledger_explain_adjustment(struct ledger *ledger, const struct request_recor
                  result->adjustment, LIFE_DAYS);
         result->message = ledger->message;
     } else if (result->verdict == LEDGER_COUNT_STALE) {
-        result->message = SUPERSEDED;
+        result->message = ADJUSTMENT_SUPERSEDED;
     } else if (result->verdict == LEDGER_NOT_APPROVED && by.len == 0) {
         snprintf(ledger->message, sizeof ledger->message,
                  "the adjustment expired because it was not approved within %d days", LIFE_DAYS);
@@ -223,15 +162,8 @@ void ledger_explain_adjustment(struct ledger *ledger, const struct request_recor
 
 /* ---- ending a pending adjustment ---- */
 
-/* The result that is returned to retries of the original request. */
-struct outcome {
-    enum ledger_verdict verdict;
-    const struct stock_record *stock;       /* NULL unless approved */
-    const struct ledger_command *rejection; /* NULL unless rejected */
-};
-
 static void store_outcome(struct ledger *ledger, const struct adjustment_slot *slot,
-                          struct outcome outcome)
+                          struct adjustment_outcome outcome)
 {
     struct request_record request;
     struct ledger_key key;
@@ -260,7 +192,7 @@ static void store_outcome(struct ledger *ledger, const struct adjustment_slot *s
 
 /* Ends the adjustment's pending state and stores the outcome, but keeps the adjustment's record. */
 static void close_pending(struct ledger *ledger, const struct adjustment_slot *slot,
-                          struct outcome outcome)
+                          struct adjustment_outcome outcome)
 {
     const struct adjustment_record *record = &slot->record;
     struct totals_slot totals = load_totals(ledger);
@@ -280,8 +212,8 @@ static void close_pending(struct ledger *ledger, const struct adjustment_slot *s
     }
 }
 
-static void remove_adjustment(struct ledger *ledger, struct adjustment_slot *slot,
-                              struct outcome outcome)
+void ledger_remove_adjustment(struct ledger *ledger, struct adjustment_slot *slot,
+                              struct adjustment_outcome outcome)
 {
     struct ledger_key key;
     assert(slot->found);
@@ -296,22 +228,13 @@ static void remove_adjustment(struct ledger *ledger, struct adjustment_slot *slo
     slot->found = false;
 }
 
-static bool collect_number(void *context, struct bytes key, struct bytes value)
-{
-    uint64_t number = 0; /* adjustment numbers start at 1 */
-    (void)value;
-    (void)ledger_key_read_pending(key, &number);
-    write_u64(context, number);
-    return true;
-}
-
 static void supersede(struct ledger *ledger, struct adjustment_slot *slot, struct bytes actor)
 {
     const struct ledger_command rejection = {.actor = actor,
                                              .reason = BYTES_LITERAL("COUNT_STALE")};
     struct ledger_key key;
     ledger_record_rejection(ledger, &slot->record, &rejection);
-    close_pending(ledger, slot, (struct outcome){.verdict = LEDGER_COUNT_STALE});
+    close_pending(ledger, slot, (struct adjustment_outcome){.verdict = LEDGER_COUNT_STALE});
     slot->record.is_superseded = true;
     struct buffer *value = ledger_encode_buffer(ledger);
     stored_adjustment_encode(&ledger->times, value, &slot->record);
@@ -319,39 +242,65 @@ static void supersede(struct ledger *ledger, struct adjustment_slot *slot, struc
                &slot->hash);
 }
 
-void ledger_supersede_pending(struct ledger *ledger, const struct stock_slot *level,
-                              int64_t time_ms, bool only_feed_rows,
-                              const struct ledger_command *command)
+/* Returns whether a later observation makes the adjustment pointless. A SetStock or AdjustStock
+ * only changes the quantity, which the observation replaces. A write-off without a time may not
+ * have happened yet. The other commands also change marks, a transfer or an import, so they stay
+ * pending, and are booked as late movements. */
+static bool ends_with_observation(struct ledger *ledger, const struct adjustment_record *record)
 {
-    struct buffer numbers = {0};
-    struct ledger_key first;
-    struct ledger_key end;
-    if (!key_cache_has_prefix(ledger, &ledger->pending_keys, LEDGER_KIND_PENDING,
-                              ledger_key_bytes(ledger_key_stock(&first, level->key)))) {
-        return;
+    struct ledger_command_lines lines = {0};
+    struct ledger_command command;
+    if (record->is_set || record->command.len == 0) {
+        return true;
     }
-    ledger_key_pending(&first, level->key, 0);
-    ledger_key_pending(&end, level->key, UINT64_MAX);
-    ledger_scan(ledger, LEDGER_KIND_PENDING, ledger_key_bytes(&first), ledger_key_bytes(&end),
-                collect_number, &numbers);
-    for (struct reader in = reader_of(buffer_bytes(&numbers)); reader_left(&in) > 0;) {
-        struct adjustment_slot *slot = load(ledger, read_u64(&in));
+    bool ends = ledger_adjustment_command(ledger, record, &lines, &command) &&
+                (command.kind == LEDGER_ADJUST_STOCK ||
+                 (command.kind == LEDGER_MARK_STOCK && record->given_ms == 0));
+    ledger_command_lines_free(&lines);
+    return ends;
+}
+
+void ledger_supersede_pending(struct ledger *ledger, struct stock_slot *level, int64_t time_ms,
+                              bool only_feed_rows, const struct ledger_command *command)
+{
+    struct reader list = list_pending(ledger, &level->key);
+    for (struct adjustment_slot *slot; (slot = next_pending(ledger, &list)) != NULL;) {
         const struct adjustment_record *record = &slot->record;
-        ledger_touch(ledger, 1);
-        if (!slot->found) {
-            ledger_inconsistent(ledger, "pending adjustment %" PRIu64 " is missing", slot->number);
-            break;
-        }
+        int64_t pending_ms = adjustment_time_ms(record);
         /* If the times are equal, the command that was requested later wins. */
-        bool is_older = adjustment_time_ms(record) < time_ms ||
-                        (adjustment_time_ms(record) == time_ms &&
+        bool is_older = pending_ms < time_ms ||
+                        (pending_ms == time_ms &&
                          (command->adjustment == 0 || slot->number < command->adjustment));
-        if (is_older &&
-            (!only_feed_rows || (record->given_ms != 0 && record->import_id.len != 0))) {
-            supersede(ledger, slot, command->actor);
+        bool is_feed_row = record->given_ms != 0 && record->import_id.len != 0;
+        if (!is_older || (only_feed_rows && !is_feed_row) ||
+            !ends_with_observation(ledger, record)) {
+            continue;
+        }
+        if (level->record.observed.import != 0) {
+            ledger_note_stale_report(ledger, level, pending_ms);
+        }
+        supersede(ledger, slot, command->actor);
+    }
+}
+
+uint32_t ledger_withdraw_pending(struct ledger *ledger, struct bytes import_id, bool only_count)
+{
+    uint32_t count = 0;
+    struct reader list = list_pending(ledger, NULL);
+    for (struct adjustment_slot *slot; (slot = next_pending(ledger, &list)) != NULL;) {
+        if (!slot->record.is_set || !bytes_equal(slot->record.import_id, import_id)) {
+            continue;
+        }
+        count++;
+        if (!only_count) {
+            const struct ledger_command rejection = {.reason = BYTES_LITERAL("IMPORT_UNDONE"),
+                                                     .import_id = import_id};
+            ledger_record_rejection(ledger, &slot->record, &rejection);
+            ledger_remove_adjustment(ledger, slot,
+                                     (struct adjustment_outcome){.verdict = LEDGER_IMPORT_UNDONE});
         }
     }
-    buffer_free(&numbers);
+    return count;
 }
 
 void ledger_expire_adjustment(struct ledger *ledger, int64_t when_ms, struct bytes id,
@@ -359,7 +308,7 @@ void ledger_expire_adjustment(struct ledger *ledger, int64_t when_ms, struct byt
 {
     uint64_t number = 0;
     struct adjustment_slot *slot =
-        ledger_key_read_adjustment(id, &number) ? load(ledger, number) : NULL;
+        ledger_key_read_adjustment(id, &number) ? ledger_load_adjustment(ledger, number) : NULL;
     if (slot == NULL || !slot->found || slot->record.purge_ms != when_ms) {
         ledger_inconsistent(
             ledger, "a purge row does not match the purge time of adjustment %" PRIu64, number);
@@ -367,145 +316,141 @@ void ledger_expire_adjustment(struct ledger *ledger, int64_t when_ms, struct byt
     }
     *bytes_left -= (int64_t)slot->stored_bytes;
     if (*bytes_left >= 0) {
-        remove_adjustment(ledger, slot, (struct outcome){.verdict = LEDGER_NOT_APPROVED});
+        ledger_remove_adjustment(ledger, slot,
+                                 (struct adjustment_outcome){.verdict = LEDGER_NOT_APPROVED});
     }
 }
 
-/* ---- the commands ---- */
+/* ---- a new pending adjustment ---- */
 
-static enum ledger_verdict check_is_pending(const struct adjustment_slot *slot,
-                                            struct ledger_result *result)
+static bool replaces_pending_observations(const struct ledger *ledger,
+                                          const struct ledger_command *command)
 {
-    if (!slot->found) {
-        result->message = "there is no pending adjustment with this number";
-        return LEDGER_ADJUSTMENT_NOT_FOUND;
-    }
-    if (slot->record.is_superseded) {
-        result->message = SUPERSEDED;
-        return LEDGER_COUNT_STALE;
-    }
-    return LEDGER_OK;
+    return command->kind == LEDGER_SET_STOCK && ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT);
 }
 
-struct approval {
-    struct ledger *ledger;
-    const struct ledger_command *command;
-    struct ledger_result *result;
-    struct adjustment_slot *slot;
-    struct ledger_command requested; /* the SetStock or AdjustStock to execute */
-    struct observation observation;  /* used only for a SetStock */
-};
-
-static const struct stock_slot *load_and_report_stock(struct approval *approval)
+/* Returns the time of the stock level's newest pending observation, or 0 if it has none. */
+static int64_t newest_pending_observation_ms(struct ledger *ledger, struct stock_key level)
 {
-    const struct adjustment_record *record = &approval->slot->record;
-    const struct ledger_command requested = {.sku = record->sku, .warehouse = record->warehouse};
-    const struct stock_slot *level = ledger_load_stock(approval->ledger, STOCK_KEY_OF(record));
-    ledger_result_stock(approval->result, &requested, level);
-    return level;
-}
-
-/* Computes the difference that an approved SetStock makes, allowing for the corrections and late
- * movements that were booked since it was requested. */
-static enum ledger_verdict check_set(struct approval *approval)
-{
-    const struct adjustment_record *record = &approval->slot->record;
-    struct observation *observation = &approval->observation;
-    const struct stock_slot *level = load_and_report_stock(approval);
-    assert(record->is_set && !record->is_superseded);
-    observation->difference = record->change;
-    if (record->from.index != 0) {
-        const struct dated_range range = {
-            .from = record->from, .time_ms = adjustment_time_ms(record), .net_of = record->net_of};
-        struct dated_sums sums;
-        approval->result->message = ledger_sum_dated(approval->ledger, level, range, &sums);
-        observation->time_ms = range.time_ms;
-        observation->difference -= sums.net;
-        return approval->result->message == NULL ? LEDGER_OK : LEDGER_TIME_OUT_OF_RANGE;
-    }
-    if (record->version == 0 ? level->found : record->version < level->record.counted_version) {
-        approval->result->message =
-            "the stock level was set or counted after this adjustment was requested; "
-            "reject it, and request it again if it is still needed";
-        return LEDGER_COUNT_STALE;
-    }
-    observation->time_ms = ledger_now_ms(approval->ledger);
-    observation->difference = observation_correction(observation, &level->record);
-    return LEDGER_OK;
-}
-
-static enum ledger_verdict check_approval(struct approval *approval)
-{
-    const struct adjustment_record *record = &approval->slot->record;
-    enum ledger_verdict verdict = check_is_pending(approval->slot, approval->result);
-    if (verdict != LEDGER_OK) {
-        return verdict;
-    }
-    if (ledger_is_same_person(approval->ledger, approval->command, record->actor)) {
-        approval->result->message =
-            "the requester cannot approve their own adjustment; another person must approve it";
-        return LEDGER_NOT_APPROVED;
-    }
-    approval->requested = (struct ledger_command){
-        .kind = record->is_set ? LEDGER_SET_STOCK : LEDGER_ADJUST_STOCK,
-        .request_id = record->request_id,
-        .actor = record->actor,
-        .reason = record->reason,
-        .remark = record->remark,
-        .trace_id = record->trace_id,
-        .sku = record->sku,
-        .warehouse = record->warehouse,
-        .quantity = record->is_set ? record->quantity : record->change,
-        .force = record->force,
-        .as_of_ms = record->is_set ? record->given_ms : 0,
-        .net_of_confirmed = (record->net_of & NET_OF_CONFIRMED) != 0,
-        .net_of_unsellable = (record->net_of & NET_OF_UNSELLABLE) != 0,
-        .import_id = record->import_id,
-        .occurred_at_ms =
-            !record->is_set && record->given_ms < record->asked_ms ? record->given_ms : 0,
-        .pending_since_ms =
-            !record->is_set && record->from.index != 0 ? adjustment_time_ms(record) : 0,
-        .adjustment = record->from.index != 0 ? approval->slot->number : 0,
-        .approved_by = approval->command->actor,
-    };
-    return record->is_set ? check_set(approval) : LEDGER_OK;
-}
-
-void ledger_execute_approve_adjustment(struct ledger *ledger, const struct ledger_command *command,
-                                       struct ledger_result *result)
-{
-    struct approval approval = {.ledger = ledger,
-                                .command = command,
-                                .result = result,
-                                .slot = load(ledger, command->adjustment)};
-    result->verdict = check_approval(&approval);
-    if (!ledger_should_apply(ledger, result)) {
-        if (approval.slot->found && approval.slot->record.is_superseded) {
-            load_and_report_stock(&approval);
+    int64_t newest_ms = 0;
+    struct reader list = list_pending(ledger, &level);
+    for (const struct adjustment_slot *slot; (slot = next_pending(ledger, &list)) != NULL;) {
+        if (slot->record.is_set) {
+            newest_ms = larger(newest_ms, adjustment_time_ms(&slot->record));
         }
-        return;
     }
-    /* The requested command runs its own checks, and may still be refused. */
-    if (approval.requested.kind == LEDGER_SET_STOCK) {
-        ledger_set_stock(ledger, &approval.requested, &approval.observation, result);
+    return newest_ms;
+}
+
+/* The result lives in the record cache. */
+static struct bytes encode_command(struct ledger *ledger, const struct ledger_command *command)
+{
+    struct buffer *encoded = ledger_encode_buffer(ledger);
+    ledger_command_encode(encoded, command);
+    return record_cache_copy(&ledger->cache, buffer_bytes(encoded));
+}
+
+enum ledger_verdict ledger_check_pending(struct ledger *ledger,
+                                         const struct ledger_command *command,
+                                         struct ledger_result *result)
+{
+    int64_t pending_ms = replaces_pending_observations(ledger, command)
+                             ? newest_pending_observation_ms(ledger, command_stock_key(command))
+                             : 0;
+    if (ledger->is_in_batch) {
+        result->message = "the change exceeds the setting largest_adjustment, and a command in a "
+                          "batch cannot wait for approval; send it separately";
+    } else if (command->actor.len == 0) {
+        result->message =
+            "the change exceeds the setting largest_adjustment; set actor to submit it "
+            "for approval";
+    } else if (pending_ms > ledger_time_or_now(ledger, command->as_of_ms)) {
+        result->message = "a newer observation of the stock level is waiting for approval, so "
+                          "this one changes nothing";
+        return LEDGER_COUNT_STALE;
+    } else if (pending_ms == 0 && load_totals(ledger).record.waiting >= LIMIT_WAITING_ADJUSTMENTS) {
+        snprintf(ledger->message, sizeof ledger->message,
+                 "the change exceeds the setting largest_adjustment, and %d adjustments are "
+                 "already pending; approve or reject some first",
+                 LIMIT_WAITING_ADJUSTMENTS);
+        result->message = ledger->message;
+    } else if (encode_command(ledger, command).len > LIMIT_WAITING_COMMAND_BYTES) {
+        result->message = "the change exceeds the setting largest_adjustment, and the command has "
+                          "too many lines to wait for approval; send fewer lines at a time";
     } else {
-        ledger_execute_adjust_stock(ledger, &approval.requested, result);
+        return LEDGER_AWAITS_APPROVAL;
     }
-    if (ledger_should_apply(ledger, result)) {
-        remove_adjustment(ledger, approval.slot,
-                          (struct outcome){.verdict = LEDGER_OK, .stock = &result->stock});
+    return LEDGER_LIMIT_EXCEEDED;
+}
+
+static void replace_pending_observations(struct ledger *ledger,
+                                         const struct ledger_command *command,
+                                         struct stock_slot *level)
+{
+    struct reader list = list_pending(ledger, &level->key);
+    for (struct adjustment_slot *slot; (slot = next_pending(ledger, &list)) != NULL;) {
+        if (slot->record.is_set) {
+            ledger_note_stale_report(ledger, level, adjustment_time_ms(&slot->record));
+            supersede(ledger, slot, command->actor);
+        }
     }
 }
 
-/* The requester may reject their own adjustment. */
-void ledger_execute_reject_adjustment(struct ledger *ledger, const struct ledger_command *command,
-                                      struct ledger_result *result)
+static struct adjustment_record record_of(struct ledger *ledger,
+                                          const struct ledger_command *command,
+                                          const struct stock_slot *level, int64_t change)
 {
-    struct adjustment_slot *slot = load(ledger, command->adjustment);
-    result->verdict = check_is_pending(slot, result);
-    if (ledger_should_apply(ledger, result)) {
-        ledger_record_rejection(ledger, &slot->record, command);
-        remove_adjustment(ledger, slot,
-                          (struct outcome){.verdict = LEDGER_NOT_APPROVED, .rejection = command});
+    struct adjustment_record record = {
+        .is_set = command->kind == LEDGER_SET_STOCK,
+        .force = command->force,
+        .sku = level->key.sku,
+        .warehouse = level->key.warehouse,
+        .change = clamp(change, -LIMIT_QUANTITY, LIMIT_QUANTITY),
+        .on_hand = level->record.on_hand,
+        .version = level->record.version,
+        .asked_ms = ledger_now_ms(ledger),
+        .purge_ms = ledger_retention_now_ms(ledger) + LEDGER_APPROVAL_TIMEOUT_MS,
+        .request_id = command->request_id,
+        .actor = command->actor,
+        .reason = command->reason,
+        .remark = command->remark,
+        .trace_id = command->trace_id,
+    };
+    if (ledger_has(ledger, FEATURE_OBSERVATIONS)) {
+        record.from = ledger_next_row(ledger);
+        record.given_ms = record.is_set ? command->as_of_ms : command->occurred_at_ms;
+        record.quantity = record.is_set ? larger(command->quantity, 0) : 0;
+        record.net_of = command_net_of(command);
+        record.import_id = command->import_id;
     }
+    if (ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT)) {
+        record.command = encode_command(ledger, command);
+    }
+    return record;
+}
+
+void ledger_add_pending(struct ledger *ledger, const struct ledger_command *command,
+                        struct stock_slot *level, int64_t change, struct ledger_result *result)
+{
+    assert(command->actor.len != 0 && command->approved_by.len == 0 && !ledger->is_in_batch);
+    if (replaces_pending_observations(ledger, command)) {
+        replace_pending_observations(ledger, command, level);
+        ledger_note_imported_pending(ledger, command, level);
+    }
+    const struct adjustment_record record = record_of(ledger, command, level, change);
+    struct totals_slot totals = load_totals(ledger);
+    struct ledger_key key;
+    totals.record.waiting++;
+    result->adjustment = ++totals.record.last;
+    ledger_explain_adjustment(ledger, &(struct request_record){0}, result);
+    if (record.from.index != 0) {
+        ledger_put_row(ledger, ledger_key_pending(&key, level->key, result->adjustment));
+        key_cache_invalidate(&ledger->pending_keys);
+    }
+    ledger_key_adjustment(&key, result->adjustment);
+    struct buffer *value = ledger_encode_buffer(ledger);
+    stored_adjustment_encode(&ledger->times, value, &record);
+    ledger_put(ledger, &key, NULL, buffer_bytes(value), NULL);
+    ledger_schedule_purge(ledger, LEDGER_KIND_ADJUSTMENT, ledger_key_bytes(&key), record.purge_ms);
+    save_totals(ledger, &totals);
 }

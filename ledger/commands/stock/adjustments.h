@@ -11,24 +11,51 @@
 bool ledger_is_same_person(const struct ledger *ledger, const struct ledger_command *command,
                            struct bytes actor);
 
-/* Returns AWAITS_APPROVAL if the command can become a pending adjustment. Otherwise returns
- * LIMIT_EXCEEDED, and sets the result's message. */
+/* Returns AWAITS_APPROVAL if the command can become a pending adjustment. Otherwise returns the
+ * refusal, and sets the result's message. */
 enum ledger_verdict ledger_check_pending(struct ledger *ledger,
                                          const struct ledger_command *command,
                                          struct ledger_result *result);
+/* Stores the command as a pending adjustment. `level` and `change` describe its largest change. A
+ * SetStock replaces the stock level's pending SetStocks. */
 void ledger_add_pending(struct ledger *ledger, const struct ledger_command *command,
-                        const struct stock_record *stock, int64_t change,
-                        struct ledger_result *result);
+                        struct stock_slot *level, int64_t change, struct ledger_result *result);
+
+struct adjustment_slot *ledger_load_adjustment(struct ledger *ledger, uint64_t number);
+/* Decodes the command of an adjustment that has one. Returns false after a storage error. */
+bool ledger_adjustment_command(struct ledger *ledger, const struct adjustment_record *record,
+                               struct ledger_command_lines *lines, struct ledger_command *command);
+
+/* The result that is returned to retries of the original request. */
+struct adjustment_outcome {
+    enum ledger_verdict verdict;
+    const struct stock_record *stock;       /* NULL unless approved */
+    const struct ledger_command *rejection; /* NULL unless rejected */
+};
+
+void ledger_remove_adjustment(struct ledger *ledger, struct adjustment_slot *slot,
+                              struct adjustment_outcome outcome);
+/* Removes the pending observations of an import, unless only_count is set. Returns their number. */
+uint32_t ledger_withdraw_pending(struct ledger *ledger, struct bytes import_id, bool only_count);
+
+extern const char ADJUSTMENT_SUPERSEDED[]; /* the message for a superseded adjustment */
 /* Ends the stock level's pending adjustments that are dated no later than time_ms, the time of the
  * command's observation. If only_feed_rows is set, only adjustments that came from a feed are
  * ended. Set it if the command is a feed row that made no correction. */
-void ledger_supersede_pending(struct ledger *ledger, const struct stock_slot *level,
-                              int64_t time_ms, bool only_feed_rows,
-                              const struct ledger_command *command);
-/* Executes a SetStock (stock_commands.c). If the command is a pending adjustment that is being
- * approved, `approved` supplies its time and difference. Otherwise `approved` is NULL. */
+void ledger_supersede_pending(struct ledger *ledger, struct stock_slot *level, int64_t time_ms,
+                              bool only_feed_rows, const struct ledger_command *command);
+
+/* The part of a pending SetStock that its command does not tell. */
+struct approved_observation {
+    int64_t time_ms;
+    struct row_link from; /* as in struct observation */
+    bool has_difference;  /* otherwise the observation is measured again */
+    int64_t difference;
+};
+/* Executes a SetStock (stock_commands.c). `approved` is NULL unless the command is a pending
+ * adjustment that is being approved. */
 void ledger_set_stock(struct ledger *ledger, const struct ledger_command *command,
-                      const struct observation *approved, struct ledger_result *result);
+                      const struct approved_observation *approved, struct ledger_result *result);
 /* Sets the result's message to describe the state of its adjustment. If the adjustment was
  * rejected, `request` supplies the actor and the reason. */
 void ledger_explain_adjustment(struct ledger *ledger, const struct request_record *request,

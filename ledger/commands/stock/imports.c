@@ -4,6 +4,7 @@
 #include "commands/stock/imports.h"
 
 #include <assert.h>
+#include <stdlib.h>
 
 #include "records/store_access.h"
 
@@ -46,6 +47,8 @@ void ledger_load_import(struct ledger *ledger, int64_t tag, struct import_slot *
     if (import->found) {
         import->hash = ledger_record_hash(&key, value);
         import_set_next(import, import->record.next);
+        import->record.largest_level = ledger_key_bytes(
+            ledger_key_of(&import->largest_level, LEDGER_KIND_STOCK, import->record.largest_level));
     }
 }
 
@@ -75,24 +78,35 @@ struct imported_level_slot ledger_load_imported(struct ledger *ledger, int64_t t
     return slot;
 }
 
-/* Saves a level record, and creates the import's own record if necessary. Does nothing if the
- * import is being purged. */
-static void save_imported(struct ledger *ledger, int64_t tag, const struct stock_slot *level,
+/* Loads the import, and creates its record if there is none. */
+static void begin_import(struct ledger *ledger, int64_t tag, struct import_slot *import)
+{
+    struct ledger_key key;
+    ledger_load_import(ledger, tag, import);
+    if (!import->found) {
+        import->record.purge_ms =
+            ledger_retention_now_ms(ledger) + ledger->state.settings.order_retention;
+        ledger_save_import(ledger, import);
+        ledger_schedule_purge(ledger, LEDGER_KIND_IMPORT,
+                              ledger_key_bytes(ledger_key_import(&key, tag)),
+                              import->record.purge_ms);
+    }
+}
+
+void ledger_begin_import(struct ledger *ledger, int64_t tag)
+{
+    struct import_slot import;
+    begin_import(ledger, tag, &import);
+}
+
+void ledger_save_imported(struct ledger *ledger, int64_t tag, const struct stock_slot *level,
                           const struct imported_level_slot *slot)
 {
     struct import_slot import;
     struct ledger_key key;
-    ledger_load_import(ledger, tag, &import);
+    begin_import(ledger, tag, &import);
     if (import.record.is_purging) {
         return;
-    }
-    if (!import.found) {
-        import.record.purge_ms =
-            ledger_retention_now_ms(ledger) + ledger->state.settings.order_retention;
-        ledger_save_import(ledger, &import);
-        ledger_schedule_purge(ledger, LEDGER_KIND_IMPORT,
-                              ledger_key_bytes(ledger_key_import(&key, tag)),
-                              import.record.purge_ms);
     }
     struct buffer *value = ledger_encode_buffer(ledger);
     stored_imported_encode(&ledger->times, value, &slot->record);
@@ -138,14 +152,32 @@ struct import_record ledger_import_of(struct ledger *ledger, const struct ledger
     }
     ledger_load_import(ledger, import_tag(command->import_id), &import);
     import.record.next = bytes_of(NULL, 0);
+    import.record.largest_level = bytes_of(NULL, 0);
     return import.record;
+}
+
+/* Keeps the state before a removed level record in the record that follows it, so that an undo can
+ * still go back past the removed one. If several records in a row were removed, only the state
+ * before the first is kept, and its skipped_ms tells that the others are unknown. */
+static void inherit_removed_record(struct imported_level *imported,
+                                   const struct imported_level *removed)
+{
+    imported->flags |= IMPORTED_REPLACED_RECORD;
+    if ((removed->flags & IMPORTED_REPLACED_RECORD) == 0) {
+        imported->replaced.from = removed->from;
+        imported->replaced.before = removed->before;
+        return;
+    }
+    imported->replaced = removed->replaced;
+    imported->replaced.before.skipped_ms = removed->before.basis_ms;
 }
 
 /* Removes the level record of an earlier feed row that changed nothing, when a newer observation
  * from another import arrives. Otherwise a feed that runs every few minutes would pile up such
- * records. */
+ * records. `imported` is the level record of the newer observation. */
 static void remove_unchanged_feed_record(struct ledger *ledger, const struct stock_slot *level,
-                                         const struct observation *observation)
+                                         const struct observation *observation,
+                                         struct imported_level *imported)
 {
     const struct stock_record *stock = &level->record;
     int64_t tag = stock->observed.import;
@@ -155,8 +187,28 @@ static void remove_unchanged_feed_record(struct ledger *ledger, const struct sto
     }
     struct imported_level_slot slot = ledger_load_imported(ledger, tag, level);
     struct ledger_key key;
-    if (slot.found && slot.record.flags == IMPORTED_STOCK) {
-        ledger_remove(ledger, ledger_key_imported(&key, tag, level->key), slot.hash);
+    if (!slot.found || !imported_is_unchanged_feed_row(&slot.record)) {
+        return;
+    }
+    ledger_remove(ledger, ledger_key_imported(&key, tag, level->key), slot.hash);
+    if (ledger_has(ledger, FEATURE_COMPLETE_UNDO)) {
+        inherit_removed_record(imported, &slot.record);
+    }
+}
+
+/* An undo handles a page of stock levels at a time. It tests the level with the largest correction
+ * first, so that it can wait for approval before it has changed anything. */
+static void note_largest_change(struct ledger *ledger, const struct stock_slot *level,
+                                const struct observation *observation)
+{
+    struct import_slot import;
+    struct ledger_key key;
+    int64_t change = clamp(observation->signed_change, -LIMIT_QUANTITY, LIMIT_QUANTITY);
+    ledger_load_import(ledger, observation->import, &import);
+    if (llabs(change) > llabs(import.record.largest_change) && !import.record.is_purging) {
+        import.record.largest_change = change;
+        import.record.largest_level = ledger_key_bytes(ledger_key_stock(&key, level->key));
+        ledger_save_import(ledger, &import);
     }
 }
 
@@ -168,14 +220,15 @@ void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_comma
     const struct stock_record *stock = &level->record;
     struct imported_level *imported = &slot.record;
     assert(observation->import != 0 && observation->import == import_tag(command->import_id));
-    remove_unchanged_feed_record(ledger, level, observation);
     if ((imported->flags & IMPORTED_STOCK) == 0 || stock->observed.import != observation->import) {
-        imported->flags = (imported->flags & ~IMPORTED_REVIVAL) | IMPORTED_STOCK;
+        imported->flags &= ~(IMPORTED_REVIVAL | IMPORTED_REPLACED_RECORD);
+        imported->flags |= IMPORTED_STOCK;
         imported->from = ledger_next_row(ledger);
         imported->before = stock->observed;
         imported->before.time_ms = level->found ? stock_observed_ms(stock) : NEVER_OBSERVED_MS;
     }
-    if (!observation->is_feed || !level->found || observation_correction(observation, stock) != 0) {
+    remove_unchanged_feed_record(ledger, level, observation, imported);
+    if (!observation->is_feed || !level->found || observation_changes(observation)) {
         imported->flags |= IMPORTED_CHANGE;
     }
     if (stock->retired && !observation->is_feed) {
@@ -183,7 +236,29 @@ void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_comma
     }
     imported->as_of_ms = ledger_as_sent(ledger, command)->as_of_ms;
     imported->quantity = command->quantity;
-    save_imported(ledger, observation->import, level, &slot);
+    ledger_save_imported(ledger, observation->import, level, &slot);
+    if (observation->signed_change != 0 && ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT)) {
+        note_largest_change(ledger, level, observation);
+    }
+}
+
+void ledger_note_imported_pending(struct ledger *ledger, const struct ledger_command *command,
+                                  const struct stock_slot *level)
+{
+    int64_t tag = import_tag(command->import_id);
+    if (tag == 0) {
+        return;
+    }
+    struct imported_level_slot slot = ledger_load_imported(ledger, tag, level);
+    slot.record.flags |= IMPORTED_CHANGE;
+    if ((slot.record.flags & IMPORTED_STOCK) == 0) {
+        slot.record.quantity = command->quantity;
+    }
+    if (level->found) {
+        ledger_save_imported(ledger, tag, level, &slot);
+    } else {
+        ledger_begin_import(ledger, tag);
+    }
 }
 
 void ledger_note_imported_policy(struct ledger *ledger, const struct ledger_command *command,
@@ -215,7 +290,7 @@ void ledger_note_imported_policy(struct ledger *ledger, const struct ledger_comm
         changes = true;
     }
     if (changes) {
-        save_imported(ledger, tag, level, &slot);
+        ledger_save_imported(ledger, tag, level, &slot);
     }
 }
 

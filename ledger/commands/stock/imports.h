@@ -17,7 +17,8 @@ struct import_slot {
     bool found;
     struct hash128 hash; /* valid if `found` */
     struct import_record record;
-    struct ledger_key next; /* storage for record.next */
+    struct ledger_key next;          /* storage for record.next */
+    struct ledger_key largest_level; /* storage for record.largest_level */
 };
 
 struct imported_level_slot {
@@ -26,15 +27,26 @@ struct imported_level_slot {
     struct imported_level record;
 };
 
+static inline bool imported_is_unchanged_feed_row(const struct imported_level *imported)
+{
+    return (imported->flags & ~IMPORTED_REPLACED_RECORD) == IMPORTED_STOCK;
+}
+
 /* Returns the import's tag, a positive hash of the id. Returns 0 for the empty id. */
 int64_t import_tag(struct bytes import_id);
 
 void ledger_load_import(struct ledger *ledger, int64_t tag, struct import_slot *import);
 void ledger_save_import(struct ledger *ledger, struct import_slot *import);
+/* Creates the import's record if there is none. */
+void ledger_begin_import(struct ledger *ledger, int64_t tag);
 /* Loads the import's level record for a stock level. `level` must be loaded, because the lookup is
  * skipped if the stock level does not exist. */
 struct imported_level_slot ledger_load_imported(struct ledger *ledger, int64_t tag,
                                                 const struct stock_slot *level);
+/* Saves a level record, and creates the import's own record if necessary. Does nothing if the
+ * import is being purged. */
+void ledger_save_imported(struct ledger *ledger, int64_t tag, const struct stock_slot *level,
+                          const struct imported_level_slot *slot);
 /* Appends up to `count` level records to `records`, starting at the import's cursor (record.next).
  * Each is written as a key (bytes16) and a value (bytes32). Returns the number appended. */
 uint32_t ledger_list_imported(struct ledger *ledger, const struct import_slot *import,
@@ -42,7 +54,7 @@ uint32_t ledger_list_imported(struct ledger *ledger, const struct import_slot *i
 /* Moves the import's cursor to the level record with this key. */
 void import_set_next(struct import_slot *import, struct bytes key);
 
-/* Returns the record of the command's import, with `next` cleared. Returns a zeroed record if there
+/* Returns the record of the command's import, without its keys. Returns a zeroed record if there
  * is no import. */
 struct import_record ledger_import_of(struct ledger *ledger, const struct ledger_command *command);
 /* These two functions record a stock level's previous state for undo. Call them before the command
@@ -54,6 +66,10 @@ void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_comma
                                 struct imported_level_slot slot);
 void ledger_note_imported_policy(struct ledger *ledger, const struct ledger_command *command,
                                  struct stock_slot *level);
+
+/* Records that a SetStock of an import waits for approval, so that an undo finds it. */
+void ledger_note_imported_pending(struct ledger *ledger, const struct ledger_command *command,
+                                  const struct stock_slot *level);
 
 /* Updates a stored result for a retry of a command that has an import_id. */
 void import_update_replay(const struct import_record *import, const struct ledger_command *command,

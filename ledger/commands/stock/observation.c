@@ -6,6 +6,8 @@
 #include <assert.h>
 
 #include "commands/stock/adjustments.h"
+#include "commands/stock/limits.h"
+#include "records/stock_parts.h"
 
 bool ledger_has_future_time(const struct ledger *ledger, const struct ledger_command *command,
                             struct ledger_result *result)
@@ -42,20 +44,6 @@ bool observation_overflows(const struct observation *observation, const struct s
            observation->difference < -LIMIT_QUANTITY;
 }
 
-void correction_fit_marks(struct posting *correction)
-{
-    const struct stock_quantities after =
-        quantities_add(stock_quantities_of(&correction->stock->record), correction->change);
-    int64_t missing = larger(-STOCK_SELLABLE(&after), 0);
-    assert(posting_kind(correction) == POSTING_CORRECTION && after.on_hand >= 0);
-#define X(name, unused)                                                                            \
-    correction->change.name -= smaller(missing, after.name);                                       \
-    missing -= smaller(missing, after.name);
-    STOCK_MARKS(X, )
-#undef X
-    assert(missing == 0);
-}
-
 /* Returns the stock level's new `observed` state. is_unchanged_feed_row is true if the observation
  * is a feed row that made no correction. */
 static struct stock_observed next_observed_state(const struct ledger *ledger,
@@ -64,14 +52,16 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
                                                  bool is_unchanged_feed_row)
 {
     int64_t time_ms = observation->time_ms;
-    int64_t correction = observation_correction(observation, stock);
-    struct stock_observed observed = stock->observed;
+    int64_t correction = observation->change.on_hand;
+    struct stock_observed observed = observation->observed;
     /* If a count agrees with a later feed row, that row remains the basis of on_hand. */
-    if (correction != 0 || time_ms >= observed.basis_ms) {
+    if (correction != 0 || observation->signed_change != 0 || time_ms >= observed.basis_ms) {
         observed.basis_ms = time_ms;
         observed.net_of = observation->net_of;
+        observed.orders_until_ms = observation->orders_until_ms;
         observed.shortfall = correction - observation->difference;
-        observed.shortfall_ms = observed.shortfall != 0 ? ledger_now_ms(ledger) : 0;
+        bool has_time = observed.shortfall != 0 && !ledger_has(ledger, FEATURE_SIGNED_STOCK);
+        observed.shortfall_ms = has_time ? ledger_now_ms(ledger) : 0;
     }
     observed.time_ms = is_unchanged_feed_row ? stock_observed_ms(stock) : time_ms;
     observed.newest_ms = larger(observed.newest_ms, time_ms);
@@ -79,20 +69,25 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
     observed.basis_ms = observed.basis_ms > observed.time_ms ? observed.basis_ms : 0;
     assert(observed.shortfall >= 0);
     observed.import = observation->import;
+    if (observation->import == 0) { /* no undo can go back past this observation */
+        observed.stale_ms = 0;
+        observed.skipped_ms = 0;
+    }
     return observed;
 }
 
-/* Returns whether the observation is timestamped now and has no import, net_of, shortfall or
- * approval. Such an observation needs no `observed` state, because counted_ms or created_ms holds
- * its time and all older observations are stale. A stock level with only plain observations
- * therefore keeps the shorter record format. */
+/* Returns whether the observation is timestamped now and has no import, net_of, shortfall,
+ * approval or bookkeeping of marks. Such an observation needs no `observed` state, because
+ * counted_ms or created_ms holds its time and all older observations are stale. A stock level with
+ * only plain observations therefore keeps the shorter record format. */
 static bool is_plain(const struct ledger *ledger, const struct observation *observation,
                      const struct posting *correction)
 {
     const struct stock_observed *observed = &correction->stock->record.observed;
     return observation->time_ms == ledger_now_ms(ledger) &&
            correction->command->approved_by.len == 0 &&
-           (observed->import | observed->net_of | observed->shortfall) == 0;
+           (observed->import | observed->net_of | observed->shortfall) == 0 &&
+           !observed_has_extension(observed);
 }
 
 void ledger_observe(struct ledger *ledger, const struct observation *observation,
@@ -103,11 +98,14 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
     bool is_dated = ledger_has(ledger, FEATURE_OBSERVATIONS);
     bool is_count = correction.op == HISTORY_COUNT;
     assert(is_count || correction.op == HISTORY_SET);
-    assert(!observation_overflows(observation, stock));
-    correction.change.on_hand = observation_correction(observation, stock);
-    correction_fit_marks(&correction);
-    bool has_row = correction.change.on_hand != 0 || !slot->found;
-    bool is_unchanged_feed_row = observation->is_feed && !has_row;
+    assert(observation->change.on_hand == observation_correction(observation, stock));
+    correction.change = observation->change;
+    bool has_row = !quantities_are_zero(correction.change) || !slot->found;
+    bool is_unchanged_feed_row =
+        observation->is_feed && slot->found && !observation_changes(observation);
+    if (ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT)) {
+        limits_renew_allowance(stock, observation);
+    }
     if (is_dated) {
         stock->observed = next_observed_state(ledger, stock, observation, is_unchanged_feed_row);
         correction.occurred_ms = observation->time_ms;
@@ -118,7 +116,7 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
         correction.occurred_ms = 0;
     }
     if (slot->found && (has_row || is_count)) {
-        ledger_note_counted(ledger, slot, has_row);
+        ledger_note_counted(ledger, slot, correction.change.on_hand != 0);
     }
     if (has_row) {
         ledger_post(ledger, &correction);
@@ -130,5 +128,14 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
     if (is_dated) {
         ledger_supersede_pending(ledger, slot, observation->time_ms, is_unchanged_feed_row,
                                  correction.command);
+    }
+}
+
+void ledger_note_stale_report(struct ledger *ledger, struct stock_slot *level, int64_t time_ms)
+{
+    struct stock_observed *observed = &level->record.observed;
+    if (ledger_has(ledger, FEATURE_COMPLETE_UNDO) && level->found && time_ms > observed->stale_ms) {
+        observed->stale_ms = time_ms;
+        ledger_save_stock_bookkeeping(ledger, level);
     }
 }

@@ -2,32 +2,44 @@
  * observation.h - the rule for on_hand from ledger version 4 on: on_hand is the newest observation
  * plus the movements that occurred after it, in whatever order they are reported.
  *
- * SetStock, count lines and approvals each compute the difference between the observed and the
- * expected quantity (past.h), and book it here as a correction. docs/internals/observations.md
- * explains the design.
+ * SetStock, count lines and approvals take three steps. They measure the difference between the
+ * observed and the expected quantity (past.h), plan the change, and book it as a correction.
+ * docs/internals/observations.md explains the design.
  */
 #ifndef LEDGER_COMMANDS_STOCK_OBSERVATION_H
 #define LEDGER_COMMANDS_STOCK_OBSERVATION_H
 
 #include "commands/stock/past.h"
 #include "commands/stock/posting.h"
+#include "commands/stock/signed_stock.h"
 
 struct observation {
     int64_t time_ms;
     int64_t net_of;
-    int64_t difference; /* observed minus expected */
+    int64_t orders_until_ms; /* 0 unless it is earlier than time_ms */
+    /* For a count line or a pending adjustment: the position of the first history row after it was
+     * submitted. Otherwise its index is 0. */
+    struct row_link from;
     bool is_feed;
     int64_t import; /* the import's tag, or 0 if there is no import */
+
+    /* The measurement. The signed quantity will be today's on_hand plus `difference`. */
+    int64_t difference; /* observed minus expected */
+    int64_t found;      /* the units at time_ms, including those that a net figure leaves out */
+
+    /* The plan. */
+    struct stock_quantities change;
+    int64_t signed_change; /* differs from change.on_hand by the change of the shortfall */
+    bool changes_marks;    /* including hidden marks */
+    int64_t removed_marks;
+    struct stock_observed observed; /* with the new marks, but still the old times */
 };
 
-static inline int64_t smaller(int64_t a, int64_t b)
+/* Returns whether the planned observation changes the stock level. */
+static inline bool observation_changes(const struct observation *observation)
 {
-    return a < b ? a : b;
-}
-
-static inline int64_t larger(int64_t a, int64_t b)
-{
-    return a > b ? a : b;
+    return !quantities_are_zero(observation->change) || observation->signed_change != 0 ||
+           observation->changes_marks;
 }
 
 /* Returns whether as_of or occurred_at is too far in the future to be treated as now. If so, sets
@@ -38,6 +50,7 @@ bool ledger_has_future_time(const struct ledger *ledger, const struct ledger_com
 static inline int64_t command_net_of(const struct ledger_command *command)
 {
     return (command->net_of_confirmed ? NET_OF_CONFIRMED : 0) |
+           (command->net_of_backordered ? NET_OF_CONFIRMED | NET_OF_BACKORDERED : 0) |
            (command->net_of_unsellable ? NET_OF_UNSELLABLE : 0);
 }
 
@@ -54,13 +67,31 @@ bool observation_is_stale(const struct observation *observation, const struct st
 int64_t observation_correction(const struct observation *observation,
                                const struct stock_record *stock);
 bool observation_overflows(const struct observation *observation, const struct stock_record *stock);
-/* Posts the correction, creating the stock level if necessary, and ends the pending adjustments
- * that the observation supersedes. The amounts of `correction` are filled in here. */
+
+/* Sets the measurement of a SetStock. Returns NULL, or a message that explains why the expected
+ * quantity cannot be determined. */
+const char *ledger_measure_observation(struct ledger *ledger, const struct stock_slot *level,
+                                       const struct ledger_command *command,
+                                       struct observation *observation);
+/* Sets the plan of a measured observation that does not overflow. */
+void ledger_plan_observation(struct ledger *ledger, const struct stock_slot *level,
+                             const struct ledger_command *command, struct observation *observation);
+/* A backdated sale and its return change nothing, until an observation between the two arrives. It
+ * then offsets only the sale, and creates the returned units. With approvals on, the observation
+ * waits. With approvals off, this function returns a message that refuses it, if those units exceed
+ * the allowance (limits.h). Otherwise it returns NULL. */
+const char *ledger_check_later_returns(struct ledger *ledger, const struct stock_slot *level,
+                                       const struct observation *observation);
+/* Posts the planned correction, creating the stock level if necessary, and ends the pending
+ * adjustments that the observation supersedes. The amounts of `correction` are filled in here. */
 void ledger_observe(struct ledger *ledger, const struct observation *observation,
                     struct posting correction);
+/* Remembers that a report of time_ms was dropped because of a newer one, so that an undo of the
+ * newer one can name the stock level. */
+void ledger_note_stale_report(struct ledger *ledger, struct stock_slot *level, int64_t time_ms);
 
-/* Extends a correction to reduce the marked units (damaged, inspection) if they would exceed
- * on_hand. See base/quantities.h. */
-void correction_fit_marks(struct posting *correction);
+/* Extends a correction to reduce the marks if they would exceed on_hand. This is the rule of ledger
+ * version 4 (legacy_movement.c). */
+void legacy_fit_marks(const struct stock_record *stock, struct stock_quantities *change);
 
 #endif

@@ -15,6 +15,9 @@ static const char TOO_OLD[] = "the movements since that time are unknown because
 static const char TOO_MANY[] = "too many backdated movements and corrections were booked since "
                                "that time; observe the stock level again";
 
+static const char TOO_BUSY[] = "the stock level has changed too often since as_of or orders_until; "
+                               "observe it again with a more recent time";
+
 /* Most observations are recent, so the newest RECENT_ROWS rows are scanned before a binary search
  * is used. A search is charged to the entry's work budget as SEARCH_LINES order lines. */
 enum { RECENT_ROWS = 16, SEARCH_LINES = 4 };
@@ -49,12 +52,11 @@ static bool is_within_bounds(const struct dated_sums *sums)
 #undef X
 }
 
-const char *ledger_sum_dated(struct ledger *ledger, const struct stock_slot *level,
-                             struct dated_range range, struct dated_sums *sums)
+const char *ledger_visit_dated(struct ledger *ledger, const struct stock_slot *level,
+                               struct row_link from, row_visit *visit, void *context)
 {
     struct row_link at = level->record.last_dated;
-    *sums = (struct dated_sums){0};
-    for (uint32_t rows = 0; at.index != 0 && !row_is_before(at, range.from); rows++) {
+    for (uint32_t rows = 0; at.index != 0 && !row_is_before(at, from); rows++) {
         struct history_record row;
         struct ledger_key key;
         struct bytes value;
@@ -67,13 +69,32 @@ const char *ledger_sum_dated(struct ledger *ledger, const struct stock_slot *lev
             !stored_history_decode(&ledger->times, value, &row, &ledger->error)) {
             return PURGED;
         }
-        add_dated(sums, &range, &row);
-        if (!is_within_bounds(sums)) {
+        if (!visit(context, &row)) {
             return TOO_MANY;
         }
         at = row.previous_dated;
     }
     return NULL;
+}
+
+struct summing {
+    struct dated_range range;
+    struct dated_sums *sums;
+};
+
+static bool sum_dated_row(void *context, const struct history_record *row)
+{
+    struct summing *summing = context;
+    add_dated(summing->sums, &summing->range, row);
+    return is_within_bounds(summing->sums);
+}
+
+const char *ledger_sum_dated(struct ledger *ledger, const struct stock_slot *level,
+                             struct dated_range range, struct dated_sums *sums)
+{
+    struct summing summing = {range, sums};
+    *sums = (struct dated_sums){0};
+    return ledger_visit_dated(ledger, level, range.from, sum_dated_row, &summing);
 }
 
 /* ---- the first row after a time ---- */
@@ -143,21 +164,104 @@ static const char *find_first_after(struct ledger *ledger, const struct stock_sl
     return search->at.index != 0 && !search->row.has_available ? TOO_OLD : NULL;
 }
 
+const char *ledger_booked_at(struct ledger *ledger, const struct stock_slot *level, int64_t time_ms,
+                             struct row_link from, struct booked_stock *booked)
+{
+    struct row_search first;
+    const char *refusal = find_first_after(ledger, level, time_ms, &first);
+    bool may_have_rows_from = from.index != 0 && level->record.last_index >= (uint64_t)from.index;
+    if (refusal == NULL && may_have_rows_from &&
+        (first.at.index == 0 || row_is_before(from, first.at))) {
+        first.time_ms = -1; /* accepts any row */
+        first.rows_left = 1;
+        scan_rows(ledger, level, from, false, visit_later_row, &first);
+    }
+    booked->next_row = first.at;
+    booked->quantities =
+        first.at.index != 0 ? history_before(&first.row) : stock_quantities_of(&level->record);
+    return refusal;
+}
+
 const char *ledger_expected_at(struct ledger *ledger, const struct stock_slot *level,
                                int64_t time_ms, int64_t net_of, int64_t *expected)
 {
-    const struct stock_record *stock = &level->record;
-    struct row_search first;
-    struct dated_sums sums;
-    const char *refusal = find_first_after(ledger, level, time_ms, &first);
-    *expected = net_quantity(net_of, stock_quantities_of(stock));
-    if (refusal != NULL || first.at.index == 0) {
+    struct booked_stock booked;
+    struct dated_sums sums = {0};
+    const char *refusal = ledger_booked_at(ledger, level, time_ms, (struct row_link){0}, &booked);
+    if (refusal == NULL && booked.next_row.index != 0) {
+        const struct dated_range range = {
+            .from = booked.next_row, .time_ms = time_ms, .net_of = net_of};
+        refusal = ledger_sum_dated(ledger, level, range, &sums);
+    }
+    *expected = sums.net + net_quantity(net_of, booked.quantities);
+    return refusal;
+}
+
+struct past_quantities {
+    int64_t time_ms;
+    struct stock_quantities *quantities;
+};
+
+static bool add_if_not_later(void *context, const struct history_record *row)
+{
+    struct past_quantities *past = context;
+    if (history_op_is_correction(row->op) || row->occurred_ms <= past->time_ms) {
+        *past->quantities = quantities_add(*past->quantities, history_change(row));
+    }
+    return quantities_are_within_expected(*past->quantities);
+}
+
+const char *ledger_quantities_at(struct ledger *ledger, const struct stock_slot *level,
+                                 int64_t time_ms, struct row_link from,
+                                 struct stock_quantities *quantities)
+{
+    struct booked_stock booked;
+    struct past_quantities past = {time_ms, quantities};
+    const char *refusal = ledger_booked_at(ledger, level, time_ms, from, &booked);
+    *quantities = booked.quantities;
+    if (refusal != NULL || booked.next_row.index == 0) {
         return refusal;
     }
-    const struct dated_range range = {.from = first.at, .time_ms = time_ms, .net_of = net_of};
-    refusal = ledger_sum_dated(ledger, level, range, &sums);
-    *expected = sums.net + net_quantity(net_of, history_before(&first.row));
-    return refusal;
+    return ledger_visit_dated(ledger, level, booked.next_row, add_if_not_later, &past);
+}
+
+/* ---- all rows since a position ---- */
+
+struct row_walk {
+    struct ledger *ledger;
+    int64_t last_ms;
+    row_visit *visit;
+    void *context;
+    uint32_t rows;
+    bool has_failed;
+};
+
+static bool walk_row(void *context, struct bytes key, struct bytes value)
+{
+    struct row_walk *walk = context;
+    struct history_record row;
+    struct stock_key level;
+    if (!stored_history_decode(&walk->ledger->times, value, &row, &walk->ledger->error) ||
+        !ledger_key_read_history(key, &level, &row.index, &row.sub)) {
+        ledger_inconsistent(walk->ledger, "invalid history key");
+        return false;
+    }
+    if (row.time_ms > walk->last_ms) {
+        return false;
+    }
+    walk->has_failed = ++walk->rows > LIMIT_DATED_ROWS || !walk->visit(walk->context, &row);
+    return !walk->has_failed;
+}
+
+const char *ledger_visit_rows(struct ledger *ledger, const struct stock_slot *level,
+                              struct row_link from, int64_t last_ms, row_visit *visit,
+                              void *context)
+{
+    struct row_walk walk = {
+        .ledger = ledger, .last_ms = last_ms, .visit = visit, .context = context};
+    scan_rows(ledger, level, from, false, walk_row, &walk);
+    ledger_touch(ledger, walk.rows);
+    return walk.has_failed ? TOO_BUSY : NULL;
 }
 
 /* ---- movements between two times ---- */

@@ -30,6 +30,47 @@ static inline bool row_is_before(struct row_link a, struct row_link b)
     return a.index < b.index || (a.index == b.index && a.sub < b.sub);
 }
 
+static inline bool is_within_expected(int64_t sum)
+{
+    return sum > -LIMIT_EXPECTED / 2 && sum < LIMIT_EXPECTED / 2;
+}
+
+static inline bool quantities_are_within_expected(struct stock_quantities sums)
+{
+#define X(name, unused) &&is_within_expected(sums.name)
+    return true STOCK_QUANTITIES(X, );
+#undef X
+}
+
+/* All functions below return NULL on success, or a message that explains why the answer cannot be
+ * determined. */
+
+/* Receives a history row, and returns false if a sum has become too large. It must not read the
+ * store. */
+typedef bool row_visit(void *context, const struct history_record *row);
+/* Visits the dated rows at or after `from`, the newest first. */
+const char *ledger_visit_dated(struct ledger *ledger, const struct stock_slot *level,
+                               struct row_link from, row_visit *visit, void *context);
+/* Visits all rows at or after `from` that were booked by last_ms, the oldest first. */
+const char *ledger_visit_rows(struct ledger *ledger, const struct stock_slot *level,
+                              struct row_link from, int64_t last_ms, row_visit *visit,
+                              void *context);
+
+/* A stock level as it was booked at a past time. */
+struct booked_stock {
+    struct stock_quantities quantities;
+    struct row_link next_row; /* the first row after that time; its index is 0 if there is none */
+};
+/* If `from` is set, the rows from that position on count as later than time_ms, even if they were
+ * booked in the same millisecond. */
+const char *ledger_booked_at(struct ledger *ledger, const struct stock_slot *level, int64_t time_ms,
+                             struct row_link from, struct booked_stock *booked);
+/* Computes today's quantities without the movements that occurred after time_ms. They may be
+ * negative. `from` is as above. */
+const char *ledger_quantities_at(struct ledger *ledger, const struct stock_slot *level,
+                                 int64_t time_ms, struct row_link from,
+                                 struct stock_quantities *quantities);
+
 /* Selects the dated rows to sum. All corrections at or after `from` are included. */
 struct dated_range {
     struct row_link from;
@@ -46,9 +87,7 @@ struct dated_sums {
     bool has_between; /* a movement occurred after time_ms, and by until_ms */
 };
 
-/* Sums the dated rows in `range`. Like the functions below, returns NULL on success, or a message
- * that explains why the answer cannot be determined. */
-
+/* Sums the dated rows in `range`. */
 const char *ledger_sum_dated(struct ledger *ledger, const struct stock_slot *level,
                              struct dated_range range, struct dated_sums *sums);
 /* Computes the quantity that an observation at time_ms should have found. It may be negative. */

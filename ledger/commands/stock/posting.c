@@ -14,9 +14,8 @@
 
 #include <assert.h>
 #include <inttypes.h>
-#include <stdlib.h>
 
-#include "commands/stock/late_movement.h"
+#include "commands/stock/movement.h"
 #include "commands/stock/past.h"
 #include "queries/changes.h"
 #include "records/store_access.h"
@@ -56,6 +55,7 @@ static inline void begin_row(struct history_record *row, const struct ledger *le
         row->trace_id = command->trace_id;
         row->approved_by = command->approved_by;
         row->import_id = command->import_id;
+        row->forced = command->force && ledger_has(ledger, FEATURE_SIGNED_STOCK);
     }
 }
 
@@ -132,22 +132,6 @@ static inline void update_alerts(struct ledger *ledger, const struct posting *ca
 
 /* ---- postings ---- */
 
-bool ledger_exceeds_adjustment_limit(const struct ledger *ledger, const struct posting *posting)
-{
-    int64_t limit = ledger->state.settings.largest_adjustment;
-    bool is_adjustment = posting_kind(posting) == POSTING_CORRECTION ||
-                         posting->op == HISTORY_ADJUST || posting->op == HISTORY_WRITE_OFF;
-    return is_adjustment && limit != 0 && llabs(posting->change.on_hand) > limit;
-}
-
-static inline bool quantities_are_valid(struct stock_quantities quantities)
-{
-#define X(name, unused) | quantities.name
-    return (0 STOCK_QUANTITIES(X, )) >= 0 && quantities.on_hand <= LIMIT_QUANTITY &&
-           quantities.reserved <= LIMIT_QUANTITY && STOCK_SELLABLE(&quantities) >= 0;
-#undef X
-}
-
 static void report_invalid_posting(struct ledger *ledger, const struct posting *posting)
 {
     const struct stock_key level = posting->stock->key;
@@ -161,7 +145,7 @@ static void report_invalid_posting(struct ledger *ledger, const struct posting *
         posting->change.backordered);
 }
 
-static void apply(struct ledger *ledger, const struct posting *posting)
+void ledger_apply_posting(struct ledger *ledger, const struct posting *posting)
 {
     struct stock_slot *slot = posting->stock;
     struct stock_record *stock = &slot->record;
@@ -180,6 +164,7 @@ static void apply(struct ledger *ledger, const struct posting *posting)
     } else if (posting->change.on_hand != 0) {
         stock->version++;
     }
+    row.confirmed_ms = posting->confirmed_ms;
     if (posting->occurred_ms != 0) {
         row.occurred_ms = posting->occurred_ms;
         row.previous_dated = stock->last_dated;
@@ -191,15 +176,34 @@ static void apply(struct ledger *ledger, const struct posting *posting)
     update_alerts(ledger, posting);
 }
 
+/* Returns whether the posting's effect may differ from its amounts. */
+static inline bool needs_movement_plan(const struct ledger *ledger, const struct posting *posting)
+{
+    const struct ledger_command *command = posting->command;
+    switch (posting_kind(posting)) {
+    case POSTING_MOVEMENT:
+        return command->force || ledger_is_backdated(ledger, command) ||
+               stock_has_hidden_units(&posting->stock->record);
+    case POSTING_HOLD: /* a net observation depends on when a confirmed order's hold ended */
+        return posting->confirmed_ms != 0 &&
+               (posting->occurred_ms != 0 ||
+                (posting->op == HISTORY_RELEASE && ledger_is_backdated(ledger, command)));
+    case POSTING_CORRECTION:
+        break;
+    }
+    return false;
+}
+
 void ledger_post(struct ledger *ledger, const struct posting *posting)
 {
     assert(posting->stock != NULL);
     assert(history_op_moves_units(posting->op) || posting->op == HISTORY_CREATE);
-    if (ledger_is_backdated(ledger, posting->command) && posting->occurred_ms == 0 &&
-        posting_kind(posting) == POSTING_MOVEMENT) {
-        ledger_post_late_movement(ledger, *posting);
+    if (!needs_movement_plan(ledger, posting)) {
+        ledger_apply_posting(ledger, posting);
+    } else if (ledger_has(ledger, FEATURE_SIGNED_STOCK)) {
+        ledger_post_movement(ledger, posting);
     } else {
-        apply(ledger, posting);
+        legacy_post_movement(ledger, *posting);
     }
 }
 

@@ -18,8 +18,11 @@ struct posting {
     /* Source of the actor and reason. NULL if the ledger makes the change by itself. */
     const struct ledger_command *command;
     /* The time when the change occurred, or 0 for now. A nonzero time makes the row a dated row
-     * (past.h). Callers leave this 0 for a movement, which takes its time from the command. */
+     * (past.h). If this is 0 for a movement, it takes its time from the command. */
     int64_t occurred_ms;
+    /* The next two are set from ledger version 5 on. */
+    int64_t confirmed_ms;        /* as in struct history_record */
+    struct departure *departure; /* if an order's or a transfer's units leave: their record */
     /* True if the command will post to this stock level again. Alerts wait for the last posting. */
     bool more_follows;
 };
@@ -39,12 +42,19 @@ static inline enum posting_kind posting_kind(const struct posting *posting)
                                                                                   : POSTING_HOLD;
 }
 
-/* Returns whether the posting creates or destroys more units than the setting largest_adjustment
- * allows. Sales, returns and transfers only move units, so the limit does not apply to them. */
-bool ledger_exceeds_adjustment_limit(const struct ledger *ledger, const struct posting *posting);
+static inline bool quantities_are_valid(struct stock_quantities quantities)
+{
+#define X(name, unused) | quantities.name
+    return (0 STOCK_QUANTITIES(X, )) >= 0 && quantities.on_hand <= LIMIT_QUANTITY &&
+           quantities.reserved <= LIMIT_QUANTITY && STOCK_SELLABLE(&quantities) >= 0;
+#undef X
+}
 
-/* Applies a posting that the command has checked, and creates the stock level if necessary. */
+/* Applies a posting that the command has checked, and creates the stock level if necessary. A late
+ * or forced movement may get corrections (movement.h). */
 void ledger_post(struct ledger *ledger, const struct posting *posting);
+/* Writes exactly this posting as one history row. */
+void ledger_apply_posting(struct ledger *ledger, const struct posting *posting);
 
 /* ---- history rows that change no quantity ---- */
 

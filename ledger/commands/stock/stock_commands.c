@@ -15,14 +15,16 @@
 #include "commands/admin/settings.h"
 #include "commands/command.h"
 #include "commands/stock/adjustments.h"
+#include "commands/stock/cutoffs.h"
 #include "commands/stock/imports.h"
-#include "commands/stock/late_movement.h"
+#include "commands/stock/limits.h"
 
 struct stock_command {
     struct ledger *ledger;
     const struct ledger_command *command;
     struct ledger_result *result;
-    struct posting posting;              /* for a SetStock, check_set fills in the amount */
+    struct posting posting;              /* for a SetStock, `observation` has the amounts */
+    int64_t size;                        /* the change that largest_adjustment limits */
     struct observation observation;      /* used only for a SetStock */
     struct imported_level_slot imported; /* used only for a SetStock with an import_id */
 };
@@ -48,7 +50,7 @@ static bool has_version_mismatch(const struct stock_command *context)
 static bool exceeds_adjustment_limit(const struct stock_command *context)
 {
     return context->command->approved_by.len == 0 &&
-           ledger_exceeds_adjustment_limit(context->ledger, &context->posting);
+           ledger_exceeds_adjustment_limit(context->ledger, context->size);
 }
 
 /* Applies the setting largest_adjustment, and returns the final verdict. `quantity_verdict` is the
@@ -68,14 +70,11 @@ static enum ledger_verdict check_size(struct stock_command *context,
                : ledger_check_pending(ledger, context->command, context->result);
 }
 
-static void finish(struct stock_command *context)
+static void finish(struct stock_command *context, int64_t pending_change)
 {
     if (context->result->verdict == LEDGER_AWAITS_APPROVAL) {
-        ledger_add_pending(context->ledger, context->command, &context->posting.stock->record,
-                           context->command->kind == LEDGER_SET_STOCK
-                               ? context->observation.difference
-                               : context->posting.change.on_hand,
-                           context->result);
+        ledger_add_pending(context->ledger, context->command, context->posting.stock,
+                           pending_change, context->result);
     }
     ledger_result_stock(context->result, context->command, context->posting.stock);
 }
@@ -87,10 +86,10 @@ static void finish(struct stock_command *context)
 static bool is_below_reserved(const struct stock_command *set)
 {
     const struct stock_record *stock = &set->posting.stock->record;
-    int64_t change = set->posting.change.on_hand;
-    int64_t sellable = stock_sellable(stock) + change;
-    return change != 0 && (sellable > 0 ? sellable : 0) < stock->reserved && !set->command->force &&
-           set->command->as_of_ms == 0;
+    const struct stock_quantities *change = &set->observation.change;
+    bool is_checked = change->on_hand != 0 || STOCK_SELLABLE(change) < 0;
+    return is_checked && stock_sellable(stock) + STOCK_SELLABLE(change) < stock->reserved &&
+           !set->command->force && set->command->as_of_ms == 0;
 }
 
 static bool is_known_feed_row(const struct stock_command *set)
@@ -99,23 +98,60 @@ static bool is_known_feed_row(const struct stock_command *set)
            set->imported.record.quantity == set->command->quantity;
 }
 
-/* `approved` is the observation of a pending adjustment, or NULL. */
-static enum ledger_verdict check_set(struct stock_command *set, const struct observation *approved)
+static struct observation observation_of(const struct ledger *ledger,
+                                         const struct ledger_command *command,
+                                         const struct approved_observation *approved)
+{
+    struct observation observation = {.time_ms = ledger_time_or_now(ledger, command->as_of_ms),
+                                      .net_of = command_net_of(command),
+                                      .is_feed = ledger_is_feed_row(command),
+                                      .import = import_tag(command->import_id)};
+    if (approved != NULL) {
+        observation.time_ms = approved->time_ms;
+        observation.from = approved->from;
+    }
+    if (command->orders_until_ms < observation.time_ms) {
+        observation.orders_until_ms = command->orders_until_ms;
+    }
+    return observation;
+}
+
+/* Measures and plans the observation. */
+static enum ledger_verdict evaluate(struct stock_command *set,
+                                    const struct approved_observation *approved)
+{
+    struct ledger *ledger = set->ledger;
+    const struct stock_slot *level = set->posting.stock;
+    struct observation *observation = &set->observation;
+    if (approved != NULL && approved->has_difference) {
+        observation->difference = approved->difference;
+        observation->found = level->record.on_hand + approved->difference;
+    } else {
+        set->result->message = ledger_measure_observation(ledger, level, set->command, observation);
+    }
+    if (set->result->message != NULL) {
+        return LEDGER_TIME_OUT_OF_RANGE;
+    }
+    if (observation_overflows(observation, &level->record)) {
+        return LEDGER_OVERFLOW;
+    }
+    ledger_plan_observation(ledger, level, set->command, observation);
+    /* Replacing a shortfall creates units, but is not the typing error that the limit guards
+     * against while approvals are off. */
+    set->size =
+        ledger_limits_effects(ledger) ? observation->signed_change : observation->change.on_hand;
+    if (approved == NULL) {
+        set->result->message = ledger_check_later_returns(ledger, level, observation);
+    }
+    return set->result->message == NULL ? LEDGER_OK : LEDGER_LIMIT_EXCEEDED;
+}
+
+static enum ledger_verdict check_set(struct stock_command *set,
+                                     const struct approved_observation *approved)
 {
     struct ledger *ledger = set->ledger;
     const struct ledger_command *command = set->command;
-    const struct stock_record *stock = &set->posting.stock->record;
-    struct observation *observation = &set->observation;
-    *observation =
-        approved != NULL
-            ? *approved
-            : (struct observation){.time_ms = ledger_time_or_now(ledger, command->as_of_ms)};
-    observation->net_of = command_net_of(command);
-    observation->is_feed = ledger_is_feed_row(command);
-    observation->import = import_tag(command->import_id);
-    if (ledger_import_of(ledger, command).is_undone) {
-        return LEDGER_IMPORT_UNDONE;
-    }
+    const struct observation *observation = &set->observation;
     if (observation->import != 0) {
         set->imported = ledger_load_imported(ledger, observation->import, set->posting.stock);
     }
@@ -126,62 +162,86 @@ static enum ledger_verdict check_set(struct stock_command *set, const struct obs
     if (has_version_mismatch(set)) {
         return command->expected_version == 0 ? LEDGER_ALREADY_EXISTS : LEDGER_VERSION_MISMATCH;
     }
-    if (observation_is_stale(observation, stock)) {
+    if (observation_is_stale(observation, &set->posting.stock->record)) {
         set->result->message =
             "the stock level has a newer observation, so this one changes nothing";
         return LEDGER_COUNT_STALE;
     }
-    if (approved == NULL) {
-        int64_t expected;
-        set->result->message = ledger_expected_at(ledger, set->posting.stock, observation->time_ms,
-                                                  observation->net_of, &expected);
-        if (set->result->message != NULL) {
-            return LEDGER_TIME_OUT_OF_RANGE;
-        }
-        observation->difference = command->quantity - expected;
+    enum ledger_verdict verdict = evaluate(set, approved);
+    if (verdict != LEDGER_OK) {
+        return verdict;
     }
-    if (observation_overflows(observation, stock)) {
-        return LEDGER_OVERFLOW;
-    }
-    set->posting.change.on_hand = observation_correction(observation, stock);
     return check_size(set, is_below_reserved(set) ? LEDGER_BELOW_RESERVED : LEDGER_OK);
+}
+
+static void explain_observation(const struct stock_command *set)
+{
+    struct ledger *ledger = set->ledger;
+    const struct observation *observation = &set->observation;
+    if (observation->change.on_hand != observation->difference) {
+        snprintf(ledger->message, sizeof ledger->message,
+                 "more units have left since the observation than it found, so on_hand is 0 "
+                 "instead of %" PRId64,
+                 observation->difference - observation->change.on_hand);
+        set->result->message = ledger->message;
+    } else if (observation->removed_marks != 0) {
+        snprintf(ledger->message, sizeof ledger->message,
+                 "the observation found fewer units than were damaged or in inspection, so %" PRId64
+                 " marks were removed",
+                 observation->removed_marks);
+        set->result->message = ledger->message;
+    }
 }
 
 static void apply_set(struct stock_command *set)
 {
     struct ledger *ledger = set->ledger;
     struct stock_slot *stock = set->posting.stock;
-    int64_t change = set->posting.change.on_hand;
+    const struct observation *observation = &set->observation;
     assert(!exceeds_adjustment_limit(set) && !has_version_mismatch(set));
-    if (set->observation.import != 0) {
-        ledger_note_imported_stock(ledger, set->command, stock, &set->observation, set->imported);
+    if (observation->import != 0) {
+        ledger_note_imported_stock(ledger, set->command, stock, observation, set->imported);
     }
-    if (stock->record.retired && !set->observation.is_feed) {
+    if (stock->record.retired && !observation->is_feed) {
         const struct stock_record before = stock->record;
         stock->record.retired = false;
-        ledger_record_edit(ledger, stock, &before, set->command, change != 0);
+        ledger_record_edit(ledger, stock, &before, set->command,
+                           !quantities_are_zero(observation->change));
     }
-    ledger_observe(ledger, &set->observation, set->posting);
-    set->result->correction = ledger_has(ledger, FEATURE_OBSERVATIONS) ? change : 0;
-    if (change != set->observation.difference) {
-        snprintf(ledger->message, sizeof ledger->message,
-                 "more units have left since the observation than it found, so on_hand is 0 "
-                 "instead of %" PRId64,
-                 set->observation.difference - change);
-        set->result->message = ledger->message;
-    }
+    ledger_observe(ledger, observation, set->posting);
+    set->result->correction =
+        ledger_has(ledger, FEATURE_OBSERVATIONS) ? observation->change.on_hand : 0;
+    set->result->removed_marks = observation->removed_marks;
+    explain_observation(set);
+}
+
+/* A stale SetStock that is not older than the stock level's observation is older than a pending
+ * one, which may belong to an import too. */
+static bool may_be_stale_because_of_import(const struct stock_command *set)
+{
+    const struct stock_record *stock = &set->posting.stock->record;
+    return stock->observed.import != 0 || !observation_is_stale(&set->observation, stock);
 }
 
 void ledger_set_stock(struct ledger *ledger, const struct ledger_command *command,
-                      const struct observation *approved, struct ledger_result *result)
+                      const struct approved_observation *approved, struct ledger_result *result)
 {
     struct stock_command set = begin(ledger, command, HISTORY_SET, result);
-    result->existed = command->import_id.len != 0 && set.posting.stock->found;
-    result->verdict = check_set(&set, approved);
+    struct stock_slot *level = set.posting.stock;
+    bool is_undone = ledger_import_of(ledger, command).is_undone;
+    bool has_signed_stock = ledger_has(ledger, FEATURE_SIGNED_STOCK);
+    set.observation = observation_of(ledger, command, approved);
+    result->existed = command->import_id.len != 0 && level->found;
+    if (has_signed_stock && !is_undone && set.observation.time_ms < ledger_now_ms(ledger)) {
+        ledger_observe_cutoff(ledger, level, set.observation.time_ms + 1);
+    }
+    result->verdict = is_undone ? LEDGER_IMPORT_UNDONE : check_set(&set, approved);
     if (ledger_should_apply(ledger, result)) {
         apply_set(&set);
+    } else if (result->verdict == LEDGER_COUNT_STALE && may_be_stale_because_of_import(&set)) {
+        ledger_note_stale_report(ledger, level, set.observation.time_ms);
     }
-    finish(&set);
+    finish(&set, has_signed_stock ? set.size : set.observation.difference);
 }
 
 void ledger_execute_set_stock(struct ledger *ledger, const struct ledger_command *command,
@@ -196,11 +256,16 @@ static enum ledger_verdict check_adjust(struct stock_command *adjust)
 {
     const struct stock_record *stock = &adjust->posting.stock->record;
     int64_t change = adjust->posting.change.on_hand;
-    if (!adjust->posting.stock->found) {
+    bool force = adjust->command->force;
+    if (!adjust->posting.stock->found && !force) {
         return LEDGER_SKU_NOT_FOUND;
     }
     if (has_version_mismatch(adjust)) {
         return LEDGER_VERSION_MISMATCH;
+    }
+    if (change < 0 && force) {
+        bool overflows = -change > LIMIT_QUANTITY - stock->observed.shortfall;
+        return check_size(adjust, overflows ? LEDGER_OVERFLOW : LEDGER_OK);
     }
     if (change < 0 && -change > stock_sellable(stock) - stock->reserved &&
         !ledger_departure_is_observed(adjust->ledger, adjust->command, adjust->posting.stock,
@@ -216,9 +281,10 @@ void ledger_execute_adjust_stock(struct ledger *ledger, const struct ledger_comm
 {
     struct stock_command adjust = begin(ledger, command, HISTORY_ADJUST, result);
     adjust.posting.change.on_hand = command->quantity;
+    adjust.size = command->quantity;
     result->verdict = check_adjust(&adjust);
     if (ledger_should_apply(ledger, result)) {
         ledger_post(ledger, &adjust.posting);
     }
-    finish(&adjust);
+    finish(&adjust, command->quantity);
 }

@@ -1,43 +1,34 @@
 /*
- * undo_import.c - UndoImport: withdraws an import's observations and policies.
+ * undo_import.c - UndoImport: withdraws an import's observations, pending adjustments and policies.
  *
- * Each stock level becomes what it would be without the import, including all movements since. A
- * stock level that was observed again is left alone and listed in the result. One command handles a
- * bounded number of stock levels, and the import's record stores the cursor for the next command.
+ * Each stock level becomes what it would be without the import, including all movements since
+ * (withdrawal.h). The result lists the stock levels for which that is impossible, for example
+ * because they were observed again, and those that are left overcommitted.
+ *
+ * One command handles a bounded number of stock levels, and the import's record stores the cursor
+ * for the next command. If the undo exceeds a limit (limits.h), one approval covers all of its
+ * commands. A dry run makes the same changes and rolls them back, so its caller passes the cursor.
  */
 #include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
 
 #include "commands/command.h"
 #include "commands/command_lines.h"
-#include "commands/stock/imports.h"
-
-/* Suppose that import B overwrote the values of import A, and A is undone first. Undoing B must
- * then withdraw the values of A as well. This constant limits the length of such a chain. */
-enum { MAX_UNDO_CHAIN = 16 };
+#include "commands/stock/adjustments.h"
+#include "commands/stock/limits.h"
+#include "commands/stock/withdrawal.h"
+#include "records/store_access.h"
 
 struct undo {
     struct ledger *ledger;
     const struct ledger_command *command;
     struct ledger_result *result;
     struct import_slot import;
+    uint32_t withdrawn; /* pending adjustments */
 };
 
-/* Loads the level record of the import with this tag. Returns true if that import was undone and
- * the record has `flag`. */
-static bool load_undone(struct ledger *ledger, int64_t tag, struct stock_slot *level, int64_t flag,
-                        struct imported_level *imported)
-{
-    struct import_slot import;
-    if (tag == 0) {
-        return false;
-    }
-    ledger_load_import(ledger, tag, &import);
-    if (!import.record.is_undone) {
-        return false;
-    }
-    *imported = ledger_load_imported(ledger, tag, level).record;
-    return (imported->flags & flag) != 0;
-}
+/* ---- one stock level ---- */
 
 static void restore_policies(struct undo *undo, struct stock_slot *level,
                              const struct imported_level *imported)
@@ -50,58 +41,10 @@ static void restore_policies(struct undo *undo, struct stock_slot *level,
         for (int depth = 0; restores && depth <= MAX_UNDO_CHAIN; depth++) {
             *stock_policy(stock, i) = earlier.policies[i];
             stock->policy_import[i] = earlier.policy_import[i];
-            restores = load_undone(undo->ledger, earlier.policy_import[i], level,
-                                   IMPORTED_POLICY << i, &earlier);
+            restores = ledger_load_undone(undo->ledger, earlier.policy_import[i], level,
+                                          IMPORTED_POLICY << i, &earlier);
         }
     }
-}
-
-/* Computes the correction that withdraws the import's observation, and restores the stock level's
- * `observed` state. Changes nothing unless it returns LEDGER_OK. */
-static enum ledger_verdict withdraw(struct undo *undo, struct imported_level imported,
-                                    struct posting *correction)
-{
-    struct stock_slot *level = correction->stock;
-    struct stock_record *stock = &level->record;
-    struct imported_level earlier;
-    struct dated_sums sums;
-    assert((imported.flags & IMPORTED_STOCK) != 0 && quantities_are_zero(correction->change));
-    if (stock->observed.import != undo->import.tag) {
-        return LEDGER_COUNT_STALE;
-    }
-    for (int depth = 0;
-         depth < MAX_UNDO_CHAIN &&
-         load_undone(undo->ledger, imported.before.import, level, IMPORTED_STOCK, &earlier) &&
-         !row_is_before(imported.from, earlier.from);
-         depth++) {
-        earlier.flags |= imported.flags & IMPORTED_REVIVAL;
-        imported = earlier;
-    }
-    const struct stock_observed *before = &imported.before;
-    const struct dated_range range = {.from = imported.from,
-                                      .time_ms = before->basis_ms != 0 ? before->basis_ms
-                                                                       : before->time_ms,
-                                      .approved_ms = before->time_ms,
-                                      .net_of = before->net_of};
-    if (ledger_sum_dated(undo->ledger, level, range, &sums) != NULL) {
-        return LEDGER_TIME_OUT_OF_RANGE;
-    }
-    const struct observation restored = {.difference = -sums.corrections.on_hand - sums.movements};
-    if (observation_overflows(&restored, stock)) {
-        return LEDGER_OVERFLOW;
-    }
-    correction->change.on_hand = observation_correction(&restored, stock);
-#define X(name, unused) correction->change.name = larger(-sums.corrections.name, 0);
-    STOCK_MARKS(X, )
-#undef X
-    correction_fit_marks(correction);
-    stock->observed = *before;
-    if (correction->change.on_hand != restored.difference) {
-        stock->observed.shortfall = correction->change.on_hand - restored.difference;
-        stock->observed.shortfall_ms = ledger_now_ms(undo->ledger);
-    }
-    stock->retired = stock->retired || (imported.flags & IMPORTED_REVIVAL) != 0;
-    return LEDGER_OK;
 }
 
 /* Writes one history row if the policies changed, and another if the SKU was retired again. */
@@ -119,6 +62,74 @@ static void save_edits(struct undo *undo, struct stock_slot *level,
         const struct stock_record active = *stock;
         stock->retired = true;
         ledger_record_edit(undo->ledger, level, &active, undo->command, more_follows);
+    }
+}
+
+static void count_against_limit(const struct undo *undo, const struct stock_slot *level,
+                                const struct withdrawal *withdrawal)
+{
+    if (!undo->import.record.is_undo_approved) {
+        limits_count_adjustment(undo->ledger, undo->command, level->key, withdrawal->signed_change);
+    }
+}
+
+static void restore_observation(struct undo *undo, struct stock_slot *level,
+                                const struct withdrawal *withdrawal)
+{
+    struct stock_record *stock = &level->record;
+    count_against_limit(undo, level, withdrawal);
+    ledger_restore_removed_record(undo->ledger, level, withdrawal);
+    stock->observed = withdrawal->observed;
+    stock->retired = stock->retired || withdrawal->retires;
+    if (withdrawal->signed_change != 0) { /* a wrong figure must not leave an allowance behind */
+        stock->allowance.unexplained = 0;
+        stock->allowance.unexplained_ms = 0;
+        stock->allowance.observed =
+            smaller(stock->allowance.observed, stock->on_hand + withdrawal->change.on_hand);
+    }
+}
+
+static void list_correction(struct undo *undo, struct stock_key level, int64_t change)
+{
+    struct ledger_command_lines *lines = &undo->ledger->placed;
+    struct ledger_result *result = undo->result;
+    lines->items = array_grow(lines->items, &lines->capacity, result->placed_line_count + 1,
+                              sizeof *lines->items);
+    lines->items[result->placed_line_count++] =
+        (struct ledger_line){level.sku, level.warehouse, change};
+    result->placed_lines = lines->items;
+}
+
+/* Counts the stock level in the totals, and lists it in the result if it needs attention. `key`
+ * must outlive the record cache. */
+static void report_level(struct undo *undo, struct stock_key key, const struct stock_record *stock,
+                         const struct imported_level *imported, const struct withdrawal *withdrawal)
+{
+    struct undo_totals *totals = &undo->import.record.undo;
+    bool corrects = !quantities_are_zero(withdrawal->change);
+    /* A feed row that changed nothing, and was observed again, is not worth reporting. */
+    bool has_failed = withdrawal->verdict != LEDGER_OK && (imported->flags & IMPORTED_CHANGE) != 0;
+    if (has_failed || withdrawal->is_incomplete) {
+        ledger_add_failed_line(
+            undo->ledger, undo->result,
+            (struct ledger_failed_line){key.sku, key.warehouse, larger(imported->quantity, 0),
+                                        stock->on_hand,
+                                        has_failed ? withdrawal->verdict : LEDGER_COUNT_STALE});
+        totals->skipped++;
+    } else if (corrects || !imported_is_unchanged_feed_row(imported)) {
+        totals->restored++;
+    }
+    if (!ledger_has(undo->ledger, FEATURE_COMPLETE_UNDO)) {
+        return;
+    }
+    if (corrects && stock_overcommitted(stock) > 0 && !withdrawal->is_incomplete) {
+        ledger_add_failed_line(undo->ledger, undo->result,
+                               (struct ledger_failed_line){key.sku, key.warehouse, stock->reserved,
+                                                           stock_sellable(stock),
+                                                           LEDGER_INSUFFICIENT_STOCK});
+    }
+    if (withdrawal->change.on_hand != 0) {
+        list_correction(undo, key, withdrawal->change.on_hand);
     }
 }
 
@@ -140,47 +151,65 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
     if (!stored_imported_decode(&ledger->times, value, &imported, &ledger->error)) {
         return;
     }
-    struct posting correction = {.stock = level,
-                                 .op = HISTORY_CORRECTION,
-                                 .command = undo->command,
-                                 .occurred_ms = ledger_now_ms(ledger)};
-    enum ledger_verdict verdict =
-        (imported.flags & IMPORTED_STOCK) != 0 ? withdraw(undo, imported, &correction) : LEDGER_OK;
-    bool corrects = !quantities_are_zero(correction.change);
+    struct withdrawal withdrawal = {.verdict = LEDGER_OK};
+    if ((imported.flags & IMPORTED_STOCK) != 0) {
+        withdrawal = ledger_plan_withdrawal(ledger, tag, level, &imported);
+        if (withdrawal.verdict == LEDGER_OK) {
+            restore_observation(undo, level, &withdrawal);
+        }
+    } else if ((imported.flags & IMPORTED_CHANGE) != 0) { /* it may have replaced a pending one */
+        withdrawal.is_incomplete = before.observed.stale_ms >= stock_observed_ms(&before);
+    }
+    bool corrects = !quantities_are_zero(withdrawal.change);
     restore_policies(undo, level, &imported);
     save_edits(undo, level, &before, corrects);
-    if (correction.change.on_hand != 0) {
+    if (withdrawal.change.on_hand != 0) {
         /* Make earlier counts stale. Otherwise a count that was opened before ledger version 4
          * would apply the same difference again. */
-
         ledger_note_counted(ledger, level, true);
     }
     if (corrects) {
-        ledger_post(ledger, &correction);
+        ledger_post(ledger, &(struct posting){.stock = level,
+                                              .op = HISTORY_CORRECTION,
+                                              .change = withdrawal.change,
+                                              .command = undo->command,
+                                              .occurred_ms = ledger_now_ms(ledger)});
     } else {
         ledger_save_stock_bookkeeping(ledger, level);
     }
-    /* A feed row that changed nothing is not worth reporting. */
-    if (verdict != LEDGER_OK && (imported.flags & IMPORTED_CHANGE) != 0) {
-        ledger_add_failed_line(ledger, undo->result,
-                               (struct ledger_failed_line){level_key.sku, level_key.warehouse,
-                                                           imported.quantity, level->record.on_hand,
-                                                           verdict});
-        undo->import.record.undo.skipped++;
-    } else if (corrects || imported.flags != IMPORTED_STOCK) {
-        undo->import.record.undo.restored++;
+    report_level(undo, level_key, &level->record, &imported, &withdrawal);
+}
+
+/* ---- one command ---- */
+
+/* Tests the import's largest correction against the limit, although it may be on a later page. */
+static void check_largest_change(const struct undo *undo)
+{
+    struct ledger *ledger = undo->ledger;
+    struct stock_key key;
+    if (!ledger_limits_effects(ledger) ||
+        !ledger_key_read_stock(undo->import.record.largest_level, &key)) {
+        return;
+    }
+    const struct stock_slot *level = ledger_load_stock(ledger, key);
+    const struct imported_level imported =
+        ledger_load_imported(ledger, undo->import.tag, level).record;
+    if ((imported.flags & IMPORTED_STOCK) != 0) {
+        const struct withdrawal withdrawal =
+            ledger_plan_withdrawal(ledger, undo->import.tag, level, &imported);
+        count_against_limit(undo, level, &withdrawal);
     }
 }
 
-static void apply(struct undo *undo)
+/* Undoes the next page of stock levels. Returns the key of the first level record that remains,
+ * which is empty if there is none. It points into ledger->due, as the result's lines do. */
+static struct bytes undo_page(struct undo *undo)
 {
     struct ledger *ledger = undo->ledger;
-    struct buffer *records = &ledger->due; /* the result's lines point into this buffer */
+    struct buffer *records = &ledger->due;
     uint32_t touched_before = ledger->touched;
-    assert(undo->import.found && !undo->import.record.is_purging);
     buffer_clear(records);
     ledger_list_imported(ledger, &undo->import, LIMIT_UNDONE_LEVELS + 1, records);
-    undo->import.record.is_undone = true;
     struct reader in = reader_of(buffer_bytes(records));
     for (uint32_t i = 0; i < LIMIT_UNDONE_LEVELS && reader_left(&in) > 0 &&
                          undo->result->failed_line_count < LIMIT_STORED_FAILED_LINES &&
@@ -189,10 +218,84 @@ static void apply(struct undo *undo)
         struct bytes key = read_bytes16(&in);
         undo_level(undo, key, read_bytes32(&in));
     }
-    undo->import.record.undo.done = reader_left(&in) == 0;
-    import_set_next(&undo->import,
-                    undo->import.record.undo.done ? bytes_of(NULL, 0) : read_bytes16(&in));
+    return reader_left(&in) == 0 ? bytes_of(NULL, 0) : read_bytes16(&in);
+}
+
+/* Returns the result of undo_page. */
+static struct bytes apply(struct undo *undo)
+{
+    struct ledger *ledger = undo->ledger;
+    struct import_record *import = &undo->import.record;
+    if (!undo->import.found) { /* it has only pending adjustments of ledger version 4 */
+        ledger_begin_import(ledger, undo->import.tag);
+        ledger_load_import(ledger, undo->import.tag, &undo->import);
+    }
+    assert(!import->is_purging);
+    if (undo->command->approved_by.len != 0) {
+        import->is_undo_approved = true;
+    }
+    bool is_first_page = !import->is_undone && undo->command->sku.len == 0;
+    if (is_first_page && ledger_has(ledger, FEATURE_COMPLETE_UNDO)) {
+        check_largest_change(undo);
+        undo->withdrawn = ledger_withdraw_pending(ledger, undo->command->import_id, false);
+    }
+    import->is_undone = true;
+    struct bytes next = undo_page(undo);
+    import->undo.done = next.len == 0;
+    import_set_next(&undo->import, next);
     ledger_save_import(ledger, &undo->import);
+    return next;
+}
+
+static void dry_run(struct undo *undo)
+{
+    struct ledger *ledger = undo->ledger;
+    struct ledger_key cursor;
+    struct stock_key next;
+    int64_t tag;
+    undo->import.record.undo = (struct undo_totals){0}; /* the caller adds up the pages */
+    if (undo->command->sku.len != 0) {
+        ledger_key_imported(&cursor, undo->import.tag, command_stock_key(undo->command));
+        import_set_next(&undo->import, ledger_key_bytes(&cursor));
+    }
+    ledger->excess.change = 0;
+    ledger_begin_undo(ledger);
+    struct bytes next_key = apply(undo);
+    ledger_undo(ledger);
+    if (next_key.len != 0 && ledger_key_read_imported(next_key, &tag, &next)) {
+        undo->result->stock_sku = next.sku;
+        undo->result->stock_warehouse = next.warehouse;
+    }
+}
+
+static void explain(const struct undo *undo)
+{
+    struct ledger *ledger = undo->ledger;
+    bool is_dry_run = undo->command->dry_run;
+    struct buffer text = {0};
+    if (undo->withdrawn != 0) {
+        buffer_printf(&text, "; pending adjustments that %s withdrawn: %" PRIu32,
+                      is_dry_run ? "would be" : "were", undo->withdrawn);
+    }
+    if (is_dry_run && ledger->excess.change != 0) {
+        buffer_printf(&text, "; the undo exceeds the setting largest_adjustment, and would wait "
+                             "for approval");
+    }
+    if (text.len != 0) {
+        snprintf(ledger->message, sizeof ledger->message, "%.*s", (int)text.len - 2,
+                 (const char *)text.data + 2);
+        undo->result->message = ledger->message;
+    }
+    buffer_free(&text);
+}
+
+static bool can_be_undone(struct undo *undo)
+{
+    if (undo->import.found) {
+        return !undo->import.record.is_purging;
+    }
+    return ledger_has(undo->ledger, FEATURE_COMPLETE_UNDO) &&
+           ledger_withdraw_pending(undo->ledger, undo->command->import_id, true) != 0;
 }
 
 void ledger_execute_undo_import(struct ledger *ledger, const struct ledger_command *command,
@@ -201,10 +304,14 @@ void ledger_execute_undo_import(struct ledger *ledger, const struct ledger_comma
     struct undo undo = {.ledger = ledger, .command = command, .result = result};
     ledger_load_import(ledger, import_tag(command->import_id), &undo.import);
     const struct import_record *import = &undo.import.record;
-    result->verdict =
-        undo.import.found && !import->is_purging ? LEDGER_OK : LEDGER_IMPORT_NOT_FOUND;
+    result->verdict = can_be_undone(&undo) ? LEDGER_OK : LEDGER_IMPORT_NOT_FOUND;
     if (ledger_should_apply(ledger, result) && !import->undo.done) {
-        apply(&undo);
+        if (command->dry_run) {
+            dry_run(&undo);
+        } else {
+            (void)apply(&undo);
+        }
+        explain(&undo);
     }
     result->has_undo = result->verdict == LEDGER_OK;
     result->undo = import->undo;

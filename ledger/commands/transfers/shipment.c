@@ -14,7 +14,7 @@
 #include "base/planted.h"
 #include "commands/command.h"
 #include "commands/command_lines.h"
-#include "commands/stock/condition.h"
+#include "commands/stock/arrival.h"
 #include "commands/transfers/transfer.h"
 #include "records/store_access.h"
 
@@ -121,6 +121,14 @@ static struct shipment begin(struct ledger *ledger, const struct ledger_command 
     return (struct shipment){ledger, command, result, transfer, lines};
 }
 
+/* An approval must not apply to a later transfer that reuses the id. */
+static bool is_in_transit(const struct shipment *shipment)
+{
+    int64_t asked_ms = shipment->command->asked_ms;
+    return shipment->transfer->found &&
+           (asked_ms == 0 || shipment->transfer->record.created_ms <= asked_ms);
+}
+
 static enum ledger_verdict refuse_unknown(struct shipment *shipment)
 {
     shipment->result->message = "no transfer with this id is in transit";
@@ -137,14 +145,24 @@ static struct posting movement(const struct shipment *shipment, struct stock_key
                             .command = shipment->command};
 }
 
-static void change_source(struct shipment *shipment, const struct summed_line *line,
-                          enum history_op op, int64_t units)
+/* Posts the arrival of units that are still counted as in transit in `shipped`. */
+static void post_arrival(struct shipment *shipment, struct transfer_line *shipped,
+                         uint32_t warehouse, int64_t units)
 {
-    assert(line->reason == LEDGER_VERDICT_UNSPECIFIED && units != 0);
-    if (!shipment->transfer->record.from_outside) {
-        const struct posting posting = movement(shipment, STOCK_KEY_OF(line), op, units);
-        ledger_post(shipment->ledger, &posting);
+    const struct transfer_record *transfer = &shipment->transfer->record;
+    struct arrival arrival = {.posting =
+                                  movement(shipment, (struct stock_key){shipped->sku, warehouse},
+                                           HISTORY_TRANSFER_IN, units),
+                              .condition = shipment->command->condition};
+    if (arrival.condition == LEDGER_CONDITION_UNSPECIFIED) {
+        arrival.condition = (enum ledger_condition)transfer->condition;
     }
+    if (!transfer->from_outside) {
+        arrival.departure = &shipped->departure;
+        arrival.source = STOCK_KEY_OF(shipped);
+        arrival.away = shipped->quantity;
+    }
+    ledger_post_arrival(shipment->ledger, arrival);
 }
 
 /* Changes `incoming` at the destination. If the stock level does not exist, creates it and writes a
@@ -192,6 +210,8 @@ static void apply_ship(struct shipment *shipment)
         .from_outside = command->from_outside,
         .created_ms = ledger_now_ms(shipment->ledger),
         .expected_ms = command->expected_at_ms,
+        .condition =
+            command->from_condition > LEDGER_SELLABLE ? (uint8_t)command->from_condition : 0,
         .actor = command->actor,
         .reason = command->reason,
         .line_count = count,
@@ -202,7 +222,9 @@ static void apply_ship(struct shipment *shipment)
                                                     .warehouse = line->warehouse,
                                                     .quantity = line->quantity,
                                                     .shipped = line->quantity};
-        change_source(shipment, line, HISTORY_TRANSFER_OUT, -line->quantity);
+        if (!command->from_outside) {
+            transfer->lines[i].departure = ledger_post_departure(shipment->ledger, command, line);
+        }
         change_incoming(shipment, line->sku, line->quantity);
     }
     save_transfer(shipment->ledger, command->transfer_id, transfer);
@@ -241,7 +263,7 @@ static enum ledger_verdict check_receive(struct shipment *shipment)
     int64_t headroom = 0;
     uint32_t at = 0;
     uint32_t to = ledger_destination(shipment->command, shipment->transfer->record.to_warehouse);
-    if (!shipment->transfer->found) {
+    if (!is_in_transit(shipment)) {
         return refuse_unknown(shipment);
     }
     for (uint32_t i = 0; i < lines->count; i++) {
@@ -273,11 +295,10 @@ static void apply_receive(struct shipment *shipment)
         struct transfer_line *shipped = find_line(shipment->transfer, &at, line);
         int64_t arrived = PLANTED(TRANSFER_STAYS_ON_ITS_WAY) ? 0 : line->quantity;
         assert(shipped != NULL && shipped->quantity >= line->quantity);
+        change_incoming(shipment, line->sku, -arrived);
+        post_arrival(shipment, shipped, to, line->quantity);
         shipped->quantity -= arrived;
         shipped->received += arrived;
-        change_incoming(shipment, line->sku, -arrived);
-        ledger_post_arrival(shipment->ledger, movement(shipment, (struct stock_key){line->sku, to},
-                                                       HISTORY_TRANSFER_IN, line->quantity));
     }
     save_transfer(shipment->ledger, shipment->command->transfer_id, shipment->transfer);
 }
@@ -296,7 +317,7 @@ void ledger_execute_receive_transfer(struct ledger *ledger, const struct ledger_
 
 static enum ledger_verdict check_cancel(struct shipment *shipment)
 {
-    if (!shipment->transfer->found) {
+    if (!is_in_transit(shipment)) {
         return refuse_unknown(shipment);
     }
     if (shipment->transfer->record.from_outside || shipment->command->lost) {
@@ -318,16 +339,20 @@ static void apply_cancel(struct shipment *shipment)
         const struct summed_line *line = &shipment->lines->items[i];
         struct transfer_line *shipped = find_line(shipment->transfer, &at, line);
         assert(shipped != NULL && shipped->quantity == line->quantity);
-        shipped->quantity = 0;
         if (shipment->command->lost) {
             shipped->lost = line->quantity;
             const struct stock_key level = {
                 line->sku, transfer->from_outside ? transfer->to_warehouse : line->warehouse};
             ledger_record_lost(shipment->ledger, ledger_load_stock(shipment->ledger, level),
                                line->quantity, shipment->command);
-        } else {
-            change_source(shipment, line, HISTORY_TRANSFER_IN, line->quantity);
+            if (!transfer->from_outside) {
+                ledger_count_destroyed(shipment->ledger, shipment->command, &shipped->departure,
+                                       level, line->quantity);
+            }
+        } else if (!transfer->from_outside) {
+            post_arrival(shipment, shipped, line->warehouse, line->quantity);
         }
+        shipped->quantity = 0;
         change_incoming(shipment, line->sku, -line->quantity);
     }
     save_transfer(shipment->ledger, shipment->command->transfer_id, shipment->transfer);

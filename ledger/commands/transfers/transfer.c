@@ -11,7 +11,20 @@
 
 #include "commands/command.h"
 #include "commands/command_lines.h"
-#include "commands/stock/late_movement.h"
+#include "commands/stock/arrival.h"
+#include "commands/stock/movement.h"
+
+static void check_source(const struct ledger *ledger, const struct ledger_command *command,
+                         struct summed_line *line)
+{
+    if (command->from_condition > LEDGER_SELLABLE) {
+        ledger_check_line_available(line,
+                                    condition_units(&line->stock->record, command->from_condition));
+        return;
+    }
+    ledger_check_line_replacing(line, (struct own_units){0});
+    ledger_allow_observed_departure(ledger, command, line);
+}
 
 enum ledger_verdict ledger_check_departure(struct ledger *ledger,
                                            const struct ledger_command *command,
@@ -21,6 +34,13 @@ enum ledger_verdict ledger_check_departure(struct ledger *ledger,
     int64_t headroom = 0;
     /* Count the destinations as work of the entry. The sources are already counted. */
     ledger_touch(ledger, lines->count);
+    if (!command->from_outside) {
+        ledger_load_stocks(ledger, lines);
+        for (uint32_t i = 0; i < lines->count; i++) {
+            check_source(ledger, command, &lines->items[i]);
+        }
+        ledger_force_lines(command, lines, false);
+    }
     for (uint32_t i = 0; i < lines->count; i++) {
         struct summed_line *line = &lines->items[i];
         if (line_set_begins_sku(lines, i)) {
@@ -28,14 +48,32 @@ enum ledger_verdict ledger_check_departure(struct ledger *ledger,
                 &ledger_load_stock(ledger, (struct stock_key){line->sku, to})->record;
             headroom = LIMIT_QUANTITY - target->on_hand - target->incoming;
         }
-        if (!command->from_outside) {
-            line->stock = ledger_load_stock(ledger, STOCK_KEY_OF(line));
-            ledger_check_line_replacing(line, (struct own_units){0});
-            ledger_allow_observed_departure(ledger, command, line);
-        }
         headroom = line_check_capacity(line, headroom);
     }
     return ledger_lines_verdict(ledger, lines, result);
+}
+
+struct departure ledger_post_departure(struct ledger *ledger, const struct ledger_command *command,
+                                       const struct summed_line *line)
+{
+    struct departure departure = {0};
+    struct posting posting = {.stock = line->stock,
+                              .op = HISTORY_TRANSFER_OUT,
+                              .change.on_hand = -line->quantity,
+                              .document = command->transfer_id,
+                              .command = command};
+    assert(line->reason == LEDGER_VERDICT_UNSPECIFIED);
+    condition_add_units(&posting.change, command->from_condition, -line->quantity);
+    if (ledger_has(ledger, FEATURE_SIGNED_STOCK)) {
+        departure.first_ms = ledger_movement_ms(ledger, command, &line->stock->record);
+        departure.last_ms = departure.first_ms;
+        posting.departure = &departure;
+    }
+    ledger_post(ledger, &posting);
+    /* Marks that the departure removed can change the quantity too. */
+    departure.unmatched = smaller(departure.unmatched, line->quantity);
+    departure.owed = smaller(departure.owed, departure.unmatched);
+    return departure;
 }
 
 static void apply(struct ledger *ledger, const struct ledger_command *command,
@@ -44,18 +82,18 @@ static void apply(struct ledger *ledger, const struct ledger_command *command,
     uint32_t to = ledger_warehouse(command->to_warehouse);
     for (uint32_t i = 0; i < lines->count; i++) {
         const struct summed_line *line = &lines->items[i];
-        assert(line->reason == LEDGER_VERDICT_UNSPECIFIED && line->warehouse != to);
-        const struct posting departure = {.stock = line->stock,
-                                          .op = HISTORY_TRANSFER_OUT,
-                                          .change.on_hand = -line->quantity,
-                                          .command = command};
-        const struct posting arrival = {
+        assert(line->warehouse != to);
+        struct departure departure = ledger_post_departure(ledger, command, line);
+        const struct posting posting = {
             .stock = ledger_load_stock(ledger, (struct stock_key){line->sku, to}),
             .op = HISTORY_TRANSFER_IN,
             .change.on_hand = line->quantity,
             .command = command};
-        ledger_post(ledger, &departure);
-        ledger_post(ledger, &arrival);
+        ledger_post_arrival(ledger, (struct arrival){.posting = posting,
+                                                     .condition = command->from_condition,
+                                                     .departure = &departure,
+                                                     .source = STOCK_KEY_OF(line),
+                                                     .away = line->quantity});
     }
 }
 

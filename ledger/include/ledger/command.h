@@ -91,6 +91,10 @@ struct ledger_command {
     /* True if `actor` is the authenticated user, to whom the request id then belongs. From ledger
      * version 4 on. */
     bool authenticated;
+    /* Set by the node if access control is on and the caller lacks the role `stock` for a stock
+     * level that the command touches. Such a caller's unmatched units are always limited
+     * (commands/stock/limits.h). From ledger version 5 on. */
+    bool lacks_stock_role;
     struct bytes reason;
     struct bytes remark;
     struct bytes trace_id;
@@ -157,13 +161,14 @@ struct ledger_command {
     bool strict;
     int64_t counted_at_ms; /* 0 means now */
     bool add;              /* add to the quantities already counted */
-    /* SetStock: set the quantity even if it is below the units that orders hold */
+    /* Record what has happened, even if orders hold the units or the units are missing */
     bool force;
     /* ApproveAdjustment, RejectAdjustment: the number of the pending adjustment */
     uint64_t adjustment;
-    /* SetStock, AdjustStock: the approver of a pending adjustment. Never stored in the log. */
+    /* These three are set only while a pending adjustment is executed, and are never in the log. */
     struct bytes approved_by;
-    int64_t pending_since_ms; /* when an approved AdjustStock occurred; never in the log */
+    int64_t pending_since_ms; /* when the approved movement occurred */
+    int64_t asked_ms;         /* when the approval was requested */
     /* SetStock. SetPolicy and UndoImport also use import_id. */
     int64_t as_of_ms; /* 0 means now */
     bool net_of_confirmed;
@@ -253,6 +258,9 @@ unsigned ledger_choice_since(unsigned field_number, unsigned value);
 #define LEDGER_VERSION_FIRST 1
 /* The first version in which a command may be `authenticated`. */
 #define LEDGER_VERSION_REQUEST_OWNERS 4
+/* The first version in which a stock level's quantity is signed, and a command may have
+ * `lacks_stock_role`. */
+#define LEDGER_VERSION_SIGNED_STOCK 5
 /* The first version that distinguishes clock jumps from elapsed time
  * (commands/admin/ledger_time.h). */
 #define LEDGER_VERSION_CLOCKS 5
@@ -305,6 +313,9 @@ bool ledger_entry_open(struct ledger_entry_reader *reader, struct bytes entry, s
 bool ledger_entry_may_register(const struct ledger_entry_reader *reader);
 /* Returns a reader for the commands of a batch. */
 struct ledger_entry_reader ledger_batch_open(const struct ledger_commands *commands);
+/* Decodes one command that ledger_command_encode wrote. Returns false if it is damaged. */
+bool ledger_command_decode(struct bytes encoded, struct ledger_command *command,
+                           struct ledger_command_lines *lines, struct error *error);
 /* Decodes the next command. Returns false with an empty error text at the end, or with a message if
  * the entry is damaged. */
 bool ledger_entry_next(struct ledger_entry_reader *reader, struct ledger_command *command,

@@ -114,6 +114,8 @@
     MAYBE(56, history_exported, SETTING, settings.history_exported)                                \
     MAYBE(57, reserve_failed_events, SETTING, settings.reserve_failed_events)                      \
     MAYBE(40, read_only, SETTING, settings.read_only)                                              \
+    MAYBE(83, keep_missing_marks, SETTING, settings.keep_missing_marks)                            \
+    MAYBE(84, larger_deliveries_wait, SETTING, settings.larger_deliveries_wait)                    \
     /* observations and movements */                                                               \
     X(72, as_of, TIME, as_of_ms)                                                                   \
     X(73, occurred_at, TIME, occurred_at_ms)                                                       \

@@ -71,7 +71,11 @@ struct ledger_result {
     struct stock_record stock;
     int64_t correction; /* the change of on_hand by a SetStock, from ledger version 4 on */
     bool has_undo;      /* true for UndoImport; `undo` is its current progress */
+    /* UndoImport also uses placed_lines for its corrections, and a dry run uses stock_sku and
+     * stock_warehouse for the stock level at which to continue. */
     struct undo_totals undo;
+    int64_t
+        removed_marks; /* the marks that an observation removed because it found too few units */
 };
 
 /* Receives the result of each command, in order, and the command's position in the entry. A batch

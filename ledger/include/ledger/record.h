@@ -47,8 +47,28 @@ struct stock_quantities {
     STOCK_QUANTITIES(QUANTITY_MEMBER, )
 };
 
-/* Units that an observed quantity leaves out. */
-enum { NET_OF_CONFIRMED = 1, NET_OF_UNSELLABLE = 2, NET_OF_ALL = 3 };
+/* Numbers the marks, in the order of base/quantities.h. */
+enum stock_mark {
+#define X(name, unused) STOCK_MARK_##name,
+    STOCK_MARKS(X, )
+#undef X
+        STOCK_MARK_COUNT
+};
+
+/* Units that an observed quantity leaves out. NET_OF_BACKORDERED is set only together with
+ * NET_OF_CONFIRMED. */
+enum { NET_OF_CONFIRMED = 1, NET_OF_UNSELLABLE = 2, NET_OF_BACKORDERED = 4, NET_OF_ALL = 7 };
+
+/* The bookkeeping of one mark, such as `damaged` (commands/stock/signed_stock.h). */
+struct mark_state {
+    /* The sum of the mark's movements minus the quantity that readers see. It is not 0 if that sum
+     * is negative, or exceeds the units on hand. */
+    int64_t hidden;
+    /* The change that observations have made to the mark without stating it, because it did not fit
+     * the observed quantity. A late movement can still explain that change. */
+    int64_t assumed;
+    int64_t stated_ms; /* the newest observation that stated the mark; 0 if none did */
+};
 
 /*
  * The newest observations of a stock level. An observation is a statement of how many units were
@@ -59,15 +79,44 @@ enum { NET_OF_CONFIRMED = 1, NET_OF_UNSELLABLE = 2, NET_OF_ALL = 3 };
  * level has not been observed since its creation.
  */
 struct stock_observed {
-    int64_t time_ms;   /* the newest observation, ignoring feed rows that made no correction */
-    int64_t newest_ms; /* the newest observation of any kind, if later than time_ms */
-    int64_t basis_ms;  /* the observation that on_hand is based on, if later than time_ms */
-    int64_t net_of;    /* the NET_OF flags of the observation that on_hand is based on */
-    int64_t import;    /* the tag of the import that made the last observation; 0 if none */
-    /* If the last observation would have made on_hand negative: the number of units below zero, and
-     * the time at which the ledger recorded that. */
-    int64_t shortfall;
-    int64_t shortfall_ms;
+    int64_t time_ms;      /* the newest observation, ignoring feed rows that made no correction */
+    int64_t newest_ms;    /* the newest observation of any kind, if later than time_ms */
+    int64_t basis_ms;     /* the observation that on_hand is based on, if later than time_ms */
+    int64_t net_of;       /* the NET_OF flags of the observation that on_hand is based on */
+    int64_t import;       /* the tag of the import that made the last observation; 0 if none */
+    int64_t shortfall;    /* the units by which the signed quantity is below zero */
+    int64_t shortfall_ms; /* when the shortfall was recorded, if that was at ledger version 4 */
+    /* From ledger version 5 on: */
+    int64_t orders_until_ms; /* of the observation that on_hand is based on, if earlier than it */
+    /* The time of the newest report that was refused or ended because of a newer one. If an undo
+     * withdraws the newer one, the stock level lacks that report. */
+    int64_t stale_ms;
+    /* The time of the newest unchanged feed row that an undo went past, because it was no longer
+     * recorded (commands/stock/imports.c). */
+    int64_t skipped_ms;
+    struct mark_state marks[STOCK_MARK_COUNT];
+    int64_t assumed_ms;       /* the newest observation that changed mark_state.assumed */
+    int64_t restorable_marks; /* the marks that keep_missing_marks may still bring back */
+};
+
+/* What limits the unmatched units of a stock level (commands/stock/limits.h). */
+struct stock_allowance {
+    int64_t observed; /* the quantity that the newest observation reported */
+    /* The signed difference that the newest correcting observation found, less the part that late
+     * movements have explained since. */
+    int64_t unexplained;
+    int64_t unexplained_ms; /* the time of that observation; 0 once nothing is unexplained */
+    int64_t used;           /* the unmatched units since the newest observation */
+};
+
+/* When the units of an order line or a transfer line left their stock level. All members are 0 if
+ * no units have left at ledger version 5 or later. */
+struct departure {
+    int64_t first_ms; /* 0 if some units left at an earlier ledger version */
+    int64_t last_ms;
+    /* The units whose departure did not lower on_hand, and that have not arrived anywhere yet. */
+    int64_t unmatched;
+    int64_t owed; /* the part of `unmatched` that became a shortfall */
 };
 
 /* The value of stock_observed.time_ms for a stock level that was created by a movement of units,
@@ -106,6 +155,7 @@ struct stock_record {
     struct row_link last_dated; /* the last history row that has occurred_ms */
     /* For each policy, the tag of the import that set it, or 0. */
     int64_t policy_import[STOCK_POLICIES];
+    struct stock_allowance allowance; /* from ledger version 5 on */
     bool disabled; /* the warehouse is disabled; not stored, but set on every read */
 };
 
@@ -211,6 +261,7 @@ struct order_line {
     int64_t backordered;
     uint64_t waits_index;
     uint32_t waits_sub;
+    struct departure departure; /* of the deducted units */
 };
 
 static inline int64_t order_line_open(const struct order_line *line)
@@ -261,9 +312,12 @@ struct order_record {
      * 0. */
     int64_t expires_hold_ms;
     int64_t expires_ms;
-    int64_t closed_ms;        /* 0 while open */
-    int64_t purge_ms;         /* in retention time (records/time_record.h); 0 while open */
-    int64_t confirmed_ms;     /* 0 if never confirmed */
+    int64_t closed_ms;    /* 0 while open */
+    int64_t purge_ms;     /* in retention time (records/time_record.h); 0 while open */
+    int64_t confirmed_ms; /* 0 if never confirmed */
+    /* For a closed order that was confirmed: when its hold ended, if that was not at closed_ms.
+     * Otherwise 0. From ledger version 5 on. */
+    int64_t released_ms;
     struct bytes replaced_by; /* the first order that replaced it, from ledger version 4 on */
     struct order_request request;
     struct bytes actor;
@@ -408,9 +462,28 @@ struct history_record {
     int64_t occurred_ms;
     struct row_link previous_dated;
     struct bytes import_id;
+    /* From ledger version 5 on: */
+    bool forced;          /* the command had `force` */
+    int64_t confirmed_ms; /* the order's, if the row changes its open units */
 };
 
 /* ---- all quantities at once ---- */
+
+static inline int64_t *quantities_mark(struct stock_quantities *quantities, int mark)
+{
+#define X(name, unused) &quantities->name,
+    int64_t *const marks[STOCK_MARK_COUNT] = {STOCK_MARKS(X, )};
+#undef X
+    return marks[mark];
+}
+
+static inline struct stock_quantities quantities_subtract(struct stock_quantities a,
+                                                          struct stock_quantities b)
+{
+#define X(name, unused) .name = a.name - b.name,
+    return (struct stock_quantities){STOCK_QUANTITIES(X, )};
+#undef X
+}
 
 static inline struct stock_quantities stock_quantities_of(const struct stock_record *stock)
 {
@@ -591,6 +664,7 @@ struct transfer_line {
     int64_t shipped;
     int64_t received;
     int64_t lost;
+    struct departure departure;
 };
 
 /* A transfer that is in transit or closed. Before ledger version 4, the record has only the units
@@ -603,13 +677,15 @@ struct transfer_record {
     int64_t closed_ms; /* 0 while in transit */
     int64_t purge_ms;
     int64_t expected_ms; /* 0 if unknown */
+    uint8_t condition;   /* the enum ledger_condition of unsellable units; 0 for sellable ones */
     struct bytes actor;
     struct bytes reason;
     const struct transfer_line *lines; /* sorted by SKU, then warehouse */
     uint32_t line_count;
 };
 
-/* A pending adjustment: a SetStock or AdjustStock that awaits approval. */
+/* A pending adjustment: a command that awaits approval. If the command exceeds a limit in several
+ * stock levels, the record names the level with the largest change. */
 struct adjustment_record {
     bool is_set;
     bool force;
@@ -635,6 +711,9 @@ struct adjustment_record {
     int64_t net_of;
     struct bytes import_id;
     bool is_superseded; /* no longer pending; kept to explain why an approval is refused */
+    /* The encoded command, if it was requested at ledger version 5 or later. Before that, only
+     * SetStock and AdjustStock could wait, and the members above describe them fully. */
+    struct bytes command;
 };
 
 /* Returns when the adjustment's quantity was observed, or its movement occurred. */
@@ -659,14 +738,20 @@ struct import_record {
     int64_t purge_ms;
     struct undo_totals undo;
     struct bytes next; /* the key of the imported_level at which the undo or purge resumes */
+    /* From ledger version 5 on: */
+    bool is_undo_approved;
+    int64_t largest_change;     /* the import's largest correction, with its sign */
+    struct bytes largest_level; /* the STOCK key of that correction */
 };
 
 enum {
     IMPORTED_STOCK = 1, /* the import observed the stock level */
-    /* One of the import's observations was more than a feed row that needed no correction. */
+    /* One of the import's observations was more than a feed row that needed no correction. Without
+     * IMPORTED_STOCK, that observation had to wait for approval. */
     IMPORTED_CHANGE = 2,
     IMPORTED_REVIVAL = 4,
     IMPORTED_POLICY = 8, /* shifted left by enum stock_policy */
+    IMPORTED_REPLACED_RECORD = IMPORTED_POLICY << STOCK_POLICIES, /* see imported_level.replaced */
 };
 
 /* What an import did to one stock level. */
@@ -679,6 +764,20 @@ struct imported_level {
     struct stock_observed before;
     int64_t policies[STOCK_POLICIES]; /* the values before the import changed them */
     int64_t policy_import[STOCK_POLICIES];
+    /* With IMPORTED_REPLACED_RECORD: `from` and `before` of the record of the import before.import,
+     * which was removed when this record was written. */
+    struct {
+        struct row_link from;
+        struct stock_observed before;
+    } replaced;
+};
+
+/* A complete feed of a warehouse (commands/stock/cutoffs.h). */
+struct cutoff {
+    int64_t as_of_ms;
+    int64_t booked_ms;
+    struct bytes sku_prefix;
+    struct bytes import_id;
 };
 
 /* Counters for the adjustments that require approval. */
@@ -729,6 +828,9 @@ struct count_line {
     /* If the quantity was submitted in several parts, the time at which the last part was
      * counted. */
     int64_t until_ms;
+    /* The contributors other than `actor`, each as a u16 length and a name. From ledger version 5
+     * on. */
+    struct bytes contributors;
 };
 
 /* Buffers for decoded arrays, reused across records. Zero-initialize them. They can be used again
@@ -789,6 +891,11 @@ void import_record_encode(struct buffer *out, const struct import_record *import
 bool import_record_decode(struct bytes value, struct import_record *import, struct error *error);
 void imported_level_encode(struct buffer *out, const struct imported_level *level);
 bool imported_level_decode(struct bytes value, struct imported_level *level, struct error *error);
+/* A CUTOFF record lists 1 to LIMIT_CUTOFFS cutoffs. The decoder returns their number, or 0 if the
+ * record is damaged. */
+void cutoffs_record_encode(struct buffer *out, const struct cutoff *cutoffs, uint32_t count);
+uint32_t cutoffs_record_decode(struct bytes value, struct cutoff cutoffs[LIMIT_CUTOFFS],
+                               struct error *error);
 void count_record_encode(struct buffer *out, const struct count_record *count);
 bool count_record_decode(struct bytes value, struct count_record *count, struct error *error);
 void count_line_encode(struct buffer *out, const struct count_line *line);

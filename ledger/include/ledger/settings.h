@@ -36,7 +36,7 @@ enum ledger_setting_kind { SETTING_NUMBER, SETTING_DURATION, SETTING_SWITCH };
     X(longest_hold, DURATION, DEFAULT_LONGEST_HOLD_DAYS *SETTING_DAY_MS, 1000, SETTING_YEAR_MS,    \
       NULL, "maximum total duration of a hold, from the creation of the order")                    \
     X(largest_adjustment, NUMBER, 0, 1, LIMIT_QUANTITY, "any",                                     \
-      "maximum change in units by one SetStock or AdjustStock")                                    \
+      "maximum units that one command may create or destroy in a stock level")                     \
     X(larger_adjustments_wait, SWITCH, 0, 1, 1, "no",                                              \
       "whether larger adjustments wait for approval instead of being refused")                     \
     X(most_lines, NUMBER, LIMIT_LINES, 1, LIMIT_LINES, NULL,                                       \
@@ -53,7 +53,12 @@ enum ledger_setting_kind { SETTING_NUMBER, SETTING_DURATION, SETTING_SWITCH };
       "log index up to which history has been exported")                                           \
     X(reserve_failed_events, SWITCH, 0, 1, 1, "no",                                                \
       "whether an order refused for lack of stock is recorded as RESERVE_FAILED")                  \
-    X(read_only, SWITCH, 0, 1, 1, "no", "whether only setting changes and revocations are accepted")
+    X(read_only, SWITCH, 0, 1, 1, "no",                                                            \
+      "whether only setting changes and revocations are accepted")                                 \
+    X(keep_missing_marks, SWITCH, 0, 1, 1, "no",                                                   \
+      "whether units that a feed finds again get their damaged or inspection marks back")          \
+    X(larger_deliveries_wait, SWITCH, 0, 1, 1, "no",                                               \
+      "whether larger deliveries from outside wait for approval too")
 
 /* Durations are in milliseconds. */
 struct ledger_settings {

@@ -40,6 +40,7 @@ enum ledger_kind {
     LEDGER_KIND_ADJUSTMENT = 'J', /* number: a pending adjustment */
     LEDGER_KIND_PENDING = 'j',    /* sku NUL warehouse number: index of pending adjustments */
     LEDGER_KIND_IMPORT = 'F',     /* tag: an import; tag sku NUL warehouse: an imported_level */
+    LEDGER_KIND_CUTOFF = 'f',     /* warehouse: the newest complete feeds of that warehouse */
     LEDGER_KIND_BACKORDER = 'B',  /* sku NUL warehouse index sub: a backordered order line */
     LEDGER_KIND_TO_COVER = 'b',   /* sku NUL warehouse: can fill backorders */
     LEDGER_KIND_ITEM = 'G',       /* sku: its name and barcode */

@@ -22,9 +22,11 @@ enum ledger_role {
     LEDGER_ROLE_STOCK = 3,  /* stock levels, warehouses, transfers, counts */
     LEDGER_ROLE_ADMIN = 4,  /* everything; never limited to a warehouse or SKU prefix */
     LEDGER_ROLE_BACKUP = 5, /* backups and archiving; unrestricted, like ADMIN */
+    LEDGER_ROLE_RECORD = 6, /* SELL, and `force` on order commands */
 };
 
 #define LEDGER_VERSION_BACKUP_ROLE 4
+#define LEDGER_VERSION_RECORD_ROLE 5
 
 struct ledger_grant {
     enum ledger_role role;

@@ -75,6 +75,9 @@
  * replaces=ORDER sources=W,W split add set final reacquire force resent
  * confirm split-lines backorder (Reserve may be promised what is not there)
  * as-of=DURATION occurred=DURATION (from now) net-confirmed net-unsellable import=ID
+ * net-backordered orders-until=DURATION damaged=N inspection=N (set)
+ * dry-run continue=SKU (undo), prefix=TEXT in=WAREHOUSE (complete IMPORT)
+ * till (the caller lacks the role stock)
  * into=WAREHOUSE as=CONDITION discard (receive and return)
  *
  * Commands that need a request id get a fresh one unless they say id= or no-id; adjust has the

@@ -29,6 +29,8 @@ foreach path : [
     'commands/items',
     'commands/requests',
     'commands/stock/adjustments', 'commands/stock/alarms', 'commands/stock/availability', 'commands/stock/condition',
+    'commands/stock/complete_import', 'commands/stock/force', 'commands/stock/limits', 'commands/stock/net_figures',
+    'commands/stock/signed_stock', 'commands/stock/withdrawal',
     'commands/stock/observation', 'commands/stock/undo_import',
     'commands/stock/policy', 'commands/stock/stock_commands',
     'commands/transfers/shipment', 'commands/transfers/transfer',

@@ -124,7 +124,7 @@ void text_add_result(struct text *text, const struct ledger_result *result)
         text_add(text, " %" PRId64 ">%" PRId64 " %s", line->requested, line->available,
                  ledger_verdict_name(line->reason));
     }
-    for (uint32_t i = 0; i < result->placed_line_count; i++) {
+    for (uint32_t i = 0; !result->has_undo && i < result->placed_line_count; i++) {
         const struct ledger_line *line = &result->placed_lines[i];
         text_add(text, i == 0 ? " placed " : " ");
         text_add_sku(text, line->sku, line->warehouse);

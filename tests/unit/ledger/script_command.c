@@ -22,7 +22,7 @@ static void read_sources(struct ledger_sources *sources, const char *text)
 /* "sell", "stock:A@2": of SKUs that begin with A, in warehouse 2 */
 static void add_grant(const struct words *words, char *text, struct script_command *into)
 {
-    static const char *const roles[] = {"", "read", "sell", "stock", "admin", "backup"};
+    static const char *const roles[] = {"", "read", "sell", "stock", "admin", "backup", "record"};
     struct ledger_grants *grants = &into->command.grants;
     struct ledger_grant grant = {0};
     struct buffer room = {
@@ -87,6 +87,24 @@ static bool read_observation_option(const struct fixture *fixture, const struct 
         command->net_of_confirmed = true;
     } else if (strcmp(word, "net-unsellable") == 0) {
         command->net_of_unsellable = true;
+    } else if (strcmp(word, "net-backordered") == 0) {
+        command->net_of_backordered = true;
+    } else if ((value = words_option(word, "orders-until=")) != NULL) {
+        command->orders_until_ms = fixture->time_ms + words_duration_ms(words, value);
+    } else if ((value = words_option(word, "damaged=")) != NULL) {
+        command->has_damaged = true;
+        command->damaged = words_number(words, value);
+    } else if ((value = words_option(word, "inspection=")) != NULL) {
+        command->has_inspection = true;
+        command->inspection = words_number(words, value);
+    } else if ((value = words_option(word, "prefix=")) != NULL) {
+        command->sku_prefix = bytes_of_string(value);
+    } else if ((value = words_option(word, "continue=")) != NULL) {
+        command->sku = bytes_of_string(value);
+    } else if (strcmp(word, "dry-run") == 0) {
+        command->dry_run = true;
+    } else if (strcmp(word, "till") == 0) {
+        command->lacks_stock_role = true;
     } else {
         return false;
     }
@@ -291,6 +309,7 @@ enum ledger_command_kind script_command_kind(const char *verb)
         {"approve", LEDGER_APPROVE_ADJUSTMENT},
         {"reject", LEDGER_REJECT_ADJUSTMENT},
         {"undo", LEDGER_UNDO_IMPORT},
+        {"complete", LEDGER_COMPLETE_IMPORT},
         {"put", LEDGER_PUT_WAREHOUSE},
         {"item", LEDGER_PUT_ITEM},
         {"transfer", LEDGER_TRANSFER},
@@ -357,7 +376,7 @@ void script_read_command(struct fixture *fixture, struct words *words,
     } else if (kind == LEDGER_PUT_ITEM) {
         assert_int_equal(rest_count, 1);
         command->sku = bytes_of_string(rest[0]);
-    } else if (kind == LEDGER_UNDO_IMPORT) {
+    } else if (kind == LEDGER_UNDO_IMPORT || kind == LEDGER_COMPLETE_IMPORT) {
         assert_int_equal(rest_count, 1);
         command->import_id = bytes_of_string(rest[0]);
     } else if (kind == LEDGER_PUT_WAREHOUSE) {

@@ -285,7 +285,7 @@ static void headers_of_others_are_refused(void **state)
 static void unknown_kinds_and_flags_are_refused(void **state)
 {
     (void)state;
-    enum { KIND_AT = 24, FLAGS_AT = 25, RESENT = 16, AUTHENTICATED = 64 };
+    enum { KIND_AT = 24, FLAGS_AT = 25, RESENT = 16, AUTHENTICATED = 64, LACKS_STOCK_ROLE = 128 };
     struct buffer entry = {0};
     struct error error;
     ledger_entry_begin(&entry, &header);
@@ -295,7 +295,7 @@ static void unknown_kinds_and_flags_are_refused(void **state)
     for (int bit = 0; bit < 8; bit++) {
         entry.data[FLAGS_AT] = (uint8_t)(1 << bit);
         assert_int_equal(read_all(buffer_bytes(&entry), &error),
-                         (1 << bit & (RESENT | AUTHENTICATED)) != 0 ? 1 : -1);
+                         (1 << bit & (RESENT | AUTHENTICATED | LACKS_STOCK_ROLE)) != 0 ? 1 : -1);
     }
     entry.data[FLAGS_AT] = 0;
     for (int kind = 0; kind < 256; kind++) {

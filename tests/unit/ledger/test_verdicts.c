@@ -116,7 +116,7 @@ static void describe_answer(const struct ledger_result *result, char *text, size
         {result->existed, "existed"},
         {result->expires_at_ms != 0, "expiry"},
         {result->failed_line_count != 0, "lines"},
-        {result->placed_line_count != 0, "places"},
+        {result->placed_line_count != 0, result->has_undo ? "corrections" : "places"},
         {result->backordered_line_count != 0, "waits"},
         {result->adjustment != 0, "number"},
         {result->has_stock, "stock"},

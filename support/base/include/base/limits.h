@@ -99,6 +99,15 @@
 #define COUNT_LINE_BYTES          400
 /* Maximum pending adjustments. The number is small enough for a person to review each one. */
 #define LIMIT_WAITING_ADJUSTMENTS 1000
+/* Maximum encoded size of a command that waits for approval. */
+#define LIMIT_WAITING_COMMAND_BYTES (64u << 10)
+/* Maximum people who add to one line of a count. None of them may approve it. */
+#define LIMIT_COUNT_CONTRIBUTORS 16
+/* Maximum complete feeds that are remembered for a warehouse, and for one SKU prefix in it. */
+#define LIMIT_CUTOFFS            256
+#define LIMIT_CUTOFFS_PER_PREFIX 4
+/* The smallest allowance of unmatched units while approvals are off. */
+#define LIMIT_SMALLEST_ALLOWANCE 100
 /* An as_of or occurred_at up to this far ahead of ledger time is treated as the current time. */
 #define LIMIT_TIME_AHEAD_MS 10000
 /* Maximum backdated movements and corrections of one stock level that an observation may look back

@@ -261,11 +261,11 @@ static void damage_is_refused(void **state)
     (void)state;
     struct buffer value = {0};
     stock_record_encode(&value, &stock);
-    check_every_damage(&value, 3, take_stock);
+    check_every_damage(&value, 4, take_stock);
     stock_record_encode(&value, &stock_2);
-    check_every_damage(&value, 3, take_stock);
+    check_every_damage(&value, 4, take_stock);
     stock_record_encode(&value, &backordered_stock);
-    check_every_damage(&value, 3, take_stock);
+    check_every_damage(&value, 4, take_stock);
     order_record_encode(&value, &waiting_order);
     check_every_damage(&value, 3, take_order);
     order_record_encode(&value, &order);
@@ -299,20 +299,20 @@ static void damage_is_refused(void **state)
     history_record_encode(&value, &approved);
     check_every_damage(&value, 4, take_history);
     adjustment_record_encode(&value, &adjustment);
-    check_every_damage(&value, 2, take_adjustment);
+    check_every_damage(&value, 3, take_adjustment);
     struct adjustment_record observing = adjustment;
     observing.from = (struct row_link){7, 1};
     observing.import_id = TEXT("feed");
     adjustment_record_encode(&value, &observing);
-    check_every_damage(&value, 2, take_adjustment);
+    check_every_damage(&value, 3, take_adjustment);
     count_line_encode(&value,
                       &(struct count_line){.is_counted = true, .expected = -3, .from = {7, 1}});
-    check_every_damage(&value, 2, take_count_line);
+    check_every_damage(&value, 3, take_count_line);
     import_record_encode(&value, &(struct import_record){.is_undone = true, .next = TEXT("key")});
-    check_every_damage(&value, 1, take_import);
+    check_every_damage(&value, 2, take_import);
     imported_level_encode(&value,
                           &(struct imported_level){.flags = IMPORTED_STOCK, .from = {7, 1}});
-    check_every_damage(&value, 1, take_imported);
+    check_every_damage(&value, 2, take_imported);
     adjustments_record_encode(&value, &(struct adjustments_record){3, 2});
     check_every_damage(&value, 1, take_adjustments);
     clock_record_encode(&value, &(struct clock_record){1, 3, 2, 4, {NULL, 0}});
@@ -535,7 +535,7 @@ static void stocks_of_version_4_store_only_what_they_use(void **state)
     assert_memory_equal(&back, &full, sizeof back);
     assert_int_equal(stock_sellable(&back), 5);
     assert_int_equal(stock_available(&back), 1);
-    check_every_damage(&value, 3, take_stock);
+    check_every_damage(&value, 4, take_stock);
     answer.stock = full;
     request_record_encode(&value, &answer);
     assert_true(request_record_decode(buffer_bytes(&value), &answer_back, &room, &error));
@@ -779,7 +779,7 @@ static void counts_come_back(void **state)
     assert_false(take_count(buffer_bytes(&value), &error));
     buffer_clear(&value);
     count_line_encode(&value, &line);
-    check_every_damage(&value, 2, take_count_line);
+    check_every_damage(&value, 3, take_count_line);
     count_line_encode(&value, &line);
     assert_true(count_line_decode(buffer_bytes(&value), &line_back, &error));
     assert_true(line_back.is_counted && !line_back.is_posted);

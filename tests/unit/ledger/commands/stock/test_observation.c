@@ -81,12 +81,13 @@ static const struct fixture_case cases[] = {
          "set A 2 => BELOW_RESERVED 10/3 v1\n"
          "set A 2 as-of=-1m => OK 2/3 v2\n"
          "history A => SET(10,0) RESERVE(10,3) SET(2,3) OVERCOMMITTED(2,3)\n"},
-    {"a negative result becomes 0, and a late receipt makes up for it first",
-     TEN "sell o A=3 => OK DEDUCTED\n"
-         "set A 0 as-of=-10m => OK 0/0 v3 shortfall=3\n"
-         "wait 1s\n"
-         "adjust A +1 => OK 1/0 v4 shortfall=3\n"
-         "adjust A +5 occurred=-5m => OK 3/0 v6\n"},
+    {"at version 4, only a late receipt makes up for a negative result",
+     "version 1\n"
+     "raise 4 => OK\n" TEN "sell o A=3 => OK DEDUCTED\n"
+     "set A 0 as-of=-10m => OK 0/0 v3 shortfall=3\n"
+     "wait 1s\n"
+     "adjust A +1 => OK 1/0 v4 shortfall=3\n"
+     "adjust A +5 occurred=-5m => OK 3/0 v6\n"},
     {"a few seconds ahead means now, and more is refused",
      TEN "set A 9 as-of=10s => OK 9/0 v2\n"
          "set A 8 as-of=10001ms => TIME_OUT_OF_RANGE\n"
@@ -184,12 +185,13 @@ static const struct fixture_case cases[] = {
                "adjust A -200 actor=tom => AWAITS_APPROVAL #1 600/0 v1\n"
                "post c actor=mia => OK 1/1/1\n"
                "approve 1 actor=mia => OK 390/0 v3\n"},
-    {"two pending observations correct one error once",
-     APPROVALS "set A 40 actor=tom => AWAITS_APPROVAL #1 600/0 v1\n"
-               "set A 50 actor=bob => AWAITS_APPROVAL #2 600/0 v1\n"
-               "approve 1 actor=mia => OK 40/0 v2\n"
-               "sell o A=5 => OK DEDUCTED\n"
-               "approve 2 actor=mia => OK 45/0 v4\n"},
+    {"at version 4, two pending observations correct one error once",
+     "version 1\n"
+     "raise 4 => OK\n" APPROVALS "set A 40 actor=tom => AWAITS_APPROVAL #1 600/0 v1\n"
+     "set A 50 actor=bob => AWAITS_APPROVAL #2 600/0 v1\n"
+     "approve 1 actor=mia => OK 40/0 v2\n"
+     "sell o A=5 => OK DEDUCTED\n"
+     "approve 2 actor=mia => OK 45/0 v4\n"},
     {"a batch that is refused leaves a pending adjustment pending",
      APPROVALS "set A 40 actor=tom => AWAITS_APPROVAL #1 600/0 v1\n"
                "& set A 600 => BATCH_REFUSED\n"
@@ -309,8 +311,7 @@ static void replies_say_what_may_surprise(void **state)
         "1 line was submitted before and replaced (to count another shelf, use add)");
     assert_non_null(
         strstr(message_of(&fixture, "submit c A=1 seen=-1m"), "A was counted more recently"));
-    assert_non_null(
-        strstr(message_of(&fixture, "submit c A=1 seen=-330s"), "the opening time was used"));
+    assert_null(strstr(message_of(&fixture, "submit c A=1 seen=-330s"), "opening time"));
     assert_non_null(strstr(message_of(&fixture, "submit c A=1 seen=1m"), "in the future"));
     fixture_run(&fixture, "sell o A=3 => OK DEDUCTED\n");
     assert_non_null(strstr(message_of(&fixture, "post c"), "on_hand is 0"));

@@ -78,12 +78,13 @@ static const struct fixture_case cases[] = {
     {"or oldest first", TWO_IMPORTS "undo i => OK restored=0 skipped=1 | A 50>70 COUNT_STALE\n"
                                     "undo j => OK restored=1 skipped=0\n"
                                     "stock A => 10/0 v4\n"},
-    {"a pending row of an undone import cannot be approved",
-     TEN "settings largest_adjustment=5 larger_adjustments_wait=1 => OK\n"
-         "set B 1 import=i => OK 1/0 v1\n"
-         "set A 50 import=i actor=tom => AWAITS_APPROVAL existed #1 10/0 v1\n"
-         "undo i => OK restored=1 skipped=0\n"
-         "approve 1 actor=mia => IMPORT_UNDONE existed 10/0 v1\n"},
+    {"at version 4, a pending row of an undone import cannot be approved",
+     "version 1\n"
+     "raise 4 => OK\n" TEN "settings largest_adjustment=5 larger_adjustments_wait=1 => OK\n"
+     "set B 1 import=i => OK 1/0 v1\n"
+     "set A 50 import=i actor=tom => AWAITS_APPROVAL existed #1 10/0 v1\n"
+     "undo i => OK restored=1 skipped=0\n"
+     "approve 1 actor=mia => IMPORT_UNDONE existed 10/0 v1\n"},
     {"a count from before ledger version 4 does not repeat the correction of an undo",
      "version 1\n"
      "raise 3 => OK\n" TEN "open c => OK 0/0/0\n"

@@ -1,38 +1,25 @@
 /*
- * late_movement.c - see late_movement.h.
+ * legacy_movement.c - late movements at ledger version 4, before FEATURE_SIGNED_STOCK.
+ *
+ * A movement that an observation includes gets one offsetting correction. on_hand never becomes
+ * negative, and only a movement that occurred before a shortfall was recorded repays it.
  */
-#include "commands/stock/late_movement.h"
-
 #include <assert.h>
 
 #include "commands/stock/adjustments.h"
+#include "commands/stock/movement.h"
 
-/* Returns whether the command's movement is already included in the observation that on_hand is
- * based on. */
-static bool is_included(const struct ledger *ledger, const struct ledger_command *command,
-                        const struct stock_record *stock)
+void legacy_fit_marks(const struct stock_record *stock, struct stock_quantities *change)
 {
-    int64_t occurred_ms = command->occurred_at_ms;
-    /* A feed row that made no correction does not supersede an approved adjustment. */
-    int64_t basis_ms =
-        command->approved_by.len != 0 ? stock_observed_ms(stock) : stock_basis_ms(stock);
-    return occurred_ms != 0 && occurred_ms < ledger_now_ms(ledger) && occurred_ms <= basis_ms;
-}
-
-bool ledger_departure_is_observed(const struct ledger *ledger, const struct ledger_command *command,
-                                  const struct stock_slot *stock, int64_t units)
-{
-    return is_included(ledger, command, &stock->record) &&
-           units <= LIMIT_QUANTITY - stock->record.on_hand;
-}
-
-void ledger_allow_observed_departure(const struct ledger *ledger,
-                                     const struct ledger_command *command, struct summed_line *line)
-{
-    if (line->reason == LEDGER_INSUFFICIENT_STOCK &&
-        ledger_departure_is_observed(ledger, command, line->stock, line->quantity)) {
-        line->reason = LEDGER_VERDICT_UNSPECIFIED;
-    }
+    const struct stock_quantities after = quantities_add(stock_quantities_of(stock), *change);
+    int64_t missing = larger(-STOCK_SELLABLE(&after), 0);
+    assert(after.on_hand >= 0);
+#define X(name, unused)                                                                            \
+    change->name -= smaller(missing, after.name);                                                  \
+    missing -= smaller(missing, after.name);
+    STOCK_MARKS(X, )
+#undef X
+    assert(missing == 0);
 }
 
 /* Subtracts late-booked units from the shortfall if they arrived before the shortfall was recorded.
@@ -57,16 +44,6 @@ static bool contradicts_feed(const struct stock_observed *observed, int64_t occu
     return net != 0 && occurred_ms > observed->time_ms && occurred_ms <= observed->basis_ms;
 }
 
-/* Resolves a conflict between a feed row and a late movement. If feed_wins is set, the row becomes
- * a full observation. Otherwise the row stops being the basis of on_hand. */
-static void resolve_feed_conflict(struct stock_observed *observed, bool feed_wins)
-{
-    assert(observed->basis_ms > observed->time_ms);
-    observed->time_ms = feed_wins ? observed->basis_ms : observed->time_ms;
-    observed->newest_ms = observed->newest_ms > observed->time_ms ? observed->newest_ms : 0;
-    observed->basis_ms = 0;
-}
-
 static void post_offset(struct ledger *ledger, const struct posting *movement, int64_t offset,
                         bool more_follows)
 {
@@ -77,8 +54,8 @@ static void post_offset(struct ledger *ledger, const struct posting *movement, i
     correction.change = (struct stock_quantities){
         .on_hand = larger(smaller(offset, LIMIT_QUANTITY - on_hand), -on_hand)};
     correction.more_follows = more_follows;
-    correction_fit_marks(&correction);
-    ledger_post(ledger, &correction);
+    legacy_fit_marks(&movement->stock->record, &correction.change);
+    ledger_apply_posting(ledger, &correction);
 }
 
 /* Posts a movement and its offsetting correction, if any. The posting that adds units comes first,
@@ -93,28 +70,32 @@ static void post_with_offset(struct ledger *ledger, struct posting movement, int
         post_offset(ledger, &movement, offset, true);
     }
     movement.more_follows = more_follows || offset_last;
-    ledger_post(ledger, &movement);
+    ledger_apply_posting(ledger, &movement);
     if (offset_last) {
         post_offset(ledger, &movement, offset, more_follows);
     }
 }
 
-void ledger_post_late_movement(struct ledger *ledger, struct posting movement)
+void legacy_post_movement(struct ledger *ledger, struct posting movement)
 {
     const struct ledger_command *command = movement.command;
     struct stock_record *stock = &movement.stock->record;
     struct stock_observed *observed = &stock->observed;
-    assert(posting_kind(&movement) == POSTING_MOVEMENT && ledger_is_backdated(ledger, command));
+    assert(posting_kind(&movement) == POSTING_MOVEMENT);
+    if (!ledger_is_backdated(ledger, command)) {
+        ledger_apply_posting(ledger, &movement);
+        return;
+    }
     movement.occurred_ms =
         command->pending_since_ms != 0 ? command->pending_since_ms : command->occurred_at_ms;
     int64_t net = net_quantity(observed->net_of, movement.change);
-    int64_t already_booked = is_included(ledger, command, stock)
+    int64_t already_booked = ledger_movement_is_included(ledger, command, stock)
                                  ? net
                                  : repay_shortfall(observed, movement.occurred_ms, net);
     bool feed_wins = false;
     if (contradicts_feed(observed, movement.occurred_ms, net)) {
         feed_wins = command->approved_by.len == 0; /* an approval overrules the feed row */
-        resolve_feed_conflict(observed, feed_wins);
+        observed_resolve_feed_conflict(observed, feed_wins);
     }
     post_with_offset(ledger, movement, -already_booked);
     if (feed_wins) {

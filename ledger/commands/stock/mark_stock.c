@@ -1,47 +1,13 @@
 /*
- * condition.c - units that are on hand but cannot be sold. MarkStock moves units between sellable,
- * damaged and inspection, or writes them off. Returns and receipts can add units in any condition.
+ * mark_stock.c - MarkStock: moves units between sellable, damaged and inspection, or writes them
+ * off.
  */
-#include "commands/stock/condition.h"
-
 #include <assert.h>
 
 #include "commands/admin/settings.h"
 #include "commands/command.h"
-#include "commands/stock/late_movement.h"
-
-/* Adds units to the counter for `condition`. Sellable units have no counter, because they are the
- * remainder of on_hand. */
-static void add_units(struct stock_quantities *change, enum ledger_condition condition,
-                      int64_t units)
-{
-    change->damaged += condition == LEDGER_DAMAGED ? units : 0;
-    change->inspection += condition == LEDGER_INSPECTION ? units : 0;
-}
-
-void ledger_post_arrival(struct ledger *ledger, struct posting arrival)
-{
-    const struct ledger_command *command = arrival.command;
-    int64_t units = arrival.change.on_hand;
-    assert(units > 0 && !quantities_have_marks(arrival.change));
-    add_units(&arrival.change, command->discard ? LEDGER_DAMAGED : command->condition, units);
-    ledger_post(ledger, &arrival);
-    if (command->discard) {
-        struct posting write_off = arrival;
-        write_off.op = HISTORY_WRITE_OFF;
-        write_off.change = (struct stock_quantities){.on_hand = -units, .damaged = -units};
-        ledger_post(ledger, &write_off);
-    }
-}
-
-/* ---- MarkStock ---- */
-
-static int64_t units_in(const struct stock_record *stock, enum ledger_condition condition)
-{
-    return condition == LEDGER_DAMAGED      ? stock->damaged
-           : condition == LEDGER_INSPECTION ? stock->inspection
-                                            : stock_sellable(stock);
-}
+#include "commands/stock/arrival.h"
+#include "commands/stock/limits.h"
 
 static struct posting posting_of(struct ledger *ledger, const struct ledger_command *command)
 {
@@ -50,8 +16,8 @@ static struct posting posting_of(struct ledger *ledger, const struct ledger_comm
                               .change.on_hand = command->discard ? -command->quantity : 0,
                               .command = command};
     assert(command->discard == (command->condition == LEDGER_CONDITION_UNSPECIFIED));
-    add_units(&posting.change, command->from_condition, -command->quantity);
-    add_units(&posting.change, command->condition, command->quantity);
+    condition_add_units(&posting.change, command->from_condition, -command->quantity);
+    condition_add_units(&posting.change, command->condition, command->quantity);
     return posting;
 }
 
@@ -61,17 +27,25 @@ static enum ledger_verdict check(struct ledger *ledger, const struct posting *po
     const struct ledger_command *command = posting->command;
     const struct stock_slot *slot = posting->stock;
     const struct stock_record *stock = &slot->record;
-    if (!slot->found) {
+    /* The report of an earlier step, such as the delivery of these units, may still be missing. */
+    bool may_lack_units =
+        command->force && command->occurred_at_ms != 0 && ledger_has(ledger, FEATURE_SIGNED_STOCK);
+    bool can_be_approved = ledger_limits_effects(ledger) || command->approved_by.len != 0;
+    if (!slot->found && !may_lack_units) {
         return LEDGER_SKU_NOT_FOUND;
     }
-    if (ledger_exceeds_adjustment_limit(ledger, posting)) {
+    if (ledger_exceeds_adjustment_limit(ledger, posting->change.on_hand) && !can_be_approved) {
         return ledger_exceeds_setting(ledger, result, LEDGER_SETTING_largest_adjustment);
+    }
+    if (may_lack_units) {
+        bool overflows = -posting->change.on_hand > LIMIT_QUANTITY - stock->observed.shortfall;
+        return overflows ? LEDGER_OVERFLOW : LEDGER_OK;
     }
     if (command->discard && command->from_condition <= LEDGER_SELLABLE &&
         ledger_departure_is_observed(ledger, command, slot, command->quantity)) {
         return LEDGER_OK;
     }
-    if (command->quantity > units_in(stock, command->from_condition)) {
+    if (command->quantity > condition_units(stock, command->from_condition)) {
         result->message =
             "the stock level has fewer units in the condition that they are taken from";
         return LEDGER_INSUFFICIENT_STOCK;
@@ -84,13 +58,23 @@ static enum ledger_verdict check(struct ledger *ledger, const struct posting *po
     return LEDGER_OK;
 }
 
+static void apply(struct ledger *ledger, const struct posting *posting)
+{
+    if (posting->op == HISTORY_WRITE_OFF) {
+        limits_count_adjustment(ledger, posting->command, posting->stock->key,
+                                posting->change.on_hand);
+        posting->stock->record.observed.restorable_marks = 0;
+    }
+    ledger_post(ledger, posting);
+}
+
 void ledger_execute_mark_stock(struct ledger *ledger, const struct ledger_command *command,
                                struct ledger_result *result)
 {
     const struct posting posting = posting_of(ledger, command);
     result->verdict = check(ledger, &posting, result);
     if (ledger_should_apply(ledger, result)) {
-        ledger_post(ledger, &posting);
+        apply(ledger, &posting);
     }
     ledger_result_stock(result, command, posting.stock);
 }

@@ -1,0 +1,178 @@
+/*
+ * approval.c - ApproveAdjustment and RejectAdjustment.
+ *
+ * When another person approves a pending adjustment, its command is executed against the current
+ * state, without limits. If the command is refused, the adjustment stays pending.
+ *
+ * An approved adjustment is an observation or a movement, dated at the time that it states or else
+ * at the time of the request. An adjustment that was requested before ledger version 4 applies its
+ * difference at the time of approval.
+ */
+#include <assert.h>
+
+#include "commands/command.h"
+#include "commands/stock/adjustments.h"
+
+static enum ledger_verdict check_is_pending(const struct adjustment_slot *slot,
+                                            struct ledger_result *result)
+{
+    if (!slot->found) {
+        result->message = "there is no pending adjustment with this number";
+        return LEDGER_ADJUSTMENT_NOT_FOUND;
+    }
+    if (slot->record.is_superseded) {
+        result->message = ADJUSTMENT_SUPERSEDED;
+        return LEDGER_COUNT_STALE;
+    }
+    return LEDGER_OK;
+}
+
+struct approval {
+    struct ledger *ledger;
+    const struct ledger_command *command;
+    struct ledger_result *result;
+    struct adjustment_slot *slot;
+    struct ledger_command requested;         /* the command to execute */
+    struct approved_observation observation; /* used only for a SetStock */
+};
+
+static const struct stock_slot *load_and_report_stock(struct approval *approval)
+{
+    const struct adjustment_record *record = &approval->slot->record;
+    const struct ledger_command requested = {.sku = record->sku, .warehouse = record->warehouse};
+    const struct stock_slot *level = ledger_load_stock(approval->ledger, STOCK_KEY_OF(record));
+    ledger_result_stock(approval->result, &requested, level);
+    return level;
+}
+
+/* Finds the time of an approved SetStock. Before ledger version 5, also computes its difference,
+ * allowing for the corrections and late movements that were booked since it was requested. */
+static enum ledger_verdict check_set(struct approval *approval)
+{
+    const struct adjustment_record *record = &approval->slot->record;
+    struct approved_observation *observation = &approval->observation;
+    const struct stock_slot *level = load_and_report_stock(approval);
+    assert(record->is_set && !record->is_superseded);
+    observation->time_ms = adjustment_time_ms(record);
+    if (record->from.index != 0 && ledger_has(approval->ledger, FEATURE_SIGNED_STOCK)) {
+        observation->from = record->from;
+        return LEDGER_OK;
+    }
+    observation->has_difference = true;
+    if (record->from.index != 0) {
+        const struct dated_range range = {
+            .from = record->from, .time_ms = observation->time_ms, .net_of = record->net_of};
+        struct dated_sums sums;
+        approval->result->message = ledger_sum_dated(approval->ledger, level, range, &sums);
+        observation->difference = record->change - sums.net;
+        return approval->result->message == NULL ? LEDGER_OK : LEDGER_TIME_OUT_OF_RANGE;
+    }
+    if (record->version == 0 ? level->found : record->version < level->record.counted_version) {
+        approval->result->message =
+            "the stock level was set or counted after this adjustment was requested; "
+            "reject it, and request it again if it is still needed";
+        return LEDGER_COUNT_STALE;
+    }
+    observation->time_ms = ledger_now_ms(approval->ledger);
+    observation->difference = larger(record->change, -level->record.on_hand);
+    return LEDGER_OK;
+}
+
+/* Rebuilds the command of an adjustment that was requested before ledger version 5. */
+static struct ledger_command legacy_command_of(const struct adjustment_record *record)
+{
+    return (struct ledger_command){
+        .kind = record->is_set ? LEDGER_SET_STOCK : LEDGER_ADJUST_STOCK,
+        .request_id = record->request_id,
+        .actor = record->actor,
+        .reason = record->reason,
+        .remark = record->remark,
+        .trace_id = record->trace_id,
+        .sku = record->sku,
+        .warehouse = record->warehouse,
+        .quantity = record->is_set ? record->quantity : record->change,
+        .force = record->force,
+        .net_of_confirmed = (record->net_of & NET_OF_CONFIRMED) != 0,
+        .net_of_unsellable = (record->net_of & NET_OF_UNSELLABLE) != 0,
+        .import_id = record->import_id,
+    };
+}
+
+static void load_requested_command(struct approval *approval)
+{
+    struct ledger *ledger = approval->ledger;
+    const struct adjustment_record *record = &approval->slot->record;
+    struct ledger_command *requested = &approval->requested;
+    if (record->command.len == 0 ||
+        !ledger_adjustment_command(ledger, record, &ledger->command_lines, requested)) {
+        *requested = legacy_command_of(record); /* after a storage error, nothing is applied */
+    }
+    /* The times come from the record, because only those follow a correction of ledger time. */
+    if (record->is_set) {
+        requested->as_of_ms = record->given_ms;
+    } else if (requested->kind != LEDGER_UNDO_IMPORT) {
+        requested->occurred_at_ms = record->given_ms < record->asked_ms ? record->given_ms : 0;
+        requested->pending_since_ms = record->from.index != 0 ? adjustment_time_ms(record) : 0;
+    }
+    requested->has_expected_version = false; /* it was checked at the time of the request */
+    requested->asked_ms = record->asked_ms;
+    requested->adjustment = record->from.index != 0 ? approval->slot->number : 0;
+    requested->approved_by = approval->command->actor;
+}
+
+static enum ledger_verdict check_approval(struct approval *approval)
+{
+    const struct adjustment_record *record = &approval->slot->record;
+    enum ledger_verdict verdict = check_is_pending(approval->slot, approval->result);
+    if (verdict != LEDGER_OK) {
+        return verdict;
+    }
+    if (ledger_is_same_person(approval->ledger, approval->command, record->actor)) {
+        approval->result->message =
+            "the requester cannot approve their own adjustment; another person must approve it";
+        return LEDGER_NOT_APPROVED;
+    }
+    load_requested_command(approval);
+    return record->is_set ? check_set(approval) : LEDGER_OK;
+}
+
+void ledger_execute_approve_adjustment(struct ledger *ledger, const struct ledger_command *command,
+                                       struct ledger_result *result)
+{
+    struct approval approval = {.ledger = ledger,
+                                .command = command,
+                                .result = result,
+                                .slot = ledger_load_adjustment(ledger, command->adjustment)};
+    result->verdict = check_approval(&approval);
+    if (!ledger_should_apply(ledger, result)) {
+        if (approval.slot->found && approval.slot->record.is_superseded) {
+            load_and_report_stock(&approval);
+        }
+        return;
+    }
+    /* The requested command runs its own checks, and may still be refused. */
+    if (approval.requested.kind == LEDGER_SET_STOCK) {
+        ledger_set_stock(ledger, &approval.requested, &approval.observation, result);
+    } else {
+        ledger_execute_kind(ledger, &approval.requested, result);
+    }
+    if (ledger_should_apply(ledger, result)) {
+        const struct adjustment_outcome outcome = {
+            .verdict = LEDGER_OK, .stock = result->has_stock ? &result->stock : NULL};
+        ledger_remove_adjustment(ledger, approval.slot, outcome);
+    }
+}
+
+/* The requester may reject their own adjustment. */
+void ledger_execute_reject_adjustment(struct ledger *ledger, const struct ledger_command *command,
+                                      struct ledger_result *result)
+{
+    struct adjustment_slot *slot = ledger_load_adjustment(ledger, command->adjustment);
+    result->verdict = check_is_pending(slot, result);
+    if (ledger_should_apply(ledger, result)) {
+        ledger_record_rejection(ledger, &slot->record, command);
+        ledger_remove_adjustment(
+            ledger, slot,
+            (struct adjustment_outcome){.verdict = LEDGER_NOT_APPROVED, .rejection = command});
+    }
+}

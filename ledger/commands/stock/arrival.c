@@ -1,0 +1,200 @@
+/*
+ * arrival.c - see arrival.h.
+ */
+#include "commands/stock/arrival.h"
+
+#include <assert.h>
+
+#include "commands/command_lines.h"
+#include "commands/stock/limits.h"
+
+static void remove_unmatched(struct departure *departure, int64_t units)
+{
+    assert(units >= 0 && units <= departure->unmatched);
+    departure->unmatched -= units;
+    departure->owed = smaller(departure->owed, departure->unmatched);
+}
+
+void ledger_count_destroyed(struct ledger *ledger, const struct ledger_command *command,
+                            struct departure *departure, struct stock_key source, int64_t units)
+{
+    int64_t unmatched = smaller(units, departure->unmatched);
+    remove_unmatched(departure, unmatched);
+    limits_count_adjustment(ledger, command, source, unmatched - units);
+}
+
+/* The two rows cancel each other, so they neither repay a shortfall nor need a time. */
+static void post_discarded(struct ledger *ledger, struct posting posting, int64_t units)
+{
+    posting.occurred_ms = 0;
+    posting.change = (struct stock_quantities){.on_hand = units, .damaged = units};
+    ledger_apply_posting(ledger, &posting);
+    posting.op = HISTORY_WRITE_OFF;
+    posting.change = (struct stock_quantities){.on_hand = -units, .damaged = -units};
+    ledger_apply_posting(ledger, &posting);
+}
+
+static void set_units(struct arrival *arrival, int64_t units)
+{
+    arrival->posting.change = (struct stock_quantities){.on_hand = units};
+    condition_add_units(&arrival->posting.change, arrival->condition, units);
+}
+
+static bool is_at_source(const struct arrival *arrival)
+{
+    return arrival->source.warehouse == arrival->posting.stock->key.warehouse;
+}
+
+/* ---- matching an arrival with its departure ---- */
+
+struct match {
+    struct departure departure; /* after the arrival */
+    int64_t explained;          /* offset units that explain an observation's difference */
+    int64_t created;            /* units that arrive on the books, but never left them */
+    int64_t destroyed;          /* units that left the books, but do not arrive on them */
+    int64_t marked;             /* other offset units that make sellable units unsellable */
+};
+
+static struct match match_with_departure(const struct arrival *arrival,
+                                         const struct movement_plan *plan)
+{
+    const struct stock_record *stock = &arrival->posting.stock->record;
+    struct match match = {.departure = *arrival->departure};
+    int64_t units = arrival->posting.change.on_hand;
+    int64_t added = clamp(plan->effect.quantity, 0, units);
+    int64_t offset = units - added;
+    int64_t left_the_books = arrival->away - match.departure.unmatched;
+
+    /* Units whose departure and arrival were both offset are matched. */
+    int64_t both_offset = smaller(offset, match.departure.unmatched);
+    remove_unmatched(&match.departure, both_offset);
+    int64_t only_arrival_offset = offset - both_offset;
+    left_the_books -= only_arrival_offset;
+    /* An observation cannot have seen units come back before they left. */
+    int64_t arrived_ms = plan->movement.time_ms;
+    if (is_at_source(arrival)) {
+        arrived_ms = larger(arrived_ms, match.departure.last_ms);
+    }
+    match.explained = limits_explained_units(stock, only_arrival_offset, arrived_ms);
+    match.destroyed = only_arrival_offset - match.explained;
+    match.marked = larger(smaller(plan->effect.marked, offset) - only_arrival_offset, 0);
+
+    /* So are units that repay the shortfall which their own departure caused. */
+    int64_t repaid = is_at_source(arrival) ? smaller(added, stock->observed.shortfall) : 0;
+    repaid = smaller(repaid, match.departure.owed);
+    match.departure.owed -= repaid;
+    remove_unmatched(&match.departure, repaid);
+
+    match.created = larger(added - repaid - left_the_books, 0);
+    remove_unmatched(&match.departure, match.created);
+    assert(match.departure.unmatched <= arrival->away - units);
+    return match;
+}
+
+/* Each stock level's allowance pays for the change of its own books. */
+static void count_match(struct ledger *ledger, const struct arrival *arrival,
+                        const struct match *match)
+{
+    const struct ledger_command *command = arrival->posting.command;
+    struct stock_slot *target = arrival->posting.stock;
+    *arrival->departure = match->departure;
+    limits_use_explanation(&target->record, match->explained);
+    limits_count_unmatched(ledger, command, target, match->created);
+    limits_count_unmatched(ledger, command, target, -match->marked);
+    if (match->destroyed != 0) {
+        struct stock_slot *source = ledger_load_stock(ledger, arrival->source);
+        limits_count_unmatched(ledger, command, source, -match->destroyed);
+        ledger_save_stock_bookkeeping(ledger, source);
+    }
+}
+
+/* ---- arrivals ---- */
+
+/* Moves the arrival to the time of the departure, if the units would otherwise come back to their
+ * stock level before they left it. */
+static void keep_after_departure(struct ledger *ledger, struct arrival *arrival)
+{
+    struct posting *posting = &arrival->posting;
+    if (is_at_source(arrival) && ledger_is_backdated(ledger, posting->command) &&
+        posting->command->occurred_at_ms != 0 &&
+        posting->command->occurred_at_ms < arrival->departure->first_ms) {
+        posting->occurred_ms = arrival->departure->first_ms;
+        if (ledger->result->message == NULL) {
+            ledger->result->message =
+                "occurred_at is before the units left, so the time of their departure was used";
+        }
+    }
+}
+
+/* An order's return is always recorded. Discards the unmatched units that exceed the allowance, and
+ * returns their number. */
+static int64_t discard_excess(struct ledger *ledger, struct arrival *arrival,
+                              const struct match *match)
+{
+    const struct posting *posting = &arrival->posting;
+    const struct stock_key level = posting->stock->key;
+    int64_t units = posting->change.on_hand;
+    int64_t left = limits_allowance_left(ledger, posting->command, &posting->stock->record);
+    int64_t excess = clamp(match->created + match->marked - left, 0, arrival->departure->unmatched);
+    if (excess == 0) {
+        return 0;
+    }
+    struct posting discarded = *posting;
+    discarded.more_follows = posting->more_follows || excess < units;
+    post_discarded(ledger, discarded, excess);
+    remove_unmatched(arrival->departure, excess);
+    arrival->away -= excess;
+    set_units(arrival, units - excess);
+    ledger_add_failed_line(ledger, ledger->result,
+                           (struct ledger_failed_line){level.sku, level.warehouse, units,
+                                                       units - excess, LEDGER_LIMIT_EXCEEDED});
+    ledger->result->message =
+        "the return was recorded, but some units were not restocked, because their sale had not "
+        "lowered on_hand; if they are on the shelf, count the stock level";
+    return excess;
+}
+
+static void post_from_source(struct ledger *ledger, struct arrival *arrival)
+{
+    keep_after_departure(ledger, arrival);
+    struct movement_plan plan = ledger_plan_movement(ledger, &arrival->posting);
+    struct match match = match_with_departure(arrival, &plan);
+    if (arrival->posting.op == HISTORY_RETURN && discard_excess(ledger, arrival, &match) != 0) {
+        if (arrival->posting.change.on_hand == 0) {
+            return;
+        }
+        plan = ledger_plan_movement(ledger, &arrival->posting);
+        match = match_with_departure(arrival, &plan);
+    }
+    count_match(ledger, arrival, &match);
+    ledger_write_movement(ledger, &arrival->posting, &plan);
+}
+
+static void post_from_outside(struct ledger *ledger, const struct posting *posting)
+{
+    if (ledger->state.settings.larger_deliveries_wait != 0) {
+        limits_count_adjustment(ledger, posting->command, posting->stock->key,
+                                posting->change.on_hand);
+    }
+    ledger_post(ledger, posting);
+}
+
+void ledger_post_arrival(struct ledger *ledger, struct arrival arrival)
+{
+    const struct ledger_command *command = arrival.posting.command;
+    int64_t units = arrival.posting.change.on_hand;
+    assert(units > 0 && !quantities_have_marks(arrival.posting.change));
+    set_units(&arrival, units);
+    if (command->discard) {
+        if (arrival.departure != NULL) {
+            ledger_count_destroyed(ledger, command, arrival.departure, arrival.source, units);
+        }
+        post_discarded(ledger, arrival.posting, units);
+    } else if (arrival.departure == NULL) {
+        post_from_outside(ledger, &arrival.posting);
+    } else if (ledger_has(ledger, FEATURE_SIGNED_STOCK)) {
+        post_from_source(ledger, &arrival);
+    } else {
+        ledger_post(ledger, &arrival.posting);
+    }
+}

@@ -1,0 +1,145 @@
+/*
+ * cutoffs.c - CompleteImport, and the lookup of cutoffs. See cutoffs.h.
+ *
+ * Each warehouse has one record that lists its cutoffs, the newest first.
+ */
+#include "commands/stock/cutoffs.h"
+
+#include "commands/command.h"
+#include "commands/stock/adjustments.h"
+#include "commands/stock/imports.h"
+#include "records/store_access.h"
+
+struct cutoffs_slot {
+    struct hash128 hash;
+    uint32_t count;
+    struct cutoff items[LIMIT_CUTOFFS];
+};
+
+/* Returns NULL if the warehouse has no cutoffs. The slot is large, so it is not cached then. */
+static struct cutoffs_slot *load_cutoffs(struct ledger *ledger, const struct ledger_key *key)
+{
+    struct bytes value;
+    if (!ledger_get(ledger, key, &value)) {
+        return NULL;
+    }
+    struct cache_entry entry = record_cache_entry(&ledger->cache, key, sizeof(struct cutoffs_slot));
+    struct cutoffs_slot *slot = entry.slot;
+    if (entry.is_new) {
+        value = record_cache_copy(&ledger->cache, value);
+        slot->hash = ledger_record_hash(key, value);
+        slot->count = cutoffs_record_decode(value, slot->items, &ledger->error);
+    }
+    return slot;
+}
+
+static bool is_in_force(struct ledger *ledger, const struct cutoff *cutoff)
+{
+    struct import_slot import;
+    ledger_touch(ledger, 1);
+    ledger_load_import(ledger, import_tag(cutoff->import_id), &import);
+    return import.found && !import.record.is_undone && !import.record.is_purging;
+}
+
+/* ---- the row of a stock level that a feed left out ---- */
+
+/* The importer decides about the stock levels that existed when the cutoff was booked. */
+static bool left_out(const struct ledger *ledger, const struct cutoff *cutoff,
+                     const struct stock_slot *level)
+{
+    int64_t booked_ms = time_from_stored(&ledger->times, cutoff->booked_ms);
+    return bytes_begin_with(level->key.sku, cutoff->sku_prefix) &&
+           (!level->found || level->record.created_ms > booked_ms);
+}
+
+void ledger_observe_cutoff(struct ledger *ledger, struct stock_slot *level, int64_t time_ms)
+{
+    struct ledger_key key;
+    if (level->found && stock_newest_observed_ms(&level->record) != NEVER_OBSERVED_MS) {
+        return;
+    }
+    const struct cutoffs_slot *cutoffs =
+        load_cutoffs(ledger, ledger_key_warehouse(&key, LEDGER_KIND_CUTOFF, level->key.warehouse));
+    for (uint32_t i = 0; cutoffs != NULL && i < cutoffs->count; i++) {
+        const struct cutoff *cutoff = &cutoffs->items[i];
+        int64_t as_of_ms = time_from_stored(&ledger->times, cutoff->as_of_ms);
+        if (as_of_ms >= time_ms && left_out(ledger, cutoff, level) && is_in_force(ledger, cutoff)) {
+            const struct ledger_command row = {.kind = LEDGER_SET_STOCK,
+                                               .reason = BYTES_LITERAL("COMPLETE_FEED"),
+                                               .sku = level->key.sku,
+                                               .warehouse = level->key.warehouse,
+                                               .as_of_ms = as_of_ms,
+                                               .import_id = cutoff->import_id};
+            /* If the row is refused, the stock level stays as if no feed had left it out. */
+            struct ledger_result unreported = {0};
+            ledger_set_stock(ledger, &row, NULL, &unreported);
+            return;
+        }
+    }
+}
+
+/* ---- CompleteImport ---- */
+
+struct cutoff_list {
+    uint32_t count;
+    uint32_t with_prefix; /* the cutoffs that have the command's prefix */
+    struct cutoff items[LIMIT_CUTOFFS + 1];
+};
+
+/* Older cutoffs of a prefix matter only if the newer ones are undone, so a few are enough. */
+static void append(struct cutoff_list *list, const struct cutoff *cutoff, struct bytes prefix)
+{
+    bool has_prefix = bytes_equal(cutoff->sku_prefix, prefix);
+    if (!has_prefix || list->with_prefix++ < LIMIT_CUTOFFS_PER_PREFIX) {
+        list->items[list->count++] = *cutoff;
+    }
+}
+
+/* Lists the stored cutoffs that are still in force, with `added` in its place by time. */
+static void merge(struct ledger *ledger, const struct cutoffs_slot *stored,
+                  const struct cutoff *added, struct cutoff_list *list)
+{
+    bool is_added = false;
+    for (uint32_t i = 0; stored != NULL && i < stored->count; i++) {
+        const struct cutoff *cutoff = &stored->items[i];
+        if (!is_added && cutoff->as_of_ms <= added->as_of_ms) {
+            append(list, added, added->sku_prefix);
+            is_added = true;
+        }
+        bool is_duplicate = bytes_equal(cutoff->import_id, added->import_id) &&
+                            bytes_equal(cutoff->sku_prefix, added->sku_prefix);
+        if (!is_duplicate && is_in_force(ledger, cutoff)) {
+            append(list, cutoff, added->sku_prefix);
+        }
+    }
+    if (!is_added) {
+        append(list, added, added->sku_prefix);
+    }
+}
+
+void ledger_execute_complete_import(struct ledger *ledger, const struct ledger_command *command,
+                                    struct ledger_result *result)
+{
+    struct ledger_key key;
+    result->verdict =
+        ledger_import_of(ledger, command).is_undone ? LEDGER_IMPORT_UNDONE : LEDGER_OK;
+    if (!ledger_should_apply(ledger, result)) {
+        return;
+    }
+    ledger_key_warehouse(&key, LEDGER_KIND_CUTOFF, ledger_warehouse(command->warehouse));
+    const struct cutoffs_slot *stored = load_cutoffs(ledger, &key);
+    const struct cutoff added = {
+        .as_of_ms = time_to_stored(&ledger->times, ledger_time_or_now(ledger, command->as_of_ms)),
+        .booked_ms = time_to_stored(&ledger->times, ledger_now_ms(ledger)),
+        .sku_prefix = command->sku_prefix,
+        .import_id = command->import_id};
+    struct cutoff_list *list = record_cache_allocate(&ledger->cache, sizeof *list);
+    list->count = 0;
+    list->with_prefix = 0;
+    merge(ledger, stored, &added, list);
+    ledger_begin_import(ledger, import_tag(command->import_id));
+
+    struct buffer *value = ledger_encode_buffer(ledger);
+    cutoffs_record_encode(value, list->items, (uint32_t)smaller(list->count, LIMIT_CUTOFFS));
+    ledger_put(ledger, &key, stored != NULL ? &stored->hash : NULL, buffer_bytes(value), NULL);
+}

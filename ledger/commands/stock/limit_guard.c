@@ -1,0 +1,108 @@
+/*
+ * limit_guard.c - runs a command that may exceed a limit, and rolls it back if it does. See
+ * limits.h. A command of the role `stock` then waits for approval. An order command is refused,
+ * because an order service cannot wait for days.
+ */
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "commands/command.h"
+#include "commands/command_lines.h"
+#include "commands/orders/order.h"
+#include "commands/stock/adjustments.h"
+#include "commands/stock/limits.h"
+#include "records/store_access.h"
+
+static void explain_refusal(struct ledger *ledger, const struct limit_excess *excess,
+                            struct stock_key level)
+{
+    int64_t units = llabs(excess->change);
+    switch (excess->kind) {
+    case EXCESS_SIZE:
+        snprintf(ledger->message, sizeof ledger->message,
+                 "discarding %" PRId64 " units of " STOCK_KEY_FORMAT
+                 " exceeds the setting largest_adjustment (%" PRId64
+                 "); return them as damaged, and then write them off with MarkStock",
+                 units, STOCK_KEY_ARGUMENTS(level), excess->allowed);
+        break;
+    case EXCESS_UNMATCHED:
+        snprintf(ledger->message, sizeof ledger->message,
+                 "the command would %s %" PRId64 " units of " STOCK_KEY_FORMAT
+                 " that no movement or observation accounts for (%" PRId64
+                 " more are allowed); send it without occurred_at, and then count the stock level",
+                 excess->change > 0 ? "add" : "remove", units, STOCK_KEY_ARGUMENTS(level),
+                 excess->allowed);
+        break;
+    case EXCESS_HOLD:
+        snprintf(ledger->message, sizeof ledger->message,
+                 "only %" PRId64 " of the returned units of " STOCK_KEY_FORMAT
+                 " can be held again, because the others would not become sellable; return them "
+                 "without hold_again, or set force",
+                 excess->allowed, STOCK_KEY_ARGUMENTS(level));
+        break;
+    }
+}
+
+static void refuse(struct ledger *ledger, const struct ledger_command *command,
+                   struct stock_key level, struct ledger_result *result)
+{
+    const struct limit_excess *excess = &ledger->excess;
+    result->verdict =
+        excess->kind == EXCESS_HOLD ? LEDGER_INSUFFICIENT_STOCK : LEDGER_LIMIT_EXCEEDED;
+    explain_refusal(ledger, excess, level);
+    result->message = ledger->message;
+    ledger_add_failed_line(ledger, result,
+                           (struct ledger_failed_line){level.sku, level.warehouse,
+                                                       llabs(excess->change), excess->allowed,
+                                                       result->verdict});
+    const struct order_slot *order =
+        command->order_id.len != 0 ? ledger_load_order(ledger, command->order_id) : NULL;
+    if (order != NULL && order->found) {
+        result->order_state = ledger_reported_state(ledger, &order->record);
+    }
+}
+
+static void wait_or_refuse(struct ledger *ledger, const struct ledger_command *command,
+                           struct ledger_result *result)
+{
+    struct stock_key level;
+    bool is_valid = ledger_key_read_stock(ledger_key_bytes(&ledger->excess.level), &level);
+    assert(is_valid);
+    (void)is_valid;
+    *result = (struct ledger_result){.log_index = result->log_index,
+                                     .log_position = result->log_position};
+    if (command->order_id.len != 0 || !ledger_limits_effects(ledger)) {
+        refuse(ledger, command, level, result);
+        return;
+    }
+    struct stock_slot *slot = ledger_load_stock(ledger, level);
+    result->verdict = ledger_check_pending(ledger, command, result);
+    if (result->verdict == LEDGER_AWAITS_APPROVAL) {
+        ledger_add_pending(ledger, command, slot, ledger->excess.change, result);
+    }
+    if (command->kind == LEDGER_MARK_STOCK) {
+        ledger_result_stock(result, command, slot);
+    }
+}
+
+void ledger_execute_within_limits(struct ledger *ledger, const struct ledger_command *command,
+                                  struct ledger_result *result)
+{
+    bool has_own_undo = !ledger->is_in_batch; /* a refusal rolls the whole batch back */
+    ledger->excess.change = 0;
+    if (has_own_undo) {
+        ledger_begin_undo(ledger);
+    }
+    ledger_execute_kind(ledger, command, result);
+    bool is_exceeded = ledger->excess.change != 0;
+    if (has_own_undo && is_exceeded) {
+        ledger_undo(ledger);
+    } else if (has_own_undo) {
+        ledger_discard_undo(ledger);
+    }
+    if (is_exceeded) {
+        wait_or_refuse(ledger, command, result);
+    }
+}

@@ -1,0 +1,122 @@
+/*
+ * limits.c - counts the effect of postings against the limits. See limits.h.
+ */
+#include "commands/stock/limits.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+void limits_note_excess(struct ledger *ledger, enum excess_kind kind, struct stock_key level,
+                        int64_t change, int64_t allowed)
+{
+    struct limit_excess *excess = &ledger->excess;
+    assert(change != 0 && ledger->undo.is_open); /* see ledger_may_exceed_limits */
+    if (llabs(change) > llabs(excess->change)) {
+        excess->kind = kind;
+        excess->change = clamp(change, -LIMIT_QUANTITY, LIMIT_QUANTITY);
+        excess->allowed = allowed;
+        ledger_key_stock(&excess->level, level);
+    }
+}
+
+void limits_count_adjustment(struct ledger *ledger, const struct ledger_command *command,
+                             struct stock_key level, int64_t change)
+{
+    int64_t limit = ledger->state.settings.largest_adjustment;
+    if (ledger_limits_effects(ledger) && command->approved_by.len == 0 && llabs(change) > limit) {
+        limits_note_excess(ledger, EXCESS_SIZE, level, change, limit);
+    }
+}
+
+/* ---- unmatched units ---- */
+
+int64_t limits_allowance_left(const struct ledger *ledger, const struct ledger_command *command,
+                              const struct stock_record *stock)
+{
+    bool needs_approvals = ledger_limits_effects(ledger);
+    if (command->approved_by.len != 0 || !(needs_approvals || command->lacks_stock_role)) {
+        return INT64_MAX;
+    }
+    int64_t allowance = needs_approvals
+                            ? ledger->state.settings.largest_adjustment
+                            : larger(stock->allowance.observed, LIMIT_SMALLEST_ALLOWANCE);
+    return larger(allowance - stock->allowance.used, 0);
+}
+
+void limits_count_unmatched(struct ledger *ledger, const struct ledger_command *command,
+                            struct stock_slot *level, int64_t change)
+{
+    int64_t left = limits_allowance_left(ledger, command, &level->record);
+    if (llabs(change) > left) {
+        limits_note_excess(ledger, EXCESS_UNMATCHED, level->key, change, left);
+    } else if (left != INT64_MAX) {
+        level->record.allowance.used += llabs(change);
+    }
+}
+
+int64_t limits_explained_units(const struct stock_record *stock, int64_t offset_change,
+                               int64_t time_ms)
+{
+    int64_t unexplained = stock->allowance.unexplained;
+    bool has_same_direction = (unexplained < 0) == (offset_change < 0);
+    return has_same_direction && time_ms <= stock->allowance.unexplained_ms
+               ? smaller(llabs(unexplained), llabs(offset_change))
+               : 0;
+}
+
+void limits_use_explanation(struct stock_record *stock, int64_t units)
+{
+    struct stock_allowance *allowance = &stock->allowance;
+    assert(units >= 0 && units <= llabs(allowance->unexplained));
+    allowance->unexplained -= allowance->unexplained < 0 ? -units : units;
+    if (allowance->unexplained == 0) {
+        allowance->unexplained_ms = 0;
+    }
+}
+
+/* Returns by how many units an offset movement still changes on_hand or the sellable units, apart
+ * from the units that it moves itself. */
+static int64_t side_effect_of(const struct posting *posting, struct movement_effect effect)
+{
+    int64_t sellable = effect.quantity - effect.marked;
+    if (!effect.is_included) {
+        return 0;
+    }
+    if (posting->change.on_hand == 0) { /* a mark or a release */
+        return llabs(effect.quantity) > llabs(sellable) ? effect.quantity : sellable;
+    }
+    return effect.quantity != posting->change.on_hand ? -effect.marked : 0;
+}
+
+void limits_count_movement(struct ledger *ledger, const struct posting *posting,
+                           const struct movement_plan *plan)
+{
+    struct stock_record *stock = &posting->stock->record;
+    struct departure *departure = posting->departure;
+    int64_t offset = plan->effect.quantity - posting->change.on_hand;
+    int64_t explained = limits_explained_units(stock, -offset, plan->movement.time_ms);
+    limits_use_explanation(stock, explained);
+    if (departure != NULL) {
+        int64_t owed = larger(plan->observed.shortfall - stock->observed.shortfall, 0);
+        departure->unmatched += larger(offset - explained, 0) + owed;
+        departure->owed += owed;
+    }
+    if (departure != NULL && !quantities_have_marks(posting->change)) {
+        return; /* the late sale itself is never limited */
+    }
+    int64_t side_effect = side_effect_of(posting, plan->effect);
+    int64_t unmatched = larger(llabs(side_effect) - explained, 0);
+    limits_count_unmatched(ledger, posting->command, posting->stock,
+                           side_effect < 0 ? -unmatched : unmatched);
+}
+
+void limits_renew_allowance(struct stock_record *stock, const struct observation *observation)
+{
+    struct stock_allowance *allowance = &stock->allowance;
+    allowance->observed = clamp(observation->found, 0, LIMIT_QUANTITY);
+    allowance->used = 0;
+    if (observation->signed_change != 0) {
+        allowance->unexplained = clamp(observation->signed_change, -LIMIT_QUANTITY, LIMIT_QUANTITY);
+        allowance->unexplained_ms = observation->time_ms;
+    }
+}

@@ -1,0 +1,84 @@
+/*
+ * limits.h - limits on the effect of a command, whichever command it is.
+ *
+ * With approvals on, largest_adjustment limits the units that one command creates or destroys in a
+ * stock level. Sales, returns and transfers only move units, and are exempt.
+ *
+ * Two such steps still create or destroy stock if only one of them changes the books, for example a
+ * sale that an observation offsets and its return. These units are "unmatched". They are matched
+ * after all as far as they explain the difference that an observation found. Each stock level has a
+ * cumulative allowance for the rest, which each observation renews (struct stock_allowance).
+ *
+ * The effect is known only once the postings are made. A command that may exceed a limit therefore
+ * runs under the undo log. Its postings count their effect here, and if one exceeds a limit, the
+ * command is rolled back, and then waits for approval or is refused.
+ */
+#ifndef LEDGER_COMMANDS_STOCK_LIMITS_H
+#define LEDGER_COMMANDS_STOCK_LIMITS_H
+
+#include "commands/stock/movement.h"
+#include "commands/stock/observation.h"
+
+/* Returns whether approvals are on, and limit the effect of every command. */
+static inline bool ledger_limits_effects(const struct ledger *ledger)
+{
+    const struct ledger_settings *settings = &ledger->state.settings;
+    return settings->larger_adjustments_wait != 0 && settings->largest_adjustment != 0 &&
+           ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT);
+}
+
+/* Returns whether the command's postings may exceed a limit. */
+static inline bool ledger_may_exceed_limits(const struct ledger *ledger,
+                                            const struct ledger_command *command)
+{
+    bool is_limited = ledger_limits_effects(ledger) || command->lacks_stock_role;
+    switch (command->kind) {
+    case LEDGER_RETURN_ORDER:
+        return is_limited ||
+               (command->hold_again.len != 0 && ledger_has(ledger, FEATURE_SIGNED_STOCK));
+    case LEDGER_CANCEL:
+    case LEDGER_MARK_STOCK:
+    case LEDGER_TRANSFER:
+    case LEDGER_RECEIVE_TRANSFER:
+    case LEDGER_CANCEL_TRANSFER:
+        return is_limited;
+    case LEDGER_UNDO_IMPORT:
+        return is_limited && !command->dry_run;
+    default:
+        return is_limited && command->occurred_at_ms != 0;
+    }
+}
+
+/* Executes such a command, and rolls it back if it exceeds a limit (limit_guard.c). */
+void ledger_execute_within_limits(struct ledger *ledger, const struct ledger_command *command,
+                                  struct ledger_result *result);
+
+/* Makes the current command fail because of `change` in the stock level. The largest one is
+ * reported. `allowed` is the number of units that would have been accepted. */
+void limits_note_excess(struct ledger *ledger, enum excess_kind kind, struct stock_key level,
+                        int64_t change, int64_t allowed);
+/* Counts units that the command creates (a positive change) or destroys in the stock level. */
+void limits_count_adjustment(struct ledger *ledger, const struct ledger_command *command,
+                             struct stock_key level, int64_t change);
+
+/* Returns the unmatched units that the command may still book in the stock level. */
+int64_t limits_allowance_left(const struct ledger *ledger, const struct ledger_command *command,
+                              const struct stock_record *stock);
+/* Counts unmatched units that raise or lower the stock level. The caller saves the stock level. */
+void limits_count_unmatched(struct ledger *ledger, const struct ledger_command *command,
+                            struct stock_slot *level, int64_t change);
+/* Returns how many units of an offset change, which occurred at time_ms, explain the difference
+ * that an observation found. */
+int64_t limits_explained_units(const struct stock_record *stock, int64_t offset_change,
+                               int64_t time_ms);
+/* Makes such units unavailable to other movements. */
+void limits_use_explanation(struct stock_record *stock, int64_t units);
+
+/* Counts a movement other than an arrival (arrival.h), before it is written. The unmatched units of
+ * a departure are not limited yet. They are added to posting->departure, and count on arrival. */
+void limits_count_movement(struct ledger *ledger, const struct posting *posting,
+                           const struct movement_plan *plan);
+
+void limits_renew_allowance(struct stock_record *stock, const struct observation *observation);
+
+#endif

@@ -1,0 +1,168 @@
+/*
+ * movement.c - see movement.h.
+ */
+#include "commands/stock/movement.h"
+
+#include <assert.h>
+
+#include "commands/stock/adjustments.h"
+#include "commands/stock/cutoffs.h"
+#include "commands/stock/limits.h"
+
+/* ---- checks ---- */
+
+bool ledger_movement_is_included(const struct ledger *ledger, const struct ledger_command *command,
+                                 const struct stock_record *stock)
+{
+    int64_t occurred_ms = command->occurred_at_ms;
+    /* A feed row that made no correction does not supersede an approved adjustment. */
+    int64_t basis_ms =
+        command->approved_by.len != 0 ? stock_observed_ms(stock) : stock_basis_ms(stock);
+    return occurred_ms != 0 && occurred_ms < ledger_now_ms(ledger) && occurred_ms <= basis_ms;
+}
+
+bool ledger_observation_omits_order(const struct ledger *ledger, const struct stock_record *stock,
+                                    int64_t confirmed_ms)
+{
+    if (!ledger_has(ledger, FEATURE_SIGNED_STOCK)) {
+        return confirmed_ms != 0 && (stock->observed.net_of & NET_OF_CONFIRMED) != 0;
+    }
+    return stock_observation_added_order(stock, confirmed_ms);
+}
+
+bool ledger_departure_is_observed(const struct ledger *ledger, const struct ledger_command *command,
+                                  const struct stock_slot *stock, int64_t units)
+{
+    return ledger_movement_is_included(ledger, command, &stock->record) &&
+           units <= LIMIT_QUANTITY - stock->record.on_hand;
+}
+
+void ledger_allow_observed_departure(const struct ledger *ledger,
+                                     const struct ledger_command *command, struct summed_line *line)
+{
+    if (line->reason == LEDGER_INSUFFICIENT_STOCK &&
+        ledger_departure_is_observed(ledger, command, line->stock, line->quantity)) {
+        line->reason = LEDGER_VERDICT_UNSPECIFIED;
+    }
+}
+
+/* ---- planning ---- */
+
+struct movement_plan ledger_plan_movement(struct ledger *ledger, const struct posting *posting)
+{
+    const struct stock_record *stock = &posting->stock->record;
+    int64_t now_ms = ledger_now_ms(ledger);
+    int64_t time_ms = posting->occurred_ms != 0
+                          ? posting->occurred_ms
+                          : ledger_movement_ms(ledger, posting->command, stock);
+    assert(ledger_has(ledger, FEATURE_SIGNED_STOCK) && posting->command != NULL);
+    if (time_ms < now_ms) {
+        ledger_observe_cutoff(ledger, posting->stock, time_ms);
+    }
+    struct movement_plan plan = {
+        .movement = {.change = posting->change,
+                     .time_ms = smaller(time_ms, now_ms),
+                     .is_late = time_ms < now_ms,
+                     .is_approved = posting->command->approved_by.len != 0,
+                     .confirmed_ms = posting->confirmed_ms},
+        .after = quantities_add(stock_quantities_of(stock), posting->change),
+    };
+    struct signed_stock level = signed_stock_of(stock);
+    plan.effect = signed_stock_move(&level, &plan.movement);
+    /* At ledger version 4, a stock level could have units on hand beside a shortfall. Only arrivals
+     * repay that shortfall, so that a departure never lowers on_hand by more than its own units. */
+    int64_t unpaid = larger(stock->observed.shortfall - larger(plan.effect.quantity, 0), 0);
+    signed_stock_cap(&level, unpaid, now_ms, &plan.after);
+    plan.observed = level.observed;
+    return plan;
+}
+
+/* ---- writing ---- */
+
+/* Returns `current` with the on_hand and marks of `physical`. */
+static struct stock_quantities with_physical(struct stock_quantities current,
+                                             struct stock_quantities physical)
+{
+    current.on_hand = physical.on_hand;
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        *quantities_mark(&current, i) = *quantities_mark(&physical, i);
+    }
+    return current;
+}
+
+/* Returns the nearest quantities at or above `base` to which the change can be applied. */
+static struct stock_quantities raised_for(struct stock_quantities base,
+                                          struct stock_quantities change)
+{
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        int64_t *mark = quantities_mark(&base, i);
+        *mark = larger(*mark, -*quantities_mark(&change, i));
+    }
+    const struct stock_quantities after = quantities_add(base, change);
+    base.on_hand += larger(-smaller(STOCK_SELLABLE(&base), STOCK_SELLABLE(&after)), 0);
+    return base;
+}
+
+/* Chooses the quantities at which the movement's own row starts. Every row must begin and end with
+ * valid quantities. One correction is enough if possible, and one that adds units comes first. */
+static struct stock_quantities start_of_row(struct stock_quantities before,
+                                            struct stock_quantities change,
+                                            struct stock_quantities after)
+{
+    const struct stock_quantities ending_at_result = quantities_subtract(after, change);
+    bool fits_now = quantities_are_valid(quantities_add(before, change));
+    if (quantities_are_valid(ending_at_result) &&
+        (ending_at_result.on_hand > before.on_hand || !fits_now)) {
+        return ending_at_result;
+    }
+    const struct stock_quantities raised = raised_for(before, change);
+    if (quantities_are_valid(raised) && quantities_are_valid(quantities_add(raised, change))) {
+        return raised;
+    }
+    /* Only a stock level near LIMIT_QUANTITY has no space for the movement. */
+    return raised_for(with_physical(before, (struct stock_quantities){0}), change);
+}
+
+static void write_correction(struct ledger *ledger, struct posting correction,
+                             struct stock_quantities change, int64_t time_ms)
+{
+    correction.op = HISTORY_CORRECTION;
+    correction.change = change;
+    correction.occurred_ms = time_ms; /* always dated, because past.h must find it */
+    correction.confirmed_ms = 0;
+    if (!quantities_are_zero(change)) {
+        ledger_apply_posting(ledger, &correction);
+    }
+}
+
+void ledger_write_movement(struct ledger *ledger, const struct posting *posting,
+                           const struct movement_plan *plan)
+{
+    struct stock_record *stock = &posting->stock->record;
+    const struct stock_quantities before = stock_quantities_of(stock);
+    const struct stock_quantities start = start_of_row(before, posting->change, plan->after);
+    const struct stock_quantities rest =
+        quantities_subtract(plan->after, quantities_add(start, posting->change));
+    int64_t time_ms = plan->movement.time_ms;
+    struct posting row = *posting;
+    stock->observed = plan->observed;
+
+    row.more_follows = true;
+    write_correction(ledger, row, quantities_subtract(start, before), time_ms);
+    row.more_follows = posting->more_follows || !quantities_are_zero(rest);
+    row.occurred_ms = plan->movement.is_late ? time_ms : 0;
+    ledger_apply_posting(ledger, &row);
+    write_correction(ledger, *posting, rest, time_ms);
+
+    if (plan->effect.promotes_feed) {
+        ledger_supersede_pending(ledger, posting->stock, stock->observed.time_ms, false,
+                                 posting->command);
+    }
+}
+
+void ledger_post_movement(struct ledger *ledger, const struct posting *posting)
+{
+    const struct movement_plan plan = ledger_plan_movement(ledger, posting);
+    limits_count_movement(ledger, posting, &plan);
+    ledger_write_movement(ledger, posting, &plan);
+}

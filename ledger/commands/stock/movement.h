@@ -1,0 +1,85 @@
+/*
+ * movement.h - posting the movements that do not simply add to the visible quantities: late ones,
+ * forced ones, and those of a stock level that has a shortfall or hidden marks.
+ *
+ * The history row of a movement always shows the whole movement. Corrections before or after it
+ * bring the stock level to the result of signed_stock.h. For example, an observation that was made
+ * between a movement and its booking already includes the movement, so a correction offsets it.
+ */
+#ifndef LEDGER_COMMANDS_STOCK_MOVEMENT_H
+#define LEDGER_COMMANDS_STOCK_MOVEMENT_H
+
+#include "commands/stock/posting.h"
+#include "commands/stock/signed_stock.h"
+
+/* Returns whether the command's movements occurred in the past. `command` may be NULL. */
+static inline bool ledger_is_backdated(const struct ledger *ledger,
+                                       const struct ledger_command *command)
+{
+    if (command == NULL || (command->occurred_at_ms | command->pending_since_ms) == 0) {
+        return false;
+    }
+    /* Units that are discarded on arrival never stood on a shelf, so their time does not matter. */
+    bool discarded_on_arrival = command->discard && command->kind != LEDGER_MARK_STOCK;
+    return !discarded_on_arrival &&
+           (command->pending_since_ms != 0 || command->occurred_at_ms < ledger_now_ms(ledger));
+}
+
+/* Returns the time of a step that was booked at booked_ms, and after the stock level's newest
+ * observation. If both share a millisecond, the step counts as a millisecond later. */
+static inline int64_t stock_time_after_observation(const struct stock_record *stock,
+                                                   int64_t booked_ms)
+{
+    return stock_basis_ms(stock) == booked_ms ? booked_ms + 1 : booked_ms;
+}
+
+/* Returns when the command's movement in the stock level occurred. */
+static inline int64_t ledger_movement_ms(const struct ledger *ledger,
+                                         const struct ledger_command *command,
+                                         const struct stock_record *stock)
+{
+    if (!ledger_is_backdated(ledger, command)) {
+        return stock_time_after_observation(stock, ledger_now_ms(ledger));
+    }
+    return command->occurred_at_ms != 0
+               ? command->occurred_at_ms
+               : stock_time_after_observation(stock, command->pending_since_ms);
+}
+
+/* Returns whether the observation that on_hand is based on includes the command's movement. */
+bool ledger_movement_is_included(const struct ledger *ledger, const struct ledger_command *command,
+                                 const struct stock_record *stock);
+/* Returns whether that observation left out the units of an order that was confirmed at
+ * confirmed_ms. It then cannot reflect their shipment. */
+bool ledger_observation_omits_order(const struct ledger *ledger, const struct stock_record *stock,
+                                    int64_t confirmed_ms);
+/* Returns whether the newest observation already reflects the departure of `units` at the command's
+ * occurred_at. If so, on_hand will not change, and the units need not be in stock. */
+bool ledger_departure_is_observed(const struct ledger *ledger, const struct ledger_command *command,
+                                  const struct stock_slot *stock, int64_t units);
+/* Clears the line's INSUFFICIENT_STOCK refusal if ledger_departure_is_observed is true for it. */
+void ledger_allow_observed_departure(const struct ledger *ledger,
+                                     const struct ledger_command *command,
+                                     struct summed_line *line);
+
+/* The result of a movement, before it is written. */
+struct movement_plan {
+    struct movement movement;
+    struct movement_effect effect;
+    struct stock_quantities after;
+    struct stock_observed observed;
+};
+
+/* Computes the result of the posting, which occurred at its occurred_ms or else at the command's
+ * time. If a complete feed left the stock level out, first records that observation (cutoffs.h). */
+struct movement_plan ledger_plan_movement(struct ledger *ledger, const struct posting *posting);
+/* Writes the movement and its corrections. */
+void ledger_write_movement(struct ledger *ledger, const struct posting *posting,
+                           const struct movement_plan *plan);
+
+/* Only ledger_post calls these two. The first plans the movement, counts it against the limits, and
+ * writes it. The second is the rule of ledger version 4 (legacy_movement.c). */
+void ledger_post_movement(struct ledger *ledger, const struct posting *posting);
+void legacy_post_movement(struct ledger *ledger, struct posting movement);
+
+#endif

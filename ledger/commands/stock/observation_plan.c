@@ -1,0 +1,259 @@
+/*
+ * observation_plan.c - computes what an observation will change, without writing anything. See
+ * observation.h.
+ *
+ * An observation changes only what it states. The marks that it does not state stay as they are,
+ * unless it found fewer units than were marked at its time.
+ */
+#include <assert.h>
+
+#include "commands/stock/limits.h"
+#include "commands/stock/net_orders.h"
+#include "commands/stock/observation.h"
+
+struct stated_marks {
+    bool is_stated[STOCK_MARK_COUNT];
+    int64_t units[STOCK_MARK_COUNT];
+    bool has_any;
+};
+
+static struct stated_marks stated_marks_of(const struct ledger_command *command)
+{
+    struct stated_marks stated = {0};
+#define X(name, unused)                                                                            \
+    stated.is_stated[STOCK_MARK_##name] = command->has_##name;                                     \
+    stated.units[STOCK_MARK_##name] = command->name;                                               \
+    stated.has_any = stated.has_any || command->has_##name;
+    STOCK_MARKS(X, )
+#undef X
+    return stated;
+}
+
+/* ---- the difference ---- */
+
+const char *ledger_measure_observation(struct ledger *ledger, const struct stock_slot *level,
+                                       const struct ledger_command *command,
+                                       struct observation *observation)
+{
+    if (!ledger_has(ledger, FEATURE_SIGNED_STOCK)) {
+        int64_t expected = 0;
+        const char *refusal =
+            ledger_expected_at(ledger, level, observation->time_ms, observation->net_of, &expected);
+        observation->difference = command->quantity - expected;
+        return refusal;
+    }
+    struct stock_quantities then;
+    int64_t left_out = 0;
+    const char *refusal =
+        ledger_quantities_at(ledger, level, observation->time_ms, observation->from, &then);
+    if (refusal == NULL && (observation->net_of & NET_OF_CONFIRMED) != 0) {
+        refusal = ledger_net_order_units(ledger, level, observation, &left_out);
+    }
+    if (refusal != NULL) {
+        return refusal;
+    }
+    if ((observation->net_of & NET_OF_UNSELLABLE) != 0) {
+        const struct stated_marks stated = stated_marks_of(command);
+        const struct signed_stock past = signed_stock_from(then, &level->record.observed, 0);
+        for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+            left_out += stated.is_stated[i] ? stated.units[i] : past.marks[i];
+        }
+    }
+    observation->found = command->quantity + left_out;
+    observation->difference = observation->found - then.on_hand;
+    return NULL;
+}
+
+/* ---- marks ---- */
+
+struct mark_plan {
+    const struct observation *observation;
+    struct stated_marks stated;
+    struct signed_stock *stock;     /* the stock level now, which the steps below change */
+    int64_t then[STOCK_MARK_COUNT]; /* its marks at the time of the observation */
+    int64_t found;                  /* its units at that time */
+};
+
+/* If the history no longer tells the marks at the time of the observation, they are compared with
+ * the quantity as of now. */
+static void find_past_marks(struct ledger *ledger, const struct stock_slot *level,
+                            struct mark_plan *plan)
+{
+    const struct observation *observation = plan->observation;
+    struct stock_quantities quantities;
+    bool is_known = ledger_quantities_at(ledger, level, observation->time_ms, observation->from,
+                                         &quantities) == NULL;
+    if (!is_known) {
+        quantities = stock_quantities_of(&level->record);
+    }
+    const struct signed_stock past = signed_stock_from(quantities, &level->record.observed, 0);
+    plan->found = larger(is_known ? observation->found : plan->stock->quantity, 0);
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        plan->then[i] = past.marks[i];
+    }
+}
+
+static void state_marks(struct mark_plan *plan)
+{
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        struct mark_state *state = &plan->stock->observed.marks[i];
+        if (plan->stated.is_stated[i] && plan->observation->time_ms >= state->stated_ms) {
+            plan->stock->marks[i] += plan->stated.units[i] - plan->then[i];
+            plan->then[i] = plan->stated.units[i];
+            state->assumed = 0;
+            state->stated_ms = plan->observation->time_ms;
+        }
+    }
+}
+
+/* Returns the units found beyond the marked ones. The result is negative if too few were found. */
+static int64_t unmarked_units(const struct mark_plan *plan)
+{
+    int64_t units = plan->found;
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        units -= larger(plan->then[i], 0);
+    }
+    return units;
+}
+
+/* Reduces the marks to the units that were found, and returns the reduction. */
+static int64_t remove_missing_marks(struct mark_plan *plan)
+{
+    struct stock_observed *observed = &plan->stock->observed;
+    int64_t time_ms = plan->observation->time_ms;
+    int64_t missing = larger(-unmarked_units(plan), 0);
+    int64_t removed = 0;
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        int64_t present = smaller(plan->then[i], plan->stock->marks[i]);
+        int64_t units = clamp(present, 0, missing - removed);
+        if (time_ms > observed->marks[i].stated_ms) {
+            plan->stock->marks[i] -= units;
+            observed->marks[i].assumed -= units;
+            removed += units;
+        }
+    }
+    if (removed != 0) {
+        observed->assumed_ms = larger(observed->assumed_ms, time_ms);
+    }
+    return removed;
+}
+
+/* Gives up to `units` that a feed has found again the marks that earlier feeds removed. */
+static void restore_marks(struct mark_plan *plan, int64_t units)
+{
+    struct stock_observed *observed = &plan->stock->observed;
+    units = clamp(smaller(units, unmarked_units(plan)), 0, observed->restorable_marks);
+    for (int i = STOCK_MARK_COUNT - 1; i >= 0; i--) {
+        int64_t restored = clamp(-observed->marks[i].assumed, 0, units);
+        plan->stock->marks[i] += restored;
+        observed->marks[i].assumed += restored;
+        observed->restorable_marks -= restored;
+        units -= restored;
+    }
+}
+
+static bool has_marks(const struct signed_stock *stock)
+{
+    bool has_any = stock->observed.restorable_marks != 0;
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        has_any = has_any || stock->marks[i] != 0;
+    }
+    return has_any;
+}
+
+static void plan_marks(struct ledger *ledger, const struct stock_slot *level,
+                       const struct ledger_command *command, struct observation *observation,
+                       struct signed_stock *stock)
+{
+    struct mark_plan plan = {
+        .observation = observation, .stated = stated_marks_of(command), .stock = stock};
+    bool remembers = observation->is_feed && !plan.stated.has_any &&
+                     ledger->state.settings.keep_missing_marks != 0;
+    if (!remembers) {
+        stock->observed.restorable_marks = 0;
+    }
+    if (!plan.stated.has_any && !has_marks(stock)) {
+        return;
+    }
+    find_past_marks(ledger, level, &plan);
+    state_marks(&plan);
+    observation->removed_marks = remove_missing_marks(&plan);
+    if ((observation->net_of & NET_OF_UNSELLABLE) == 0) {
+        restore_marks(&plan, observation->signed_change);
+    }
+    if (remembers) {
+        stock->observed.restorable_marks += observation->removed_marks;
+    }
+}
+
+/* ---- the plan ---- */
+
+void ledger_plan_observation(struct ledger *ledger, const struct stock_slot *level,
+                             const struct ledger_command *command, struct observation *observation)
+{
+    const struct stock_record *record = &level->record;
+    assert(!observation_overflows(observation, record));
+    if (!ledger_has(ledger, FEATURE_SIGNED_STOCK)) {
+        observation->signed_change = observation_correction(observation, record);
+        observation->change = (struct stock_quantities){.on_hand = observation->signed_change};
+        observation->observed = record->observed;
+        legacy_fit_marks(record, &observation->change);
+        return;
+    }
+    const struct signed_stock before = signed_stock_of(record);
+    struct signed_stock stock = before;
+    struct stock_quantities after = stock_quantities_of(record);
+    stock.quantity = record->on_hand + observation->difference;
+    observation->signed_change = stock.quantity - before.quantity;
+    plan_marks(ledger, level, command, observation, &stock);
+    signed_stock_cap(&stock, 0, ledger_now_ms(ledger), &after);
+    observation->change = quantities_subtract(after, stock_quantities_of(record));
+    observation->observed = stock.observed;
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        observation->changes_marks =
+            observation->changes_marks || stock.marks[i] != before.marks[i];
+    }
+}
+
+/* ---- sales that were dated before the observation, and returned after it ---- */
+
+struct later_returns {
+    int64_t time_ms;
+    int64_t units;
+};
+
+static bool add_return(void *context, const struct history_record *row)
+{
+    struct later_returns *returns = context;
+    const struct stock_quantities change = history_change(row);
+    if (row->op == HISTORY_RETURN &&
+        (row->occurred_ms == 0 || row->occurred_ms > returns->time_ms)) {
+        returns->units += STOCK_SELLABLE(&change);
+    }
+    return is_within_expected(returns->units);
+}
+
+const char *ledger_check_later_returns(struct ledger *ledger, const struct stock_slot *level,
+                                       const struct observation *observation)
+{
+    int64_t allowance = larger(observation->found, LIMIT_SMALLEST_ALLOWANCE);
+    int64_t expected = observation->found - observation->signed_change;
+    int64_t arrived_since = level->record.on_hand + observation->difference - observation->found;
+    if (!ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT) || ledger_limits_effects(ledger) ||
+        expected >= -allowance || arrived_since <= allowance) {
+        return NULL;
+    }
+    struct later_returns returns = {.time_ms = observation->time_ms};
+    struct booked_stock booked;
+    const char *refusal =
+        ledger_booked_at(ledger, level, observation->time_ms, observation->from, &booked);
+    if (refusal == NULL) {
+        refusal =
+            ledger_visit_rows(ledger, level, booked.next_row, INT64_MAX, add_return, &returns);
+    }
+    if (refusal == NULL && returns.units > allowance) {
+        return "many more units were sold before the time of the observation than were in stock, "
+               "and were returned after it; check those orders, and observe the stock level again";
+    }
+    return refusal;
+}

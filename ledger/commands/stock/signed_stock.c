@@ -1,0 +1,201 @@
+/*
+ * signed_stock.c - see signed_stock.h.
+ *
+ * A mark minus its `assumed` part is always the exact sum of the mark's movements since an
+ * observation last stated it. The ledger assumes a change when that sum is impossible: it is
+ * negative, or an observation found fewer units than were marked. A report must then be missing.
+ * When it arrives, it replaces the assumption instead of changing the mark again. True reports
+ * therefore give the same marks in any order.
+ */
+#include "commands/stock/signed_stock.h"
+
+#include <assert.h>
+
+static bool added_order(const struct stock_observed *observed, int64_t basis_ms,
+                        int64_t confirmed_ms)
+{
+    int64_t until_ms = observed->orders_until_ms != 0 ? observed->orders_until_ms : basis_ms;
+    return (observed->net_of & NET_OF_CONFIRMED) != 0 && confirmed_ms <= until_ms;
+}
+
+bool stock_observation_added_order(const struct stock_record *stock, int64_t confirmed_ms)
+{
+    return confirmed_ms != 0 && added_order(&stock->observed, stock_basis_ms(stock), confirmed_ms);
+}
+
+struct signed_stock signed_stock_from(struct stock_quantities visible,
+                                      const struct stock_observed *observed, int64_t observed_ms)
+{
+    struct signed_stock stock = {.quantity = visible.on_hand - observed->shortfall,
+                                 .observed = *observed,
+                                 .observed_ms = observed_ms};
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        stock.marks[i] = *quantities_mark(&visible, i) + observed->marks[i].hidden;
+    }
+    return stock;
+}
+
+struct signed_stock signed_stock_of(const struct stock_record *stock)
+{
+    return signed_stock_from(stock_quantities_of(stock), &stock->observed,
+                             stock_observed_ms(stock));
+}
+
+int64_t signed_stock_missing_marks(const struct signed_stock *stock)
+{
+    int64_t missing = 0;
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        missing += larger(-stock->observed.marks[i].assumed, 0);
+    }
+    return missing;
+}
+
+void observed_resolve_feed_conflict(struct stock_observed *observed, bool feed_wins)
+{
+    assert(observed->basis_ms > observed->time_ms);
+    if (feed_wins) {
+        observed->time_ms = observed->basis_ms;
+    }
+    if (observed->newest_ms <= observed->time_ms) {
+        observed->newest_ms = 0;
+    }
+    observed->basis_ms = 0;
+}
+
+/* ---- movements ---- */
+
+static int64_t marked_units(const struct signed_stock *stock)
+{
+    int64_t units = 0;
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        units += stock->marks[i];
+    }
+    return units;
+}
+
+/* Changes a mark by assumption, which leaves the sum of its movements as it is. */
+static void assume(struct signed_stock *stock, int mark, int64_t change)
+{
+    stock->marks[mark] += change;
+    stock->observed.marks[mark].assumed += change;
+}
+
+/* Withdraws the assumptions that a late movement explains. `changes` have been added to the marks.
+ * An observation does not say which marks were missing, so the rest is distributed again. */
+static void explain_assumptions(struct signed_stock *stock, const int64_t *changes)
+{
+    int64_t missing = signed_stock_missing_marks(stock);
+    int64_t total_change = 0;
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        total_change += changes[i];
+    }
+    missing = larger(missing + smaller(total_change, 0), 0);
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        int64_t assumed = stock->observed.marks[i].assumed;
+        if (assumed > 0) {
+            assume(stock, i, -clamp(changes[i], 0, assumed));
+            continue;
+        }
+        int64_t share = clamp(stock->marks[i] - assumed, 0, missing);
+        assume(stock, i, -assumed - share);
+        missing -= share;
+    }
+}
+
+/* Applies the movement's marks, and returns their total change. */
+static int64_t move_marks(struct signed_stock *stock, const struct movement *movement,
+                          bool is_included)
+{
+    struct stock_quantities change = movement->change;
+    int64_t changes[STOCK_MARK_COUNT];
+    int64_t before = marked_units(stock);
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        bool is_stated = is_included && movement->time_ms <= stock->observed.marks[i].stated_ms;
+        changes[i] = is_stated ? 0 : *quantities_mark(&change, i);
+        stock->marks[i] += changes[i];
+    }
+    if (movement->is_late && movement->time_ms <= stock->observed.assumed_ms &&
+        quantities_have_marks(change)) {
+        explain_assumptions(stock, changes);
+    }
+    return marked_units(stock) - before;
+}
+
+/* Returns the change of the quantity by a movement that the observation includes. The observed
+ * figure stays, so only the units that the ledger added to a net figure can change. */
+static int64_t change_of_added_units(const struct stock_observed *observed, int64_t basis_ms,
+                                     const struct movement *movement, int64_t marked)
+{
+    int64_t change = (observed->net_of & NET_OF_UNSELLABLE) != 0 ? marked : 0;
+    if (added_order(observed, basis_ms, movement->confirmed_ms)) {
+        change += movement->change.confirmed;
+        if ((observed->net_of & NET_OF_BACKORDERED) != 0 && movement->confirmed_ms != 0) {
+            change += movement->change.backordered;
+        }
+    }
+    return change;
+}
+
+struct movement_effect signed_stock_move(struct signed_stock *stock,
+                                         const struct movement *movement)
+{
+    struct stock_observed *observed = &stock->observed;
+    int64_t basis_ms = observed->basis_ms != 0 ? observed->basis_ms : stock->observed_ms;
+    int64_t included_until_ms = movement->is_approved ? stock->observed_ms : basis_ms;
+    struct movement_effect effect = {.is_included = movement->is_late &&
+                                                    movement->time_ms <= included_until_ms};
+    effect.marked = move_marks(stock, movement, effect.is_included);
+    int64_t if_included = change_of_added_units(observed, basis_ms, movement, effect.marked);
+    effect.quantity = effect.is_included ? if_included : movement->change.on_hand;
+    stock->quantity += effect.quantity;
+
+    bool precedes_unchanged_feed = movement->is_late && movement->time_ms > stock->observed_ms &&
+                                   movement->time_ms <= observed->basis_ms;
+    if (precedes_unchanged_feed && if_included != movement->change.on_hand) {
+        effect.promotes_feed = !movement->is_approved;
+        observed_resolve_feed_conflict(observed, effect.promotes_feed);
+        stock->observed_ms = observed->time_ms;
+    }
+    return effect;
+}
+
+/* ---- caps ---- */
+
+static void cap_marks(struct signed_stock *stock, int64_t now_ms, struct stock_quantities *visible)
+{
+    struct stock_observed *observed = &stock->observed;
+    int64_t unmarked = visible->on_hand;
+    bool has_assumptions = false;
+    /* The first marks are the first to be reduced, so the last ones get their units first. */
+    for (int i = STOCK_MARK_COUNT - 1; i >= 0; i--) {
+        struct mark_state *state = &observed->marks[i];
+        if (stock->marks[i] < 0) { /* otherwise the next damaged units would count as sellable */
+            assume(stock, i, -stock->marks[i]);
+            observed->assumed_ms = now_ms;
+        }
+        int64_t shown = smaller(stock->marks[i], unmarked);
+        *quantities_mark(visible, i) = shown;
+        unmarked -= shown;
+        state->hidden = smaller(stock->marks[i] - shown, LIMIT_QUANTITY);
+        state->assumed = clamp(state->assumed, -LIMIT_QUANTITY, LIMIT_QUANTITY);
+        has_assumptions = has_assumptions || state->assumed != 0;
+    }
+    if (!has_assumptions) {
+        observed->assumed_ms = 0;
+    }
+    observed->restorable_marks =
+        smaller(observed->restorable_marks, signed_stock_missing_marks(stock));
+    observed->restorable_marks = smaller(observed->restorable_marks, LIMIT_QUANTITY);
+}
+
+void signed_stock_cap(struct signed_stock *stock, int64_t minimum_shortfall, int64_t now_ms,
+                      struct stock_quantities *visible)
+{
+    assert(minimum_shortfall >= 0 && minimum_shortfall <= LIMIT_QUANTITY);
+    int64_t shortfall = clamp(-stock->quantity, minimum_shortfall, LIMIT_QUANTITY);
+    visible->on_hand = clamp(stock->quantity + shortfall, 0, LIMIT_QUANTITY);
+    stock->observed.shortfall = shortfall;
+    stock->observed.shortfall_ms = 0;
+    cap_marks(stock, now_ms, visible);
+    assert(STOCK_SELLABLE(visible) >= 0);
+}

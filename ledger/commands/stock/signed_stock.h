@@ -1,0 +1,91 @@
+/*
+ * signed_stock.h - the arithmetic of a stock level from ledger version 5 on.
+ *
+ * The quantity of a stock level is its newest observation plus the movements that occurred after
+ * it, and may be negative. Each mark, such as `damaged`, is the sum of its own movements. Readers
+ * see these numbers capped: on_hand is the positive part of the quantity, and the marks never
+ * exceed on_hand. The stock record keeps the parts that the caps hide in struct stock_observed.
+ *
+ * The functions here are pure. A command converts a stock record to a struct signed_stock, applies
+ * a movement or an observation to it, and caps the result again.
+ */
+#ifndef LEDGER_COMMANDS_STOCK_SIGNED_STOCK_H
+#define LEDGER_COMMANDS_STOCK_SIGNED_STOCK_H
+
+#include "ledger/record.h"
+
+struct signed_stock {
+    int64_t quantity;
+    int64_t marks[STOCK_MARK_COUNT];
+    struct stock_observed observed;
+    int64_t observed_ms; /* stock_observed_ms, which observed.time_ms may omit */
+};
+
+struct movement {
+    struct stock_quantities change;
+    int64_t time_ms;      /* when it occurred */
+    bool is_late;         /* it is booked after time_ms */
+    bool is_approved;     /* an approval overrules feed rows that made no correction */
+    int64_t confirmed_ms; /* as in struct history_record */
+};
+
+/* What a movement did to a stock level. */
+struct movement_effect {
+    bool is_included; /* an observation already reflected the movement */
+    int64_t quantity; /* the change of the signed quantity */
+    int64_t marked;   /* the change of all marks together */
+    /* The movement showed that a feed row, which had made no correction, did differ from the
+     * ledger. That row now counts as a full observation. */
+    bool promotes_feed;
+};
+
+static inline int64_t smaller(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
+static inline int64_t larger(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
+
+static inline int64_t clamp(int64_t value, int64_t minimum, int64_t maximum)
+{
+    return smaller(larger(value, minimum), maximum);
+}
+
+/* Returns whether the caps hide a part of the stock level's quantity or marks. */
+static inline bool stock_has_hidden_units(const struct stock_record *stock)
+{
+#define X(name, unused) | stock->observed.marks[STOCK_MARK_##name].hidden
+    return (stock->observed.shortfall STOCK_MARKS(X, )) != 0;
+#undef X
+}
+
+/* Returns whether the observation that on_hand is based on was net of orders, and the ledger added
+ * the units of an order that was confirmed at confirmed_ms. */
+bool stock_observation_added_order(const struct stock_record *stock, int64_t confirmed_ms);
+
+/* Returns the signed form of the visible quantities and the parts that `observed` hides. */
+struct signed_stock signed_stock_from(struct stock_quantities visible,
+                                      const struct stock_observed *observed, int64_t observed_ms);
+struct signed_stock signed_stock_of(const struct stock_record *stock);
+
+/* Applies a movement, except for the part that an observation already includes. */
+struct movement_effect signed_stock_move(struct signed_stock *stock,
+                                         const struct movement *movement);
+
+/* Caps the stock level for readers. Sets on_hand and the marks in `visible`, and stores the hidden
+ * parts in stock->observed. The shortfall is at least minimum_shortfall. */
+void signed_stock_cap(struct signed_stock *stock, int64_t minimum_shortfall, int64_t now_ms,
+                      struct stock_quantities *visible);
+
+/* Returns the marks that observations have removed without stating them. */
+int64_t signed_stock_missing_marks(const struct signed_stock *stock);
+
+/* Resolves a conflict between an unchanged feed row and a movement that occurred before it. If
+ * feed_wins is set, the row becomes a full observation. Otherwise the row stops being the basis of
+ * on_hand. */
+void observed_resolve_feed_conflict(struct stock_observed *observed, bool feed_wins);
+
+#endif

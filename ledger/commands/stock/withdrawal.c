@@ -1,0 +1,226 @@
+/*
+ * withdrawal.c - see withdrawal.h.
+ *
+ * The level record has the stock level's `observed` state before the import, and the position of
+ * its history at that time. Since then, ordinary movements have had the same effect with and
+ * without the import. All other rows are dated. The corrections among them are taken back, and the
+ * late movements are applied again, against the earlier observation.
+ */
+#include "commands/stock/withdrawal.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+/* ---- the chain of undone imports ---- */
+
+static bool is_undone(struct ledger *ledger, int64_t tag)
+{
+    struct import_slot import;
+    if (tag == 0) {
+        return false;
+    }
+    ledger_load_import(ledger, tag, &import);
+    return import.record.is_undone;
+}
+
+bool ledger_load_undone(struct ledger *ledger, int64_t tag, const struct stock_slot *level,
+                        int64_t flag, struct imported_level *imported)
+{
+    if (!is_undone(ledger, tag)) {
+        return false;
+    }
+    *imported = ledger_load_imported(ledger, tag, level).record;
+    return (imported->flags & flag) != 0;
+}
+
+static struct imported_level removed_record_of(const struct imported_level *imported)
+{
+    assert((imported->flags & IMPORTED_REPLACED_RECORD) != 0);
+    return (struct imported_level){.flags = IMPORTED_STOCK,
+                                   .from = imported->replaced.from,
+                                   .before = imported->replaced.before};
+}
+
+/* Loads the level record that precedes `imported`, if its import was undone. */
+static bool load_earlier(struct ledger *ledger, const struct stock_slot *level,
+                         const struct imported_level *imported, struct imported_level *earlier)
+{
+    if ((imported->flags & IMPORTED_REPLACED_RECORD) != 0) {
+        *earlier = removed_record_of(imported);
+        return is_undone(ledger, imported->before.import);
+    }
+    return ledger_load_undone(ledger, imported->before.import, level, IMPORTED_STOCK, earlier) &&
+           !row_is_before(imported->from, earlier->from);
+}
+
+/* Goes back to the oldest observation that must be withdrawn. Returns the time of the newest feed
+ * row on the way whose record is lost. */
+static int64_t find_oldest(struct ledger *ledger, const struct stock_slot *level,
+                           struct withdrawal *withdrawal)
+{
+    struct imported_level *oldest = &withdrawal->oldest;
+    struct imported_level earlier;
+    int64_t skipped_ms = larger(level->record.observed.skipped_ms, oldest->before.skipped_ms);
+    withdrawal->retires = (oldest->flags & IMPORTED_REVIVAL) != 0;
+    for (int depth = 0; depth < MAX_UNDO_CHAIN && load_earlier(ledger, level, oldest, &earlier);
+         depth++) {
+        *oldest = earlier;
+        withdrawal->retires = withdrawal->retires || (earlier.flags & IMPORTED_REVIVAL) != 0;
+        skipped_ms = larger(skipped_ms, earlier.before.skipped_ms);
+    }
+    return skipped_ms;
+}
+
+void ledger_restore_removed_record(struct ledger *ledger, const struct stock_slot *level,
+                                   const struct withdrawal *withdrawal)
+{
+    int64_t tag = withdrawal->oldest.before.import;
+    struct import_slot import;
+    if ((withdrawal->oldest.flags & IMPORTED_REPLACED_RECORD) == 0) {
+        return;
+    }
+    ledger_load_import(ledger, tag, &import);
+    if (!import.found || import.record.is_undone) {
+        return;
+    }
+    const struct imported_level removed = removed_record_of(&withdrawal->oldest);
+    struct imported_level_slot slot = ledger_load_imported(ledger, tag, level);
+    if ((slot.record.flags & IMPORTED_STOCK) == 0) {
+        slot.record.flags |= IMPORTED_STOCK;
+        slot.record.from = removed.from;
+        slot.record.before = removed.before;
+        ledger_save_imported(ledger, tag, level, &slot);
+    }
+}
+
+/* ---- applying the late movements again ---- */
+
+struct dated_rows {
+    struct stock_quantities sum;
+    struct movement *movements; /* the newest first */
+    uint32_t count;
+    uint32_t capacity;
+};
+
+static bool collect_dated_row(void *context, const struct history_record *row)
+{
+    struct dated_rows *rows = context;
+    rows->sum = quantities_add(rows->sum, history_change(row));
+    if (!history_op_is_correction(row->op)) {
+        rows->movements =
+            array_grow(rows->movements, &rows->capacity, rows->count + 1, sizeof *rows->movements);
+        rows->movements[rows->count++] =
+            (struct movement){.change = history_change(row),
+                              .time_ms = row->occurred_ms,
+                              .is_late = row->occurred_ms < row->time_ms,
+                              .is_approved = row->approved_by.len != 0,
+                              .confirmed_ms = row->confirmed_ms};
+    }
+    return quantities_are_within_expected(rows->sum);
+}
+
+static bool is_within_bounds(const struct signed_stock *stock)
+{
+    bool is_within = is_within_expected(stock->quantity);
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        is_within = is_within && is_within_expected(stock->marks[i]);
+    }
+    return is_within;
+}
+
+static enum ledger_verdict replay(struct ledger *ledger, const struct stock_slot *level,
+                                  const struct imported_level *oldest, struct signed_stock *stock)
+{
+    struct dated_rows rows = {0};
+    const char *refusal = ledger_visit_dated(ledger, level, oldest->from, collect_dated_row, &rows);
+    *stock = signed_stock_from(quantities_subtract(stock_quantities_of(&level->record), rows.sum),
+                               &oldest->before, oldest->before.time_ms);
+    uint32_t left = rows.count;
+    while (refusal == NULL && left > 0 && is_within_bounds(stock)) {
+        (void)signed_stock_move(stock, &rows.movements[--left]);
+    }
+    free(rows.movements);
+    if (refusal != NULL) {
+        return LEDGER_TIME_OUT_OF_RANGE;
+    }
+    return left != 0 || llabs(stock->quantity) > LIMIT_QUANTITY ? LEDGER_OVERFLOW : LEDGER_OK;
+}
+
+static void plan(struct ledger *ledger, const struct stock_slot *level, int64_t skipped_ms,
+                 struct withdrawal *withdrawal)
+{
+    const struct stock_record *record = &level->record;
+    struct stock_quantities after = stock_quantities_of(record);
+    struct signed_stock stock;
+    withdrawal->verdict = replay(ledger, level, &withdrawal->oldest, &stock);
+    if (withdrawal->verdict != LEDGER_OK) {
+        return;
+    }
+    signed_stock_cap(&stock, 0, ledger_now_ms(ledger), &after);
+    withdrawal->change = quantities_subtract(after, stock_quantities_of(record));
+    withdrawal->signed_change = stock.quantity - signed_stock_of(record).quantity;
+    withdrawal->observed = stock.observed;
+
+    struct stock_observed *observed = &withdrawal->observed;
+    observed->stale_ms = larger(observed->stale_ms, record->observed.stale_ms);
+    observed->skipped_ms = skipped_ms;
+    /* The lost feed rows agreed with the quantity, so they matter only once it changes. */
+    bool changes = withdrawal->signed_change != 0 || !quantities_are_zero(withdrawal->change);
+    bool passes_lost_rows = changes && skipped_ms > larger(observed->time_ms, observed->basis_ms);
+    withdrawal->is_incomplete = observed->stale_ms >= observed->time_ms || passes_lost_rows ||
+                                is_undone(ledger, observed->import);
+}
+
+/* The rule of ledger version 4, before FEATURE_COMPLETE_UNDO. */
+static void legacy_plan(struct ledger *ledger, const struct stock_slot *level,
+                        struct withdrawal *withdrawal)
+{
+    const struct stock_record *stock = &level->record;
+    const struct stock_observed *before = &withdrawal->oldest.before;
+    const struct dated_range range = {.from = withdrawal->oldest.from,
+                                      .time_ms = before->basis_ms != 0 ? before->basis_ms
+                                                                       : before->time_ms,
+                                      .approved_ms = before->time_ms,
+                                      .net_of = before->net_of};
+    struct dated_sums sums;
+    if (ledger_sum_dated(ledger, level, range, &sums) != NULL) {
+        withdrawal->verdict = LEDGER_TIME_OUT_OF_RANGE;
+        return;
+    }
+    const struct observation restored = {.difference = -sums.corrections.on_hand - sums.movements};
+    if (observation_overflows(&restored, stock)) {
+        withdrawal->verdict = LEDGER_OVERFLOW;
+        return;
+    }
+    struct stock_quantities *change = &withdrawal->change;
+    change->on_hand = observation_correction(&restored, stock);
+#define X(name, unused) change->name = larger(-sums.corrections.name, 0);
+    STOCK_MARKS(X, )
+#undef X
+    legacy_fit_marks(stock, change);
+    withdrawal->verdict = LEDGER_OK;
+    withdrawal->observed = *before;
+    if (change->on_hand != restored.difference) {
+        withdrawal->observed.shortfall = change->on_hand - restored.difference;
+        withdrawal->observed.shortfall_ms = ledger_now_ms(ledger);
+    }
+}
+
+struct withdrawal ledger_plan_withdrawal(struct ledger *ledger, int64_t tag,
+                                         const struct stock_slot *level,
+                                         const struct imported_level *imported)
+{
+    assert((imported->flags & IMPORTED_STOCK) != 0);
+    if (level->record.observed.import != tag) {
+        return (struct withdrawal){.verdict = LEDGER_COUNT_STALE};
+    }
+    struct withdrawal withdrawal = {.oldest = *imported};
+    int64_t skipped_ms = find_oldest(ledger, level, &withdrawal);
+    if (ledger_has(ledger, FEATURE_COMPLETE_UNDO)) {
+        plan(ledger, level, skipped_ms, &withdrawal);
+    } else {
+        legacy_plan(ledger, level, &withdrawal);
+    }
+    return withdrawal.verdict == LEDGER_OK ? withdrawal
+                                           : (struct withdrawal){.verdict = withdrawal.verdict};
+}

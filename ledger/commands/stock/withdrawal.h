@@ -1,0 +1,42 @@
+/*
+ * withdrawal.h - computes what a stock level would be if an import had never observed it.
+ * undo_import.c writes the result.
+ */
+#ifndef LEDGER_COMMANDS_STOCK_WITHDRAWAL_H
+#define LEDGER_COMMANDS_STOCK_WITHDRAWAL_H
+
+#include "commands/stock/imports.h"
+
+/* Suppose that import B overwrote the values of import A, and A is undone first. Undoing B must
+ * then withdraw the values of A as well. This constant limits the length of such a chain. */
+enum { MAX_UNDO_CHAIN = 16 };
+
+struct withdrawal {
+    /* LEDGER_OK, or why the stock level cannot be restored. The other members are then zero. */
+    enum ledger_verdict verdict;
+    /* The stock level is restored, but lacks a report that the withdrawn observations displaced. */
+    bool is_incomplete;
+    bool retires; /* a withdrawn observation had revived the SKU */
+    struct stock_quantities change;
+    int64_t signed_change;
+    struct stock_observed observed;
+    struct imported_level oldest; /* the level record of the oldest withdrawn observation */
+};
+
+/* `imported` is the level record of the import with this tag, and has IMPORTED_STOCK. Writes
+ * nothing. */
+struct withdrawal ledger_plan_withdrawal(struct ledger *ledger, int64_t tag,
+                                         const struct stock_slot *level,
+                                         const struct imported_level *imported);
+
+/* Loads the level record of the import with this tag. Returns true if that import was undone and
+ * the record has `flag`. */
+bool ledger_load_undone(struct ledger *ledger, int64_t tag, const struct stock_slot *level,
+                        int64_t flag, struct imported_level *imported);
+
+/* If the restored observation is a feed row whose level record was removed (imports.c), writes that
+ * record again, so that its import can be undone next. */
+void ledger_restore_removed_record(struct ledger *ledger, const struct stock_slot *level,
+                                   const struct withdrawal *withdrawal);
+
+#endif

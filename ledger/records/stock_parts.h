@@ -1,0 +1,46 @@
+/*
+ * stock_parts.h - the encodings of struct stock_observed and struct departure, each of which is a
+ * part of several record types. They are sparse numbers (sparse.h).
+ */
+#ifndef LEDGER_STOCK_PARTS_H
+#define LEDGER_STOCK_PARTS_H
+
+#include "base/codec.h"
+#include "ledger/record.h"
+
+/* The members of struct stock_observed that ledger version 4 has. The order of both lists is part
+ * of the format, so only append. */
+#define OBSERVED_NUMBERS(X)                                                                        \
+    X(time_ms, 0, LIMIT_TIME_MS)                                                                   \
+    X(newest_ms, 0, LIMIT_TIME_MS)                                                                 \
+    X(basis_ms, 0, LIMIT_TIME_MS) X(net_of, 0, NET_OF_ALL) X(import, 0, INT64_MAX)                 \
+        X(shortfall, 0, LIMIT_QUANTITY) X(shortfall_ms, 0, LIMIT_TIME_MS)
+
+/* The members that ledger version 5 added, called the extension. */
+#define OBSERVED_EXTENSION_NUMBERS(X)                                                              \
+    X(orders_until_ms, 0, LIMIT_TIME_MS)                                                           \
+    X(stale_ms, 0, LIMIT_TIME_MS)                                                                  \
+    X(skipped_ms, 0, LIMIT_TIME_MS) X(assumed_ms, 0, LIMIT_TIME_MS)                                \
+        X(restorable_marks, 0, LIMIT_QUANTITY) STOCK_MARKS(OBSERVED_MARK_NUMBERS, X)
+#define OBSERVED_MARK_NUMBERS(name, X)                                                             \
+    X(marks[STOCK_MARK_##name].hidden, -LIMIT_QUANTITY, LIMIT_QUANTITY)                            \
+    X(marks[STOCK_MARK_##name].assumed, -LIMIT_QUANTITY, LIMIT_QUANTITY)                           \
+    X(marks[STOCK_MARK_##name].stated_ms, 0, LIMIT_TIME_MS)
+
+static inline bool observed_has_extension(const struct stock_observed *observed)
+{
+#define X(member, minimum, maximum) | observed->member
+    return (0 OBSERVED_EXTENSION_NUMBERS(X)) != 0;
+#undef X
+}
+
+void observed_extension_write(struct buffer *out, const struct stock_observed *observed);
+void observed_extension_read(struct reader *in, struct stock_observed *observed);
+/* These two encode all members. */
+void observed_write(struct buffer *out, const struct stock_observed *observed);
+void observed_read(struct reader *in, struct stock_observed *observed);
+
+void departure_write(struct buffer *out, const struct departure *departure);
+struct departure departure_read(struct reader *in);
+
+#endif

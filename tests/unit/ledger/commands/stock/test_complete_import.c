@@ -1,0 +1,46 @@
+/* test_complete_import.c - complete feeds. */
+#include "fixture.h"
+
+static const struct fixture_case cases[] = {
+    {"an older feed cannot bring back a stock level that a complete feed left out",
+     "complete new as-of=-10m => OK\n"
+     "set N 9 as-of=-20m import=old => COUNT_STALE 0/0 v1\n"
+     "set M 9 as-of=-5m import=newer => OK 9/0 v1\n"
+     "set L 9 as-of=-10m import=new => OK 9/0 v1\n"},
+    {"the cutoff covers only its warehouse and prefix",
+     "complete new as-of=-10m in=2 prefix=TEA => OK\n"
+     "set TEA-1 9 as-of=-20m import=old => OK 9/0 v1\n"
+     "set MUG@2 9 as-of=-20m import=old => OK 9/0 v1\n"
+     "set TEA-1@2 9 as-of=-20m import=old => COUNT_STALE 0/0 v1\n"},
+    {"an older movement is offset, and a later one is not",
+     "complete new as-of=-10m => OK\n"
+     "adjust M +5 force occurred=-20m => OK 0/0 v3\n"
+     "wait 1m\n"
+     "ship r K=5 to=1 outside => OK\n"
+     "receive r K=2 occurred=-5m => OK\n"
+     "receive r occurred=-20m => OK\n"
+     "stock K => 2/0 v4\n"},
+    {"undo withdraws the cutoff, and the rows that it has written",
+     "complete new as-of=-10m => OK\n"
+     "set N 9 as-of=-20m import=old => COUNT_STALE 0/0 v1\n"
+     "adjust M +5 force occurred=-20m => OK 0/0 v3\n"
+     "undo new => OK restored=1 skipped=1 | N 0>0 COUNT_STALE\n"
+     "stock M => 5/0 v4\n"
+     "set L 9 as-of=-20m import=old => OK 9/0 v1\n"
+     "complete new as-of=-10m => IMPORT_UNDONE\n"},
+    {"an earlier complete feed counts again after an undo",
+     "complete first as-of=-30m => OK\n"
+     "complete second as-of=-10m => OK\n"
+     "undo second => OK restored=0 skipped=0\n"
+     "set N 9 as-of=-20m import=old => OK 9/0 v1\n"
+     "set M 9 as-of=-40m import=old => COUNT_STALE 0/0 v1\n"},
+    {"a cutoff ends with its import", "complete new as-of=-10m => OK\n"
+                                      "wait 400d\n"
+                                      "tick\n"
+                                      "set N 9 as-of=-401d import=old => OK 9/0 v1\n"},
+};
+
+int main(void)
+{
+    return fixture_run_cases("complete_import", cases, sizeof cases / sizeof cases[0], NULL, 0);
+}

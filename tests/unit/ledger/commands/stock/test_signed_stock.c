@@ -1,0 +1,166 @@
+/* test_signed_stock.c - the signed quantity, marks, and the times of returns and counts. */
+#include "fixture.h"
+
+static const struct fixture_case cases[] = {
+    {"a cancellation repays the shortfall of an oversold order",
+     "set A 5 as-of=-1h => OK 5/0 v1\n"
+     "sell o A=5 => OK DEDUCTED\n"
+     "set A 0 as-of=-10m import=f => OK existed 0/0 v2 shortfall=5\n"
+     "stock A => 0/0 v2 shortfall=5\n"
+     "cancel o => OK RETURNED existed\n"
+     "stock A => 0/0 v4\n"},
+    {"every arrival repays a shortfall first",
+     "set A 0 => OK 0/0 v1\n"
+     "sell o A=5 force => OK DEDUCTED\n"
+     "adjust A +2 => OK 0/0 v5 shortfall=3\n"
+     "ship t A=2 to=1 outside => OK\n"
+     "receive t => OK\n"
+     "stock A => 0/0 v7 shortfall=1\n"
+     "adjust A +4 => OK 3/0 v9\n"
+     "history A => SET(0,0) CORRECTION(5,0) DEDUCT(0,0) ADJUST(2,0) CORRECTION(0,0) IN(2,0) "
+     "CORRECTION(0,0) ADJUST(4,0) CORRECTION(3,0)\n"},
+    {"the next observation replaces a shortfall", "set A 0 as-of=-1h => OK 0/0 v1\n"
+                                                  "sell o A=5 force => OK DEDUCTED\n"
+                                                  "wait 1m\n"
+                                                  "set A 0 as-of=0s import=f => OK existed 0/0 v3\n"
+                                                  "adjust A +2 => OK 2/0 v4\n"},
+    {"an older observation sees the units that a shortfall hides",
+     "set A 2 as-of=-1h => OK 2/0 v1\n"
+     "wait 1s\n"
+     "sell o A=5 force => OK DEDUCTED\n"
+     "wait 1m\n"
+     "adjust A +1 => OK 0/0 v5 shortfall=2\n"
+     "set A 10 as-of=-10m => OK 6/0 v6\n"},
+    {"a return is never earlier than its sale", "set A 5 as-of=-1h => OK 5/0 v1\n"
+                                                "sell o A=2 => OK DEDUCTED\n"
+                                                "wait 1m\n"
+                                                "return o occurred=-2h => OK RETURNED\n"
+                                                "stock A => 5/0 v3\n"},
+    {"a return follows its sale even in the millisecond of an observation",
+     "set A 5 => OK 5/0 v1\n"
+     "sell o A=2 => OK DEDUCTED\n"
+     "wait 1m\n"
+     "return o occurred=-2h => OK RETURNED\n"
+     "stock A => 5/0 v3\n"},
+    {"a cancelled transfer is never earlier than its shipment", "set A 5 as-of=-1h => OK 5/0 v1\n"
+                                                                "ship t A=2 to=2 => OK\n"
+                                                                "wait 1m\n"
+                                                                "recall t occurred=-2h => OK\n"
+                                                                "stock A => 5/0 v3\n"},
+    {"an arrival at another stock level keeps its time", "set A 5 as-of=-3h => OK 5/0 v1\n"
+                                                         "set A@2 2 as-of=-1h => OK 2/0 v1\n"
+                                                         "ship t A=2 to=2 => OK\n"
+                                                         "receive t occurred=-2h => OK\n"
+                                                         "stock A@2 => 2/0 v3\n"},
+    {"a sale that an observation includes comes back with its return",
+     "set A 0 as-of=-3h => OK 0/0 v1\n"
+     "set A 45 as-of=-1h => OK 45/0 v2\n"
+     "sell t A=5 occurred=-2h till => OK DEDUCTED\n"
+     "return t till => OK RETURNED\n"
+     "stock A => 50/0 v5\n"},
+    {"a delivery that an observation includes is offset", "set A 50 as-of=-1h => OK 50/0 v1\n"
+                                                          "ship p A=50 to=1 outside => OK\n"
+                                                          "receive p occurred=-2h => OK\n"
+                                                          "stock A => 50/0 v3\n"},
+    {"a feed that omits quarantined units removes their marks",
+     "set A 10 => OK 10/0 v1\n"
+     "mark A 10 as=inspection => OK 10/0 v1 inspection=10\n"
+     "wait 1m\n"
+     "set A 0 as-of=0s import=f1 => OK existed 0/0 v2\n"
+     "wait 1m\n"
+     "set A 10 as-of=0s import=f2 => OK existed 10/0 v3\n"},
+    {"keep_missing_marks brings the marks back with the units",
+     "settings keep_missing_marks=1 => OK\n"
+     "set A 12 => OK 12/0 v1\n"
+     "mark A 10 as=inspection => OK 12/0 v1 inspection=10\n"
+     "wait 1m\n"
+     "set A 0 as-of=0s import=f1 => OK existed 0/0 v2\n"
+     "wait 1m\n"
+     "set A 4 as-of=0s import=f2 => OK existed 4/0 v3 inspection=4\n"
+     "wait 1m\n"
+     "set A 15 as-of=0s import=f3 => OK existed 15/0 v4 inspection=10\n"},
+    {"a plain SetStock, stated marks and a write-off clear the missing marks",
+     "settings keep_missing_marks=1 => OK\n"
+     "set A 10 => OK 10/0 v1\n"
+     "set B 10 => OK 10/0 v1\n"
+     "set C 11 => OK 11/0 v1\n"
+     "mark A 10 as=damaged => OK 10/0 v1 damaged=10\n"
+     "mark B 10 as=damaged => OK 10/0 v1 damaged=10\n"
+     "mark C 11 as=damaged => OK 11/0 v1 damaged=11\n"
+     "wait 1m\n"
+     "set A 0 as-of=0s import=f1 => OK existed 0/0 v2\n"
+     "set B 0 as-of=0s import=f1 => OK existed 0/0 v2\n"
+     "set C 1 as-of=0s import=f1 => OK existed 1/0 v2 damaged=1\n"
+     "wait 1m\n"
+     "set A 0 => OK 0/0 v2\n"
+     "set B 0 as-of=0s import=f2 damaged=0 => OK existed 0/0 v2\n"
+     "mark C 1 from=damaged discard => OK 0/0 v3\n"
+     "wait 1m\n"
+     "set A 10 as-of=0s import=f3 => OK existed 10/0 v3\n"
+     "set B 10 as-of=0s import=f3 => OK existed 10/0 v3\n"
+     "set C 10 as-of=0s import=f3 => OK existed 10/0 v4\n"},
+    {"an observation states marks as of its time",
+     "set A 10 as-of=-1h => OK 10/0 v1\n"
+     "wait 1m\n"
+     "mark A 1 as=damaged => OK 10/0 v1 damaged=1\n"
+     "set A 10 as-of=-10m import=f damaged=4 => OK existed 10/0 v1 damaged=5\n"
+     "mark A 4 as=damaged occurred=-20m => OK 10/0 v1 damaged=5\n"
+     "set A 10 as-of=0s import=g inspection=2 => OK existed 10/0 v1 damaged=5 inspection=2\n"},
+    {"stated marks cannot take the units of orders without as_of or force",
+     "set A 10 => OK 10/0 v1\n"
+     "reserve o A=8 => OK ACTIVE\n"
+     "set A 10 damaged=4 => BELOW_RESERVED 10/8 v1\n"
+     "set A 10 damaged=4 force => OK 10/8 v1 damaged=4\n"},
+    {"marks shrink as of the time of the observation",
+     "set A 10 as-of=-1h => OK 10/0 v1\n"
+     "mark A 10 as=damaged occurred=-50m => OK 10/0 v1 damaged=10\n"
+     "wait 1m\n"
+     "adjust A +10 => OK 20/0 v2 damaged=10\n"
+     "set A 0 as-of=-10m import=f => OK existed 10/0 v3\n"},
+    {"a late write-off explains the marks that an observation removed",
+     "set A 10 as-of=-1h => OK 10/0 v1\n"
+     "mark A 5 as=damaged occurred=-50m => OK 10/0 v1 damaged=5\n"
+     "mark A 5 as=inspection occurred=-50m => OK 10/0 v1 damaged=5 inspection=5\n"
+     "set A 5 as-of=-10m => OK 5/0 v2 inspection=5\n"
+     "mark A 5 from=inspection discard occurred=-20m => OK 5/0 v4 damaged=5\n"},
+    {"a mark that is lifted before it is reported never becomes negative",
+     "set A 10 as-of=-1h => OK 10/0 v1\n"
+     "mark A 4 from=damaged as=sellable occurred=-10m => INSUFFICIENT_STOCK 10/0 v1\n"
+     "mark A 4 from=damaged as=sellable occurred=-10m force => OK 10/0 v1\n"
+     "wait 1m\n"
+     "mark A 1 as=damaged => OK 10/0 v1 damaged=1\n"
+     "mark A 4 as=damaged occurred=-20m => OK 10/0 v1 damaged=1\n"},
+    {"marks beyond on_hand are hidden until units arrive",
+     "set A 5 => OK 5/0 v1\n"
+     "mark A 5 as=damaged => OK 5/0 v1 damaged=5\n"
+     "sell o A=2 force => OK DEDUCTED\n"
+     "stock A => 3/0 v2 damaged=3\n"
+     "adjust A +10 => OK 13/0 v3 damaged=5\n"},
+    {"damaged units keep their condition in a transfer",
+     "set A 3 => OK 3/0 v1\n"
+     "mark A 3 as=damaged => OK 3/0 v1 damaged=3\n"
+     "ship t A=3 to=2 => INSUFFICIENT_STOCK | A 3>0 INSUFFICIENT_STOCK\n"
+     "ship t A=4 to=2 from=damaged => INSUFFICIENT_STOCK | A 4>3 INSUFFICIENT_STOCK\n"
+     "ship t A=3 to=2 from=damaged => OK\n"
+     "stock A => 0/0 v2\n"
+     "receive t A=1 => OK\n"
+     "receive t A=1 as=sellable => OK\n"
+     "recall t => OK\n"
+     "stock A@2 => 2/0 v3 damaged=1\n"
+     "stock A => 1/0 v3 damaged=1\n"
+     "transfer 3 A=1 from=damaged => OK\n"
+     "stock A@3 => 1/0 v1 damaged=1\n"},
+    {"a count keeps a time just before it was opened", "set A 9 => OK 9/0 v1\n"
+                                                       "wait 10s\n"
+                                                       "sell o A=4 => OK DEDUCTED\n"
+                                                       "wait 1s\n"
+                                                       "open c A => OK 1/0/0\n"
+                                                       "submit c A=9 seen=-5s => OK 1/1/0\n"
+                                                       "post c => OK 1/1/1\n"
+                                                       "stock A => 5/0 v2\n"},
+};
+
+int main(void)
+{
+    return fixture_run_cases("signed_stock", cases, sizeof cases / sizeof cases[0], NULL, 0);
+}

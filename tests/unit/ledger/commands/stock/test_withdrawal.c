@@ -1,0 +1,111 @@
+/* test_withdrawal.c - undoing imports in combination with other reports. */
+#include "fixture.h"
+
+#define WITH_APPROVALS                                                                             \
+    "set A 600 as-of=-1h => OK 600/0 v1\n"                                                         \
+    "settings largest_adjustment=100 larger_adjustments_wait=1 => OK\n"
+
+static const struct fixture_case cases[] = {
+    {"a wrong feed that ran three times is undone newest first",
+     "set A 10 as-of=-5h => OK 10/0 v1\n"
+     "set A 700 as-of=-4h import=f1 => OK existed 700/0 v2\n"
+     "set A 700 as-of=-3h import=f2 => OK existed 700/0 v2\n"
+     "set A 700 as-of=-2h import=f3 => OK existed 700/0 v2\n"
+     "undo f3 => OK restored=0 skipped=0\n"
+     "undo f2 => OK restored=0 skipped=0\n"
+     "stock A => 700/0 v2\n"
+     "undo f1 => OK restored=1 skipped=0\n"
+     "stock A => 10/0 v3\n"},
+    {"or oldest first", "set A 10 as-of=-5h => OK 10/0 v1\n"
+                        "set A 700 as-of=-4h import=f1 => OK existed 700/0 v2\n"
+                        "set A 700 as-of=-3h import=f2 => OK existed 700/0 v2\n"
+                        "set A 700 as-of=-2h import=f3 => OK existed 700/0 v2\n"
+                        "undo f1 => OK restored=0 skipped=1 | A 700>700 COUNT_STALE\n"
+                        "undo f2 => OK restored=0 skipped=0\n"
+                        "stock A => 700/0 v2\n"
+                        "undo f3 => OK restored=1 skipped=0\n"
+                        "stock A => 10/0 v3\n"},
+    {"an undo past feed rows that are no longer recorded names the stock level",
+     "set A 10 as-of=-5h => OK 10/0 v1\n"
+     "set A 700 as-of=-4h import=f1 => OK existed 700/0 v2\n"
+     "set A 700 as-of=-3h import=f2 => OK existed 700/0 v2\n"
+     "set A 700 as-of=-2h import=f3 => OK existed 700/0 v2\n"
+     "set A 700 as-of=-1h import=f4 => OK existed 700/0 v2\n"
+     "undo f4 => OK restored=0 skipped=0\n"
+     "undo f3 => OK restored=0 skipped=0\n"
+     "undo f2 => OK restored=0 skipped=0\n"
+     "undo f1 => OK restored=0 skipped=1 | A 700>10 COUNT_STALE\n"
+     "stock A => 10/0 v3\n"},
+    {"overcommitted units are named, and count against the backorder limit",
+     "set A 0 => OK 0/0 v1\n"
+     "policy A backorders=10 => OK 0/0 v1 backordered=0/10\n"
+     "reserve a A=3 backorder => OK ACTIVE waits A=3\n"
+     "reserve b A=3 backorder => OK ACTIVE waits A=3\n"
+     "set A 100 as-of=0s import=f => OK existed 100/0 v2 backordered=6/10\n"
+     "undo f => OK restored=1 skipped=0 | A 6>0 INSUFFICIENT_STOCK\n"
+     "reserve c A=5 backorder => INSUFFICIENT_STOCK | A 5>4 INSUFFICIENT_STOCK\n"
+     "reserve c A=4 backorder => OK ACTIVE waits A=4\n"},
+    {"a report that the import had made stale is named",
+     "set A 10 as-of=-5h => OK 10/0 v1\n"
+     "set A 700 as-of=-10m import=f1 => OK existed 700/0 v2\n"
+     "set A 2 as-of=-20m import=f2 => COUNT_STALE existed 700/0 v2\n"
+     "undo f1 => OK restored=0 skipped=1 | A 700>10 COUNT_STALE\n"
+     "stock A => 10/0 v3\n"},
+    {"so is a pending adjustment that the import had ended",
+     WITH_APPROVALS "adjust A -200 actor=tom => AWAITS_APPROVAL #1 600/0 v1\n"
+                    "wait 1m\n"
+                    "set A 610 as-of=0s import=f => OK existed 610/0 v2\n"
+                    "undo f => OK restored=0 skipped=1 | A 610>600 COUNT_STALE\n"},
+    {"and one that a pending row of the import had replaced", WITH_APPROVALS
+     "set A 0 as-of=-20m import=f1 actor=erp => AWAITS_APPROVAL existed #1 600/0 v1\n"
+     "set A 5000 as-of=-10m import=f2 actor=erp => AWAITS_APPROVAL existed #2 600/0 v1\n"
+     "undo f2 => OK restored=0 skipped=1 | A 5000>600 COUNT_STALE\n"},
+    {"pending adjustments are withdrawn", WITH_APPROVALS
+     "set A 5000 as-of=0s import=f actor=erp id=r => AWAITS_APPROVAL existed #1 600/0 v1\n"
+     "set N 5000 as-of=0s import=f actor=erp => AWAITS_APPROVAL #2\n"
+     "undo f => OK restored=1 skipped=0\n"
+     "waiting =>\n"
+     "approve 1 actor=mia => ADJUSTMENT_NOT_FOUND\n"
+     "set A 5000 as-of=0s import=f actor=erp id=r => IMPORT_UNDONE replayed existed #1 600/0 v1\n"
+     "stock A => 600/0 v1\n"},
+    {"a shortfall comes back", "set A 0 as-of=-1h => OK 0/0 v1\n"
+                               "sell o A=5 force => OK DEDUCTED\n"
+                               "wait 1m\n"
+                               "set A 50 as-of=0s import=f => OK existed 50/0 v4\n"
+                               "adjust A +2 => OK 52/0 v5\n"
+                               "undo f => OK restored=1 skipped=0\n"
+                               "stock A => 0/0 v6 shortfall=3\n"},
+    {"late movements are applied against the earlier observation",
+     "set A 10 as-of=-3h => OK 10/0 v1\n"
+     "set A 50 as-of=-1h import=f => OK existed 50/0 v2\n"
+     "sell early A=1 occurred=-4h => OK DEDUCTED\n"
+     "sell between A=2 occurred=-2h => OK DEDUCTED\n"
+     "sell after A=4 occurred=-30m => OK DEDUCTED\n"
+     "undo f => OK restored=1 skipped=0\n"
+     "stock A => 4/0 v8\n"},
+    {"stated marks are withdrawn",
+     "set A 10 as-of=-3h => OK 10/0 v1\n"
+     "mark A 2 as=damaged occurred=-150m => OK 10/0 v1 damaged=2\n"
+     "set A 10 as-of=-1h import=f damaged=7 => OK existed 10/0 v1 damaged=7\n"
+     "mark A 1 as=damaged occurred=-2h => OK 10/0 v1 damaged=7\n"
+     "undo f => OK restored=1 skipped=0\n"
+     "stock A => 10/0 v1 damaged=3\n"},
+    {"a dry run changes nothing, and can continue at a stock level",
+     "set A 10 => OK 10/0 v1\n"
+     "set B 10 => OK 10/0 v1\n"
+     "reserve o B=10 => OK ACTIVE\n"
+     "wait 1m\n"
+     "set A 50 as-of=0s import=f => OK existed 50/0 v2\n"
+     "set B 50 as-of=0s import=f => OK existed 50/10 v2\n"
+     "reserve p B=40 => OK ACTIVE\n"
+     "undo f dry-run id=r => OK restored=2 skipped=0 | B 50>10 INSUFFICIENT_STOCK\n"
+     "undo f dry-run continue=B => OK restored=1 skipped=0 | B 50>10 INSUFFICIENT_STOCK\n"
+     "stock B => 50/50 v2\n"
+     "set C 1 import=f => OK 1/0 v1\n"
+     "undo f id=r => OK restored=3 skipped=0 | B 50>10 INSUFFICIENT_STOCK\n"},
+};
+
+int main(void)
+{
+    return fixture_run_cases("withdrawal", cases, sizeof cases / sizeof cases[0], NULL, 0);
+}
