@@ -3,8 +3,6 @@
  */
 #include "stock_common.h"
 
-#include <string.h>
-
 #include "base/limits.h"
 #include "output/table.h"
 #include "warehouse.h"
@@ -26,25 +24,6 @@ bool take_quantity(struct cli *cli, int operand, int64_t min, int64_t *quantity)
     return parse_number("the quantity", cli->arguments.operands[operand], min, LIMIT_QUANTITY,
                         quantity, &error) ||
            cli_usage_error(cli, error.text);
-}
-
-bool take_net_of(struct cli *cli, const char *text, bool *confirmed, bool *unsellable)
-{
-    for (const char *at = text; at != NULL; at = strchr(at, ',')) {
-        if (*at == ',') {
-            at++;
-        }
-        struct bytes word = bytes_of(at, strcspn(at, ","));
-        if (bytes_equal(word, BYTES_LITERAL("confirmed"))) {
-            *confirmed = true;
-        } else if (bytes_equal(word, BYTES_LITERAL("unsellable"))) {
-            *unsellable = true;
-        } else {
-            return cli_usage_error(cli,
-                                   "--net-of must be confirmed, unsellable, or both with a comma");
-        }
-    }
-    return true;
 }
 
 void fail_missing_stock(struct cli *cli, const char *sku, hf_verdict verdict)

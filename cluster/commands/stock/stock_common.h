@@ -8,8 +8,6 @@
 
 /* Validates all operands as SKUs. */
 bool check_skus(struct cli *cli);
-/* Parses the value of --net-of, which may be NULL. */
-bool take_net_of(struct cli *cli, const char *text, bool *confirmed, bool *unsellable);
 
 /* Reports that a stock level does not exist, with a hint about other warehouses. */
 void fail_missing_stock(struct cli *cli, const char *sku, hf_verdict verdict);

@@ -12,6 +12,7 @@
 #include "cli/moment.h"
 #include "cli/subcommand.h"
 #include "cli/warehouse_names.h"
+#include "net_figure.h"
 #include "output/render.h"
 #include "output/tabulate.h"
 #include "past_stocks.h"
@@ -71,14 +72,18 @@ static int64_t expected_version;
             "Fail unless the stock level has this version; 0 means that it must not exist",        \
             .given = &request.command.has_expected_version)
 
-static const char *net_of;
+static struct net_options net_options;
 
 static bool check_set(struct cli *cli)
 {
     hf_command *command = &request.command;
     command->expected_version = (uint64_t)expected_version;
+    struct net_figure figure;
+    if (!net_figure_parse(cli, &net_options, &figure)) {
+        return false;
+    }
+    net_figure_apply(&figure, &request);
     return parse_absolute_quantity(cli, command->sku, &command->quantity) &&
-           take_net_of(cli, net_of, &request.net_of_confirmed, &request.net_of_unsellable) &&
            check_new_sku(cli, command);
 }
 
@@ -97,8 +102,7 @@ const struct subcommand stock_set_subcommand = {
     .options = OPTIONS(
         LEVEL_OPTIONS,
         PAST_OPTION("as-of", &request.as_of_ms, "When N was observed (default: now), " MOMENT_HELP),
-        TEXT_OPTION("net-of", &net_of, "UNITS", 64,
-                    "Units that N leaves out: confirmed, unsellable, or both with a comma"),
+        NET_FIGURE_OPTIONS(net_options),
         FLAG_OPTION("force", &request.force,
                     "Allow a quantity below the reserved units, leaving the stock overcommitted")),
     .id = {"the SKU", &request.command.sku},

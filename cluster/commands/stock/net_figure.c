@@ -1,0 +1,47 @@
+/* net_figure.c - see net_figure.h. */
+#include "net_figure.h"
+
+#include <string.h>
+
+#include "cli/moment.h"
+
+static bool take_word(struct bytes word, struct net_figure *figure)
+{
+    if (bytes_equal(word, BYTES_LITERAL("confirmed"))) {
+        figure->confirmed = true;
+    } else if (bytes_equal(word, BYTES_LITERAL("backordered"))) {
+        figure->confirmed = true;
+        figure->backordered = true;
+    } else if (bytes_equal(word, BYTES_LITERAL("unsellable"))) {
+        figure->unsellable = true;
+    } else {
+        return false;
+    }
+    return true;
+}
+
+bool net_figure_parse(struct cli *cli, const struct net_options *options, struct net_figure *out)
+{
+    *out = (struct net_figure){0};
+    for (const char *at = options->net_of; at != NULL;) {
+        size_t len = strcspn(at, ",");
+        if (!take_word(bytes_of(at, len), out)) {
+            return cli_usage_error(cli, "--net-of must be confirmed, backordered or unsellable, or "
+                                        "several of them separated by commas");
+        }
+        at = at[len] == ',' ? at + len + 1 : NULL;
+    }
+    if (options->orders_until != NULL && !out->confirmed) {
+        return cli_usage_error(cli, "--orders-until requires --net-of confirmed or backordered");
+    }
+    return parse_time_argument(cli, "--orders-until", options->orders_until, MOMENT_PAST,
+                               &out->orders_until_ms);
+}
+
+void net_figure_apply(const struct net_figure *figure, hf_request *set_stock)
+{
+    set_stock->net_of_confirmed = figure->confirmed;
+    set_stock->net_of_backordered = figure->backordered;
+    set_stock->net_of_unsellable = figure->unsellable;
+    set_stock->orders_until_ms = figure->orders_until_ms;
+}

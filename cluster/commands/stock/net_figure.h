@@ -1,0 +1,38 @@
+/*
+ * net_figure.h - the options --net-of and --orders-until, which `stock set` and `import` share.
+ * They describe the units that the sender of a quantity has already subtracted from it.
+ */
+#ifndef CLUSTER_NET_FIGURE_H
+#define CLUSTER_NET_FIGURE_H
+
+#include "cli/cli.h"
+
+/* The text of each option; NULL if it was not given. */
+struct net_options {
+    const char *net_of;
+    const char *orders_until;
+};
+
+#define NET_FIGURE_OPTIONS(options)                                                                \
+    TEXT_OPTION("net-of", &(options).net_of, "UNITS", 64,                                          \
+                "Units that the sender has subtracted, separated by commas: confirmed, "           \
+                "backordered (confirmed orders and their backorders) or unsellable"),              \
+        TEXT_OPTION("orders-until", &(options).orders_until, "TIME", LIMIT_TEXT_BYTES,             \
+                    "With --net-of confirmed or backordered: the sender knew only the orders "     \
+                    "confirmed by this time (default: the time of the quantity)")
+
+struct net_figure {
+    bool confirmed; /* also set by `backordered` */
+    bool backordered;
+    bool unsellable;
+    int64_t orders_until_ms; /* 0 if it was not given */
+};
+
+/* Parses the options, in the current time zone. A date means the start of that day, which adds the
+ * fewest units. Returns false after reporting a usage error. */
+bool net_figure_parse(struct cli *cli, const struct net_options *options, struct net_figure *out);
+
+/* Sets the corresponding fields of a SetStock. */
+void net_figure_apply(const struct net_figure *figure, hf_request *set_stock);
+
+#endif
