@@ -6,6 +6,7 @@
 
 #include <stdlib.h>
 
+#include "ledger/command.h"
 #include "ledger/record.h"
 #include "records/key.h"
 #include "text.h"
@@ -321,6 +322,64 @@ static void damage_is_refused(void **state)
     check_every_damage(&value, 1, take_node);
     digest_record_encode(&value, (struct hash128){1, 2});
     check_every_damage(&value, 1, take_digest);
+}
+
+static bool take_transfer_of_version_5(struct bytes value, struct error *error)
+{
+    struct transfer_record record;
+    struct transfer_lines lines = {0};
+    bool taken = transfer_record_decode(value, &record, &lines, error);
+    transfer_lines_free(&lines);
+    return taken;
+}
+
+static void records_of_version_5_refuse_damage(void **state)
+{
+    (void)state;
+    const struct departure departure = {.first_ms = 5, .last_ms = 6, .unmatched = 2, .owed = 1};
+    const struct stock_observed observed = {
+        .time_ms = 3, .stale_ms = 2, .marks = {{.hidden = 4, .assumed = -1, .stated_ms = 3}}};
+    struct buffer value = {0};
+    struct stock_record signed_stock = stock_2;
+    signed_stock.observed = observed;
+    signed_stock.allowance = (struct stock_allowance){9, -3, 3, 1};
+    stock_record_encode(&value, &signed_stock);
+    check_every_damage(&value, 4, take_stock);
+
+    const struct order_line sold = {
+        .sku = TEXT("A"), .warehouse = 1, .reserved = 3, .deducted = 3, .departure = departure};
+    order_record_encode(&value, &(struct order_record){.state = ORDER_DEDUCTED,
+                                                       .created_ms = 7,
+                                                       .closed_ms = 7,
+                                                       .purge_ms = 9,
+                                                       .lines = &sold,
+                                                       .line_count = 1});
+    check_every_damage(&value, 3, take_order);
+
+    const struct transfer_line shipped = {
+        .sku = TEXT("A"), .warehouse = 1, .quantity = 3, .shipped = 3, .departure = departure};
+    transfer_record_encode(&value, &(struct transfer_record){.to_warehouse = 2,
+                                                             .has_progress = true,
+                                                             .condition = LEDGER_DAMAGED,
+                                                             .lines = &shipped,
+                                                             .line_count = 1});
+    check_every_damage(&value, 3, take_transfer_of_version_5);
+
+    struct adjustment_record waiting = adjustment;
+    waiting.from = (struct row_link){7, 1};
+    waiting.command = TEXT("command");
+    adjustment_record_encode(&value, &waiting);
+    check_every_damage(&value, 3, take_adjustment);
+    count_line_encode(
+        &value,
+        &(struct count_line){.is_counted = true, .from = {7, 1}, .contributors = TEXT("\0\0")});
+    check_every_damage(&value, 3, take_count_line);
+    imported_level_encode(
+        &value, &(struct imported_level){.flags = IMPORTED_STOCK | IMPORTED_REPLACED_RECORD,
+                                         .from = {7, 1},
+                                         .before = observed,
+                                         .replaced = {{5, 0}, observed}});
+    check_every_damage(&value, 2, take_imported);
 }
 
 static void impossible_values_are_refused(void **state)
@@ -882,6 +941,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(damage_is_refused),
+        cmocka_unit_test(records_of_version_5_refuse_damage),
         cmocka_unit_test(impossible_values_are_refused),
         cmocka_unit_test(orders_come_back),
         cmocka_unit_test(orders_are_written_in_the_oldest_format),

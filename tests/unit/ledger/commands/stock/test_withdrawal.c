@@ -105,7 +105,39 @@ static const struct fixture_case cases[] = {
      "undo f id=r => OK restored=3 skipped=0 | B 50>10 INSUFFICIENT_STOCK\n"},
 };
 
+static void check_corrections(void *context, uint32_t position, const struct ledger_result *result)
+{
+    (void)position;
+    ++*(int *)context;
+    assert_int_equal(result->placed_line_count, 1);
+    assert_true(bytes_equal(result->placed_lines[0].sku, TEXT("B")));
+    assert_int_equal(result->placed_lines[0].quantity, -40);
+}
+
+static void only_changed_levels_are_listed_as_corrected(void **state)
+{
+    (void)state;
+    struct fixture fixture;
+    int results = 0;
+    fixture_open(&fixture);
+    fixture_run(&fixture, "set A 10 => OK 10/0 v1\n"
+                          "set B 10 => OK 10/0 v1\n"
+                          "set A 10 import=i => OK existed 10/0 v1\n"
+                          "set B 50 import=i => OK existed 50/0 v2\n");
+    struct ledger_command undo = {.kind = LEDGER_UNDO_IMPORT,
+                                  .request_id = TEXT("u"),
+                                  .import_id = TEXT("i"),
+                                  .dry_run = true};
+    fixture_apply(&fixture, &undo, check_corrections, &results);
+    undo.dry_run = false;
+    fixture_apply(&fixture, &undo, check_corrections, &results);
+    assert_int_equal(results, 2);
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
-    return fixture_run_cases("withdrawal", cases, sizeof cases / sizeof cases[0], NULL, 0);
+    const struct CMUnitTest others[] = {
+        cmocka_unit_test(only_changed_levels_are_listed_as_corrected)};
+    return fixture_run_cases("withdrawal", cases, sizeof cases / sizeof cases[0], others, 1);
 }
