@@ -709,17 +709,23 @@ typedef struct hf_v1_reorder_advice {
     int64_t low_stock_threshold;
     int64_t suggested_safety_stock;
     int64_t suggested_low_stock_threshold;
-    /* units to order now; 0 if the stock and incoming deliveries are enough */
-    int64_t order_quantity;
+    int64_t order_quantity; /* units to order now; 0 if the stock and incoming_due are enough */
     /* The mean absolute error in units per week, over the last eight weeks: of the forecast, and
      * of "same as last week". */
     double forecast_error;
     double last_week_error;
+    /* sellable incoming units that are expected by the end of the lead time */
+    int64_t incoming_due;
+    /* Stock levels that have demand, but less than two weeks of history in the period: 0 or 1 in
+     * a row. They have no forecast, their suggested policy is the current one, and
+     * order_quantity covers only the units that are owed. */
+    uint64_t short_history_levels;
 } hf_v1_reorder_advice;
 
 typedef struct hf_v1_count_accuracy {
     uint64_t lines; /* posted lines that were counted in the period */
-    uint64_t exact_lines; /* lines that matched the ledger */
+    /* lines that matched the ledger, including the movements that were booked late */
+    uint64_t exact_lines;
     double accuracy; /* exact_lines / lines */
     int64_t units_over; /* found in addition to the ledger's */
     int64_t units_short; /* missing */
@@ -737,7 +743,7 @@ typedef struct hf_v1_report_row {
     double average_on_hand; /* weighted by time */
     double turnover; /* net_sold / average_on_hand, for the period; 0 if either is not positive */
     bool has_days_of_cover;
-    double days_of_cover; /* on_hand / net sales per day; absent if net_sold is not positive */
+    double days_of_cover; /* sellable / net sales per day; absent if net_sold is not positive */
     double stock_out_rate; /* the share of the time with nothing available, 0 to 1 */
     int64_t ended_hold_units; /* held units that were sold, released or expired */
     int64_t expired_units;
@@ -751,6 +757,7 @@ typedef struct hf_v1_report_row {
     const hf_v1_reorder_advice *reorder; /* REORDER */
     const char *count_id; /* these two: ACCURACY */
     const hf_v1_count_accuracy *accuracy;
+    int64_t sellable; /* at the end of the period */
 } hf_v1_report_row;
 
 /* 24 hours of the period, counted from `since`. */
@@ -793,6 +800,8 @@ typedef struct hf_v1_get_report_response {
     size_t low_stock_count;
     /* OVERVIEW: the 20 low or sold-out stock levels that sold most */
     const hf_v1_report_row *const *low_stock;
+    /* the figures go by the time of occurrence; never set by a node that lacks this feature */
+    bool by_occurred;
 } hf_v1_get_report_response;
 
 /* End of generated code */
@@ -1119,7 +1128,6 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_list_past_stock(
     hf_client *client, const hf_v1_list_past_stock_request *request,
     const hf_call_options *options, hf_v1_list_past_stock_response **out);
 
-/* Changes belong to the period in which they were booked, whatever their occurred_at. */
 typedef struct hf_v1_get_report_request {
     size_t size;
     hf_v1_report_kind kind;
@@ -1140,6 +1148,9 @@ typedef struct hf_v1_get_report_request {
     /* REORDER: leave the safety stock, which is withheld from sale, as it is, and raise the
      * threshold instead. */
     bool keep_safety_stock;
+    /* Assign changes to the time at which they occurred, instead of the time at which they were
+     * booked. REORDER and ACCURACY always do. */
+    bool by_occurred;
 } hf_v1_get_report_request;
 
 /* Computes a report on sales, turnover, reordering or counts. Each call reads the whole period

@@ -151,13 +151,15 @@ typedef enum hf_v1_report_kind {
     HF_V1_REPORT_KIND_TURNOVER = 2, /* SKUs that were in stock or sold, by turnover */
     /* all SKUs that are on sale or were sold, by net_sold, with their classes */
     HF_V1_REPORT_KIND_ABC = 3,
-    /* stock levels with a demand forecast; first those whose on_hand lasts shortest */
+    /* stock levels with demand; first those whose sellable units last shortest */
     HF_V1_REPORT_KIND_REORDER = 4,
     /* counts with posted lines, by the number of lines that differed */
     HF_V1_REPORT_KIND_ACCURACY = 5,
     /* SKUs that were sold out or had expired holds, by stock_out_rate */
     HF_V1_REPORT_KIND_RATES = 6,
     HF_V1_REPORT_KIND_OVERVIEW = 7, /* as BEST_SELLERS, and with low_stock */
+    /* stock levels with units on hand at the end of the period, unranked */
+    HF_V1_REPORT_KIND_STOCK = 8,
 } hf_v1_report_kind;
 
 /* End of generated code */

@@ -4,9 +4,10 @@
  *
  * A report is computed from the stock levels, their history and the counts, and stores nothing. It
  * may read millions of records, so it runs on a snapshot, off the thread that applies entries.
- * Memory: one page of rows, and for ABC classes 8 bytes for each SKU that sold.
- * Errors: ERROR_ARGUMENT for an invalid request. Any other error means that the store failed or the
- * `yield_hook` callback cancelled the read.
+ * Memory: one page of rows, and for ABC classes 8 bytes for each SKU that sold. By time of
+ * occurrence, also the changes of one stock level, and the lines of transfers or counts.
+ * Errors: ERROR_ARGUMENT for an invalid or too large request. Any other error means that the store
+ * failed or the `yield_hook` callback cancelled the read.
  */
 #ifndef LEDGER_REPORT_H
 #define LEDGER_REPORT_H
@@ -22,6 +23,7 @@ enum report_kind {
     REPORT_ACCURACY,
     REPORT_RATES,
     REPORT_OVERVIEW,
+    REPORT_STOCK,
 };
 
 #define REPORT_WEEK_MS (7 * SETTING_DAY_MS)
@@ -41,6 +43,7 @@ struct report_request {
     int64_t lead_time_ms;
     double service_level;
     bool keep_safety_stock;
+    bool by_occurred;
 };
 
 /* Each metric is additive across stock levels or counts. Sums saturate at INT64_MAX. */
@@ -48,6 +51,7 @@ struct report_request {
     X(sold)                                                                                        \
     X(returned)                                                                                    \
     X(on_hand)                                                                                     \
+    X(sellable)                                                                                    \
     X(ended_hold_units)                                                                            \
     X(expired_units)                                                                               \
     X(available)                                                                                   \
@@ -60,6 +64,8 @@ struct report_request {
     X(suggested_safety_stock)                                                                      \
     X(suggested_low_stock_threshold)                                                               \
     X(order_quantity)                                                                              \
+    X(incoming_due)                                                                                \
+    X(short_history_levels)                                                                        \
     X(counted_lines)                                                                               \
     X(exact_lines)                                                                                 \
     X(units_over)                                                                                  \
@@ -96,6 +102,12 @@ static inline double report_ratio(double part, double whole)
 static inline double report_turnover(const struct report_figures *figures)
 {
     return report_ratio((double)report_net_sold(figures), figures->average_on_hand);
+}
+
+/* The result is meaningful only if the net sales are positive. */
+static inline double report_days_of_cover(const struct report_figures *figures)
+{
+    return report_ratio((double)figures->sellable, figures->daily_sales);
 }
 
 static inline double report_stock_out_rate(const struct report_figures *figures)
@@ -144,6 +156,7 @@ struct report {
     int64_t since_ms;
     int64_t until_ms;
     int64_t incomplete_until_ms; /* 0 if the history covers the whole period */
+    bool by_occurred;
     struct report_rows page;
     struct buffer next_cursor; /* empty on the last page */
     uint64_t row_count;
