@@ -1148,6 +1148,7 @@ typedef struct hf_v1_get_report_request {
     /* REORDER: leave the safety stock, which is withheld from sale, as it is, and raise the
      * threshold instead. */
     bool keep_safety_stock;
+    uint64_t unused; /* keeps the next members out of an earlier version's padding */
     /* Assign changes to the time at which they occurred, instead of the time at which they were
      * booked. REORDER and ACCURACY always do. */
     bool by_occurred;
