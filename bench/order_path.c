@@ -55,7 +55,8 @@ static void run(struct path *path, enum ledger_command_kind kind, const Protobuf
     }
     const struct ledger_entry_header header = {.format = LEDGER_ENTRY_FORMAT,
                                                .ledger_version = LEDGER_VERSION_FIRST,
-                                               .time_ms = 1790000000000};
+                                               .time_ms = 1790000000000 +
+                                                          (kind == LEDGER_SET_STOCK ? 0 : 1)};
     buffer_clear(&path->entry);
     ledger_entry_begin(&path->entry, &header);
     ledger_entry_append_encoded(&path->entry, buffer_bytes(&admitted.encoded));

@@ -278,11 +278,14 @@ static bool check_fields(const struct ledger_command *command, unsigned *since, 
 
 static bool check_force(const struct ledger_command *command, struct error *error)
 {
-    if (command->force && command->kind == LEDGER_RESERVE && !command->confirm) {
+    if (!command->force) {
+        return true;
+    }
+    if (command->kind == LEDGER_RESERVE && !command->confirm) {
         return error_set(error,
                          "force requires confirm: only a paid order can displace other holds");
     }
-    if (command->force && command->kind == LEDGER_RETURN_ORDER && command->hold_again.len == 0) {
+    if (command->kind == LEDGER_RETURN_ORDER && command->hold_again.len == 0) {
         return error_set(error, "force requires hold_again: a return needs no stock");
     }
     return true;
@@ -290,6 +293,9 @@ static bool check_force(const struct ledger_command *command, struct error *erro
 
 static bool check_observation(const struct ledger_command *command, struct error *error)
 {
+    if (command->kind != LEDGER_SET_STOCK) {
+        return true;
+    }
     bool is_net_of_orders = command->net_of_confirmed || command->net_of_backordered;
     if (command->orders_until_ms != 0 && !is_net_of_orders) {
         return error_set(error, "orders_until requires net_of_confirmed or net_of_backordered");

@@ -164,10 +164,9 @@ void order_record_encode(struct buffer *out, const struct order_record *order)
     write_u8(out, is_first_format ? 1 : is_third_format ? CONFIRMED_FORMAT : ORDER_FORMAT);
     write_u8(out, (uint8_t)order->state);
     write_u8(out, parts);
-    write_i64(out, order->created_ms);
-    write_i64(out, order->expires_ms != 0 ? order->expires_ms : order->expires_hold_ms);
-    write_i64(out, order->closed_ms);
-    write_i64(out, order->purge_ms);
+    int64_t expires_ms = order->expires_ms != 0 ? order->expires_ms : order->expires_hold_ms;
+    const int64_t times[] = {order->created_ms, expires_ms, order->closed_ms, order->purge_ms};
+    write_i64_array(out, times, sizeof times / sizeof *times);
     write_bytes16(out, order->actor);
     write_bytes16(out, order->reason);
     if (!is_first_format) {
@@ -179,11 +178,9 @@ void order_record_encode(struct buffer *out, const struct order_record *order)
         const struct order_line *line = &order->lines[i];
         write_bytes16(out, line->sku);
         write_u32(out, line->warehouse);
-        write_i64(out, line->reserved);
-        write_i64(out, line->deducted);
-        write_i64(out, line->released);
-        write_i64(out, line->expired);
-        write_i64(out, line->returned);
+        const int64_t units[] = {line->reserved, line->deducted, line->released, line->expired,
+                                 line->returned};
+        write_i64_array(out, units, sizeof units / sizeof *units);
         if ((parts & ORDER_RELEASED_LAST) != 0) {
             write_i64(out, line->released_last);
         } else if ((parts & ORDER_BACKORDERED) != 0) {

@@ -86,6 +86,18 @@ static inline int64_t read_time(struct reader *in)
     return read_within(in, LIMIT_DUE_MS);
 }
 
+/* Appends several i64 values with one test of the buffer's capacity. */
+static inline void write_i64_array(struct buffer *out, const int64_t *values, size_t count)
+{
+    uint8_t *next = buffer_reserve(out, count * sizeof *values);
+#pragma GCC unroll 8
+    for (size_t i = 0; i < count; i++) {
+        uint64_t little = htole64((uint64_t)values[i]);
+        memcpy(next + i * sizeof little, &little, sizeof little);
+    }
+    out->len += count * sizeof *values;
+}
+
 static inline void write_row_link(struct buffer *out, struct row_link link)
 {
     write_i64(out, link.index);

@@ -8,9 +8,14 @@
  *               if flag 2 is set         backorder_limit, backordered i64
  *               if backordered is not 0  waits_index u64, waits_sub u32
  *   format 3  format 2, then the members in STOCK_NUMBERS (encoded as in sparse.h)
- *   format 4  the earlier format that holds the other members u8, plus 128 if there is an
- *             extension; the fields of that format; `allowance_numbers`; and the extension of
- *             `observed` (stock_parts.h), if any
+ *   format 4  u8: the earlier format that holds the other members, plus flags; the fields of that
+ *             format; then:
+ *               if flag 16 is set   allowance.observed i64
+ *               if flag 32 is set   allowance.unexplained, allowance.unexplained_ms i64
+ *               if flag 64 is set   allowance.used i64
+ *               if flag 128 is set  the extension of `observed` (stock_parts.h)
+ *             Nearly every stock level has an allowance, and every order decodes it, so it has
+ *             fixed-width numbers.
  *
  * A request record stores a stock level in one of the first three formats, because replies show
  * nothing of format 4.
@@ -46,14 +51,16 @@ static const struct sparse_number numbers[] = {
 #undef X
 };
 
-static const struct sparse_number allowance_numbers[] = {
-    {offsetof(struct stock_allowance, observed), 0, LIMIT_QUANTITY},
-    {offsetof(struct stock_allowance, unexplained), -LIMIT_QUANTITY, LIMIT_QUANTITY},
-    {offsetof(struct stock_allowance, used), 0, LIMIT_QUANTITY},
-    {offsetof(struct stock_allowance, unexplained_ms), 0, LIMIT_TIME_MS},
-};
+enum { STOCK_FORMAT_SIGNED = 4 };
 
-enum { STOCK_FORMAT_SIGNED = 4, STOCK_HAS_EXTENSION = 128 };
+/* The flags of format 4. */
+enum {
+    STOCK_OBSERVED = 16,
+    STOCK_UNEXPLAINED = 32,
+    STOCK_USED = 64,
+    STOCK_EXTENSION = 128,
+    STOCK_EARLIER_FORMAT = STOCK_OBSERVED - 1, /* the mask of the format number */
+};
 
 /* The flags of format 2. */
 enum { STOCK_RETIRED = 1, STOCK_BACKORDERS = 2, STOCK_COUNTED = 4 };
@@ -98,13 +105,10 @@ static void write_format2_fields(struct buffer *out, const struct stock_record *
 
 void stock_fields_write(struct buffer *out, uint8_t format, const struct stock_record *stock)
 {
-    write_i64(out, stock->on_hand);
-    write_i64(out, stock->reserved);
-    write_i64(out, stock->low_stock_threshold);
-    write_u64(out, stock->version);
-    write_i64(out, stock->created_ms);
-    write_i64(out, stock->updated_ms);
-    write_u64(out, stock->last_index);
+    const int64_t values[] = {
+        stock->on_hand,    stock->reserved,   stock->low_stock_threshold, (int64_t)stock->version,
+        stock->created_ms, stock->updated_ms, (int64_t)stock->last_index};
+    write_i64_array(out, values, sizeof values / sizeof *values);
     if (format >= STOCK_FORMAT) {
         write_format2_fields(out, stock);
     }
@@ -150,40 +154,69 @@ void stock_fields_read(struct reader *in, uint8_t format, struct stock_record *s
     }
 }
 
+static unsigned signed_format_flags(const struct stock_record *stock)
+{
+    return (stock->allowance.observed != 0 ? STOCK_OBSERVED : 0) |
+           (stock->allowance.unexplained != 0 ? STOCK_UNEXPLAINED : 0) |
+           (stock->allowance.used != 0 ? STOCK_USED : 0) |
+           (observed_has_extension(&stock->observed) ? STOCK_EXTENSION : 0);
+}
+
 void stock_record_encode(struct buffer *out, const struct stock_record *stock)
 {
     const struct stock_allowance *allowance = &stock->allowance;
     uint8_t format = stock_fields_format(stock);
-    bool has_extension = observed_has_extension(&stock->observed);
-    if (!has_extension && (allowance->observed | allowance->unexplained | allowance->used) == 0) {
-        write_u8(out, format);
-        stock_fields_write(out, format, stock);
-        return;
+    unsigned flags = signed_format_flags(stock);
+    if (flags != 0) {
+        write_u8(out, STOCK_FORMAT_SIGNED);
     }
-    write_u8(out, STOCK_FORMAT_SIGNED);
-    write_u8(out, has_extension ? format | STOCK_HAS_EXTENSION : format);
+    write_u8(out, (uint8_t)(format | flags));
     stock_fields_write(out, format, stock);
-    sparse_write(out, allowance, allowance_numbers, SPARSE_COUNT(allowance_numbers));
-    if (has_extension) {
+    if ((flags & STOCK_OBSERVED) != 0) {
+        write_i64(out, allowance->observed);
+    }
+    if ((flags & STOCK_UNEXPLAINED) != 0) {
+        write_i64_array(out, (int64_t[]){allowance->unexplained, allowance->unexplained_ms}, 2);
+    }
+    if ((flags & STOCK_USED) != 0) {
+        write_i64(out, allowance->used);
+    }
+    if ((flags & STOCK_EXTENSION) != 0) {
         observed_extension_write(out, &stock->observed);
     }
 }
 
+static bool is_positive_quantity(int64_t units)
+{
+    return units > 0 && units <= LIMIT_QUANTITY;
+}
+
 static void read_signed_format(struct reader *in, struct stock_record *stock)
 {
-    const struct stock_allowance *allowance = &stock->allowance;
-    uint8_t parts = read_u8(in);
-    uint8_t format = parts & (STOCK_HAS_EXTENSION - 1);
-    in->failed = in->failed || format == 0 || format > STOCK_FORMAT_OBSERVATIONS;
+    struct stock_allowance *allowance = &stock->allowance;
+    unsigned flags = read_u8(in);
+    uint8_t format = flags & STOCK_EARLIER_FORMAT;
+    flags -= format;
     stock_fields_read(in, format, stock);
-    sparse_read(in, &stock->allowance, allowance_numbers, SPARSE_COUNT(allowance_numbers));
-    if ((parts & STOCK_HAS_EXTENSION) != 0) {
-        observed_extension_read(in, &stock->observed);
-        in->failed = in->failed || !observed_has_extension(&stock->observed);
-    } else {
-        in->failed =
-            in->failed || (allowance->observed | allowance->unexplained | allowance->used) == 0;
+    bool is_valid = format != 0 && format <= STOCK_FORMAT_OBSERVATIONS && flags != 0;
+    if ((flags & STOCK_OBSERVED) != 0) {
+        allowance->observed = read_i64(in);
+        is_valid &= is_positive_quantity(allowance->observed);
     }
+    if ((flags & STOCK_UNEXPLAINED) != 0) {
+        int64_t units = allowance->unexplained = read_i64(in);
+        is_valid &= units != 0 && units >= -LIMIT_QUANTITY && units <= LIMIT_QUANTITY;
+        allowance->unexplained_ms = read_time(in);
+    }
+    if ((flags & STOCK_USED) != 0) {
+        allowance->used = read_i64(in);
+        is_valid &= is_positive_quantity(allowance->used);
+    }
+    if ((flags & STOCK_EXTENSION) != 0) {
+        observed_extension_read(in, &stock->observed);
+        is_valid &= observed_has_extension(&stock->observed);
+    }
+    in->failed |= !is_valid;
 }
 
 bool stock_record_decode(struct bytes value, struct stock_record *stock, struct error *error)

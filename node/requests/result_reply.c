@@ -115,7 +115,9 @@ void result_reply_pack(struct buffer *out, struct arena *arena, const struct led
         put_text(out, 23, result->stock_sku);
         put_number(out, 24, result->stock_warehouse);
     }
-    put_number(out, 25, (uint64_t)result->removed_marks);
+    if (result->removed_marks != 0) {
+        put_number(out, 25, (uint64_t)result->removed_marks);
+    }
 }
 
 void result_reply_pack_item(struct buffer *out, struct arena *arena,

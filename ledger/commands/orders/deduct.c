@@ -48,6 +48,20 @@ static int64_t mistaken_release_ms(const struct order_context *deduct,
     return deduct->command->occurred_at_ms < released_ms ? released_ms : 0;
 }
 
+/* Returns whether the newest observation can reflect the shipment of the line. It cannot reflect
+ * that of backordered units, or of units that it left out because their order was confirmed. */
+static bool may_be_observed(const struct order_context *deduct, const struct summed_line *line)
+{
+    const struct order_record *order = &deduct->order->record;
+    const struct stock_record *stock = &line->stock->record;
+    bool is_omitted = ledger_observation_omits_order(deduct->ledger, stock, order->confirmed_ms);
+    if (order->state == ORDER_ACTIVE) {
+        return line->quantity <= order_line_held(line->selected) && !is_omitted;
+    }
+    bool was_open_then = mistaken_release_ms(deduct, line) > stock_basis_ms(stock);
+    return !(is_omitted && was_open_then);
+}
+
 /* Checks each line against its stock level. Held units must be physically present, and reacquired
  * units must be available. */
 static void check_stock_levels(struct order_context *deduct, bool reacquires)
@@ -55,24 +69,16 @@ static void check_stock_levels(struct order_context *deduct, bool reacquires)
     ledger_load_stocks(deduct->ledger, deduct->lines);
     for (uint32_t i = 0; i < deduct->lines->count; i++) {
         struct summed_line *line = &deduct->lines->items[i];
-        const struct stock_slot *stock = line->stock;
         if (line->reason != LEDGER_VERDICT_UNSPECIFIED) {
             continue;
         }
-        bool is_omitted = ledger_observation_omits_order(deduct->ledger, &stock->record,
-                                                         deduct->order->record.confirmed_ms);
         if (reacquires) {
-            bool was_open_then = mistaken_release_ms(deduct, line) > stock_basis_ms(&stock->record);
             ledger_check_line_hold(line, (struct own_units){0});
-            if (!(is_omitted && was_open_then)) {
-                ledger_allow_observed_departure(deduct->ledger, deduct->command, line);
-            }
-            continue;
+        } else {
+            int64_t present = ledger_shippable(deduct->order, &line->stock->record);
+            ledger_check_line_available(line, smaller(order_line_held(line->selected), present));
         }
-        int64_t held = order_line_held(line->selected);
-        int64_t present = ledger_shippable(deduct->order, &stock->record);
-        ledger_check_line_available(line, held < present ? held : present);
-        if (line->quantity <= held && !is_omitted) {
+        if (line->reason == LEDGER_INSUFFICIENT_STOCK && may_be_observed(deduct, line)) {
             ledger_allow_observed_departure(deduct->ledger, deduct->command, line);
         }
     }
