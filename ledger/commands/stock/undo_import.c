@@ -312,6 +312,9 @@ void ledger_execute_undo_import(struct ledger *ledger, const struct ledger_comma
             (void)apply(&undo);
         }
         explain(&undo);
+    } else if (result->verdict == LEDGER_OK && command->dry_run) {
+        undo.import.record.undo = (struct undo_totals){.done = true};
+        result->message = "the import has already been undone";
     }
     result->has_undo = result->verdict == LEDGER_OK;
     result->undo = import->undo;

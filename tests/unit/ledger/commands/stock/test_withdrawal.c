@@ -102,7 +102,8 @@ static const struct fixture_case cases[] = {
      "undo f dry-run continue=B => OK restored=1 skipped=0 | B 50>10 INSUFFICIENT_STOCK\n"
      "stock B => 50/50 v2\n"
      "set C 1 import=f => OK 1/0 v1\n"
-     "undo f id=r => OK restored=3 skipped=0 | B 50>10 INSUFFICIENT_STOCK\n"},
+     "undo f id=r => OK restored=3 skipped=0 | B 50>10 INSUFFICIENT_STOCK\n"
+     "undo f dry-run => OK restored=0 skipped=0\n"},
 };
 
 static void check_corrections(void *context, uint32_t position, const struct ledger_result *result)
