@@ -112,7 +112,8 @@ static bool is_mapped_or_ignored(const struct column_choices *choices, struct by
 static bool has_column(const struct table_layout *layout, struct bytes name)
 {
     const struct table_column *column = layout->columns;
-    while (column->name != NULL && !column_is_named(name, column->name)) {
+    while (column->name != NULL && !column_is_named(name, column->name) &&
+           (column->map_name == NULL || !column_is_named(name, column->map_name))) {
         column++;
     }
     return column->name != NULL;
@@ -226,15 +227,21 @@ static void find_by_name_or_alias(struct search *search, size_t index,
     }
 }
 
-/* Looks for the heading that --map assigns to the column. */
-static void find_by_heading(struct search *search, size_t index, const struct table_column *column,
-                            struct bytes heading)
+/* Looks for the heading that --map assigns to the column under `name`. Returns false if --map has
+ * no such entry. */
+static bool find_by_mapping(struct search *search, size_t index, const struct table_column *column,
+                            const char *name)
 {
+    struct bytes heading;
+    if (!column_is_mapped(search->choices, name, &heading)) {
+        return false;
+    }
     for (size_t cell = 0; cell < search->names.count; cell++) {
         if (names_match(search->names.each[cell], heading)) {
-            record_position(&search->places, index, column, column->name, cell);
+            record_position(&search->places, index, column, name, cell);
         }
     }
+    return true;
 }
 
 struct column_places columns_find(const struct table_column *columns,
@@ -247,11 +254,11 @@ struct column_places columns_find(const struct table_column *columns,
     }
     for (size_t i = 0; columns[i].name != NULL; i++) {
         assert(i < TABLE_FILE_COLUMNS_MAX);
-        struct bytes heading;
-        bool is_mapped = column_is_mapped(choices, columns[i].name, &heading);
-        if (is_mapped) {
-            find_by_heading(&search, i, &columns[i], heading);
-        } else {
+        bool is_mapped = find_by_mapping(&search, i, &columns[i], columns[i].name);
+        if (columns[i].map_name != NULL) {
+            is_mapped = find_by_mapping(&search, i, &columns[i], columns[i].map_name) || is_mapped;
+        }
+        if (!is_mapped) {
             find_by_name_or_alias(&search, i, &columns[i]);
         }
         size_t cell = places->at[i];

@@ -20,7 +20,8 @@
 /* A column that the caller reads. An array of columns ends with a NULL `name`. The lists of
  * alternative names are NULL-terminated, and may be NULL. */
 struct table_column {
-    const char *name; /* "" if this layout does not have the column */
+    const char *name;     /* "" if this layout does not have the column */
+    const char *map_name; /* a second name for the column in --map; may be NULL */
     bool optional;
     const char *const *also;   /* aliases, tried if `name` is absent; two matches are ambiguous */
     const char *const *ranked; /* further aliases, tried last; the first match is used */

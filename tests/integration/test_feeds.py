@@ -2,36 +2,9 @@
 """Feeds (`holdfast import --as-of`), import ids and `holdfast undo`, on a real node."""
 
 import datetime
-import time
-from typing import Any
 
 import harness
-from harness import wait_until
-from import_case import DONE, REFUSED, USAGE, ImportCase
-
-
-def text_of(levels: dict[str, int]) -> str:
-    """A stock list for warehouse 1."""
-    return "sku,on_hand\n" + "".join(f"{sku},{on_hand}\n" for sku, on_hand in levels.items())
-
-
-class FeedCase(ImportCase):
-    def moment(self) -> str:
-        """A time after all earlier commands, and before all later ones."""
-        moment = time.time() + 0.02
-        wait_until(lambda: time.time() > moment + 0.02, "the clock stands still")
-        return datetime.datetime.fromtimestamp(moment, datetime.UTC).isoformat(timespec="milliseconds")
-
-    def summary(self, content: str, *options: object, status: int = DONE) -> dict[str, Any]:
-        """The last line of the output, without the duration and the figures that are 0."""
-        last = self.json_lines("import", self.write(content), *options, status=status)[-1]
-        return {name: value for name, value in last.items() if value and name not in ("seconds", "lines")}
-
-    def figures(self, content: str, *options: object, status: int = DONE) -> dict[str, Any]:
-        """The same without the id."""
-        return {
-            name: value for name, value in self.summary(content, *options, status=status).items() if name != "import_id"
-        }
+from import_case import REFUSED, USAGE, FeedCase, text_of
 
 
 class Feeds(FeedCase):
@@ -199,7 +172,8 @@ class ZeroMissing(FeedCase):
         )
         self.assertEqual(self.levels(), {"A": 6, "B": 5, "C": 5, "D": 2, "NEW": 4, "A@2": 5, "B@2": 5, "E@3": 5})
         self.assert_imports("sku,on_hand\nD,9\n", {}, "--as-of", older)
-        self.holdfast("undo", summary["import_id"])
+        undo = self.holdfast("undo", summary["import_id"], status=REFUSED)
+        self.assertIn("D in warehouse 1 is back at 7 on hand, but lacks a report", undo.stderr)
         self.assertEqual(self.levels()["D"], 7)
 
     def test_a_large_share_needs_force(self) -> None:

@@ -55,7 +55,8 @@ static const char *stock_option(const struct import *import)
         {import->skip_empty, "--skip-empty"},
         {import->negative_as_zero, "--negative-as-zero"},
         {import->as_of_ms != 0, "--as-of"},
-        {import->net_of_confirmed || import->net_of_unsellable, "--net-of"},
+        {import->net.confirmed || import->net.unsellable, "--net-of"},
+        {import->marks, "--marks"},
     };
     for (size_t i = 0; i < sizeof options / sizeof *options; i++) {
         if (options[i].is_given) {
@@ -96,25 +97,16 @@ static struct table_form form = {.guarded_ids = true};
 static const char *zone;
 static int date_order;
 static const char *as_of;
-static const char *net_of;
+static struct net_options net_options;
 
-static bool take_net_of(struct cli *cli)
+static bool check_zeroing_options(struct cli *cli)
 {
-    for (const char *at = net_of; at != NULL; at = strchr(at, ',')) {
-        if (*at == ',') {
-            at++;
-        }
-        struct bytes word = bytes_of(at, strcspn(at, ","));
-        if (bytes_equal(word, BYTES_LITERAL("confirmed"))) {
-            import.net_of_confirmed = true;
-        } else if (bytes_equal(word, BYTES_LITERAL("unsellable"))) {
-            import.net_of_unsellable = true;
-        } else {
-            return cli_usage_error(cli,
-                                   "--net-of must be confirmed, unsellable, or both with a comma");
-        }
+    if (import_zeroing_option(&import) != NULL || (!import.force && import.sku_prefix == NULL)) {
+        return true;
     }
-    return true;
+    return cli_usage_error(cli, import.force
+                                    ? "--force requires --zero-missing or --complete"
+                                    : "--sku-prefix requires --zero-missing or --complete");
 }
 
 /* Parses --as-of. Must run after --zone and --dates have been applied, because they affect it. */
@@ -142,7 +134,8 @@ static void run_import(struct cli *cli)
         cli_fail(cli, EXIT_CODE_USAGE, "--zone: %s", error.text);
     } else if (!locations_check_given(locations.given, &error)) {
         cli_fail(cli, EXIT_CODE_USAGE, "%s", error.text);
-    } else if (take_as_of(cli) && take_net_of(cli)) {
+    } else if (check_zeroing_options(cli) && take_as_of(cli) &&
+               net_figure_parse(cli, &net_options, &import.net)) {
         run(&import, cli->arguments.operands[0], &form);
     }
     locations_free(&locations);
@@ -167,7 +160,9 @@ const struct subcommand import_subcommand = {
         "do, --overwrite skips stock levels that have changed since, so no sales are lost.\n\n"
         "With --as-of or an as_of column, the file is a feed from another system. Each stock level "
         "becomes the file's quantity plus the movements since that time, and --overwrite is not "
-        "needed. Rows are skipped if the level has a newer observation. An import of stock levels "
+        "needed. Rows are skipped if the level has a newer observation. A feed reads the columns "
+        "damaged and inspection only with --marks. If it lists every stock level of its "
+        "warehouses, use --complete to set the others to 0. An import of stock levels "
         "ends with its id, which holdfast undo takes.\n\n"
         "A file of open holds needs the columns order, sku and quantity. Optional columns are "
         "warehouse, since (the start time), and either until (the expiry time) or ttl (the "
@@ -193,7 +188,7 @@ const struct subcommand import_subcommand = {
         "same file again.",
     .examples = "holdfast import stock.csv --dry-run\n"
                 "holdfast import products.xlsx --map sku=Reference,on_hand=Qty\n"
-                "holdfast import erp.csv --as-of \"2026-11-20 11:00\" --zero-missing\n"
+                "holdfast import erp.csv --as-of \"2026-11-20 11:00\" --complete\n"
                 "holdfast import holds.csv --ttl 30m\n",
     .options = OPTIONS(
         FLAG_OPTION("dry-run", &import.dry_run,
@@ -202,15 +197,19 @@ const struct subcommand import_subcommand = {
                     "Overwrite existing stock levels or warehouses"),
         TEXT_OPTION("as-of", &as_of, "TIME", 64,
                     "Apply a stock list as a feed that was observed at this time"),
-        TEXT_OPTION("net-of", &net_of, "UNITS", 64,
-                    "Units that a feed's quantities leave out: confirmed, unsellable, or both with "
-                    "a comma"),
-        FLAG_OPTION("zero-missing", &import.zero_missing,
-                    "Set SKUs that are not in the feed to 0, in the feed's warehouses",
+        NET_FIGURE_OPTIONS(net_options),
+        FLAG_OPTION("marks", &import.marks, "Read the columns damaged and inspection in a feed"),
+        FLAG_OPTION("complete", &import.complete,
+                    "Set stock levels that are not in the feed to 0, in the feed's warehouses, and "
+                    "keep older feeds from creating them",
                     .requires = "as-of"),
+        FLAG_OPTION("zero-missing", &import.zero_missing,
+                    "Set SKUs that are in no row of the feed to 0, in the feed's warehouses",
+                    .requires = "as-of"),
+        ID_OPTION("sku-prefix", &import.sku_prefix, "TEXT",
+                  "Limit --complete and --zero-missing to SKUs with this prefix"),
         FLAG_OPTION("force", &import.force,
-                    "Allow --zero-missing to empty a large share of the stock",
-                    .requires = "zero-missing"),
+                    "Allow --complete and --zero-missing to empty a large share of the stock"),
         DURATION_OPTION("ttl", &import.ttl_ms, 1, LIMIT_TTL_DAYS *INT64_C(86400000),
                         "Duration of holds that have no expiry in the file"),
         TEXT_OPTION(

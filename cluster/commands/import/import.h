@@ -6,6 +6,7 @@
 #ifndef CLUSTER_IMPORT_H
 #define CLUSTER_IMPORT_H
 
+#include "commands/stock/net_figure.h"
 #include "files/line_errors.h"
 #include "files/table_file.h"
 #include "locations.h"
@@ -25,9 +26,11 @@ struct import {
     bool skip_empty;       /* skip rows without a quantity */
     bool negative_as_zero; /* import a negative quantity as 0 */
     int64_t as_of_ms;      /* the time of feed rows without their own; 0 if not given */
-    bool net_of_confirmed; /* a feed's quantities exclude confirmed units */
-    bool net_of_unsellable;
+    struct net_figure net; /* the units that a feed's quantities leave out */
+    bool marks;            /* a feed states the damaged and inspection units */
     bool zero_missing;
+    bool complete;
+    const char *sku_prefix; /* limits zero_missing and complete; NULL: all SKUs */
     bool force;
     const struct table_form *form;
     struct locations *locations;
@@ -35,6 +38,15 @@ struct import {
     int64_t ttl_ms;   /* the duration of holds without an expiry in the file */
     int64_t now_ms;   /* the start of the import, by this machine's clock */
 };
+
+/* Returns the option that sets missing stock levels to 0, or NULL if none was given. */
+static inline const char *import_zeroing_option(const struct import *import)
+{
+    if (import->complete) {
+        return "--complete";
+    }
+    return import->zero_missing ? "--zero-missing" : NULL;
+}
 
 /*
  * import_read_rows calls `take` for each row of the file, and prints the first errors as they

@@ -5,55 +5,18 @@
  * that time. Unchanged rows are sent too, because they supersede older feeds. A SetPolicy follows
  * if the row's policy differs from the stock level's.
  *
- * The exit status is 1 if the ledger version is below 4, a check of --zero-missing fails, or the
- * ledger refuses a row. It is 3 or 4 if the cluster does not answer. A row that is older than the
- * newest observation is not a failure, because feeds may arrive out of order.
+ * The exit status is 1 if the ledger version is too old, a safeguard of missing_levels.h fails, or
+ * the ledger refuses a row. It is 3 or 4 if the cluster does not answer. A row that is older than
+ * the newest observation is not a failure, because feeds may arrive out of order.
  */
 #include <inttypes.h>
 #include <stdlib.h>
 
 #include "base/quantities.h"
-#include "import_id.h"
+#include "feed.h"
 #include "import_send.h"
+#include "missing_levels.h"
 #include "output/readable.h"
-#include "stock_list.h"
-
-enum outcome {
-    OUTCOME_PENDING,
-    OUTCOME_CREATED,
-    OUTCOME_CHANGED,
-    OUTCOME_ZEROED,
-    OUTCOME_UNCHANGED,
-    OUTCOME_STALE,
-    OUTCOME_UNDETERMINED, /* only in a dry run */
-    OUTCOME_REFUSED,
-    OUTCOMES
-};
-
-struct feed {
-    const struct import *import;
-    struct stock_list *list;
-    char id[IMPORT_ID_BYTES];
-    enum outcome *outcomes; /* one for each row; OUTCOME_PENDING until its SetStock has a result */
-    struct line_errors refused;
-    struct line_errors notes;
-};
-
-#define NOTE(feed, line_errors, row, ...)                                                          \
-    stock_list_add_error((feed)->list, (feed)->import, &(feed)->line_errors, (row), __VA_ARGS__)
-
-/* Returns the outcome of a row that changes its level. Rows added by --zero-missing have no
- * line. */
-static enum outcome change_of(const struct stock_row *row)
-{
-    return row->line == 0 ? OUTCOME_ZEROED : OUTCOME_CHANGED;
-}
-
-static void note_stale(struct feed *feed, size_t item)
-{
-    feed->outcomes[item] = OUTCOME_STALE;
-    NOTE(feed, notes, item, "is skipped: COUNT_STALE: it has a newer observation");
-}
 
 /* ---- sending ---- */
 
@@ -76,9 +39,10 @@ static struct hash128 request_id_of(const struct feed *feed, size_t item, bool i
 static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
 {
     const struct feed *feed = user;
+    attempt.item += feed->first_unsent;
     const struct stock_row *row = &feed->list->rows[attempt.item];
     hf_stock_key key = stock_list_key(feed->list, attempt.item);
-    bool is_policy = feed->outcomes[attempt.item] != OUTCOME_PENDING;
+    bool is_policy = feed->outcomes[attempt.item] != FEED_PENDING;
     request->command = (hf_command){.kind = is_policy ? HF_SET_POLICY : HF_SET_STOCK,
                                     .sku = key.sku,
                                     .warehouse = key.warehouse,
@@ -88,24 +52,37 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
     } else {
         request->command.quantity = row->on_hand;
         request->as_of_ms = row->as_of_ms;
-        request->net_of_confirmed = feed->import->net_of_confirmed;
-        request->net_of_unsellable = feed->import->net_of_unsellable;
+        net_figure_apply(&feed->import->net, request);
+#define X(name, unused)                                                                            \
+    request->has_##name = row->name != MARK_NOT_STATED;                                            \
+    request->name = request->has_##name ? row->name : 0;
+        STOCK_MARKS(X, )
+#undef X
     }
     return request_id_of(feed, attempt.item, is_policy);
 }
 
 /* Classifies a successful SetStock. A replayed result has no correction, so a row whose first reply
  * was lost counts as unchanged. */
-static enum outcome outcome_of(const struct stock_row *row, const hf_result *result,
-                               const hf_v1_command_result *reply)
+static enum feed_outcome outcome_of(const struct feed *feed, struct attempt attempt,
+                                    const hf_result *result)
 {
+    const struct stock_row *row = &feed->list->rows[attempt.item];
+    const hf_v1_stock *stock = attempt.reply->stock;
     if (result->replayed && result->attempts == 1) {
-        return OUTCOME_UNCHANGED;
+        return FEED_UNCHANGED;
     }
     if (!result->existed) {
-        return OUTCOME_CREATED;
+        return FEED_CREATED;
     }
-    return reply->correction != 0 ? change_of(row) : OUTCOME_UNCHANGED;
+    /* A change of the marks writes a history row, which sets last_index. */
+    bool changes_other_quantities =
+        !result->replayed && stock != NULL &&
+        ledger_rules_have(&feed->rules, IMPORT_SIGNED_VERSION) &&
+        (stock->last_index == result->log_index || stock->shortfall != row->shortfall);
+    return attempt.reply->correction != 0 || changes_other_quantities
+               ? feed_change_of(row, attempt.reply->correction != 0)
+               : FEED_UNCHANGED;
 }
 
 /* Handles a successful SetStock. Returns false if the row's policy still has to be sent. */
@@ -113,19 +90,25 @@ static bool handle_level_result(struct feed *feed, struct attempt attempt, const
 {
     const struct stock_row *row = &feed->list->rows[attempt.item];
     const hf_v1_stock *stock = attempt.reply->stock;
-    enum outcome outcome = outcome_of(row, result, attempt.reply);
+    enum feed_outcome outcome = outcome_of(feed, attempt, result);
     feed->outcomes[attempt.item] = outcome;
     if (stock == NULL) {
         return !import_policy_is_specified(row->policy);
     }
+    add_removed_marks(&feed->removed_marks, attempt.reply->removed_marks);
+    note_removed_marks(FEED_LEVEL(feed, notes, attempt.item), attempt.reply->removed_marks);
     if (!result->replayed && stock->shortfall > 0) {
-        NOTE(feed, notes, attempt.item, "is set to 0: %s", result->message);
-    } else if (outcome != OUTCOME_UNCHANGED && stock->overcommitted > 0) {
-        NOTE(feed, notes, attempt.item, "has %" PRId64 " on hand, and is overcommitted by %" PRId64,
-             stock->on_hand, stock->overcommitted);
-    } else if (outcome != OUTCOME_UNCHANGED && stock->retired) {
-        NOTE(feed, notes, attempt.item, "has %" PRId64 " on hand, and stays retired",
-             stock->on_hand);
+        FEED_NOTE(feed, notes, attempt.item,
+                  "is set to 0, with a shortfall of %" PRId64
+                  ": more units have left than the row accounts for",
+                  stock->shortfall);
+    } else if (outcome != FEED_UNCHANGED && stock->overcommitted > 0) {
+        FEED_NOTE(feed, notes, attempt.item,
+                  "has %" PRId64 " on hand, and is overcommitted by %" PRId64, stock->on_hand,
+                  stock->overcommitted);
+    } else if (outcome != FEED_UNCHANGED && stock->retired) {
+        FEED_NOTE(feed, notes, attempt.item, "has %" PRId64 " on hand, and stays retired",
+                  stock->on_hand);
     }
     return stock->retired ||
            import_policy_is_met(row->policy,
@@ -135,33 +118,36 @@ static bool handle_level_result(struct feed *feed, struct attempt attempt, const
 static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
     struct feed *feed = user;
-    enum outcome *outcome = &feed->outcomes[attempt.item];
-    if (result->verdict == HF_OK && *outcome == OUTCOME_PENDING) {
+    attempt.item += feed->first_unsent;
+    enum feed_outcome *outcome = &feed->outcomes[attempt.item];
+    if (result->verdict == HF_OK && *outcome == FEED_PENDING) {
         return handle_level_result(feed, attempt, result);
     }
     if (result->verdict == HF_OK) {
         /* This is the result of the row's SetPolicy. */
-        if (*outcome == OUTCOME_UNCHANGED && !result->replayed) {
-            *outcome = OUTCOME_CHANGED;
+        if (*outcome == FEED_UNCHANGED && !result->replayed) {
+            *outcome = FEED_CHANGED;
         }
     } else if (result->verdict == HF_AWAITS_APPROVAL) { /* a retry would request approval again */
-        *outcome = OUTCOME_REFUSED;
-        NOTE(feed, refused, attempt.item, "is pending approval: %s", result->message);
+        *outcome = FEED_REFUSED;
+        FEED_NOTE(feed, refused, attempt.item, "is pending approval: %s", result->message);
     } else if (is_replayed_refusal(attempt, result)) {
         return false;
     } else if (result->verdict == HF_COUNT_STALE) {
-        note_stale(feed, attempt.item);
+        *outcome = FEED_STALE;
+        FEED_NOTE(feed, notes, attempt.item, "is skipped: COUNT_STALE: %s", result->message);
     } else {
-        *outcome = OUTCOME_REFUSED;
-        NOTE(feed, refused, attempt.item, "was refused: %s: %s", hf_verdict_name(result->verdict),
-             result->message);
+        *outcome = FEED_REFUSED;
+        FEED_NOTE(feed, refused, attempt.item, "was refused: %s: %s",
+                  hf_verdict_name(result->verdict), result->message);
     }
     return true;
 }
 
-static bool send_rows(struct feed *feed)
+/* Sends the unsent rows before `end`. */
+static bool send_rows(struct feed *feed, size_t end)
 {
-    size_t count = stock_list_count(feed->list);
+    size_t count = end - feed->first_unsent;
     const struct sending sending = {
         .cli = feed->import->cli,
         .count = count,
@@ -173,102 +159,103 @@ static bool send_rows(struct feed *feed)
         .make = make,
         .handle_result = handle_result,
     };
-    return count == 0 || sending_run(&sending);
+    if (ledger_rules_have(&feed->rules, IMPORT_SIGNED_VERSION) &&
+        !stock_list_read_shortfalls(feed->list, sending.cli, feed->first_unsent, end)) {
+        return false;
+    }
+    bool good = count == 0 || sending_run(&sending);
+    feed->first_unsent = end;
+    return good;
 }
 
-/* ---- dry run ---- */
-
-/* Predicts the outcome for an existing stock level. The outcome is known only if the level has not
- * changed since the row's time. */
-static void predict_level(struct feed *feed, size_t item, const hf_v1_stock *stock)
+/* Makes room for the outcomes of the rows that are not sent yet. */
+static void allocate_outcomes(struct feed *feed)
 {
-    const struct import *import = feed->import;
-    const struct stock_row *row = &feed->list->rows[item];
-    const struct import_policy policy = {stock->low_stock_threshold, stock->safety_stock,
-                                         stock->backorder_limit};
-    int64_t on_hand = row->on_hand + (import->net_of_confirmed ? stock->confirmed : 0) +
-                      (import->net_of_unsellable ? STOCK_UNSELLABLE(stock) : 0);
-    feed->outcomes[item] = OUTCOME_UNCHANGED;
-    if (stock->observed_at_ms > row->as_of_ms) {
-        note_stale(feed, item);
-    } else if (stock->updated_at_ms > row->as_of_ms) {
-        feed->outcomes[item] = OUTCOME_UNDETERMINED;
-        NOTE(feed, notes, item,
-             "has %" PRId64 " on hand, and would be set to %" PRId64 " plus the movements since",
-             stock->on_hand, on_hand);
-    } else if (stock->on_hand != on_hand) {
-        feed->outcomes[item] = change_of(row);
-        NOTE(feed, notes, item, "has %" PRId64 " on hand, and would be set to %" PRId64,
-             stock->on_hand, on_hand);
-    } else if (!stock->retired && !import_policy_is_met(row->policy, policy)) {
-        feed->outcomes[item] = OUTCOME_CHANGED;
-        NOTE(feed, notes, item, "would get another policy");
+    size_t count = stock_list_count(feed->list);
+    feed->outcomes = memory_realloc(feed->outcomes, (count + 1) * sizeof *feed->outcomes);
+    for (size_t item = feed->first_unsent; item < count; item++) {
+        feed->outcomes[item] = FEED_PENDING;
     }
 }
 
-static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
+/* With --complete, the file's `lines` rows go first. Otherwise the cutoff would make the row of a
+ * new stock level stale if the row has an earlier time of its own. */
+static bool send_feed(struct feed *feed, size_t lines, bool is_complete)
 {
-    struct feed *feed = user;
-    for (size_t i = 0; i < levels->count; i++) {
-        if (levels->items[i].verdict == HF_OK) {
-            predict_level(feed, first + i, hf_stock_message_at(levels, i));
-        } else {
-            feed->outcomes[first + i] = OUTCOME_CREATED;
+    if (is_complete) {
+        if (!send_rows(feed, lines) ||
+            !missing_levels_complete(feed->import, feed->list, feed->id)) {
+            return false;
         }
+        allocate_outcomes(feed);
     }
-    return true;
+    return send_rows(feed, stock_list_count(feed->list));
 }
 
 /* ---- the feed ---- */
 
-/* Checks that the ledger version supports feeds. An unknown version (0) is accepted. The settings
- * are requested only to detect an unreachable cluster. Returns false after reporting a failure. */
-static bool check_version(const struct import *import)
+/* Returns the name of a given option that requires IMPORT_SIGNED_VERSION, or NULL. */
+static const char *newest_option(const struct import *import)
 {
-    struct cli *cli = import->cli;
-    hf_settings *settings;
-    hf_verdict verdict = CLI_CALL(cli, hf_get_settings(cli->client, NULL, &settings));
-    bool is_answered = verdict >= 0 || verdict == HF_UNSUPPORTED || verdict == HF_DENIED;
-    if (!is_answered) {
-        cli_fail_call(cli, verdict, settings->message, NULL);
+    if (import->complete) {
+        return "--complete";
     }
-    hf_free(settings);
-    if (!is_answered) {
+    if (import->marks) {
+        return "--marks";
+    }
+    if (import->net.backordered) {
+        return "--net-of backordered";
+    }
+    return import->net.orders_until_ms != 0 ? "--orders-until" : NULL;
+}
+
+/* Returns false after reporting that the cluster does not answer, or cannot apply the feed. */
+static bool read_rules(struct feed *feed)
+{
+    struct cli *cli = feed->import->cli;
+    const char *option = newest_option(feed->import);
+    if (!ledger_rules_read_settings(&feed->rules, cli)) {
         return false;
     }
-    unsigned version = import_ledger_version(cli, IMPORT_ID_VERSION);
-    return version == 0 || version >= IMPORT_ID_VERSION ||
-           cli_fail(cli, EXIT_CODE_REFUSED,
-                    "a feed requires ledger version %d, but the cluster is at version %u; run "
-                    "holdfast cluster upgrade; nothing was changed",
-                    IMPORT_ID_VERSION, version);
+    ledger_rules_read_version(&feed->rules, cli);
+    return option != NULL ? ledger_rules_require(&feed->rules, cli, IMPORT_SIGNED_VERSION, option)
+                          : ledger_rules_require(&feed->rules, cli, IMPORT_ID_VERSION, "a feed");
 }
 
 static void print_summary(const struct feed *feed, size_t lines, double seconds)
 {
-    uint64_t counts[OUTCOMES] = {0};
+    uint64_t counts[FEED_OUTCOMES] = {0};
     for (size_t i = 0; i < stock_list_count(feed->list); i++) {
         counts[feed->outcomes[i]]++;
     }
-    struct statistic statistics[] = {
+    const struct statistic statistics[] = {
         {"lines", (double)lines, 0},
-        {"created", (double)counts[OUTCOME_CREATED], 0},
-        {"changed", (double)counts[OUTCOME_CHANGED], 0},
-        {"unchanged", (double)counts[OUTCOME_UNCHANGED], 0},
-        {"zeroed", (double)counts[OUTCOME_ZEROED], 0},
-        {"stale", (double)counts[OUTCOME_STALE], 0},
-        {"refused", (double)counts[OUTCOME_REFUSED], 0},
+        {"created", (double)counts[FEED_CREATED], 0},
+        {"changed", (double)counts[FEED_CHANGED], 0},
+        {"unchanged", (double)counts[FEED_UNCHANGED], 0},
+        {"zeroed", (double)counts[FEED_ZEROED], 0},
+        {"stale", (double)counts[FEED_STALE], 0},
+        {"refused", (double)counts[FEED_REFUSED], 0},
         {"left_out", (double)feed->list->left_out, 0},
-        {"undetermined", (double)counts[OUTCOME_UNDETERMINED], 0},
-        {"seconds", seconds, 3},
+        {"undetermined", (double)counts[FEED_UNDETERMINED], 0}, /* only in a dry run */
     };
-    size_t count = sizeof statistics / sizeof *statistics;
-    if (!feed->import->dry_run) {
-        /* Only a dry run has "undetermined" rows. Replace that entry with "seconds". */
-        statistics[count - 2] = statistics[count - 1];
-        count--;
+    size_t count = sizeof statistics / sizeof *statistics - (feed->import->dry_run ? 0 : 1);
+    import_print_summary(feed->import, statistics, count,
+                         (struct import_totals){feed->removed_marks, seconds, feed->id});
+}
+
+static const char *advice_on_removed_marks(const struct feed *feed)
+{
+    if (feed->import->marks) {
+        return "if these units still exist, correct the feed and mark them again";
     }
-    import_print_summary(feed->import, statistics, count, feed->id);
+    if (feed->rules.keep_missing_marks) {
+        return "because of the setting keep_missing_marks, the marks return if a later feed finds "
+               "the units again";
+    }
+    return "if a later feed finds these units again, they will be for sale. Undo this import if it "
+           "is wrong. To have marks return with their units in future, run: holdfast settings "
+           "keep_missing_marks=yes";
 }
 
 /* Warns if the feed is empty or all of its rows are stale. Such a feed succeeds, but is seldom what
@@ -278,17 +265,19 @@ static void warn_if_unapplied(const struct feed *feed, size_t lines)
     const struct import *import = feed->import;
     size_t stale = 0;
     for (size_t i = 0; i < lines; i++) {
-        if (feed->outcomes[i] == OUTCOME_STALE) {
+        if (feed->outcomes[i] == FEED_STALE) {
             stale++;
         }
     }
     stdout_flush();
-    if (lines == 0) {
-        cli_note(import->cli, "warning: %s has no stock levels, so nothing was changed%s",
-                 import->name,
-                 import->zero_missing
-                     ? "; --zero-missing applies only to warehouses that occur in the file"
-                     : "");
+    if (lines == 0 && import_zeroing_option(import) != NULL) {
+        cli_note(import->cli,
+                 "warning: %s has no stock levels, so nothing was changed; %s applies only to "
+                 "warehouses that occur in the file",
+                 import->name, import_zeroing_option(import));
+    } else if (lines == 0) {
+        cli_note(import->cli, "warning: %s has no stock levels, so nothing was changed",
+                 import->name);
     } else if (stale == lines) {
         char time[READABLE_BYTES];
         bool has_option = import->as_of_ms != 0;
@@ -306,26 +295,28 @@ void import_feed(const struct import *import, struct stock_list *list)
     struct cli *cli = import->cli;
     uint64_t start_ns = clock_now_ns();
     size_t lines = stock_list_count(list);
-    bool zeroes_missing = import->zero_missing && list->unidentified_line == 0;
+    const char *zeroing_option = import_zeroing_option(import);
+    bool zeroes_missing = zeroing_option != NULL && list->unidentified_line == 0;
     import_id_make(import, list->content, feed.id);
-    if (!cli_connect(cli) || !check_version(import) ||
+    if (!cli_connect(cli) || !read_rules(&feed) ||
         (zeroes_missing && !missing_levels_add(import, list))) {
         return;
     }
-    feed.outcomes = memory_zalloc((stock_list_count(list) + 1) * sizeof *feed.outcomes);
-    bool is_done = import->dry_run ? stock_list_look_up(list, cli, NULL, predict_batch, &feed)
-                                   : send_rows(&feed);
+    allocate_outcomes(&feed);
+    bool is_done = import->dry_run ? predict_feed(&feed)
+                                   : send_feed(&feed, lines, zeroes_missing && import->complete);
     line_errors_print(cli, &feed.notes);
     if (is_done) {
         print_summary(&feed, lines, (double)(clock_now_ns() - start_ns) / 1e9);
         warn_if_unapplied(&feed, lines);
     }
+    warn_of_removed_marks(import, feed.removed_marks, advice_on_removed_marks(&feed));
     import_report_refused(import, &feed.refused);
-    if (is_done && import->zero_missing && !zeroes_missing) {
+    if (is_done && zeroing_option != NULL && !zeroes_missing) {
         cli_fail(cli, EXIT_CODE_REFUSED,
-                 "--zero-missing was not applied, because line %" PRIu64
+                 "%s was not applied, because line %" PRIu64
                  " has no readable SKU; correct or remove that row",
-                 list->unidentified_line);
+                 zeroing_option, list->unidentified_line);
     }
     line_errors_free(&feed.notes);
     line_errors_free(&feed.refused);

@@ -3,24 +3,34 @@
  */
 #include "import_id.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 
 void import_id_make(const struct import *import, struct hash128 content, char id[IMPORT_ID_BYTES])
 {
-    const uint64_t parts[] = {content.low, content.high, import->net_of_confirmed,
-                              import->net_of_unsellable};
-    struct hash128 hash =
-        hash128_of_pair(bytes_of(parts, sizeof parts), bytes_of_string(import->cli->request_id));
+    const struct net_figure *net = &import->net;
+    const uint64_t parts[] = {content.low,     content.high,     net->confirmed,
+                              net->unsellable, net->backordered, (uint64_t)net->orders_until_ms};
+    /* Without the last two parts, the id is the same as in releases that lacked them. */
+    size_t count = net->backordered || net->orders_until_ms != 0 ? 6 : 4;
+    struct hash128 hash = hash128_of_pair(bytes_of(parts, count * sizeof *parts),
+                                          bytes_of_string(import->cli->request_id));
     snprintf(id, IMPORT_ID_BYTES, "%016" PRIx64, hash.low);
 }
 
-void import_print_summary(const struct import *import, const struct statistic *statistics,
-                          size_t count, const char *id)
+void import_print_summary(const struct import *import, const struct statistic *counts, size_t count,
+                          struct import_totals totals)
 {
-    if (import->dry_run) {
-        summary_print_with(import->cli, statistics, count - 1, "import_id", NULL);
-    } else {
-        summary_print_with(import->cli, statistics, count, "import_id", id);
+    struct statistic statistics[IMPORT_COUNTS_MAX + 2];
+    assert(count <= IMPORT_COUNTS_MAX);
+    memcpy(statistics, counts, count * sizeof *counts);
+    if (totals.removed_marks > 0) {
+        statistics[count++] = (struct statistic){"removed_marks", (double)totals.removed_marks, 0};
     }
+    if (!import->dry_run) {
+        statistics[count++] = (struct statistic){"seconds", totals.seconds, 3};
+    }
+    summary_print_with(import->cli, statistics, count, "import_id",
+                       import->dry_run ? NULL : totals.id);
 }

@@ -13,12 +13,20 @@
 #define IMPORT_ID_VERSION 4
 #define IMPORT_ID_BYTES   17
 
-/* Derives the id from `content` (the hash of the rows), --net-of and --request-id. */
+/* Derives the id from `content` (the hash of the rows), --net-of, --orders-until and
+ * --request-id. */
 void import_id_make(const struct import *import, struct hash128 content, char id[IMPORT_ID_BYTES]);
 
-/* Prints the summary, followed by the id unless it is NULL. The last entry of `statistics` must be
- * the duration. A dry run prints neither the duration nor the id. */
-void import_print_summary(const struct import *import, const struct statistic *statistics,
-                          size_t count, const char *id);
+struct import_totals {
+    int64_t removed_marks; /* omitted if 0 */
+    double seconds;
+    const char *id; /* may be NULL */
+};
+
+/* Prints the summary: up to IMPORT_COUNTS_MAX counts, and then the totals. A dry run prints neither
+ * the duration nor the id. */
+#define IMPORT_COUNTS_MAX 9
+void import_print_summary(const struct import *import, const struct statistic *counts, size_t count,
+                          struct import_totals totals);
 
 #endif

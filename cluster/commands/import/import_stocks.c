@@ -17,8 +17,8 @@
 #include "base/limits.h"
 #include "import_id.h"
 #include "import_send.h"
+#include "level_notes.h"
 #include "output/readable.h"
-#include "stock_list.h"
 
 /* The result of a row's SetStock. OUTCOME_PENDING means that none has been recorded. */
 enum outcome { OUTCOME_PENDING, OUTCOME_CREATED, OUTCOME_CHANGED, OUTCOME_UNCHANGED };
@@ -29,9 +29,11 @@ struct stocks_import {
     enum outcome *outcomes; /* one for each row; set if the row's policy is to be sent next */
     bool *was_applied;      /* one for each row; true if an earlier run of this import applied it */
     char id_text[IMPORT_ID_BYTES];
-    const char *id;         /* NULL if the ledger version has no import ids */
-    bool supports_policies; /* true if the ledger version supports policies */
-    bool was_empty;         /* true if the ledger had no stock levels at the start */
+    const char *id;            /* NULL if the ledger version has no import ids */
+    bool supports_policies;    /* true if the ledger version supports policies */
+    bool was_empty;            /* true if the ledger had no stock levels at the start */
+    struct ledger_rules rules; /* the settings are read only for a dry run */
+    int64_t removed_marks;
     uint64_t created;
     uint64_t changed;
     uint64_t unchanged;
@@ -45,6 +47,8 @@ struct stocks_import {
 #define NOTE(run, notes, row, ...)                                                                 \
     stock_list_add_error(&(run)->list, (run)->import, (notes), (row), __VA_ARGS__)
 
+#define LEVEL(run, notes, row) ((struct noted_level){(run)->import, &(run)->list, (row), (notes)})
+
 static void refuse_existing(struct stocks_import *run, size_t row, const hf_stock *stock)
 {
     NOTE(run, &run->refused, row,
@@ -54,11 +58,12 @@ static void refuse_existing(struct stocks_import *run, size_t row, const hf_stoc
 
 static void refuse_below_reserved(struct stocks_import *run, size_t row, const hf_stock *stock)
 {
+    int64_t on_hand = run->list.rows[row].on_hand;
     NOTE(run, &run->refused, row,
-         "has %" PRId64 " %s reserved, more than %" PRId64
+         "has %" PRId64 " %s reserved, more than %s%" PRId64
          "; release or deduct orders, or use a higher quantity",
          stock->reserved, readable_plural((uint64_t)stock->reserved, "unit", "units"),
-         run->list.rows[row].on_hand);
+         stock->reserved > on_hand ? "" : "the sellable part of ", on_hand);
 }
 
 static void refuse_version_mismatch(struct stocks_import *run, size_t row, const hf_stock *stock)
@@ -247,6 +252,24 @@ static void check_existing(struct stocks_import *run, size_t item, const hf_stoc
     }
 }
 
+/* Handles a successful SetStock. Returns false if the row's policy must be sent next. */
+static bool handle_applied(struct stocks_import *run, struct attempt attempt,
+                           const hf_result *result)
+{
+    struct stock_row *row = &run->list.rows[attempt.item];
+    enum outcome outcome = outcome_of(result);
+    row->is_created = is_create_only(run, attempt);
+    run->was_applied[attempt.item] = result->replayed && result->attempts == 1;
+    if (!result->replayed && row->shortfall > 0) {
+        outcome = OUTCOME_CHANGED;
+    }
+    if (attempt.reply != NULL) {
+        add_removed_marks(&run->removed_marks, attempt.reply->removed_marks);
+        note_removed_marks(LEVEL(run, &run->changes, attempt.item), attempt.reply->removed_marks);
+    }
+    return finish_stock(run, attempt, outcome);
+}
+
 static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
     struct stocks_import *run = user;
@@ -256,9 +279,7 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
         return handle_policy_result(run, attempt, result);
     }
     if (result->verdict == HF_OK) {
-        run->list.rows[attempt.item].is_created = is_create_only(run, attempt);
-        run->was_applied[attempt.item] = result->replayed && result->attempts == 1;
-        return finish_stock(run, attempt, outcome_of(result));
+        return handle_applied(run, attempt, result);
     }
     if (result->verdict == HF_AWAITS_APPROVAL) { /* a retry would request approval again */
         NOTE(run, &run->refused, attempt.item, "is pending approval: %s", result->message);
@@ -292,53 +313,74 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
 
 /* ---- dry run ---- */
 
-static void predict_change(struct stocks_import *run, size_t item, const hf_stock *stock,
-                           const hf_stock_details *details)
+static void predict_change(struct stocks_import *run, size_t item, const hf_v1_stock *stock,
+                           const struct level_prediction *level)
 {
-    const struct stock_row *row = &run->list.rows[item];
-    struct import_policy present = import_policy_of(stock, details);
-    run->changed++;
-    if (details->retired) {
+    const struct import_policy present = {stock->low_stock_threshold, stock->safety_stock,
+                                          stock->backorder_limit};
+    bool is_met = import_policy_is_met(run->list.rows[item].policy, present);
+    count(run, level->changes || stock->retired || !is_met ? OUTCOME_CHANGED : OUTCOME_UNCHANGED);
+    add_removed_marks(&run->removed_marks, level->removed_marks);
+    if (stock->retired) {
         NOTE(run, &run->changes, item, "is retired, and would be reactivated");
     }
-    if (stock->on_hand != row->on_hand) {
-        NOTE(run, &run->changes, item, "has %" PRId64 " on hand, and would be set to %" PRId64,
-             stock->on_hand, row->on_hand);
+    if (level->changes) {
+        note_predicted_change(LEVEL(run, &run->changes, item), stock, level);
     }
-    if (!import_policy_is_met(row->policy, present)) {
+    if (!is_met) {
         note_policy(run, &run->changes, item, present, false);
     }
 }
 
-static void predict_row(struct stocks_import *run, size_t item, const hf_stock_item *found,
-                        const hf_stock_details *details)
+static struct level_prediction predict_set_stock(const struct stocks_import *run, size_t item,
+                                                 const hf_v1_stock *stock)
 {
-    const struct stock_row *row = &run->list.rows[item];
-    const hf_stock *stock = &found->stock;
-    bool checks_version = overwrites(run, item) && row->version >= 0;
-    if (found->verdict != HF_OK && must_exist(run, item)) {
+    const struct observed_level observed = {.quantity = run->list.rows[item].on_hand,
+                                            .damaged = MARK_NOT_STATED,
+                                            .inspection = MARK_NOT_STATED};
+    return predict_level(&run->rules, stock, &observed);
+}
+
+static void predict_new_level(struct stocks_import *run, size_t item)
+{
+    const struct level_prediction level = predict_set_stock(run, item, &(hf_v1_stock){0});
+    if (must_exist(run, item)) {
         refuse_version_mismatch(run, item, NULL);
-        return;
-    }
-    if (found->verdict != HF_OK) {
+    } else if (level.verdict != HF_OK) {
+        note_predicted_limit(LEVEL(run, &run->refused, item), &run->rules, &level);
+    } else {
         run->created++;
+    }
+}
+
+/* `at` is the position of the row's stock level in `levels`. */
+static void predict_row(struct stocks_import *run, size_t item, const hf_stock_list *levels,
+                        size_t at)
+{
+    if (levels->items[at].verdict != HF_OK) {
+        predict_new_level(run, item);
         return;
     }
+    const struct stock_row *row = &run->list.rows[item];
+    const hf_stock *stock = &levels->items[at].stock;
+    const hf_v1_stock *message = hf_stock_message_at(levels, at);
+    struct level_prediction level = predict_set_stock(run, item, message);
     bool equal = stock->on_hand == row->on_hand;
-    bool is_met = import_policy_is_met(row->policy, import_policy_of(stock, details));
+    bool has_other_version = row->version >= 0 && stock->version != (uint64_t)row->version;
     if (equal && !overwrites(run, item)) {
-        check_existing(run, item, stock, details);
-    } else if (equal && is_met && !details->retired) {
-        run->unchanged++;
+        check_existing(run, item, stock, hf_stock_list_details(levels, at));
     } else if (!overwrites(run, item)) {
         refuse_existing(run, item, stock);
-    } else if ((!equal || details->retired) && checks_version &&
-               stock->version != (uint64_t)row->version) {
+    } else if (has_other_version && (!equal || message->retired)) {
         refuse_version_mismatch(run, item, stock);
-    } else if (!equal && stock->reserved > row->on_hand) {
+    } else if (has_other_version) { /* the SetStock is refused, but the policy still follows */
+        predict_change(run, item, message, &(struct level_prediction){.changes = false});
+    } else if (level.verdict == HF_BELOW_RESERVED) {
         refuse_below_reserved(run, item, stock);
+    } else if (level.verdict != HF_OK) {
+        note_predicted_limit(LEVEL(run, &run->refused, item), &run->rules, &level);
     } else {
-        predict_change(run, item, stock, details);
+        predict_change(run, item, message, &level);
     }
 }
 
@@ -404,6 +446,7 @@ static bool probe_differences(struct stocks_import *run, size_t first, const hf_
         const hf_stock_details *details = hf_stock_list_details(levels, i);
         if (levels->items[i].verdict == HF_OK &&
             (stock->on_hand != row->on_hand || details->retired ||
+             hf_stock_message_at(levels, i)->shortfall > 0 ||
              !import_policy_is_met(row->policy, import_policy_of(stock, details)))) {
             probe.rows[sending.count++] = first + i;
         }
@@ -423,7 +466,7 @@ static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
         if (run->was_applied[first + i]) {
             run->unchanged++;
         } else {
-            predict_row(run, first + i, &levels->items[i], hf_stock_list_details(levels, i));
+            predict_row(run, first + i, levels, i);
         }
     }
     return note_all_applied(run, first, levels);
@@ -442,7 +485,8 @@ static bool check_version(struct stocks_import *run)
             first_with_policy = row;
         }
     }
-    unsigned version = import_ledger_version(run->import->cli, IMPORT_ID_VERSION);
+    ledger_rules_read_version(&run->rules, run->import->cli);
+    unsigned version = run->rules.version;
     import_id_make(run->import, run->list.content, run->id_text);
     /* Version 0 means that no node reported one. The ledger is then assumed to be up to date. */
     run->id = version == 0 || version >= IMPORT_ID_VERSION ? run->id_text : NULL;
@@ -476,21 +520,30 @@ static bool detect_empty_ledger(struct stocks_import *run)
 
 static bool inspect_ledger(struct stocks_import *run)
 {
-    return stock_list_count(&run->list) == 0 || (detect_empty_ledger(run) && check_version(run));
+    return stock_list_count(&run->list) == 0 ||
+           (detect_empty_ledger(run) && check_version(run) &&
+            (!run->import->dry_run || ledger_rules_read_settings(&run->rules, run->import->cli)));
 }
 
 static bool send_rows(struct stocks_import *run)
 {
     size_t count = stock_list_count(&run->list);
+    /* Only an overwritten stock level can lose marks or a shortfall. */
+    bool has_side_effects = run->import->overwrite && !run->was_empty &&
+                            ledger_rules_have(&run->rules, IMPORT_SIGNED_VERSION);
     const struct sending sending = {
         .cli = run->import->cli,
         .count = count,
         .what = readable_plural(count, "stock level", "stock levels"),
         .import_id = run->id,
+        .needs_replies = has_side_effects,
         .user = run,
         .make = make,
         .handle_result = handle_result,
     };
+    if (has_side_effects && !stock_list_read_shortfalls(&run->list, sending.cli, 0, count)) {
+        return false;
+    }
     return count == 0 ||
            (sending_run(&sending) && restore_conditions(run->import, &run->list, &run->refused) &&
             stock_list_look_up(&run->list, sending.cli, run->was_applied, note_all_applied, run));
@@ -507,9 +560,9 @@ static void print_summary(const struct stocks_import *run, double seconds)
         {"unchanged", (double)run->unchanged, 0},
         {"refused", (double)run->refused.count, 0},
         {"left_out", (double)run->list.left_out, 0},
-        {"seconds", seconds, 3},
     };
-    import_print_summary(run->import, statistics, sizeof statistics / sizeof *statistics, run->id);
+    import_print_summary(run->import, statistics, sizeof statistics / sizeof *statistics,
+                         (struct import_totals){run->removed_marks, seconds, run->id});
 }
 
 void import_stocks(const struct import *import, struct table_file *file)
@@ -535,6 +588,8 @@ void import_stocks(const struct import *import, struct table_file *file)
         print_summary(&run, (double)(clock_now_ns() - start_ns) / 1e9);
     }
     line_errors_print(import->cli, &run.changes);
+    warn_of_removed_marks(import, run.removed_marks,
+                          "if these units still exist, correct the quantity and mark them again");
     import_report_refused(import, &run.refused);
     line_errors_free(&run.changes);
     line_errors_free(&run.refused);

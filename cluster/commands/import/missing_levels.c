@@ -1,15 +1,17 @@
 /*
- * missing_levels.c - implements --zero-missing: finds the stock levels that a full feed omits.
+ * missing_levels.c - see missing_levels.h.
  *
  * A missing level that is already 0 gets a row too, so that an older feed cannot raise it later.
  * Such a level does not count towards the share that needs --force.
  */
+#include "missing_levels.h"
+
 #include <inttypes.h>
 
 #include "base/quantities.h"
 #include "cli/pages.h"
 #include "output/readable.h"
-#include "stock_list.h"
+#include "predict_level.h"
 
 /* --force is required if more than LARGE_PERCENT of the stock levels are missing, because the file
  * may be truncated. As an exception, up to FEW_LEVELS may be missing, provided that they are at
@@ -20,17 +22,52 @@
 struct search {
     const struct import *import;
     struct stock_list *list;
-    struct id_table warehouses; /* the feed's warehouses, as keys with an empty SKU */
+    struct id_table warehouses; /* the covered warehouses, as keys with an empty SKU */
     uint64_t stocked;           /* the number of levels with units in those warehouses */
-    uint64_t missing;           /* stocked levels whose SKU is not in the file */
-    uint64_t kept;              /* stocked levels without a row, but whose SKU is in the file */
+    uint64_t missing;           /* stocked levels that the file omits */
+    uint64_t kept;              /* stocked levels that the file names without a quantity */
     struct error first_kept;
 };
 
-static bool has_units(const struct import *import, const hf_v1_stock *stock)
+static struct search begin_search(const struct import *import, struct stock_list *list)
 {
-    return stock->on_hand > (import->net_of_confirmed ? stock->confirmed : 0) +
-                                (import->net_of_unsellable ? STOCK_UNSELLABLE(stock) : 0);
+    struct search search = {.import = import, .list = list};
+    for (size_t row = 0; row < stock_list_count(list); row++) {
+        hf_stock_key key = stock_list_key(list, row);
+        if (bytes_begin_with(bytes_of_string(key.sku), bytes_of_string(import->sku_prefix))) {
+            stock_keys_add(&search.warehouses, BYTES_LITERAL(""), key.warehouse);
+        }
+    }
+    return search;
+}
+
+static uint32_t warehouse_at(const struct search *search, uint32_t number)
+{
+    return stock_keys_at(&search->warehouses, number).warehouse;
+}
+
+/* ---- one stock level ---- */
+
+/* Returns the row that the feed would have for a stock level without any units. */
+static struct stock_row empty_row(const struct search *search)
+{
+    return (struct stock_row){
+        .version = -1,
+        .policy = IMPORT_POLICY_NONE,
+        .as_of_ms = search->import->as_of_ms,
+        .damaged = search->list->states_damaged ? 0 : MARK_NOT_STATED,
+        .inspection = search->list->states_inspection ? 0 : MARK_NOT_STATED,
+    };
+}
+
+/* Returns whether an empty row would take units from the stock level. */
+static bool has_units(const struct search *search, const hf_v1_stock *stock)
+{
+    const struct net_figure *net = &search->import->net;
+    int64_t unstated_marks = (search->list->states_damaged ? 0 : stock->damaged) +
+                             (search->list->states_inspection ? 0 : stock->inspection);
+    return stock->on_hand >
+           (net->confirmed ? stock->confirmed : 0) + (net->unsellable ? unstated_marks : 0);
 }
 
 static void visit(struct search *search, const hf_v1_stock *stock)
@@ -41,45 +78,78 @@ static void visit(struct search *search, const hf_v1_stock *stock)
     if (!stock_keys_find(&search->warehouses, "", stock->warehouse, &found)) {
         return;
     }
-    bool is_stocked = has_units(search->import, stock);
-    if (is_stocked) {
-        search->stocked++;
+    uint64_t stocked = has_units(search, stock) ? 1 : 0;
+    search->stocked += stocked;
+    if (stock_keys_find(&list->keys, stock->sku, stock->warehouse, &found)) {
+        return;
     }
-    if (!id_table_find(&list->skus, sku, &found)) {
-        const struct stock_row row = {
-            .version = -1, .policy = IMPORT_POLICY_NONE, .as_of_ms = search->import->as_of_ms};
-        stock_list_add(list, sku, stock->warehouse, &row);
-        if (is_stocked) {
-            search->missing++;
-        }
-    } else if (is_stocked && !stock_keys_find(&list->keys, stock->sku, stock->warehouse, &found)) {
+    if (id_table_find(&list->skus, sku, &found) ||
+        stock_keys_find(&list->skipped, stock->sku, stock->warehouse, &found)) {
         if (search->kept == 0) {
             error_set(&search->first_kept, "%s in warehouse %" PRIu32, stock->sku,
                       stock->warehouse);
         }
-        search->kept++;
+        search->kept += stocked;
+    } else {
+        const struct stock_row row = empty_row(search);
+        stock_list_add(list, sku, stock->warehouse, &row);
+        search->missing += stocked;
     }
 }
 
-static bool visit_all(struct search *search)
+/* ---- all stock levels ---- */
+
+/* Visits the stock levels of one warehouse, or of all if `warehouse` is 0. Reports a failed call,
+ * except that the user may not list all warehouses. */
+static hf_verdict visit_warehouse(struct search *search, uint32_t warehouse)
 {
     struct cli *cli = search->import->cli;
-    struct pages pages = pages_of(cli, NULL);
-    bool is_read = false;
+    struct pages pages = pages_of(NULL, NULL);
+    hf_verdict verdict = HF_OK;
     hf_stock_filter filter = HF_STOCK_FILTER;
-    if (search->warehouses.count == 1) { /* no need to read the other warehouses */
-        filter.warehouse = stock_keys_at(&search->warehouses, 0).warehouse;
-    }
+    filter.sku_prefix = search->import->sku_prefix;
+    filter.warehouse = warehouse;
+    filter.retired_too = search->import->complete;
     while (pages_next(&pages)) {
         hf_stock_list *page;
-        hf_verdict verdict = CLI_CALL(
+        verdict = CLI_CALL(
             cli, hf_find_stock(cli->client, &filter, LIMIT_PAGE_ROWS, pages.token, NULL, &page));
-        is_read = pages_accept(&pages, verdict, page);
-        for (size_t i = 0; is_read && i < page->count; i++) {
-            visit(search, hf_stock_message_at(page, i));
+        if (pages_accept(&pages, verdict, page)) {
+            for (size_t i = 0; i < page->count; i++) {
+                visit(search, hf_stock_message_at(page, i));
+            }
+        } else if (verdict != HF_DENIED || warehouse != 0) {
+            cli_fail_call(cli, verdict, page->message, NULL);
         }
     }
-    return is_read;
+    return verdict;
+}
+
+/* Stock levels are stored in the order of their SKUs, so one pass over all warehouses is cheaper
+ * than a pass for each. */
+static bool visit_all(struct search *search)
+{
+    hf_verdict verdict = search->warehouses.count > 1 ? visit_warehouse(search, 0) : HF_DENIED;
+    if (verdict != HF_DENIED) {
+        return verdict == HF_OK;
+    }
+    for (uint32_t i = 0; i < search->warehouses.count; i++) {
+        if (visit_warehouse(search, warehouse_at(search, i)) != HF_OK) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* ---- safeguards ---- */
+
+static bool check_prefix(const struct search *search)
+{
+    const struct import *import = search->import;
+    return search->warehouses.count > 0 || stock_list_count(search->list) == 0 ||
+           cli_fail(import->cli, EXIT_CODE_USAGE,
+                    "no SKU in %s begins with \"%s\"; check --sku-prefix; nothing was changed",
+                    import->name, import->sku_prefix);
 }
 
 static bool check_missing_share(const struct search *search)
@@ -91,28 +161,66 @@ static bool check_missing_share(const struct search *search)
         (search->missing > FEW_LEVELS && search->missing * 100 > search->stocked * LARGE_PERCENT);
     return !is_large || search->import->force ||
            cli_fail(search->import->cli, EXIT_CODE_REFUSED,
-                    "--zero-missing would empty %s of the %s stock levels that have units; check "
+                    "%s would empty %s of the %s stock levels that have units; check "
                     "that the file is complete, then add --force; nothing was changed",
+                    import_zeroing_option(search->import),
                     readable_number((int64_t)search->missing, missing),
                     readable_number((int64_t)search->stocked, stocked));
 }
 
 bool missing_levels_add(const struct import *import, struct stock_list *list)
 {
-    struct search search = {.import = import, .list = list};
+    struct search search = begin_search(import, list);
     char kept[READABLE_BYTES];
-    for (size_t row = 0; row < stock_list_count(list); row++) {
-        stock_keys_add(&search.warehouses, BYTES_LITERAL(""), stock_list_key(list, row).warehouse);
-    }
-    bool good = visit_all(&search) && check_missing_share(&search);
+    bool good = check_prefix(&search) && visit_all(&search) && check_missing_share(&search);
     if (good && search.kept > 0) {
         cli_note(import->cli,
-                 "--zero-missing keeps %s %s, such as %s: the SKU is in the file, but has no "
+                 "%s keeps %s %s, such as %s: the SKU is in the file, but has no "
                  "quantity for that warehouse",
-                 readable_number((int64_t)search.kept, kept),
+                 import_zeroing_option(import), readable_number((int64_t)search.kept, kept),
                  readable_plural(search.kept, "stock level", "stock levels"),
                  search.first_kept.text);
     }
+    id_table_free(&search.warehouses);
+    return good;
+}
+
+/* ---- CompleteImport ---- */
+
+/* Sending the command again is harmless, so it needs no request id that a later run could find. */
+static bool declare_complete(const struct import *import, const char *import_id, uint32_t warehouse)
+{
+    struct cli *cli = import->cli;
+    hf_request complete = HF_REQUEST(HF_COMPLETE_IMPORT);
+    hf_result *result;
+    complete.import_id = import_id;
+    complete.command.warehouse = warehouse;
+    complete.command.reason = IMPORT_REASON;
+    complete.sku_prefix = import->sku_prefix;
+    complete.as_of_ms = import->as_of_ms;
+    hf_verdict verdict = CLI_CALL(cli, hf_call_request(cli->client, &complete, NULL, &result));
+    if (verdict != HF_OK) {
+        cli_note(cli, "the import id is %s", import_id);
+        cli_fail(cli, exit_code_of(verdict),
+                 "the rows of the file were sent, but --complete failed in warehouse %" PRIu32
+                 ": %s: %s; %s",
+                 warehouse, hf_verdict_name(verdict), result->message,
+                 verdict == HF_DENIED ? "if your role has a SKU prefix, pass it as --sku-prefix"
+                                      : "run the same command again to resume");
+    }
+    hf_free(result);
+    return verdict == HF_OK;
+}
+
+bool missing_levels_complete(const struct import *import, struct stock_list *list,
+                             const char *import_id)
+{
+    struct search search = begin_search(import, list);
+    bool good = true;
+    for (uint32_t i = 0; good && i < search.warehouses.count; i++) {
+        good = declare_complete(import, import_id, warehouse_at(&search, i));
+    }
+    good = good && visit_all(&search);
     id_table_free(&search.warehouses);
     return good;
 }

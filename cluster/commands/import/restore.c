@@ -75,7 +75,8 @@ static void wrap_level(struct wrapping *wrapping, const hf_v1_stock *stock,
                        struct restore_need need)
 {
     int64_t extra_units = temporary_units(stock, need);
-    int64_t limit = stock->backordered + need.backordered;
+    /* Overcommitted units count against the backorder limit too. */
+    int64_t limit = stock->backordered + stock->overcommitted + need.backordered;
     /* A SetStock also reactivates a retired level. */
     if (extra_units > 0 || stock->retired) {
         hf_request *set =

@@ -16,6 +16,8 @@
 #define NONE                {.name = "", .optional = true}
 #define REQUIRED(own, ...)  {.name = (own), SHOP_COLUMN(__VA_ARGS__)}
 #define OPTIONAL(own, ...)  {.name = (own), .optional = true, SHOP_COLUMN(__VA_ARGS__)}
+#define HELD(...)           {.name = "held", .map_name = "committed", .optional = true,            \
+                             SHOP_COLUMN(__VA_ARGS__)}
 #define PLAIN(own)          {.name = (own), .optional = true}
 #define SKU                 {.name = "sku"}
 
@@ -80,12 +82,12 @@ static const struct stock_layout shop_total = {
 
 static const struct stock_layout shop_available = {
     .table = {.name = "a stock list",
-              .columns = COLUMNS(
-                  SHOP_SKU, REQUIRED("available", "available_stock", "available_quantity"),
-                  SHOP_WAREHOUSE, NONE,
-                  OPTIONAL("held", "reserved_stock", "reserved_quantity", "locked_stock",
-                           "lock_stocks", "reserved", "reserved_qty", "committed", "allocated"),
-                  NONE, NONE, NONE)}};
+              .columns =
+                  COLUMNS(SHOP_SKU, REQUIRED("available", "available_stock", "available_quantity"),
+                          SHOP_WAREHOUSE, NONE,
+                          HELD("reserved_stock", "reserved_quantity", "locked_stock", "lock_stocks",
+                               "reserved", "reserved_qty", "committed", "allocated"),
+                          NONE, NONE, NONE)}};
 
 /* ---- Shopify ---- */
 
@@ -109,11 +111,14 @@ static bool has_unavailable(const struct table_file *file)
                                      OPTIONAL("committed", "committed (not editable)"),            \
                                      OPTIONAL("unavailable", "unavailable (not editable)"))},      \
         .has_unavailable = true, .warnings = {                                                     \
-            {has_committed, "on_hand includes Committed units, which are for sale until you "      \
-                            "import the open orders"},                                             \
-            {has_unavailable,                                                                      \
-             "Unavailable units are marked for inspection only in new stock levels, and not by "   \
-             "a feed; otherwise use holdfast stock mark"},                                         \
+            {.applies = has_committed,                                                             \
+             .text = "on_hand includes Committed units, which are for sale until you "             \
+                     "import the open orders"},                                                    \
+            {.applies = has_unavailable,                                                           \
+             .text =                                                                               \
+                 "Unavailable units are marked for inspection only in new stock levels, and by a " \
+                 "feed only with --marks; otherwise use holdfast stock mark",                      \
+             .unless_marks = true},                                                                \
         }                                                                                          \
     }
 static const struct stock_layout shopify_states = SHOPIFY_STATES("on hand (current)");
@@ -124,8 +129,7 @@ static const struct stock_layout shopify_available = {
               .marks = COLUMN_NAMES("handle", "location"),
               .columns = COLUMNS(SKU, REQUIRED("available", "available (not editable)"),
                                  OPTIONAL("warehouse", "location"), NONE,
-                                 OPTIONAL("held", "committed", "committed (not editable)"), NONE,
-                                 NONE, NONE)}};
+                                 HELD("committed", "committed (not editable)"), NONE, NONE, NONE)}};
 
 /* The location columns follow the column COO (country of origin). */
 static bool is_shopify_location(struct column_names names, struct location_column *column)
@@ -179,7 +183,8 @@ static const struct stock_layout magento_sources = {
               .columns = COLUMNS(SKU, REQUIRED("on_hand", "quantity"),
                                  OPTIONAL("warehouse", "warehouse_id", "source_code"), NONE, NONE,
                                  NONE, PLAIN("status"), NONE)},
-    .warnings = {{has_out_of_stock_units, "units with status 0 (out of stock) will be for sale"}}};
+    .warnings = {{.applies = has_out_of_stock_units,
+                  .text = "units with status 0 (out of stock) will be for sale"}}};
 
 /* Returns true for a parent product, or for a store view's row, which repeats its product. */
 static bool is_view_or_parent(const struct table_file *file)

@@ -49,6 +49,7 @@ struct stock_layout {
     struct stock_warning {
         bool (*applies)(const struct table_file *file);
         const char *text;
+        bool unless_marks; /* true if --marks makes the warning unnecessary */
     } warnings[2];
 };
 

@@ -107,3 +107,42 @@ bool stock_list_look_up(const struct stock_list *list, struct cli *cli, const bo
     free(keys);
     return good;
 }
+
+static bool read_shortfalls(struct stock_list *list, struct cli *cli, const size_t *rows,
+                            size_t count)
+{
+    hf_stock_key *keys = memory_alloc(count * sizeof *keys);
+    hf_stock_list *levels;
+    for (size_t i = 0; i < count; i++) {
+        keys[i] = stock_list_key(list, rows[i]);
+    }
+    hf_verdict verdict = CLI_CALL(cli, hf_get_stocks(cli->client, keys, count, NULL, &levels));
+    if (verdict != HF_OK) {
+        cli_fail_call(cli, verdict, levels->message, NULL);
+    }
+    for (size_t i = 0; verdict == HF_OK && i < count; i++) {
+        if (levels->items[i].verdict == HF_OK) {
+            list->rows[rows[i]].shortfall = hf_stock_message_at(levels, i)->shortfall;
+        }
+    }
+    hf_free(levels);
+    free(keys);
+    return verdict == HF_OK;
+}
+
+bool stock_list_read_shortfalls(struct stock_list *list, struct cli *cli, size_t first, size_t end)
+{
+    size_t *rows = memory_alloc(LIMIT_QUERY_ITEMS * sizeof *rows);
+    bool good = true;
+    for (size_t row = first; good && row < end;) {
+        size_t count = 0;
+        for (; count < LIMIT_QUERY_ITEMS && row < end; row++) {
+            if (list->rows[row].on_hand <= 0) {
+                rows[count++] = row;
+            }
+        }
+        good = count == 0 || read_shortfalls(list, cli, rows, count);
+    }
+    free(rows);
+    return good;
+}

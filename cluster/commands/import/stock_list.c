@@ -17,6 +17,7 @@
 #include "files/cell_time.h"
 #include "held_units.h"
 #include "output/readable.h"
+#include "predict_level.h"
 #include "stock_layouts.h"
 
 /* The column names that mean that the quantity includes held units. */
@@ -43,6 +44,9 @@ struct reader {
     struct held_units *held; /* the units to add from the --held file, or NULL */
     struct location_column *locations;
     size_t location_count; /* 0 if the file has a single quantity column */
+    bool has_unread_marks; /* true if a feed has columns of marks, but --marks is not given */
+    bool has_rules;
+    struct ledger_rules rules; /* read only if a net figure is negative */
     struct noted_rows deleted;
     struct noted_rows without_quantity;
     struct noted_rows without_sku;
@@ -106,6 +110,12 @@ static struct hash128 hash_of_row(const struct stock_row *row, struct bytes key)
                                                 bytes_of(numbers, sizeof numbers));
 }
 
+static struct hash128 hash_with_marks(const struct stock_row *row, struct hash128 hash)
+{
+    const int64_t marks[] = {row->damaged, row->inspection};
+    return hash128_of_pair(bytes_of(&hash, sizeof hash), bytes_of(marks, sizeof marks));
+}
+
 static bool is_blank(struct bytes quantity)
 {
     return quantity.len == 0 || cell_is_name(quantity, "not_stocked");
@@ -115,6 +125,22 @@ static enum stock_column quantity_column(const struct table_file *file)
 {
     return is_blank(table_file_text(file, STOCK_NEW_QUANTITY)) ? STOCK_QUANTITY
                                                                : STOCK_NEW_QUANTITY;
+}
+
+/* Returns whether the ledger accepts a negative quantity. A figure that is net of orders is
+ * negative if they exceed the stock, and importing it as 0 would create units. */
+static bool keeps_negative(struct reader *reader)
+{
+    const struct import *import = reader->import;
+    if (!import->net.confirmed || import->negative_as_zero) {
+        return false;
+    }
+    if (!reader->has_rules && import->cli->exit_code == EXIT_CODE_DONE &&
+        cli_connect(import->cli)) {
+        ledger_rules_read_version(&reader->rules, import->cli);
+        reader->has_rules = true;
+    }
+    return reader->has_rules && ledger_rules_have(&reader->rules, IMPORT_SIGNED_VERSION);
 }
 
 /* Reads the row's quantity, and adds the held units if the file excludes them. */
@@ -132,14 +158,19 @@ static bool take_on_hand(struct reader *reader, struct bytes sku, uint32_t wareh
         held += held_units_mark_listed(reader->held, sku, warehouse);
     }
     *on_hand += held;
+    if (*on_hand < 0 && keeps_negative(reader)) {
+        return true;
+    }
     if (*on_hand < 0 && (reader->is_platform_export || reader->import->negative_as_zero)) {
         note_row(&reader->negative, file);
         *on_hand = 0;
     }
     if (*on_hand < 0 && held == 0) {
-        return table_file_refuse(file, column, error,
-                                 "is negative; correct it, or use --negative-as-zero to import "
-                                 "oversold stock as 0");
+        return table_file_refuse(
+            file, column, error,
+            "is negative; correct it, or use --negative-as-zero to import "
+            "oversold stock as 0%s",
+            reader->has_rules ? "; a negative net figure requires ledger version 5" : "");
     }
     return (*on_hand >= 0 && *on_hand <= LIMIT_QUANTITY) ||
            table_file_refuse(file, column, error,
@@ -148,9 +179,46 @@ static bool take_on_hand(struct reader *reader, struct bytes sku, uint32_t wareh
                              held, *on_hand);
 }
 
+static enum stock_column inspection_column(const struct reader *reader)
+{
+    return reader->layout->has_unavailable ? STOCK_OTHER_EXTRA : STOCK_INSPECTION;
+}
+
+/* Reads the marks that a feed states. They are part of the quantity, unless that is a net figure.
+ */
+static bool take_stated_marks(const struct reader *reader, struct stock_row *row,
+                              struct error *error)
+{
+    const struct import *import = reader->import;
+    const struct table_file *file = reader->file;
+    row->damaged = MARK_NOT_STATED;
+    row->inspection = MARK_NOT_STATED;
+    if (!import->marks) {
+        return true;
+    }
+    if (!take_optional(file, STOCK_DAMAGED, LIMIT_QUANTITY, &row->damaged, error) ||
+        !take_optional(file, inspection_column(reader), LIMIT_QUANTITY, &row->inspection, error)) {
+        return false;
+    }
+    if (reader->layout->has_unavailable && row->inspection > row->on_hand &&
+        !import->net.confirmed && !import->net.unsellable) {
+        row->inspection = row->on_hand;
+    }
+    int64_t marked =
+        (row->damaged > 0 ? row->damaged : 0) + (row->inspection > 0 ? row->inspection : 0);
+    return marked <= row->on_hand || import->net.confirmed || import->net.unsellable ||
+           table_file_refuse(file, quantity_column(file), error,
+                             "is less than the %" PRId64 " damaged and inspection units; if it "
+                             "leaves them out, use --net-of unsellable",
+                             marked);
+}
+
 static bool take_conditions(const struct reader *reader, struct stock_row *row, struct error *error)
 {
     const struct table_file *file = reader->file;
+    if (reader->list->is_feed) {
+        return take_stated_marks(reader, row, error);
+    }
     if (reader->layout->has_unavailable) {
         bool good = take_optional(file, STOCK_OTHER_EXTRA, LIMIT_QUANTITY, &row->inspection, error);
         if (row->inspection > row->on_hand) {
@@ -217,8 +285,9 @@ static bool add_level(struct reader *reader, struct bytes sku, uint32_t warehous
             list->rows[number].line);
     }
     append_row(list, number, row);
-    list->content = hash128_add(
-        list->content, hash_of_row(row, bytes_of_string(id_table_text(&list->keys, number))));
+    struct hash128 hash = hash_of_row(row, bytes_of_string(id_table_text(&list->keys, number)));
+    list->content =
+        hash128_add(list->content, reader->import->marks ? hash_with_marks(row, hash) : hash);
     return true;
 }
 
@@ -289,11 +358,28 @@ static bool has_any_quantity(struct reader *reader)
            (reader->layout->is_untracked == NULL || !reader->layout->is_untracked(reader->file));
 }
 
-static bool skip_row(struct reader *reader, struct noted_rows *reason)
+/* With --complete, records the stock level of a skipped row, which is not missing. */
+static bool remember_skipped(struct reader *reader, struct error *error)
+{
+    struct error ignored;
+    struct bytes sku;
+    uint32_t warehouse;
+    if (!reader->import->complete || reader->location_count > 0 ||
+        !table_file_id(reader->file, STOCK_SKU, &sku, &ignored)) {
+        return true;
+    }
+    if (!take_warehouse(reader, NULL, &warehouse, error)) {
+        return false;
+    }
+    stock_keys_add(&reader->list->skipped, sku, warehouse);
+    return true;
+}
+
+static bool skip_row(struct reader *reader, struct noted_rows *reason, struct error *error)
 {
     note_row(reason, reader->file);
     reader->list->left_out++;
-    return true;
+    return remember_skipped(reader, error);
 }
 
 static bool take_locations(struct reader *reader, struct error *error)
@@ -312,8 +398,9 @@ static bool take_locations(struct reader *reader, struct error *error)
     return true;
 }
 
-/* Records the row's SKU for --zero-missing, or its line if the SKU is unreadable. Ignores a row
- * that has neither a SKU nor a quantity. */
+/* Records the row's SKU for missing_levels.h, or its line if the SKU is unreadable. Ignores a row
+ * that has neither a SKU nor a quantity. With --complete, a row speaks only for its own warehouse,
+ * unless it has a column for each. */
 static void remember_sku(struct reader *reader)
 {
     const struct table_file *file = reader->file;
@@ -321,7 +408,9 @@ static void remember_sku(struct reader *reader)
     struct error ignored;
     struct bytes sku;
     if (table_file_id(file, STOCK_SKU, &sku, &ignored)) {
-        id_table_add(&list->skus, sku);
+        if (!reader->import->complete || reader->location_count > 0) {
+            id_table_add(&list->skus, sku);
+        }
     } else if (list->unidentified_line == 0 &&
                (table_file_text(file, STOCK_SKU).len > 0 || has_any_quantity(reader))) {
         list->unidentified_line = table_file_line(file);
@@ -332,15 +421,15 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
 {
     struct reader *reader = user;
     bool has_sku = table_file_text(file, STOCK_SKU).len > 0;
-    if (reader->import->zero_missing) {
+    if (import_zeroing_option(reader->import) != NULL) {
         remember_sku(reader);
     }
     if (cell_is_set(table_file_text(file, STOCK_DELETED))) {
-        return skip_row(reader, &reader->deleted);
+        return skip_row(reader, &reader->deleted, error);
     }
     if (!has_any_quantity(reader)) {
         if (reader->is_platform_export || reader->import->skip_empty) {
-            return skip_row(reader, &reader->without_quantity);
+            return skip_row(reader, &reader->without_quantity, error);
         }
         if (has_sku) {
             return table_file_refuse(
@@ -349,11 +438,12 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
         }
     }
     if (!has_sku && reader->is_platform_export) {
-        return skip_row(reader, &reader->without_sku);
+        return skip_row(reader, &reader->without_sku, error);
     }
     for (size_t i = 0; i < sizeof reader->warned / sizeof *reader->warned; i++) {
         const struct stock_warning *warning = &reader->layout->warnings[i];
-        if (warning->applies != NULL && warning->applies(file)) {
+        if (warning->applies != NULL && !(warning->unless_marks && reader->import->marks) &&
+            warning->applies(file)) {
             note_row(&reader->warned[i], file);
         }
     }
@@ -403,15 +493,31 @@ static bool has_foreign_version(const struct reader *reader)
                             "on_hand");
 }
 
+/* A feed reads its marks only on request. Many systems export such columns but leave them at 0,
+ * which would put all damaged units on sale. */
+static void choose_mark_columns(struct reader *reader)
+{
+    struct table_file *file = reader->file;
+    bool has_damaged = table_file_column_name(file, STOCK_DAMAGED) != NULL;
+    bool has_inspection = table_file_column_name(file, inspection_column(reader)) != NULL;
+    if (reader->import->marks) {
+        reader->list->states_damaged = has_damaged;
+        reader->list->states_inspection = has_inspection;
+    } else {
+        reader->has_unread_marks = has_damaged || has_inspection;
+        table_file_move(file, STOCK_DAMAGED, TABLE_NO_CELL);
+        table_file_move(file, STOCK_INSPECTION, TABLE_NO_CELL);
+    }
+}
+
 static void choose_columns(struct reader *reader)
 {
     struct bytes heading;
     const struct column_choices *choices = &reader->import->form->choices;
     reader->list->is_feed =
         reader->import->as_of_ms != 0 || table_file_column_name(reader->file, STOCK_AS_OF) != NULL;
-    if (reader->list->is_feed) { /* a feed reports only on_hand */
-        table_file_move(reader->file, STOCK_DAMAGED, TABLE_NO_CELL);
-        table_file_move(reader->file, STOCK_INSPECTION, TABLE_NO_CELL);
+    if (reader->list->is_feed) {
+        choose_mark_columns(reader);
         table_file_move(reader->file, STOCK_RETIRED, TABLE_NO_CELL);
     }
     if (reader->list->is_feed || has_foreign_version(reader)) {
@@ -468,6 +574,9 @@ static void report_layout(const struct reader *reader)
             buffer_printf(&text, "%sit is a feed as of %s", separator, time);
         }
     }
+    if (reader->has_unread_marks) {
+        buffer_printf(&text, "; damaged and inspection units are read only with --marks");
+    }
     buffer_append(&text, "", 1);
     import_report_columns(reader->import, reader->file, text.len > 1 ? (char *)text.data : NULL);
     buffer_free(&text);
@@ -484,9 +593,15 @@ static bool check_header(const struct reader *reader, struct line_errors *line_e
         import_add_error(import, line_errors, line,
                          "this looks like %s, but it has no quantities; use --map on_hand=COLUMN",
                          reader->layout->table.name);
-    } else if ((import->net_of_confirmed || import->net_of_unsellable) && !reader->list->is_feed) {
+    } else if ((import->net.confirmed || import->net.unsellable) && !reader->list->is_feed) {
         import_add_error(import, line_errors, 0, "--net-of needs --as-of or an as_of column");
-    } else if (import->net_of_confirmed && (reader->adds_held || import->held != NULL)) {
+    } else if (import->marks && !reader->list->is_feed) {
+        import_add_error(import, line_errors, 0, "--marks needs --as-of or an as_of column");
+    } else if (import->marks && !reader->list->states_damaged && !reader->list->states_inspection) {
+        import_add_error(import, line_errors, line,
+                         "--marks needs a column damaged or inspection; name one with --map "
+                         "damaged=COLUMN or --map inspection=COLUMN");
+    } else if (import->net.confirmed && (reader->adds_held || import->held != NULL)) {
         import_add_error(import, line_errors, 0,
                          "--net-of confirmed would add held units twice; omit it, or %s",
                          reader->adds_held ? "--ignore the column of held units" : "--held");
@@ -552,6 +667,7 @@ void stock_list_free(struct stock_list *list)
 {
     id_table_free(&list->keys);
     id_table_free(&list->skus);
+    id_table_free(&list->skipped);
     free(list->rows);
     *list = (struct stock_list){.rows = NULL};
 }

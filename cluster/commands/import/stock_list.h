@@ -12,12 +12,14 @@
 #include "import_policy.h"
 
 struct stock_row {
-    uint64_t line; /* the file line; 0 if --zero-missing added the row */
+    uint64_t line; /* the file line; 0 for the row of a missing stock level */
     int64_t on_hand;
     int64_t version;  /* -1 if the row has none */
     int64_t as_of_ms; /* the observation time in a feed; otherwise 0 */
     struct import_policy policy;
-    /* These three apply only if the import creates the stock level. */
+    int64_t shortfall; /* of the stock level before the import; see stock_list_read_shortfalls */
+    /* In a feed, a mark may be MARK_NOT_STATED. Otherwise these three apply only if the import
+     * creates the stock level. */
     int64_t damaged;
     int64_t inspection;
     bool retired;
@@ -29,10 +31,13 @@ struct stock_list {
     struct stock_row *rows;
     size_t capacity;
     bool is_feed;
-    bool is_sorted; /* true if stock_list_sort has sorted the file's rows */
-    /* With --zero-missing: the SKUs of all rows, including skipped ones. */
-    struct id_table skus;
-    /* With --zero-missing: the line of the first row whose SKU is unreadable, or 0. */
+    bool is_sorted;      /* true if stock_list_sort has sorted the file's rows */
+    bool states_damaged; /* true if the file is a feed, and this column is read */
+    bool states_inspection;
+    /* The next three are filled only for missing_levels.h. */
+    struct id_table skus;    /* the SKUs that are not missing in any warehouse */
+    struct id_table skipped; /* with --complete: the stock levels of skipped rows */
+    /* The line of the first row whose SKU is unreadable, or 0. */
     uint64_t unidentified_line;
     uint64_t left_out;      /* the number of skipped rows */
     struct hash128 content; /* a hash of the rows, independent of their order and format */
@@ -77,13 +82,12 @@ typedef bool (*level_visitor)(void *user, size_t first, const hf_stock_list *lev
 bool stock_list_look_up(const struct stock_list *list, struct cli *cli, const bool *wanted,
                         level_visitor visit, void *user);
 
-/* Applies a feed, which is a stock list with observation times. Reports the outcome and sets the
- * exit code. --zero-missing adds rows to the list. */
-void import_feed(const struct import *import, struct stock_list *list);
+/* Sets `shortfall` in the rows from `first` up to `end` that have no units. The ledger's reply does
+ * not show if such a row only replaces a shortfall. Returns false after reporting a failed call. */
+bool stock_list_read_shortfalls(struct stock_list *list, struct cli *cli, size_t first, size_t end);
 
-/* Implements --zero-missing. Appends a row with quantity 0 for each stock level in the feed's
- * warehouses whose SKU is not in the file. Does not change the ledger. Returns false after
- * reporting a failed call, or that too many levels are missing to proceed without --force. */
-bool missing_levels_add(const struct import *import, struct stock_list *list);
+/* Applies a feed, which is a stock list with observation times. Reports the outcome and sets the
+ * exit code. The rows of missing stock levels are added to the list. */
+void import_feed(const struct import *import, struct stock_list *list);
 
 #endif

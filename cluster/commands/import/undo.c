@@ -1,56 +1,102 @@
 /*
- * undo.c - `holdfast undo`: reverts an import. Each command undoes a bounded batch of stock levels,
- * and the ledger remembers where to resume. This file sends commands until the ledger is done.
+ * undo.c - `holdfast undo`: reverts an import. Each command undoes a page of stock levels, and this
+ * file sends commands until the ledger is done.
+ *
+ * The ledger remembers where an undo resumes, and returns running totals. A dry run leaves nothing
+ * in the ledger, so this file passes the position and adds up the totals.
  */
 #include <inttypes.h>
 #include <stdio.h>
 
 #include "cli/subcommand.h"
+#include "ledger_rules.h"
 #include "output/readable.h"
-#include "output/summary.h"
-#include "output/table.h"
+#include "undo_report.h"
 
 static const char *import_id;
+static bool dry_run;
 
-static void report_skipped(struct cli *cli, const hf_failed_line *line)
+struct undo {
+    struct cli *cli;
+    struct undo_report report;
+    /* The stock level at which a dry run continues; empty for the first page. */
+    char next_sku[LIMIT_ID_BYTES + 1];
+    uint32_t next_warehouse;
+    struct error message; /* the ledger's last message, which later pages may repeat */
+};
+
+static void note_pending(void *user, const hf_v1_waiting_adjustment *pending)
 {
-    struct buffer sku = {0};
-    append_name(&sku, bytes_of_string(line->sku));
-    buffer_append(&sku, "", 1);
-    if (line->reason == HF_COUNT_STALE) {
-        cli_note(cli,
-                 "%s in warehouse %" PRIu32 " stays at %" PRId64
-                 " on hand, because it was set or counted after the import",
-                 (const char *)sku.data, line->warehouse, line->available);
-    } else {
-        cli_fail(cli, EXIT_CODE_REFUSED,
-                 "%s in warehouse %" PRIu32 " cannot be restored (%s) and stays at %" PRId64
-                 " on hand; count it",
-                 (const char *)sku.data, line->warehouse, hf_verdict_name(line->reason),
-                 line->available);
+    struct undo_report *report = user;
+    if (strcmp(pending->import_id, import_id) != 0) {
+        return;
     }
-    buffer_free(&sku);
+    if (pending->set) {
+        buffer_append(&report->withdrawn, &pending->adjustment, sizeof pending->adjustment);
+    } else if (!dry_run && strcmp(pending->command, "undo_import") == 0) {
+        report->adjustment = pending->adjustment;
+    }
 }
 
-/* Undoes the next batch and updates *totals. Returns false after reporting a failure. */
-static bool undo_batch(struct cli *cli, hf_v1_undo_totals *totals)
+/* Finds the import's pending adjustments. If the undo itself is among them, it must not be
+ * requested a second time. Returns false after reporting a failure. */
+static bool inspect_ledger(struct undo *undo)
 {
-    hf_request batch = HF_REQUEST(HF_UNDO_IMPORT);
+    struct cli *cli = undo->cli;
+    struct ledger_rules rules = {0};
+    ledger_rules_read_version(&rules, cli);
+    if (!ledger_rules_have(&rules, IMPORT_SIGNED_VERSION)) {
+        return !dry_run || ledger_rules_require(&rules, cli, IMPORT_SIGNED_VERSION, "--dry-run");
+    }
+    undo->report.has_displaced_reports = true;
+    return pending_adjustments_visit(cli, note_pending, &undo->report);
+}
+
+static void accept_page(struct undo *undo, const hf_v1_command_result *page)
+{
+    hf_v1_undo_totals *totals = &undo->report.totals;
+    /* A replay has neither the corrections nor the position, so a dry run repeats the page. */
+    if (page->replayed && dry_run) {
+        return;
+    }
+    undo_report_page(&undo->report, page);
+    if (page->undo != NULL && dry_run) {
+        totals->restored += page->undo->restored;
+        totals->skipped += page->undo->skipped;
+        totals->done = page->undo->done;
+    } else if (page->undo != NULL) {
+        *totals = *page->undo;
+    }
+    snprintf(undo->next_sku, sizeof undo->next_sku, "%s", page->next_sku);
+    undo->next_warehouse = page->next_warehouse;
+    if (page->replayed) {
+        cli_note(undo->cli, "a reply was lost, so some corrections are listed only in the history");
+    } else if (strcmp(page->message, hf_verdict_text(HF_OK)) != 0 &&
+               strcmp(page->message, undo->message.text) != 0) {
+        error_set(&undo->message, "%s", page->message);
+        cli_note(undo->cli, "%s", page->message);
+    }
+}
+
+/* Undoes the next page. Returns false after reporting a failure. */
+static bool undo_page(struct undo *undo)
+{
+    struct cli *cli = undo->cli;
+    hf_request page = HF_REQUEST(HF_UNDO_IMPORT);
     hf_result *result;
-    batch.import_id = import_id;
-    batch.command.actor = request.command.actor;
-    batch.command.reason = request.command.reason != NULL ? request.command.reason : "UNDO";
-    batch.command.remark = request.command.remark;
-    hf_verdict verdict = CLI_CALL(cli, hf_call_request(cli->client, &batch, NULL, &result));
+    page.import_id = import_id;
+    page.dry_run = dry_run;
+    page.command.sku = undo->next_sku[0] != '\0' ? undo->next_sku : NULL;
+    page.command.warehouse = undo->next_warehouse;
+    page.command.actor = request.command.actor;
+    page.command.reason = request.command.reason != NULL ? request.command.reason : "UNDO";
+    page.command.remark = request.command.remark;
+    hf_verdict verdict = CLI_CALL(cli, hf_call_request(cli->client, &page, NULL, &result));
     progress_clear();
-    const hf_v1_undo_totals *reported = verdict == HF_OK ? hf_result_message(result)->undo : NULL;
     if (verdict == HF_OK) {
-        if (reported != NULL) {
-            *totals = *reported;
-        }
-        for (size_t i = 0; i < result->failed_line_count; i++) {
-            report_skipped(cli, &result->failed_lines[i]);
-        }
+        accept_page(undo, hf_result_message(result));
+    } else if (verdict == HF_AWAITS_APPROVAL) {
+        undo->report.adjustment = hf_result_message(result)->adjustment;
     } else if (verdict == HF_IMPORT_NOT_FOUND) {
         cli_fail(cli, EXIT_CODE_REFUSED,
                  "IMPORT_NOT_FOUND: the id %s is unknown, the import changed nothing, or it is "
@@ -62,28 +108,34 @@ static bool undo_batch(struct cli *cli, hf_v1_undo_totals *totals)
         cli_fail_call(cli, verdict, result->message, NULL);
     }
     hf_free(result);
-    return verdict == HF_OK;
+    return verdict == HF_OK || verdict == HF_AWAITS_APPROVAL;
 }
 
 static void run_undo(struct cli *cli)
 {
-    hf_v1_undo_totals totals = {.done = false};
-    bool good = cli_connect(cli);
-    while (good && !totals.done) {
+    struct undo undo = {.cli = cli,
+                        .report = {.cli = cli, .import_id = import_id, .is_dry_run = dry_run}};
+    const struct undo_report *report = &undo.report;
+    bool good = cli_connect(cli) && inspect_ledger(&undo);
+    while (good && !report->totals.done && report->adjustment == 0) {
         char restored[READABLE_BYTES];
-        good = undo_batch(cli, &totals);
-        progress_line("%s stock levels restored",
-                      readable_number((int64_t)totals.restored, restored));
+        good = undo_page(&undo);
+        progress_line("%s stock levels %s",
+                      readable_number((int64_t)report->totals.restored, restored),
+                      dry_run ? "to restore" : "restored");
     }
     progress_clear();
-    if (good) {
-        const struct statistic statistics[] = {{"restored", (double)totals.restored, 0},
-                                               {"skipped", (double)totals.skipped, 0}};
-        summary_print_with(cli, statistics, sizeof statistics / sizeof *statistics, "import_id",
-                           import_id);
-    }
-    if (good && totals.restored == 0 && totals.skipped == 0) {
-        stdout_flush();
+    bool is_empty = report->totals.done && report->totals.restored == 0 &&
+                    report->totals.skipped == 0 && undo.message.text[0] == '\0';
+    undo_report_end(&undo.report);
+    if (report->adjustment != 0) {
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "AWAITS_APPROVAL: the undo exceeds the setting largest_adjustment, and is pending "
+                 "as adjustment %" PRIu64
+                 "; another person must run holdfast stock approve %" PRIu64
+                 ", and then run this command again to finish the undo",
+                 report->adjustment, report->adjustment);
+    } else if (is_empty) {
         cli_note(cli, "this import changed no stock level; if the quantities are wrong, an "
                       "earlier import may be the one to undo. To find its id, run: holdfast "
                       "stock history SKU -o json");
@@ -97,15 +149,20 @@ const struct subcommand undo_subcommand = {
     .summary = "Undo an import of stock levels, and keep the sales and other movements since.",
     .details =
         "The id is printed at the end of an import, and is in the history of each stock level that "
-        "it changed. Each level returns to what it would be without the import, but not below 0. "
-        "Policies are restored unless they were set again. Levels that were set or counted since "
-        "are listed and keep their quantity.\n\n"
+        "it changed. Each level returns to what it would be without the import. Policies are "
+        "restored unless they were set again, and the import's pending adjustments are "
+        "withdrawn.\n\n"
+        "The command lists the corrections, and names each level that is left overcommitted or "
+        "cannot be restored. A level that was set or counted since keeps its quantity. The exit "
+        "status is 1 if a level needs a count, or if the undo waits for approval. After the "
+        "approval, run the command again to finish the undo.\n\n"
         "Orders can continue meanwhile. To resume an interrupted undo, run it again. An import can "
         "be undone for the duration of the setting order_retention. An undone import is refused if "
-        "it "
-        "is sent again, unless you give it a new --request-id.",
-    .examples = "holdfast undo 5f0c2a9be1d47c38\n",
+        "it is sent again, unless you give it a new --request-id.",
+    .examples = "holdfast undo 5f0c2a9be1d47c38 --dry-run\n"
+                "holdfast undo 5f0c2a9be1d47c38\n",
     .options = OPTIONS(
+        FLAG_OPTION("dry-run", &dry_run, "Show what would be done without changing anything"),
         ID_OPTION("actor", &request.command.actor, "NAME", "Who undoes it, for the history"),
         ID_OPTION("reason", &request.command.reason, "TEXT",
                   "Reason, for the history (default: UNDO)"),

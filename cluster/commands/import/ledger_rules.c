@@ -1,0 +1,77 @@
+/*
+ * ledger_rules.c - see ledger_rules.h.
+ */
+#include "ledger_rules.h"
+
+#include <string.h>
+
+#include "import_policy.h"
+
+/* Reports a failed read, unless the read is only denied or unknown to an older ledger. */
+static bool check_answered(struct cli *cli, hf_verdict verdict, const char *message)
+{
+    bool is_answered = verdict >= 0 || verdict == HF_UNSUPPORTED || verdict == HF_DENIED;
+    if (!is_answered) {
+        cli_fail_call(cli, verdict, message, NULL);
+    }
+    return is_answered;
+}
+
+void ledger_rules_read_version(struct ledger_rules *rules, struct cli *cli)
+{
+    rules->version = import_ledger_version(cli, IMPORT_SIGNED_VERSION);
+}
+
+static int64_t setting_value(const hf_settings *settings, const char *name)
+{
+    for (size_t i = 0; i < settings->count; i++) {
+        if (strcmp(settings->items[i].name, name) == 0) {
+            return settings->items[i].value;
+        }
+    }
+    return 0;
+}
+
+bool ledger_rules_read_settings(struct ledger_rules *rules, struct cli *cli)
+{
+    hf_settings *settings;
+    hf_verdict verdict = CLI_CALL(cli, hf_get_settings(cli->client, NULL, &settings));
+    if (verdict == HF_OK) {
+        rules->largest_adjustment = setting_value(settings, "largest_adjustment");
+        rules->larger_adjustments_wait = setting_value(settings, "larger_adjustments_wait") != 0;
+        rules->keep_missing_marks = setting_value(settings, "keep_missing_marks") != 0;
+    }
+    bool is_answered = check_answered(cli, verdict, settings->message);
+    hf_free(settings);
+    return is_answered;
+}
+
+bool ledger_rules_require(const struct ledger_rules *rules, struct cli *cli, unsigned version,
+                          const char *feature)
+{
+    return ledger_rules_have(rules, version) ||
+           cli_fail(cli, EXIT_CODE_REFUSED,
+                    "%s requires ledger version %u, but the cluster is at version %u; run "
+                    "holdfast cluster upgrade; nothing was changed",
+                    feature, version, rules->version);
+}
+
+bool pending_adjustments_visit(struct cli *cli, pending_visitor visit, void *user)
+{
+    hf_v1_list_waiting_adjustments_request list = {.size = sizeof list,
+                                                   .page_size = LIMIT_PAGE_ROWS};
+    hf_v1_list_waiting_adjustments_response *page = NULL;
+    hf_verdict verdict;
+    do {
+        hf_v1_list_waiting_adjustments_response *previous = page; /* owns the page token */
+        verdict = CLI_CALL(cli, hf_v1_list_waiting_adjustments(cli->client, &list, NULL, &page));
+        hf_free(previous);
+        for (size_t i = 0; verdict == HF_OK && i < page->count; i++) {
+            visit(user, page->items[i]);
+        }
+        list.page_token = page->next_page_token;
+    } while (verdict == HF_OK && list.page_token[0] != '\0');
+    bool is_answered = check_answered(cli, verdict, page->message);
+    hf_free(page);
+    return is_answered;
+}

@@ -1,0 +1,66 @@
+/*
+ * level_notes.c - see level_notes.h.
+ */
+#include "level_notes.h"
+
+#include <inttypes.h>
+
+#include "output/readable.h"
+
+#define NOTE(level, ...)                                                                           \
+    stock_list_add_error((level).list, (level).import, (level).notes, (level).row, __VA_ARGS__)
+
+static void append_difference(struct buffer *text, const char *name, int64_t before, int64_t after)
+{
+    if (before != after) {
+        buffer_printf(text, "; %s would change from %" PRId64 " to %" PRId64, name, before, after);
+    }
+}
+
+void note_predicted_change(struct noted_level level, const hf_v1_stock *stock,
+                           const struct level_prediction *prediction)
+{
+    struct buffer text = {0};
+    buffer_printf(&text, "has %" PRId64 " on hand", stock->on_hand);
+    if (prediction->on_hand != stock->on_hand) {
+        buffer_printf(&text, ", and would be set to %" PRId64, prediction->on_hand);
+    }
+    append_difference(&text, "shortfall", stock->shortfall, prediction->shortfall);
+    append_difference(&text, "damaged", stock->damaged, prediction->damaged);
+    append_difference(&text, "inspection", stock->inspection, prediction->inspection);
+    NOTE(level, "%.*s", (int)text.len, (const char *)text.data);
+    buffer_free(&text);
+}
+
+void note_predicted_limit(struct noted_level level, const struct ledger_rules *rules,
+                          const struct level_prediction *prediction)
+{
+    NOTE(level,
+         "would %s: the change of %+" PRId64 " exceeds the setting largest_adjustment (%" PRId64
+         ")",
+         prediction->verdict == HF_AWAITS_APPROVAL ? "wait for approval"
+                                                   : "be refused: LIMIT_EXCEEDED",
+         prediction->size, rules->largest_adjustment);
+}
+
+void note_removed_marks(struct noted_level level, int64_t units)
+{
+    if (units > 0) {
+        NOTE(level, "has fewer units than were damaged or in inspection, so %" PRId64 " %s removed",
+             units, readable_plural((uint64_t)units, "mark was", "marks were"));
+    }
+}
+
+void warn_of_removed_marks(const struct import *import, int64_t units, const char *advice)
+{
+    char count[READABLE_BYTES];
+    if (units > 0) {
+        stdout_flush();
+        cli_note(import->cli,
+                 "warning: %s lacks %s %s marked as damaged or in inspection, so the marks %s "
+                 "removed; %s",
+                 import->name, readable_number(units, count),
+                 readable_plural((uint64_t)units, "unit", "units"),
+                 import->dry_run ? "would be" : "were", advice);
+    }
+}

@@ -1,0 +1,34 @@
+/*
+ * level_notes.h - the messages about a stock level that feeds and other stock lists share.
+ */
+#ifndef CLUSTER_LEVEL_NOTES_H
+#define CLUSTER_LEVEL_NOTES_H
+
+#include "predict_level.h"
+#include "stock_list.h"
+
+/* The row that a message is about, and the messages that it is added to. */
+struct noted_level {
+    const struct import *import;
+    const struct stock_list *list;
+    size_t row;
+    struct line_errors *notes;
+};
+
+/* Describes a prediction that has HF_OK and changes the stock level. */
+void note_predicted_change(struct noted_level level, const hf_v1_stock *stock,
+                           const struct level_prediction *prediction);
+/* Describes a prediction that has HF_LIMIT_EXCEEDED or HF_AWAITS_APPROVAL. */
+void note_predicted_limit(struct noted_level level, const struct ledger_rules *rules,
+                          const struct level_prediction *prediction);
+/* Adds to a total of removed marks, which stops at LIMIT_QUANTITY. */
+static inline void add_removed_marks(int64_t *total, int64_t units)
+{
+    *total = units < LIMIT_QUANTITY - *total ? *total + units : LIMIT_QUANTITY;
+}
+/* Names the row if it removed marks. */
+void note_removed_marks(struct noted_level level, int64_t units);
+/* Prints a warning if the import removed marks. `advice` ends the message. */
+void warn_of_removed_marks(const struct import *import, int64_t units, const char *advice);
+
+#endif

@@ -1,0 +1,124 @@
+/*
+ * predict_feed.c - the dry run of a feed.
+ *
+ * A row is undetermined if its outcome depends on something that the API does not show: the stock
+ * level at the row's time, the time of a pending observation, or the cutoff of a complete feed.
+ */
+#include <inttypes.h>
+
+#include "feed.h"
+
+struct prediction {
+    struct feed *feed;
+    /* The stock levels with a pending observation that may be newer than the feed's row. */
+    struct id_table contested;
+    bool has_stale_rows;
+};
+
+static void note_pending(void *user, const hf_v1_waiting_adjustment *pending)
+{
+    struct prediction *run = user;
+    const struct stock_list *list = run->feed->list;
+    uint32_t row;
+    /* An observation is never newer than its request. */
+    if (pending->set && strcmp(pending->import_id, run->feed->id) != 0 &&
+        stock_keys_find(&list->keys, pending->sku, pending->warehouse, &row) &&
+        pending->asked_at_ms > list->rows[row].as_of_ms) {
+        stock_keys_add(&run->contested, bytes_of_string(pending->sku), pending->warehouse);
+    }
+}
+
+static enum feed_outcome predict_limit(struct prediction *run, size_t item,
+                                       const struct level_prediction *level)
+{
+    struct feed *feed = run->feed;
+    hf_stock_key key = stock_list_key(feed->list, item);
+    uint32_t found;
+    if (stock_keys_find(&run->contested, key.sku, key.warehouse, &found)) {
+        FEED_NOTE(feed, notes, item,
+                  "would wait for approval, or be skipped if the observation that is already "
+                  "pending is newer");
+        return FEED_UNDETERMINED;
+    }
+    note_predicted_limit(FEED_LEVEL(feed, refused, item), &feed->rules, level);
+    return FEED_REFUSED;
+}
+
+/* `stock` is NULL if the stock level does not exist. */
+static enum feed_outcome predict_row(struct prediction *run, size_t item, const hf_v1_stock *stock)
+{
+    static const hf_v1_stock no_stock;
+    struct feed *feed = run->feed;
+    const struct stock_row *row = &feed->list->rows[item];
+    const struct observed_level observed = {row->on_hand, row->as_of_ms, row->damaged,
+                                            row->inspection, feed->import->net};
+    const struct level_prediction level =
+        predict_level(&feed->rules, stock != NULL ? stock : &no_stock, &observed);
+    if (level.verdict == HF_COUNT_STALE) {
+        run->has_stale_rows = true;
+        FEED_NOTE(feed, notes, item, "is skipped: COUNT_STALE: it has a newer observation");
+        return FEED_STALE;
+    }
+    if (level.verdict != HF_OK) {
+        return predict_limit(run, item, &level);
+    }
+    if (stock == NULL) {
+        return FEED_CREATED;
+    }
+    if (level.unknown != NULL) {
+        FEED_NOTE(feed, notes, item, "has %" PRId64 " on hand, and would be set to %" PRId64 " %s",
+                  stock->on_hand, level.found, level.unknown);
+        return FEED_UNDETERMINED;
+    }
+    if (level.changes) {
+        add_removed_marks(&feed->removed_marks, level.removed_marks);
+        note_predicted_change(FEED_LEVEL(feed, notes, item), stock, &level);
+        return feed_change_of(row, level.on_hand != stock->on_hand);
+    }
+    const struct import_policy policy = {stock->low_stock_threshold, stock->safety_stock,
+                                         stock->backorder_limit};
+    if (!stock->retired && !import_policy_is_met(row->policy, policy)) {
+        FEED_NOTE(feed, notes, item, "would get another policy");
+        return FEED_CHANGED;
+    }
+    return FEED_UNCHANGED;
+}
+
+static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
+{
+    struct prediction *run = user;
+    for (size_t i = 0; i < levels->count; i++) {
+        bool exists = levels->items[i].verdict == HF_OK;
+        run->feed->outcomes[first + i] =
+            predict_row(run, first + i, exists ? hf_stock_message_at(levels, i) : NULL);
+    }
+    return true;
+}
+
+/* A stale row shows that a newer feed may exist. If that feed was complete, it also makes the rows
+ * of new stock levels stale. */
+static void doubt_new_levels(struct feed *feed)
+{
+    for (size_t item = 0; item < stock_list_count(feed->list); item++) {
+        if (feed->outcomes[item] == FEED_CREATED) {
+            feed->outcomes[item] = FEED_UNDETERMINED;
+            FEED_NOTE(feed, notes, item,
+                      "would be created, or be skipped if a newer complete feed left it out");
+        }
+    }
+}
+
+bool predict_feed(struct feed *feed)
+{
+    struct prediction run = {.feed = feed};
+    struct cli *cli = feed->import->cli;
+    bool has_signed_stock = ledger_rules_have(&feed->rules, IMPORT_SIGNED_VERSION);
+    bool replaces_pending = has_signed_stock && feed->rules.larger_adjustments_wait;
+    bool good = (!replaces_pending || pending_adjustments_visit(cli, note_pending, &run)) &&
+                stock_list_look_up(feed->list, cli, NULL, predict_batch, &run);
+    if (good && has_signed_stock && run.has_stale_rows) {
+        doubt_new_levels(feed);
+    }
+    id_table_free(&run.contested);
+    return good;
+}

@@ -1,0 +1,106 @@
+/*
+ * predict_level.c - see predict_level.h.
+ */
+#include "predict_level.h"
+
+#include <stdlib.h>
+
+#include "base/quantities.h"
+
+static int64_t positive_part(int64_t number)
+{
+    return number > 0 ? number : 0;
+}
+
+static const char *find_unknown(const hf_v1_stock *stock, const struct observed_level *observed)
+{
+    const struct net_figure *net = &observed->net;
+    if (observed->as_of_ms != 0 && stock->updated_at_ms > observed->as_of_ms) {
+        return "plus the movements since";
+    }
+    if (net->backordered && stock->backordered > 0) {
+        return "plus the backorders that are confirmed";
+    }
+    if (net->orders_until_ms != 0 && stock->updated_at_ms > net->orders_until_ms &&
+        stock->confirmed > 0) {
+        return "minus the orders confirmed after --orders-until";
+    }
+    return NULL;
+}
+
+/* Lowers a mark by up to *missing units, and takes those off *missing. */
+static void shrink_mark(int64_t *mark, int64_t *missing)
+{
+    int64_t units = *mark < *missing ? *mark : *missing;
+    *mark -= units;
+    *missing -= units;
+}
+
+/* Fits the marks into on_hand, and returns the units that were removed from marks which the
+ * observation does not state. Stated marks that do not fit are only hidden. */
+static int64_t fit_marks(struct level_prediction *level, const struct observed_level *observed)
+{
+    const int64_t excess = positive_part(STOCK_UNSELLABLE(level) - level->on_hand);
+    int64_t missing = excess;
+#define X(name, unused)                                                                            \
+    if (observed->name == MARK_NOT_STATED) {                                                       \
+        shrink_mark(&level->name, &missing);                                                       \
+    }
+    STOCK_MARKS(X, )
+#undef X
+    int64_t removed = excess - missing;
+#define X(name, unused) shrink_mark(&level->name, &missing);
+    STOCK_MARKS(X, )
+#undef X
+    return removed;
+}
+
+static hf_verdict verdict_of(const struct ledger_rules *rules, const hf_v1_stock *stock,
+                             const struct observed_level *observed,
+                             const struct level_prediction *level)
+{
+    bool is_large =
+        rules->largest_adjustment != 0 && llabs(level->size) > rules->largest_adjustment;
+    if (is_large && !rules->larger_adjustments_wait) {
+        return HF_LIMIT_EXCEEDED;
+    }
+    if (observed->as_of_ms == 0 && level->on_hand != stock->on_hand &&
+        STOCK_SELLABLE(level) < stock->reserved) {
+        return HF_BELOW_RESERVED;
+    }
+    return is_large ? HF_AWAITS_APPROVAL : HF_OK;
+}
+
+struct level_prediction predict_level(const struct ledger_rules *rules, const hf_v1_stock *stock,
+                                      const struct observed_level *observed)
+{
+    struct level_prediction level = {.verdict = HF_OK};
+    if (observed->as_of_ms != 0 && stock->observed_at_ms > observed->as_of_ms) {
+        return (struct level_prediction){.verdict = HF_COUNT_STALE};
+    }
+#define X(name, unused)                                                                            \
+    level.name = observed->name != MARK_NOT_STATED ? observed->name : stock->name;
+    STOCK_MARKS(X, )
+#undef X
+    level.found = observed->quantity + (observed->net.confirmed ? stock->confirmed : 0) +
+                  (observed->net.unsellable ? STOCK_UNSELLABLE(&level) : 0);
+    level.unknown = find_unknown(stock, observed);
+    if (level.unknown != NULL) {
+        return level;
+    }
+    level.on_hand = positive_part(level.found);
+    level.shortfall = positive_part(-level.found);
+    level.size = level.on_hand - stock->on_hand;
+    int64_t removed_marks = fit_marks(&level, observed);
+    level.changes =
+        level.size != 0 || level.damaged != stock->damaged || level.inspection != stock->inspection;
+    if (ledger_rules_have(rules, IMPORT_SIGNED_VERSION)) {
+        level.removed_marks = removed_marks;
+        level.changes = level.changes || level.shortfall != stock->shortfall;
+        if (rules->larger_adjustments_wait) { /* replacing a shortfall creates units too */
+            level.size += stock->shortfall - level.shortfall;
+        }
+    }
+    level.verdict = verdict_of(rules, stock, observed, &level);
+    return level;
+}

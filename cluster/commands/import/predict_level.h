@@ -1,0 +1,43 @@
+/*
+ * predict_level.h - predicts what the ledger does with one row of a stock list, for --dry-run. It
+ * follows the ledger's rule for SetStock, as far as a stock level's public fields allow. The
+ * function is pure.
+ */
+#ifndef CLUSTER_PREDICT_LEVEL_H
+#define CLUSTER_PREDICT_LEVEL_H
+
+#include "commands/stock/net_figure.h"
+#include "ledger_rules.h"
+
+/* The value of a mark that an observation does not state. */
+#define MARK_NOT_STATED (-1)
+
+struct observed_level {
+    int64_t quantity;
+    int64_t as_of_ms; /* 0: now */
+    int64_t damaged;
+    int64_t inspection;
+    struct net_figure net;
+};
+
+struct level_prediction {
+    /* HF_OK, HF_COUNT_STALE, HF_BELOW_RESERVED, HF_LIMIT_EXCEEDED or HF_AWAITS_APPROVAL. */
+    hf_verdict verdict;
+    /* NULL, or what the ledger adds to `found` that the stock level's fields do not show, such as
+     * "the movements since". The verdict is then HF_OK, and only `found` is valid. */
+    const char *unknown;
+    int64_t found; /* the row's quantity, plus the units that a net figure leaves out */
+    int64_t size;  /* the change that largest_adjustment limits */
+    bool changes;  /* true if any of the next four differs from the stock level's */
+    int64_t on_hand;
+    int64_t shortfall;
+    int64_t damaged;
+    int64_t inspection;
+    int64_t removed_marks; /* as the ledger reports them, so 0 below IMPORT_SIGNED_VERSION */
+};
+
+/* For a stock level that does not exist, pass a zeroed `stock`. */
+struct level_prediction predict_level(const struct ledger_rules *rules, const hf_v1_stock *stock,
+                                      const struct observed_level *observed);
+
+#endif

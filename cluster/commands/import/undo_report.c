@@ -1,0 +1,200 @@
+/*
+ * undo_report.c - see undo_report.h.
+ *
+ * The exit status is 1 if a stock level is known not to be what it would be without the import. A
+ * level that was observed again, or that is overcommitted, has the right quantity.
+ */
+#include "undo_report.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "files/stock_keys.h"
+#include "output/summary.h"
+
+static const char *const list_keys[UNDO_LISTS] = {"corrections", "overcommitted", "not_restored"};
+
+/* Begins a JSON object about a stock level in one of the lists. */
+static struct json begin_entry(struct undo_report *report, enum undo_list list, const char *sku,
+                               uint32_t warehouse)
+{
+    struct json json = json_into(&report->lists[list]);
+    json.comma = report->lists[list].len > 0;
+    json_object_begin(&json);
+    json_field_text(&json, "sku", sku);
+    json_field_uint(&json, "warehouse", warehouse);
+    return json;
+}
+
+/* ---- one page ---- */
+
+static void report_correction(struct undo_report *report, const hf_v1_line *line)
+{
+    static const char *const headings[] = {"SKU", ">WAREHOUSE", ">CHANGE", NULL};
+    if (report->cli->output == OUTPUT_JSON) {
+        struct json json = begin_entry(report, UNDO_CORRECTIONS, line->sku, line->warehouse);
+        json_field_int(&json, "change", line->quantity);
+        json_object_end(&json);
+        return;
+    }
+    if (!report->has_table) {
+        table_begin(&report->table, stdout, headings);
+        report->has_table = true;
+    }
+    table_text(&report->table, line->sku);
+    table_uint(&report->table, line->warehouse);
+    table_change(&report->table, line->quantity);
+}
+
+static void list_warning(struct undo_report *report, const hf_v1_failed_line *line)
+{
+    bool is_overcommitted = line->reason == HF_INSUFFICIENT_STOCK;
+    struct json json =
+        begin_entry(report, is_overcommitted ? UNDO_OVERCOMMITTED : UNDO_NOT_RESTORED, line->sku,
+                    line->warehouse);
+    if (is_overcommitted) {
+        json_field_int(&json, "reserved", line->requested);
+        json_field_int(&json, "sellable", line->available);
+    } else {
+        json_field_text(&json, "reason", hf_verdict_name(line->reason));
+        json_field_int(&json, "on_hand", line->available);
+    }
+    json_object_end(&json);
+}
+
+static void print_warning(const struct undo_report *report, const hf_v1_failed_line *line,
+                          bool is_corrected)
+{
+    struct cli *cli = report->cli;
+    const char *stays = report->is_dry_run ? "would stay" : "stays";
+    const char *is = report->is_dry_run ? "would be" : "is";
+    struct buffer name = {0};
+    append_name(&name, bytes_of_string(line->sku));
+    buffer_printf(&name, " in warehouse %" PRIu32, line->warehouse);
+    buffer_append(&name, "", 1);
+    const char *level = (const char *)name.data;
+    if (line->reason == HF_INSUFFICIENT_STOCK) {
+        cli_note(cli,
+                 "%s %s overcommitted by %" PRId64 ": orders hold %" PRId64 ", but %" PRId64
+                 " are sellable; add stock or release orders",
+                 level, is, line->requested - line->available, line->requested, line->available);
+    } else if (line->reason != HF_COUNT_STALE) {
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "%s cannot be restored (%s) and %s at %" PRId64 " on hand; count it", level,
+                 hf_verdict_name(line->reason), stays, line->available);
+    } else if (is_corrected) {
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "%s %s back at %" PRId64 " on hand, but lacks a report that the import had "
+                 "displaced; send that report again, or count it",
+                 level, is, line->available);
+    } else {
+        cli_note(cli,
+                 "%s %s at %" PRId64 " on hand, because it was set or counted after the import%s",
+                 level, stays, line->available,
+                 report->has_displaced_reports
+                     ? ", or lacks a report that the import had displaced; check it"
+                     : "");
+    }
+    buffer_free(&name);
+}
+
+void undo_report_page(struct undo_report *report, const hf_v1_command_result *page)
+{
+    struct id_table corrected = {0};
+    report->pages++;
+    for (size_t i = 0; i < page->corrected_lines_count; i++) {
+        const hf_v1_line *line = page->corrected_lines[i];
+        report_correction(report, line);
+        stock_keys_add(&corrected, bytes_of_string(line->sku), line->warehouse);
+    }
+    if (report->has_table) {
+        table_flush(&report->table);
+        stdout_flush();
+    }
+    for (size_t i = 0; i < page->failed_lines_count; i++) {
+        const hf_v1_failed_line *line = page->failed_lines[i];
+        uint32_t found;
+        print_warning(report, line,
+                      stock_keys_find(&corrected, line->sku, line->warehouse, &found));
+        if (report->cli->output == OUTPUT_JSON) {
+            list_warning(report, line);
+        }
+    }
+    id_table_free(&corrected);
+}
+
+/* ---- the end ---- */
+
+/* The first page withdraws the pending adjustments. */
+static size_t withdrawn_count(const struct undo_report *report)
+{
+    return report->pages > 0 ? report->withdrawn.len / sizeof(uint64_t) : 0;
+}
+
+static uint64_t withdrawn_at(const struct undo_report *report, size_t at)
+{
+    uint64_t number;
+    memcpy(&number, report->withdrawn.data + at * sizeof number, sizeof number);
+    return number;
+}
+
+/* Empty lists are omitted. */
+static void render_json(struct json *json, const struct undo_report *report)
+{
+    json_object_begin(json);
+    json_field_uint(json, "restored", report->totals.restored);
+    json_field_uint(json, "skipped", report->totals.skipped);
+    json_field_text(json, "import_id", report->import_id);
+    if (report->adjustment != 0) {
+        json_field_uint(json, "adjustment", report->adjustment);
+    }
+    if (withdrawn_count(report) > 0) {
+        json_key(json, "withdrawn");
+        json_array_begin(json);
+        for (size_t i = 0; i < withdrawn_count(report); i++) {
+            json_put_uint(json, withdrawn_at(report, i));
+        }
+        json_array_end(json);
+    }
+    for (int i = 0; i < UNDO_LISTS; i++) {
+        if (report->lists[i].len > 0) {
+            json_key(json, list_keys[i]);
+            json_array_begin(json);
+            buffer_append_bytes(json->out, buffer_bytes(&report->lists[i]));
+            json_array_end(json);
+        }
+    }
+    json_object_end(json);
+}
+
+static void print_totals(const struct undo_report *report)
+{
+    const struct statistic statistics[] = {{"restored", (double)report->totals.restored, 0},
+                                           {"skipped", (double)report->totals.skipped, 0}};
+    if (report->has_table) {
+        putchar('\n');
+    }
+    summary_print_with(report->cli, statistics, sizeof statistics / sizeof *statistics, "import_id",
+                       report->import_id);
+}
+
+void undo_report_end(struct undo_report *report)
+{
+    if (report->has_table) {
+        table_end(&report->table);
+    }
+    if (report->cli->output == OUTPUT_JSON && (report->totals.done || report->adjustment != 0)) {
+        PRINT_JSON(render_json, report);
+    } else if (report->totals.done) {
+        print_totals(report);
+    }
+    stdout_flush();
+    for (size_t i = 0; i < withdrawn_count(report); i++) {
+        cli_note(report->cli, "pending adjustment %" PRIu64 " of the import %s withdrawn",
+                 withdrawn_at(report, i), report->is_dry_run ? "would be" : "was");
+    }
+    for (int i = 0; i < UNDO_LISTS; i++) {
+        buffer_free(&report->lists[i]);
+    }
+    buffer_free(&report->withdrawn);
+}
