@@ -141,6 +141,10 @@ MAY_GROW_SINCE_SECOND = MAY_GROW - {"hf_order"} | {
     "hf_transfer_list", "hf_count_list", "hf_counted_list", "hf_order_list", "hf_event", "hf_backup", "hf_backup_part",
     "hf_history_sums", "hf_past_stock_list",
 }  # fmt: skip
+# The library allocates these replies, and hands them out one by one.
+MAY_GROW_SINCE_THIRD = MAY_GROW_SINCE_SECOND | {
+    "hf_v1_command_result", "hf_v1_history_row", "hf_v1_waiting_adjustment", "hf_v1_transfer_on_its_way",
+}  # fmt: skip
 
 
 class Library(harness.TestCase):
@@ -206,6 +210,11 @@ class CommandsOfSecond(Commands):
 class LibraryOfSecond(Library):
     commit = released.SECOND
     may_grow = MAY_GROW_SINCE_SECOND
+
+
+class LibraryOfThird(Library):
+    commit = released.THIRD
+    may_grow = MAY_GROW_SINCE_THIRD
 
 
 if __name__ == "__main__":

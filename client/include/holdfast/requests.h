@@ -111,10 +111,11 @@ typedef struct hf_setting_value {
 /* The values match Grant.Role in ledger.proto. */
 typedef enum hf_grant_role {
     HF_GRANT_READ = 1,
-    HF_GRANT_SELL = 2,  /* order commands */
-    HF_GRANT_STOCK = 3, /* stock levels, warehouses, transfers, counts */
-    HF_GRANT_ADMIN = 4, /* everything; cannot have sku_prefix or warehouse */
-    HF_GRANT_BACKUP = 5 /* backups and archiving only; cannot have sku_prefix or warehouse */
+    HF_GRANT_SELL = 2,   /* order commands */
+    HF_GRANT_STOCK = 3,  /* stock levels, warehouses, transfers, counts */
+    HF_GRANT_ADMIN = 4,  /* everything; cannot have sku_prefix or warehouse */
+    HF_GRANT_BACKUP = 5, /* backups and archiving only; cannot have sku_prefix or warehouse */
+    HF_GRANT_RECORD = 6  /* SELL, and `force` on order commands; requires ledger version 5 */
 } hf_grant_role;
 
 /* Returns a static name such as "SELL", or "UNRECOGNISED" for an unlisted value. */
@@ -207,7 +208,10 @@ typedef struct hf_request {
     /* ShipTransfer, which also uses lines and to_warehouse */
     bool from_outside;      /* an external delivery; the lines have no warehouse */
     int64_t expected_at_ms; /* 0: unknown */
-    /* SetStock: allow on_hand below `reserved`. See hf_stock_details.overcommitted. */
+    /* SetStock, MarkStock: allow fewer sellable units than `reserved`. See
+     * hf_stock_details.overcommitted. From ledger version 5 on, also AdjustStock, Transfer,
+     * ShipTransfer, Deduct, DeductNow, Reserve with `confirm` and ReturnOrder with hold_again:
+     * record what has already happened, even if the units are held, withheld or missing. */
     bool force;
     /* OpenCount, SubmitCount, PostCount, CancelCount. The lines of these commands have no
      * warehouse. For OpenCount and PostCount, the lines have no quantity either, and omitting them

@@ -653,6 +653,50 @@ static void a_batch_is_refused_whole(void **state)
     free(lines);
 }
 
+static void a_complete_import_has_every_field(void **state)
+{
+    hf_request request = HF_REQUEST(HF_COMPLETE_IMPORT);
+    request.import_id = "feed-1";
+    request.command.warehouse = 2;
+    request.sku_prefix = "TEA";
+    request.as_of_ms = 1600000000005;
+    struct bytes encoded = encode_request(*state, &request);
+    assert_string_equal(path_of(HF_COMPLETE_IMPORT), "/holdfast.v1.Ledger/CompleteImport");
+    Holdfast__V1__CompleteImportRequest *message =
+        holdfast__v1__complete_import_request__unpack(NULL, encoded.len, encoded.data);
+    assert_non_null(message);
+    assert_string_equal(message->import_id, "feed-1");
+    assert_int_equal(message->warehouse, 2);
+    assert_string_equal(message->sku_prefix, "TEA");
+    assert_int_equal(message->as_of->seconds, 1600000000);
+    holdfast__v1__complete_import_request__free_unpacked(message, NULL);
+}
+
+static void a_dry_run_has_its_cursor(void **state)
+{
+    hf_request request = HF_REQUEST(HF_UNDO_IMPORT);
+    request.import_id = "feed-1";
+    request.dry_run = true;
+    request.command.sku = "TEA";
+    request.command.warehouse = 2;
+    struct bytes encoded = encode_request(*state, &request);
+    Holdfast__V1__UndoImportRequest *message =
+        holdfast__v1__undo_import_request__unpack(NULL, encoded.len, encoded.data);
+    assert_non_null(message);
+    assert_true(message->dry_run);
+    assert_string_equal(message->sku, "TEA");
+    assert_int_equal(message->warehouse, 2);
+    holdfast__v1__undo_import_request__free_unpacked(message, NULL);
+
+    /* In a program whose hf_request ends before dry_run, those bytes are not part of it. */
+    request.size = offsetof(hf_request, orders_until_ms);
+    encoded = encode_request(*state, &request);
+    message = holdfast__v1__undo_import_request__unpack(NULL, encoded.len, encoded.data);
+    assert_non_null(message);
+    assert_false(message->dry_run);
+    holdfast__v1__undo_import_request__free_unpacked(message, NULL);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
@@ -678,6 +722,8 @@ int main(void)
         TEST(a_transfer_says_where_to),
         TEST(a_count_says_what_was_there_and_when),
         TEST(a_batch_is_refused_whole),
+        TEST(a_complete_import_has_every_field),
+        TEST(a_dry_run_has_its_cursor),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
