@@ -39,6 +39,7 @@ OMITTED_UNLESS = {
         f"StatusResponse.{name}": "false"
         for name in ("predecessor_cluster_id", "branch_index", "timeline_start_index", "remote")
     },
+    "TransferOnItsWay.condition": "false",
     "TransferOnItsWay.lines": "false",
     "TransferOnItsWay.progress": "false",
     **{f"StockSum.{name}": "render_options.promise" for name in PROMISE},

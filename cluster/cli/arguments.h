@@ -42,8 +42,9 @@ struct command_option {
     const char *help;       /* a short description; the help appends the default */
     int64_t min;            /* the minimum of a number or duration */
     int64_t max; /* the maximum of a number or duration, or of a text's length in bytes */
-    const char *const *choices; /* for OPTION_CHOICE; NULL-terminated */
-    bool *given;                /* set to true if the option is on the command line; may be NULL */
+    /* NULL-terminated: the values of an OPTION_CHOICE, or the words that complete a text */
+    const char *const *choices;
+    bool *given;     /* set to true if the option is on the command line; may be NULL */
     bool needs_unit; /* for OPTION_TIME: rejects a bare number, because the user may mean days */
     /* Rules between options. An option counts as set if *given is true. If `given` is NULL, the
      * option counts as set if its value is not 0. */

@@ -17,6 +17,7 @@
 #include "output/readable.h"
 #include "output/render.h"
 #include "output/tabulate.h"
+#include "warnings.h"
 
 /* Returns true if a SetStock created the stock level. The output points this out, because a typo in
  * a SKU silently creates an unwanted stock level. */
@@ -127,6 +128,11 @@ static void append_effect(struct buffer *line, const hf_request *request, const 
     case HF_RETIRE_SKU:
         buffer_printf(line, ", retired; to reactivate it, use holdfast stock set");
         break;
+    case HF_APPROVE_ADJUSTMENT:
+        if (result->stock == NULL) {
+            buffer_printf(line, ", adjustment approved");
+        }
+        break;
     case HF_REJECT_ADJUSTMENT:
         buffer_printf(line, ", adjustment rejected");
         break;
@@ -165,6 +171,31 @@ static const char *sources_advice(const hf_request *request)
     }
     return "no warehouse in --sources can fill all lines (the first is shown); use --split to "
            "allow a different warehouse for each line, or --split-lines to also divide a line";
+}
+
+/* Returns the advice for a lack of stock that --force would override, or NULL. */
+static const char *force_advice(const hf_request *request)
+{
+    switch ((int)request->command.kind) {
+    case HF_RESERVE:
+        return request->confirm ? "if the order is already paid, use --force" : NULL;
+    case HF_DEDUCT_NOW:
+        return "if the sale has already been made, use --force";
+    case HF_DEDUCT:
+    case HF_ADJUST_STOCK:
+        return "if the units have already left, use --force";
+    case HF_TRANSFER:
+    case HF_SHIP_TRANSFER:
+        return request->from_condition > HF_V1_CONDITION_SELLABLE
+                   ? "if the units have already left, use --force"
+                   : "if the units have already left, use --force; to move unsellable units, use "
+                     "--from";
+    case HF_MARK_STOCK:
+        return request->occurred_at_ms != 0 ? "if their arrival is not recorded yet, use --force"
+                                            : NULL;
+    default:
+        return NULL;
+    }
 }
 
 /* Appends advice on what to do about a refusal. */
@@ -212,12 +243,18 @@ static void append_advice(struct buffer *line, const hf_request *request, const 
                     (result->order_state == HF_STATE_RETURNED ||
                      strstr(result->message, "was replaced by") != NULL);
     /* The table applies only to the plain form of a command. */
-    bool is_plain = !command->add_lines && !command->reacquire && request->replaces == NULL;
+    bool is_plain =
+        !command->add_lines && !command->reacquire && !request->force && request->replaces == NULL;
     for (size_t i = 0; i < sizeof advice / sizeof *advice; i++) {
         if (is_plain && !is_final && command->kind == advice[i].kind &&
             result->verdict == advice[i].verdict) {
             buffer_printf(line, "; %s", advice[i].text);
         }
+    }
+    bool lacks_stock =
+        result->verdict == HF_INSUFFICIENT_STOCK || result->verdict == HF_WAREHOUSE_DISABLED;
+    if (lacks_stock && !request->force && force_advice(request) != NULL) {
+        buffer_printf(line, "; %s", force_advice(request));
     }
     if (command->add_lines && result->verdict == HF_ORDER_CONFLICT) {
         buffer_printf(line, "; to change existing lines, use --set-lines");
@@ -284,24 +321,59 @@ static void append_count(struct buffer *line, const hf_request *request, const h
     }
 }
 
+/* Appends the progress of an undo, and explains the lines that it lists. */
+static void append_undo(struct buffer *line, const hf_v1_command_result *message)
+{
+    char restored[READABLE_BYTES];
+    char skipped[READABLE_BYTES];
+    const hf_v1_undo_totals *undo = message->undo;
+    if (undo == NULL) {
+        return;
+    }
+    buffer_printf(line, ", the undo is %s (stock levels restored: %s, skipped: %s)",
+                  undo->done ? "complete" : "not complete yet",
+                  readable_number((int64_t)undo->restored, restored),
+                  readable_number((int64_t)undo->skipped, skipped));
+    if (message->failed_lines_count > 0) {
+        buffer_printf(line, "; these stock levels are overcommitted (INSUFFICIENT_STOCK), or "
+                            "could not be restored and should be counted");
+    }
+}
+
+/* Explains the warnings of a successful command that the ledger's message leaves out. */
+static void append_warnings(struct buffer *line, const hf_command *command,
+                            const hf_v1_command_result *message)
+{
+    char number[READABLE_BYTES];
+    if ((command->kind == HF_RETURN_ORDER || command->kind == HF_CANCEL) &&
+        message->failed_lines_count > 0) {
+        buffer_printf(line, " (REQUESTED: returned, AVAILABLE: restocked)");
+    }
+    if (message->removed_marks > 0) {
+        buffer_printf(line,
+                      "; units no longer marked as damaged or in inspection: %s. If they turn up, "
+                      "mark them again",
+                      readable_number(message->removed_marks, number));
+    }
+}
+
 bool change_has_note(const hf_result *result)
 {
     return result->message[0] != '\0' && strcmp(result->message, hf_verdict_text(HF_OK)) != 0;
 }
 
-void change_append_count_message(struct buffer *line, const char *message, bool is_from_file)
+/* A phrase of the ledger's messages that names an API field, and its command-line equivalent. */
+struct term {
+    const char *api;
+    const char *command_line;
+};
+
+static void append_with_terms(struct buffer *line, const char *message, const struct term *terms,
+                              size_t count)
 {
-    const struct {
-        const char *api;
-        const char *command_line;
-    } terms[] = {
-        {"use add)", "use --add)"},
-        {"check that it is in UTC", "check the date and the time zone"},
-        {"counted_at ", is_from_file ? "counted_at " : "--counted-at "},
-    };
     const char *copied = message; /* the text before this position has been appended */
     for (const char *at = message; *at != '\0'; at++) {
-        for (size_t i = 0; i < sizeof terms / sizeof *terms; i++) {
+        for (size_t i = 0; i < count; i++) {
             if (at >= copied && strncmp(at, terms[i].api, strlen(terms[i].api)) == 0) {
                 append_printable(line, bytes_of(copied, (size_t)(at - copied)));
                 buffer_printf(line, "%s", terms[i].command_line);
@@ -312,12 +384,29 @@ void change_append_count_message(struct buffer *line, const char *message, bool 
     append_printable(line, bytes_of_string(copied));
 }
 
+void change_append_count_message(struct buffer *line, const char *message, bool is_from_file)
+{
+    const struct term terms[] = {
+        {"use add)", "use --add)"},
+        {"check that it is in UTC", "check the date and the time zone"},
+        {"counted_at ", is_from_file ? "counted_at " : "--counted-at "},
+    };
+    append_with_terms(line, message, terms, sizeof terms / sizeof *terms);
+}
+
 static void append_message(struct buffer *line, const hf_command *command, const hf_result *result)
 {
+    static const struct term terms[] = {
+        {"occurred_at is before", "--occurred-at is before"},
+        {"without occurred_at", "without --occurred-at"},
+        {"without hold_again, or set force", "without --hold-again, or use --force"},
+        {"with MarkStock", "with holdfast stock mark --discard"},
+        {"set actor to", "use --actor to"},
+    };
     if (command->kind == HF_SUBMIT_COUNT) {
         change_append_count_message(line, result->message, false);
     } else {
-        append_printable(line, bytes_of_string(result->message));
+        append_with_terms(line, result->message, terms, sizeof terms / sizeof *terms);
     }
 }
 
@@ -368,9 +457,13 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
         append_effect(line, request, result);
     }
     append_count(line, request, result, message->count);
+    append_undo(line, message);
     if (result->verdict == HF_OK && change_has_note(result)) {
         buffer_printf(line, "; ");
         append_message(line, command, result);
+    }
+    if (result->verdict == HF_OK) {
+        append_warnings(line, command, message);
     }
     append_advice(line, request, result);
     if (result->verdict == HF_AWAITS_APPROVAL) {
@@ -478,16 +571,18 @@ void change_show(struct cli *cli, const hf_request *request, const hf_result *re
     if (may_create_stocks && result->verdict == HF_OK && !result->replayed) {
         print_new_stocks(cli, request, result);
     }
+    warn_about_result(cli, request, result, hf_result_message(result));
 }
 
-bool change_run_request(struct cli *cli, hf_request *request)
+struct change_outcome change_run_request(struct cli *cli, hf_request *request)
 {
+    struct change_outcome outcome = {.is_applied = false};
     if (cli->collector != NULL) {
         cli->collector->take(cli->collector->user, request);
-        return false;
+        return outcome;
     }
     if (!cli_connect(cli)) {
-        return false;
+        return outcome;
     }
     request->command.request_id = cli->request_id;
     hf_result *result; /* the library sets `result` even on failure */
@@ -497,9 +592,14 @@ bool change_run_request(struct cli *cli, hf_request *request)
     } else {
         change_show(cli, request, result);
     }
-    const hf_count_totals *count = verdict == HF_OK ? hf_result_count(result) : NULL;
-    bool has_unposted_lines =
-        count != NULL && request->command.kind == HF_POST_COUNT && count->posted < count->counted;
+    if (verdict == HF_OK) {
+        const hf_count_totals *count = hf_result_count(result);
+        const hf_v1_undo_totals *undo = hf_result_message(result)->undo;
+        bool has_unposted_lines = count != NULL && request->command.kind == HF_POST_COUNT &&
+                                  count->posted < count->counted;
+        outcome.is_applied = !result->replayed;
+        outcome.is_unfinished = has_unposted_lines || (undo != NULL && !undo->done);
+    }
     hf_free(result);
-    return has_unposted_lines;
+    return outcome;
 }

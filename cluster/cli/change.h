@@ -7,9 +7,15 @@
 
 /* Prints the result of a command, and sets the exit code. */
 void change_show(struct cli *cli, const hf_request *request, const hf_result *result);
-/* Sends the request with the id from --request-id, and prints the result. Returns true only if the
- * request was a PostCount that left some lines unposted, so that another PostCount is needed. */
-bool change_run_request(struct cli *cli, hf_request *request);
+
+struct change_outcome {
+    bool is_applied; /* the verdict is OK, and the result is not a replay */
+    /* A posted count has more lines, or an undo has more stock levels, for a further command. */
+    bool is_unfinished;
+};
+
+/* Sends the request with the id from --request-id, and prints the result. */
+struct change_outcome change_run_request(struct cli *cli, hf_request *request);
 
 /* Appends the verdict and a description of the outcome, without a newline. change_print_lines
  * prints the tables that follow it: the failed, placed and backordered lines. */

@@ -7,13 +7,21 @@
 #include <time.h>
 
 #include "files/cell_time.h"
+#include "output/readable.h"
 
 /* The allowed clock skew. A time that should be in the past may be this far in the future, because
  * it may come from a machine whose clock is ahead. */
 #define MAX_CLOCK_SKEW_MS INT64_C(3600000)
 
+#define TIMESTAMP_BYTES 64
+
 #define DAY_BEGINS "00:00"
 #define DAY_ENDS   "23:59:59.999"
+
+static bool is_past(enum moment_kind kind)
+{
+    return kind == MOMENT_PAST || kind == MOMENT_DEPARTURE;
+}
 
 /* Formats the date that is `days` days from today as "2026-11-20 ", with a trailing space. */
 static void format_day(int64_t now_ms, int days, char *out, size_t size)
@@ -28,15 +36,16 @@ static void format_day(int64_t now_ms, int days, char *out, size_t size)
     strftime(out, size, "%Y-%m-%d ", &tm);
 }
 
-static bool parse_time_on_day(const char *time, int64_t now_ms, int days, int64_t *time_ms)
+/* Puts a time of day on the date that is `days` days from today, and finds its readings. */
+static bool parse_time_on_day(const char *time, int64_t now_ms, int days,
+                              char timestamp[TIMESTAMP_BYTES], struct time_readings *readings)
 {
-    char timestamp[64];
     struct error why;
-    format_day(now_ms, days, timestamp, sizeof timestamp);
+    format_day(now_ms, days, timestamp, TIMESTAMP_BYTES);
     size_t len = strlen(timestamp);
-    size_t time_len = (size_t)snprintf(timestamp + len, sizeof timestamp - len, "%s", time);
-    return time_len < sizeof timestamp - len &&
-           cell_time(bytes_of_string(timestamp), time_ms, &why);
+    size_t time_len = (size_t)snprintf(timestamp + len, TIMESTAMP_BYTES - len, "%s", time);
+    return time_len < TIMESTAMP_BYTES - len &&
+           cell_time_readings(bytes_of_string(timestamp), readings, &why);
 }
 
 /* Returns true if the text begins like a time of day, such as "9:00" or "09:00:30". */
@@ -46,37 +55,87 @@ static bool is_time_of_day(const char *text)
     return digits >= 1 && digits <= 2 && text[digits] == ':';
 }
 
-static bool parse_time_of_day(const char *text, enum moment_kind kind, int64_t now_ms,
-                              int64_t *time_ms)
+/* If the text is a time of day, completes it with the date that `kind` implies. */
+static bool add_date(const char *text, enum moment_kind kind, int64_t now_ms,
+                     char timestamp[TIMESTAMP_BYTES])
 {
-    if (!is_time_of_day(text) || !parse_time_on_day(text, now_ms, 0, time_ms)) {
+    struct time_readings today;
+    struct time_readings other_day;
+    if (!is_time_of_day(text) || !parse_time_on_day(text, now_ms, 0, timestamp, &today)) {
         return false;
     }
-    if (kind == MOMENT_PAST && *time_ms > now_ms) {
-        return parse_time_on_day(text, now_ms, -1, time_ms); /* yesterday */
+    if (is_past(kind) && today.earlier_ms > now_ms) {
+        return parse_time_on_day(text, now_ms, -1, timestamp, &other_day);
     }
-    if (kind == MOMENT_FUTURE && *time_ms < now_ms) {
-        return parse_time_on_day(text, now_ms, 1, time_ms); /* tomorrow */
+    if (kind == MOMENT_FUTURE && today.later_ms < now_ms) {
+        return parse_time_on_day(text, now_ms, 1, timestamp, &other_day);
     }
     return true;
 }
 
-/* Parses a day without a time, such as "today" or "2026-11-20". */
-static bool parse_day(const char *text, enum moment_kind kind, int64_t now_ms, int64_t *time_ms)
+static bool parse_day_at(const char *day, const char *time, int64_t now_ms,
+                         struct time_readings *readings)
 {
     static const char *const days[] = {"yesterday", "today", "tomorrow"};
-    const char *time = kind == MOMENT_FUTURE ? DAY_ENDS : DAY_BEGINS;
-    char timestamp[64];
+    char timestamp[TIMESTAMP_BYTES];
     struct error why;
     for (int i = 0; i < 3; i++) {
-        if (strcmp(text, days[i]) == 0) {
+        if (strcmp(day, days[i]) == 0) {
             int days_from_today = i - 1;
-            return parse_time_on_day(time, now_ms, days_from_today, time_ms);
+            return parse_time_on_day(time, now_ms, days_from_today, timestamp, readings);
         }
     }
-    int len = snprintf(timestamp, sizeof timestamp, "%s %s", text, time);
+    int len = snprintf(timestamp, sizeof timestamp, "%s %s", day, time);
     return len > 0 && (size_t)len < sizeof timestamp &&
-           cell_time(bytes_of_string(timestamp), time_ms, &why);
+           cell_time_readings(bytes_of_string(timestamp), readings, &why);
+}
+
+bool moment_parse_day(const char *text, int64_t now_ms, int64_t *start_ms, int64_t *end_ms)
+{
+    struct time_readings start;
+    struct time_readings end;
+    if (!parse_day_at(text, DAY_BEGINS, now_ms, &start) ||
+        !parse_day_at(text, DAY_ENDS, now_ms, &end)) {
+        return false;
+    }
+    /* Some zones change their clocks at midnight. */
+    *start_ms = start.is_skipped ? start.later_ms : start.earlier_ms;
+    *end_ms = end.is_skipped ? end.earlier_ms : end.later_ms;
+    return true;
+}
+
+void moment_report_date(const struct cli *cli, const char *option, const char *text,
+                        int64_t time_ms)
+{
+    char time[READABLE_BYTES];
+    int64_t start_ms;
+    int64_t end_ms;
+    if (text == NULL || !moment_parse_day(text, clock_wall_ms(), &start_ms, &end_ms)) {
+        return;
+    }
+    const char *choice = "now";
+    if (time_ms == start_ms) {
+        choice = "the start of that day";
+    } else if (time_ms == end_ms) {
+        choice = "the end of that day";
+    }
+    cli_note(cli, "%s %s has no time of day, and was read as %s (%s)", option, text, choice,
+             readable_time(time_ms, time));
+}
+
+/* Parses a day without a time, and chooses the instant that `kind` implies. */
+static bool parse_day(const char *text, enum moment_kind kind, int64_t now_ms, int64_t *time_ms)
+{
+    int64_t start_ms;
+    int64_t end_ms;
+    if (!moment_parse_day(text, now_ms, &start_ms, &end_ms)) {
+        return false;
+    }
+    *time_ms = kind == MOMENT_FUTURE ? end_ms : start_ms;
+    if (kind == MOMENT_DEPARTURE && start_ms <= now_ms) {
+        *time_ms = end_ms < now_ms ? end_ms : now_ms;
+    }
+    return true;
 }
 
 /* Parses a time relative to now, such as "2h". A number without a unit is ambiguous, and is
@@ -98,18 +157,23 @@ bool moment_parse(const char *text, enum moment_kind kind, int64_t now_ms, int64
                   struct error *error)
 {
     struct error why;
+    struct time_readings readings;
+    char dated[TIMESTAMP_BYTES];
+    struct bytes timestamp = bytes_of_string(add_date(text, kind, now_ms, dated) ? dated : text);
     *time_ms = now_ms;
-    if (strcmp(text, "now") != 0 && !parse_time_of_day(text, kind, now_ms, time_ms) &&
-        !parse_day(text, kind, now_ms, time_ms) &&
-        !cell_time(bytes_of_string(text), time_ms, &why) &&
-        !parse_relative_time(text, kind, now_ms, time_ms)) {
+    if (cell_time_readings(timestamp, &readings, &why)) {
+        if (!cell_time(timestamp, time_ms, error)) {
+            return false; /* it occurs twice or never */
+        }
+    } else if (strcmp(text, "now") != 0 && !parse_day(text, kind, now_ms, time_ms) &&
+               !parse_relative_time(text, kind, now_ms, time_ms)) {
         return error_set(error, "is not a valid time; use a value %s",
                          kind == MOMENT_FUTURE ? MOMENT_FUTURE_HELP : MOMENT_HELP);
     }
     if (*time_ms <= 0) {
         return error_set(error, "is before 1970");
     }
-    return kind != MOMENT_PAST || *time_ms <= now_ms + MAX_CLOCK_SKEW_MS ||
+    return !is_past(kind) || *time_ms <= now_ms + MAX_CLOCK_SKEW_MS ||
            error_set(error, "is in the future");
 }
 
@@ -133,7 +197,8 @@ bool parse_time_argument(struct cli *cli, const char *option, const char *text,
 bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms, int64_t *until_ms,
                   struct error *error)
 {
-    int64_t before_ms;
+    char timestamp[TIMESTAMP_BYTES];
+    struct time_readings before;
     if (!moment_parse_option("--since", period->since, MOMENT_PAST, now_ms, since_ms, error) ||
         !moment_parse_option("--until", period->until, MOMENT_END, now_ms, until_ms, error)) {
         return false;
@@ -144,8 +209,9 @@ bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms
     /* --until was read as a time today. If the same time yesterday is also after --since, the
      * period ended yesterday. */
     if (is_time_of_day(period->since) && is_time_of_day(period->until) &&
-        parse_time_on_day(period->until, now_ms, -1, &before_ms) && before_ms > *since_ms) {
-        *until_ms = before_ms;
+        parse_time_on_day(period->until, now_ms, -1, timestamp, &before) &&
+        before.later_ms > *since_ms) {
+        *until_ms = before.later_ms;
     }
     return *until_ms > *since_ms ||
            error_set(error,

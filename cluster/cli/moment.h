@@ -1,7 +1,7 @@
 /*
  * moment.h - parses a time on the command line: 18:00, 2h, today, 2026-11-20, "2026-11-20 07:35",
  * or any other format that cell_time.h accepts. A time without a zone is local time. The meaning of
- * the short forms depends on enum moment_kind.
+ * the short forms depends on enum moment_kind. A local time that occurs twice or never is rejected.
  */
 #ifndef CLUSTER_MOMENT_H
 #define CLUSTER_MOMENT_H
@@ -18,6 +18,9 @@ enum moment_kind {
     /* A future time. "18:00" is the next 18:00, "2h" is two hours from now, and a date is the end
      * of that day. */
     MOMENT_FUTURE,
+    /* When units left. Like MOMENT_PAST, except that a date is the end of that day, or now if the
+     * day has not ended. */
+    MOMENT_DEPARTURE,
 };
 
 #define MOMENT_HELP "such as 9:00, 2h (ago), yesterday, 2026-11-20 or \"2026-11-20 07:35\""
@@ -33,6 +36,14 @@ bool moment_parse_option(const char *option, const char *text, enum moment_kind 
  * false. */
 bool parse_time_argument(struct cli *cli, const char *option, const char *text,
                          enum moment_kind kind, int64_t *time_ms);
+
+/* Returns true if the text is a day without a time, such as "today" or "2026-11-20", and sets the
+ * first and the last millisecond of that day. */
+bool moment_parse_day(const char *text, int64_t now_ms, int64_t *start_ms, int64_t *end_ms);
+/* If the option's text is a day without a time, prints the time that it was read as to stderr.
+ * `text` may be NULL. */
+void moment_report_date(const struct cli *cli, const char *option, const char *text,
+                        int64_t time_ms);
 
 /* ---- periods: --since and --until ---- */
 

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 
 #include "change.h"
+#include "command_time.h"
 #include "help.h"
 #include "moment.h"
 #include "warehouse_names.h"
@@ -27,6 +28,7 @@ struct invocation {
     struct command_option options[MAX_OPTIONS + 1];
     struct command_option common[MAX_OPTIONS + 1];
     int64_t min_index;
+    const char *occurred_at; /* the text of --occurred-at */
 };
 
 /* ---- syntax ---- */
@@ -80,13 +82,10 @@ static void append_common_options(struct command_option *table, struct cli *cli)
             FLAG_OPTION("wide", &cli->wide, "Show all table columns and do not wrap rows")));
 }
 
-static bool moves_units(hf_command_kind kind)
-{
-    return kind == HF_ADJUST_STOCK || kind == HF_MARK_STOCK || kind == HF_DEDUCT ||
-           kind == HF_DEDUCT_NOW || kind == HF_RETURN_ORDER || kind == HF_CANCEL ||
-           kind == HF_TRANSFER || kind == HF_SHIP_TRANSFER || kind == HF_RECEIVE_TRANSFER ||
-           kind == HF_CANCEL_TRANSFER;
-}
+static const char occurred_at_help[] =
+    "When the units came, left or were released (default: now), " MOMENT_HELP
+    ". A date means the end of that day for units that leave or become unsellable, and otherwise "
+    "its start";
 
 static const struct command_option *const change_options =
     OPTIONS(TEXT_OPTION("actor", &request.command.actor, "NAME", LIMIT_TEXT_BYTES,
@@ -120,11 +119,10 @@ static void invocation_init(struct invocation *invocation, const struct subcomma
     }
     append_common_options(invocation->common, cli);
     append_options(invocation->options, subcommand->options);
-    if (moves_units(subcommand->sends)) {
-        append_options(
-            invocation->options,
-            OPTIONS(PAST_OPTION("occurred-at", &request.occurred_at_ms,
-                                "When the units came or left (default: now), " MOMENT_HELP)));
+    if (command_has_occurred_at(subcommand->sends)) {
+        append_options(invocation->options,
+                       OPTIONS(TEXT_OPTION("occurred-at", &invocation->occurred_at, "TIME",
+                                           LIMIT_TEXT_BYTES, occurred_at_help)));
     }
     if (subcommand->sends != 0) {
         append_options(invocation->options, change_options);
@@ -326,7 +324,8 @@ static void run(struct invocation *invocation, const struct subcommand *subcomma
     render_options.age = cli->reading.stale;
     cli->reading.options.consistency = cli->reading.stale ? HF_STALE : HF_LINEARIZABLE;
     cli->reading.options.min_log_index = (uint64_t)invocation->min_index;
-    if (validate(cli, subcommand) && (!subcommand->reads || cli_connect(cli))) {
+    if (validate(cli, subcommand) && parse_occurred_at(cli, invocation->occurred_at, &request) &&
+        (!subcommand->reads || cli_connect(cli))) {
         if (subcommand->run != NULL) {
             subcommand->run(cli);
         } else if (subcommand->list != NULL) {

@@ -71,6 +71,12 @@ extern uint32_t lines_warehouse;
     WAREHOUSE_OPTION("warehouse", &lines_warehouse,                                                \
                      role " for lines that do not name one (default: 1)")
 
+/* --force, for a subcommand that takes units out of stock. */
+#define FORCE_DEPARTURE_OPTION(event)                                                              \
+    FLAG_OPTION("force", &request.force,                                                           \
+                "Record " event ", even if the stock is held, withheld or missing. Missing units " \
+                "become a shortfall")
+
 /* Runs a subcommand. argv holds the arguments that follow its name. If `collector` is not NULL, the
  * subcommand is a line of a batch, and its request goes to the collector. */
 enum exit_code subcommand_run(const struct subcommand *subcommand, int argc, char **argv,

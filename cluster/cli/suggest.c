@@ -96,7 +96,7 @@ static bool names_a_file(const char *value_name)
 
 static void offer_value(const struct command_option *option, const char *typed)
 {
-    if (option->kind == OPTION_CHOICE) {
+    if (option->choices != NULL) {
         for (const char *const *choice = option->choices; *choice != NULL; choice++) {
             offer(typed, *choice, "");
         }

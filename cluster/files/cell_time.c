@@ -21,6 +21,8 @@
 /* The size of a buffer that fits every accepted format. */
 #define TEXT_BYTES 64
 
+#define DAY_SECONDS ((time_t)24 * 3600)
+
 static bool refuse(struct error *error)
 {
     return error_set(error, "is not a valid time; use a format such as 2026-11-20 07:35");
@@ -100,18 +102,42 @@ static bool take_zone(const char *text, int64_t *offset_s)
     return end != NULL && *end == '\0' && hours <= 14 && minutes < 60;
 }
 
-/* Converts to Unix time. Returns false if the date or the time of day does not exist. timegm moves
- * a date such as February 30 into the next month, which changes its day. */
-static bool to_seconds(const struct tm *given, bool has_zone, time_t *seconds)
+/* Converts a time in UTC to Unix time. Returns false if the date or the time of day does not exist.
+ * timegm moves a date such as February 30 into the next month, which changes its day. */
+static bool to_seconds(const struct tm *given, time_t *seconds)
 {
     struct tm tm = *given;
     struct tm day = {.tm_year = tm.tm_year, .tm_mon = tm.tm_mon, .tm_mday = tm.tm_mday};
     bool exists = tm.tm_mon >= 0 && tm.tm_mon < 12 && timegm(&day) != -1 &&
                   day.tm_mday == given->tm_mday && tm.tm_hour < 24 && tm.tm_min < 60 &&
                   tm.tm_sec < 60;
-    tm.tm_isdst = -1;
-    *seconds = has_zone ? timegm(&tm) : mktime(&tm);
+    *seconds = timegm(&tm);
     return exists;
+}
+
+static time_t utc_offset_at(time_t instant)
+{
+    struct tm tm;
+    return localtime_r(&instant, &tm) != NULL ? tm.tm_gmtoff : 0;
+}
+
+/* Finds the instants at which the local clock shows `wall`. mktime would silently choose one. */
+static struct time_readings read_local_time(time_t wall)
+{
+    tzset(); /* localtime_r need not notice a change of TZ */
+    time_t old_offset = utc_offset_at(wall - DAY_SECONDS);
+    time_t new_offset = utc_offset_at(wall + DAY_SECONDS);
+    bool fits_old = utc_offset_at(wall - old_offset) == old_offset;
+    bool fits_new = utc_offset_at(wall - new_offset) == new_offset;
+    int64_t old_ms = (int64_t)(wall - old_offset) * 1000;
+    int64_t new_ms = (int64_t)(wall - new_offset) * 1000;
+    if (fits_old != fits_new) {
+        int64_t only_ms = fits_old ? old_ms : new_ms;
+        return (struct time_readings){.earlier_ms = only_ms, .later_ms = only_ms};
+    }
+    return (struct time_readings){.earlier_ms = old_ms < new_ms ? old_ms : new_ms,
+                                  .later_ms = old_ms < new_ms ? new_ms : old_ms,
+                                  .is_skipped = !fits_old};
 }
 
 static enum date_order date_order;
@@ -202,7 +228,7 @@ static const char *take_am_pm(const char *text, int *hour)
     return is_valid ? text + 2 : NULL;
 }
 
-static bool parse_calendar(const char *text, int64_t *time_ms, bool *is_ambiguous)
+static bool parse_calendar(const char *text, struct time_readings *out, bool *is_ambiguous)
 {
     struct tm tm = {0};
     int ms = 0;
@@ -226,14 +252,18 @@ static bool parse_calendar(const char *text, int64_t *time_ms, bool *is_ambiguou
     time_t seconds;
     tm.tm_year -= 1900;
     tm.tm_mon -= 1;
-    if (!to_seconds(&tm, has_zone, &seconds)) {
+    if (!to_seconds(&tm, &seconds)) {
         return false;
     }
-    *time_ms = ((int64_t)seconds - offset_s) * 1000 + ms;
+    int64_t zoned_ms = ((int64_t)seconds - offset_s) * 1000;
+    *out = has_zone ? (struct time_readings){.earlier_ms = zoned_ms, .later_ms = zoned_ms}
+                    : read_local_time(seconds);
+    out->earlier_ms += ms;
+    out->later_ms += ms;
     return true;
 }
 
-bool cell_time(struct bytes cell, int64_t *time_ms, struct error *error)
+bool cell_time_readings(struct bytes cell, struct time_readings *out, struct error *error)
 {
     char text[TEXT_BYTES];
     if (!copy_to_string(cell, text)) {
@@ -242,15 +272,48 @@ bool cell_time(struct bytes cell, int64_t *time_ms, struct error *error)
     size_t digits = strspn(text, "0123456789");
     /* Unix time has 10 digits in seconds, and 13 digits in milliseconds. */
     if (text[digits] == '\0' && (digits == 10 || digits == 13)) {
-        *time_ms = strtoll(text, NULL, 10) * (digits == 10 ? 1000 : 1);
+        int64_t time_ms = strtoll(text, NULL, 10) * (digits == 10 ? 1000 : 1);
+        *out = (struct time_readings){.earlier_ms = time_ms, .later_ms = time_ms};
         return true;
     }
     bool is_ambiguous = false;
-    if (!parse_calendar(text, time_ms, &is_ambiguous)) {
+    if (!parse_calendar(text, out, &is_ambiguous)) {
         return refuse(error);
     }
     return !is_ambiguous || error_set(error, "is ambiguous (day or month first); write the year "
                                              "first, such as 2026-11-20 07:35");
+}
+
+/* Formats the UTC offset at an instant, such as "+02:00". */
+static const char *format_offset(int64_t time_ms, char out[TEXT_BYTES])
+{
+    int minutes = (int)(utc_offset_at((time_t)(time_ms / 1000)) / 60);
+    snprintf(out, TEXT_BYTES, "%c%02d:%02d", minutes < 0 ? '-' : '+', abs(minutes) / 60,
+             abs(minutes) % 60);
+    return out;
+}
+
+bool cell_time(struct bytes cell, int64_t *time_ms, struct error *error)
+{
+    struct time_readings readings = {0};
+    char text[TEXT_BYTES];
+    char before[TEXT_BYTES];
+    char after[TEXT_BYTES];
+    if (!cell_time_readings(cell, &readings, error)) {
+        return false;
+    }
+    *time_ms = readings.earlier_ms;
+    if (readings.earlier_ms == readings.later_ms) {
+        return true;
+    }
+    copy_to_string(cell, text);
+    return error_set(error,
+                     "%s, because the clocks change; write \"%s %s\" for the time before the "
+                     "change, or \"%s %s\" for the time after it",
+                     readings.is_skipped ? "does not exist in this time zone"
+                                         : "is ambiguous: it occurs twice in this time zone",
+                     text, format_offset(readings.earlier_ms, before), text,
+                     format_offset(readings.later_ms, after));
 }
 
 /* Returns true if the time zone database has this name. The check is needed because libc silently

@@ -14,9 +14,20 @@
  * - A 10-digit number is Unix time in seconds, and a 13-digit number is Unix time in milliseconds.
  *
  * Rejects a date without a time, and an ambiguous date such as 01/02/2026 unless the date order has
- * been set.
+ * been set. Also rejects a local time that occurs twice or never because the clocks change.
  */
 bool cell_time(struct bytes cell, int64_t *time_ms, struct error *error);
+
+/* The instants that a timestamp can mean. They differ only for a local time in the hour in which
+ * the clocks change, and are then its readings with the UTC offsets before and after the change. */
+struct time_readings {
+    int64_t earlier_ms;
+    int64_t later_ms;
+    bool is_skipped; /* the clocks never show this time */
+};
+
+/* Like cell_time, but also accepts a local time that occurs twice or never. */
+bool cell_time_readings(struct bytes cell, struct time_readings *out, struct error *error);
 
 /* The process-wide rule for reading an ambiguous date such as 01/02/2026. */
 enum date_order { DATE_ORDER_UNKNOWN, DATE_ORDER_DAY_FIRST, DATE_ORDER_MONTH_FIRST };

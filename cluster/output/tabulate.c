@@ -6,8 +6,19 @@
 
 #include "readable.h"
 
-const char *const transfer_headings[] = {"TRANSFER", ">TO",    "FROM",     "EXPECTED",
-                                         ">LINES",   "?ACTOR", "?~REASON", NULL};
+const char *const transfer_headings[] = {"TRANSFER",   ">TO",    "FROM",     "EXPECTED", ">LINES",
+                                         "?CONDITION", "?ACTOR", "?~REASON", NULL};
+
+void tabulate_transfer_condition(struct table *table, const hf_v1_transfer_on_its_way *transfer)
+{
+    const char *name = "";
+    if (transfer->condition == HF_V1_CONDITION_DAMAGED) {
+        name = "damaged";
+    } else if (transfer->condition == HF_V1_CONDITION_INSPECTION) {
+        name = "inspection";
+    }
+    table_text(table, name);
+}
 
 void tabulate_transfer(struct table *table, const hf_v1_transfer_on_its_way *transfer)
 {
@@ -19,6 +30,7 @@ void tabulate_transfer(struct table *table, const hf_v1_transfer_on_its_way *tra
                           ? readable_local_time(transfer->expected_at_ms, time)
                           : "");
     table_int(table, (int64_t)transfer->line_count);
+    tabulate_transfer_condition(table, transfer);
     table_text(table, transfer->actor);
     table_text(table, transfer->reason);
 }
@@ -41,8 +53,48 @@ void tabulate_transfer_line(struct table *table, const hf_v1_line *line)
     table_int(table, line->quantity);
 }
 
-const char *const adjustment_headings[] = {
-    ">NUMBER", "SKU", ">WAREHOUSE", ">ON HAND", ">CHANGE", "REQUESTED", "ACTOR", "?~REASON", NULL};
+const char *const adjustment_headings[] = {">NUMBER", "SKU",       ">WAREHOUSE", ">ON HAND",
+                                           ">CHANGE", "REQUESTED", "ACTOR",      "~COMMAND, REASON",
+                                           NULL};
+
+/* Returns the subcommand that corresponds to the command of a pending adjustment. */
+static const char *subcommand_of(const hf_v1_waiting_adjustment *adjustment)
+{
+    static const char *const names[][2] = {
+        {"set_stock", "stock set"},
+        {"adjust_stock", "stock adjust"},
+        {"mark_stock", "stock mark"},
+        {"transfer", "stock transfer"},
+        {"ship_transfer", "transfer ship"},
+        {"receive_transfer", "transfer receive"},
+        {"cancel_transfer", "transfer cancel"},
+        {"undo_import", "undo"},
+    };
+    if (adjustment->command[0] == '\0') { /* an older node */
+        return adjustment->set ? "stock set" : "stock adjust";
+    }
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        if (strcmp(adjustment->command, names[i][0]) == 0) {
+            return names[i][1];
+        }
+    }
+    return adjustment->command;
+}
+
+/* Appends a text such as "transfer cancel truck-7", followed by a NUL. */
+static void append_pending_command(struct buffer *out, const hf_v1_waiting_adjustment *adjustment)
+{
+    bool has_import = adjustment->import_id[0] != '\0';
+    buffer_printf(out, "%s", has_import && adjustment->set ? "import" : subcommand_of(adjustment));
+    const char *id = has_import ? adjustment->import_id : adjustment->transfer_id;
+    if (*id != '\0') {
+        buffer_printf(out, " %s", id);
+    }
+    if (adjustment->force) {
+        buffer_printf(out, " --force");
+    }
+    buffer_append(out, "", 1);
+}
 
 void tabulate_adjustment(struct table *table, const hf_v1_waiting_adjustment *adjustment)
 {
@@ -54,7 +106,11 @@ void tabulate_adjustment(struct table *table, const hf_v1_waiting_adjustment *ad
     table_change(table, adjustment->change);
     table_text(table, readable_local_time(adjustment->asked_at_ms, time));
     table_text(table, adjustment->actor);
-    table_texts(table, (const char *[]){adjustment->reason, adjustment->remark, NULL});
+    struct buffer command = {0};
+    append_pending_command(&command, adjustment);
+    table_texts(table, (const char *[]){(const char *)command.data, adjustment->reason,
+                                        adjustment->remark, NULL});
+    buffer_free(&command);
 }
 
 const char *const warehouse_headings[] = {">WAREHOUSE", "NAME",      "?KIND", "NEW HOLDS",
@@ -78,6 +134,9 @@ const char *const stock_headings[] = {"SKU",        ">WAREHOUSE", ">ON HAND", ">
 static void append_stock_notes(struct buffer *out, const hf_v1_stock *stock)
 {
     char number[READABLE_BYTES];
+    if (stock->shortfall > 0) {
+        buffer_printf(out, ", shortfall of %s", readable_number(stock->shortfall, number));
+    }
     if (stock->overcommitted > 0) {
         buffer_printf(out, ", %s overcommitted", readable_number(stock->overcommitted, number));
     }
@@ -259,9 +318,10 @@ void tabulate_history_details(struct table *table, const hf_v1_history_row *row)
         buffer_printf(&approved, "approved by %s", row->approved_by);
     }
     buffer_append(&approved, "", 1);
-    table_texts(table, (const char *[]){row->order_id, hold_note, format_row_note(row, note),
-                                        (const char *)edits.data, (const char *)approved.data,
-                                        row->reason, row->remark, NULL});
+    table_texts(table,
+                (const char *[]){row->order_id, hold_note, format_row_note(row, note),
+                                 (const char *)edits.data, (const char *)approved.data,
+                                 row->forced ? "forced" : "", row->reason, row->remark, NULL});
     buffer_free(&approved);
     buffer_free(&edits);
 }

@@ -24,6 +24,8 @@ extern const char *const adjustment_headings[];
 void tabulate_adjustment(struct table *table, const hf_v1_waiting_adjustment *adjustment);
 extern const char *const transfer_headings[];
 void tabulate_transfer(struct table *table, const hf_v1_transfer_on_its_way *transfer);
+/* Adds one cell with the condition of the units, which is empty if they are sellable. */
+void tabulate_transfer_condition(struct table *table, const hf_v1_transfer_on_its_way *transfer);
 extern const char *const transfer_line_headings[];
 /* Adds the first two cells of a transfer line. Warehouse 0 means an outside supplier. */
 void tabulate_transfer_source(struct table *table, const char *sku, uint32_t warehouse);

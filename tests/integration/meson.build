@@ -48,7 +48,7 @@ crowd = executable('crowd', 'crowd.c', dependencies: [rpc_dep, uv])
 gate_programs = [
   'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
   'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'released_data', 'stored_data',
-  'feed_rules', 'misplaced_secrets', 'revocation',
+  'cli_recording', 'feed_rules', 'misplaced_secrets', 'revocation',
 ]
 # Of these it runs some cases, as the test NAME_short.
 gate_cases = {
@@ -134,6 +134,7 @@ foreach each : [
     ['availability', 90, 1],
     ['cli_stocks', 60, 1],
     ['cli_observations', 60, 1],
+    ['cli_recording', 90, 1],
     ['cli_warehouses', 60, 1],
     ['cli_conditions', 60, 1],
     ['cli_items', 60, 1],

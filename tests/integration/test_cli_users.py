@@ -33,7 +33,7 @@ class Users(ClusterCase):
         self.assertIsNone(self.user("shop"))
 
     def test_wrong_words(self):
-        for grant, said in (("sel", "did you mean sell?"), ("boss", "read, sell, stock, backup or admin"), ("sell:", "has an empty SKU prefix"), ("sell@0", "the warehouse"),
+        for grant, said in (("sel", "did you mean sell?"), ("boss", "read, sell, record, stock, backup or admin"), ("sell:", "has an empty SKU prefix"), ("sell@0", "the warehouse"),
                             ("admin:x", "omit sku_prefix and warehouse"), ("sell:" + "x" * 256, "longer than 255 bytes")):
             self.assertIn(said, self.holdfast("user", "set", "wrong", grant, status=USAGE).stderr)
         self.holdfast("user", "set", "wrong", *["sell"] * 17, status=USAGE)

@@ -52,7 +52,8 @@ const struct subcommand user_set_subcommand = {
     .summary = "Create a user, or replace a user's roles and limits. A user without a ROLE has "
                "no permissions.",
     .details = "The `read` role allows reading everything except users, and is included in "
-               "`sell` and `stock`. The `sell` role allows creating and changing orders. The "
+               "`sell`, `record` and `stock`. The `sell` role allows creating and changing orders. "
+               "The `record` role is `sell` plus --force, for tills and marketplaces. The "
                "`stock` role allows managing stock levels, warehouses, transfers and counts. "
                "The `backup` role allows only `holdfast backup`, `holdfast archive` and `holdfast "
                "cluster status`. "

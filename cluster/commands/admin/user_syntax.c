@@ -11,7 +11,7 @@
 #include "output/table.h"
 
 /* Role names, indexed by hf_grant_role. */
-static const char *const roles[] = {NULL, "read", "sell", "stock", "admin", "backup"};
+static const char *const roles[] = {NULL, "read", "sell", "stock", "admin", "backup", "record"};
 #define ROLE_COUNT (sizeof roles / sizeof *roles)
 
 static bool parse_role(const char *word, hf_grant_role *role, struct error *error)
@@ -29,9 +29,10 @@ static bool parse_role(const char *word, hf_grant_role *role, struct error *erro
     }
     return nearest != NULL
                ? error_set(error, "unknown role \"%.40s\"; did you mean %s?", word, nearest)
-               : error_set(error,
-                           "unknown role \"%.40s\"; expected read, sell, stock, backup or admin",
-                           word);
+               : error_set(
+                     error,
+                     "unknown role \"%.40s\"; expected read, sell, record, stock, backup or admin",
+                     word);
 }
 
 bool parse_grant(char *word, hf_grant *grant, const char **warehouse, struct error *error)

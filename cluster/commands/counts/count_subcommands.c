@@ -263,9 +263,8 @@ static void post(struct cli *cli)
     const char *given = cli->request_id;
     char id[LIMIT_ID_BYTES + 16];
     unsigned step = 1;
-    /* change_run_request returns true while lines remain to be posted. The commands after the first
-     * get the request ids ID-2, ID-3 and so on. */
-    while (change_run_request(cli, &request) && request.command.line_count == 0) {
+    /* The commands after the first get the request ids ID-2, ID-3 and so on. */
+    while (change_run_request(cli, &request).is_unfinished && request.command.line_count == 0) {
         if (given != NULL) {
             snprintf(id, sizeof id, "%s-%u", given, ++step);
             cli->request_id = id;

@@ -5,8 +5,8 @@
  * People usually record only the minute. A sale in that minute may have happened before or after
  * the shelf was counted, and a wrong guess makes the count wrong by the units sold. A time on the
  * full minute therefore means that whole minute, and is accepted only for stock levels that did not
- * change during it. If the time is before the count was opened, the ledger uses the opening time
- * instead, so the level must also be unchanged until then.
+ * change during it. If the time is before the count was opened, a ledger before version 5 uses
+ * the opening time instead, so the level must also be unchanged until then.
  */
 #ifndef CLUSTER_COUNTED_TIME_H
 #define CLUSTER_COUNTED_TIME_H

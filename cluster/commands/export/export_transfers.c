@@ -4,10 +4,26 @@
  */
 #include "cli/subcommand.h"
 #include "export.h"
+#include "output/table.h"
 
 static const char *const columns[] = {
     "transfer_id", "sku",   "from_warehouse", "to_warehouse", "in_transit", "created_at",
     "expected_at", "actor", "reason",         "log_index",    NULL};
+
+/* The file's columns are a released interface, and none of them holds the condition. */
+static void warn_about_condition(const struct cli *cli, const hf_v1_transfer_on_its_way *transfer)
+{
+    const char *condition =
+        transfer->condition == HF_V1_CONDITION_DAMAGED ? "damaged" : "inspection";
+    struct buffer id = {0};
+    append_name(&id, bytes_of_string(transfer->transfer_id));
+    progress_clear();
+    cli_note(cli,
+             "warning: the file does not record that the units of transfer %.*s are unsellable. "
+             "If you import it, receive that transfer with --as %s",
+             (int)id.len, (const char *)id.data, condition);
+    buffer_free(&id);
+}
 
 /* Writes the lines of a transfer, or nothing if it was closed after it was listed. Returns false
  * after reporting a failed call. */
@@ -21,6 +37,9 @@ static bool write_transfer(struct export *export, const char *id)
         CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, &cli->reading.options, &reply));
     if (verdict < 0) {
         cli_fail_call(cli, verdict, reply->message, NULL);
+    }
+    if (verdict == HF_OK && reply->transfer->condition > HF_V1_CONDITION_SELLABLE) {
+        warn_about_condition(cli, reply->transfer);
     }
     for (size_t i = 0; verdict == HF_OK && i < reply->transfer->lines_count; i++) {
         const hf_v1_transfer_on_its_way *transfer = reply->transfer;

@@ -16,6 +16,7 @@
 #include "cli/change.h"
 #include "cli/subcommand.h"
 #include "cli/subcommand_table.h"
+#include "cli/warnings.h"
 #include "cli/words.h"
 #include "files/input_file.h"
 #include "output/render.h"
@@ -149,7 +150,7 @@ static bool read_commands(struct batch *batch)
         if (!read_command(batch, line)) {
             batch->bad_lines++;
         }
-        if (batch->cli->exit_code == EXIT_CODE_UNREACHED) { /* a warehouse lookup failed */
+        if (batch->cli->exit_code == EXIT_CODE_UNREACHED) { /* a lookup failed */
             return false;
         }
         if (batch->bad_lines == MAX_BAD_LINES) {
@@ -226,6 +227,8 @@ static void print_table(const struct batch *batch, const hf_results *results)
         change_append_outcome(&line, &batch->requests[i], result, hf_result_message_at(results, i));
         cli_print_line(&line);
         change_print_lines(hf_result_message_at(results, i));
+        warn_about_result(batch->cli, &batch->requests[i], result,
+                          hf_result_message_at(results, i));
     }
     if (results->verdict != HF_OK) {
         puts("nothing was changed");

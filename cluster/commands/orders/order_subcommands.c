@@ -27,6 +27,8 @@ static const char ttl_help[] =
     ". The maximum is " TTL_DAYS ", or " HOLD_DAYS
     " with --allow-backorder. To change these values, use holdfast settings";
 
+#define FORCE_ROLE_HELP "With access control, --force also requires the role record or stock."
+
 #define ORDER_ID {"the order id", &request.command.order_id}
 
 #define SOURCES_AND_REPLACES_OPTIONS                                                               \
@@ -76,7 +78,8 @@ const struct subcommand order_reserve_subcommand = {
         "count. Reserving the same order again with the same lines holds no more units, but "
         "keeps the hold for at least the given --ttl from now.\n\n"
         "With --allow-backorder, the output lists the backordered units. Arriving stock fills "
-        "backorders automatically, oldest order first, and the units can then be deducted.",
+        "backorders automatically, oldest order first, and the units can then be "
+        "deducted.\n\n" FORCE_ROLE_HELP,
     .examples = "holdfast order reserve order-1 apple=3 pear=1 --ttl 15m\n"
                 "holdfast order reserve order-2 apple=3 --sources 2,1\n",
     .options = OPTIONS(
@@ -91,6 +94,10 @@ const struct subcommand order_reserve_subcommand = {
             "Backorder missing units, up to the limit set with stock policy --backorder-limit"),
         FLAG_OPTION("confirm", &request.confirm,
                     "Also confirm the order, so that the hold does not expire", .excludes = "ttl"),
+        FLAG_OPTION("force", &request.force,
+                    "With --confirm: hold all units for an order that is already paid, even if "
+                    "that overcommits the stock",
+                    .requires = "confirm"),
         SOURCES_AND_REPLACES_OPTIONS, LINES_WAREHOUSE_OPTION("Warehouse")),
     .id = ORDER_ID,
     .lines = true,
@@ -104,9 +111,11 @@ const struct subcommand order_sell_subcommand = {
     .operands = "ORDER SKU=QTY[@WAREHOUSE]...",
     .summary =
         "Sell a new order in one step, without a hold. Either all lines are sold or none is.",
-    .details = "To sell an order that is already reserved, use order deduct.",
-    .examples = "holdfast order sell receipt-1 apple=2\n",
-    .options = OPTIONS(SOURCES_AND_REPLACES_OPTIONS, LINES_WAREHOUSE_OPTION("Warehouse")),
+    .details = "To sell an order that is already reserved, use order deduct. " FORCE_ROLE_HELP,
+    .examples = "holdfast order sell receipt-1 apple=2\n"
+                "holdfast order sell receipt-2 apple=1 --occurred-at 10m --force\n",
+    .options = OPTIONS(FORCE_DEPARTURE_OPTION("a sale that has already been made"),
+                       SOURCES_AND_REPLACES_OPTIONS, LINES_WAREHOUSE_OPTION("Warehouse")),
     .id = ORDER_ID,
     .lines = true,
     .check = check_sources_and_replaces,
@@ -154,6 +163,7 @@ const struct subcommand order_deduct_subcommand = {
     .operands = "ORDER [SKU=QTY[@WAREHOUSE]]...",
     .summary = "Turn an order's hold into a sale. Deducts the given lines, or everything that "
                "the order holds.",
+    .details = "--force includes backordered units, and implies --reacquire. " FORCE_ROLE_HELP,
     .examples = "holdfast order deduct order-1\n"
                 "holdfast order deduct order-2 apple=2 --final\n",
     .options = OPTIONS(
@@ -163,6 +173,7 @@ const struct subcommand order_deduct_subcommand = {
             "reacquire", &request.command.reacquire,
             "If the hold has expired or was released, sell the freed units if they are still "
             "available (for late payments)"),
+        FORCE_DEPARTURE_OPTION("a shipment that has already left"),
         LINES_WAREHOUSE_OPTION("Warehouse")),
     .id = ORDER_ID,
     .lines = true,
@@ -194,6 +205,8 @@ const struct subcommand order_cancel_subcommand = {
     .summary = "Cancel an order in any state. Held units are released and sold units are "
                "returned to stock.",
     .details =
+        "To keep the shipped part of an order sold, use order release. To cancel a mistaken sale "
+        "after the stock level was counted, give the time of the sale as --occurred-at.\n\n"
         "In a script, in a pipe or with -o json, cancelling an unknown order succeeds "
         "and blocks its id: a reservation with that id is refused for the next 24 hours (the "
         "setting request_retention). This protects against a reservation that arrives after "
@@ -232,7 +245,7 @@ const struct subcommand order_return_subcommand = {
     .summary =
         "Return sold units to stock. Returns the given lines, or everything not yet returned.",
     .details = "A return does not reopen a closed order. For each line, you can return at most "
-               "the quantity that was deducted.",
+               "the quantity that was deducted. " FORCE_ROLE_HELP,
     .examples = "holdfast order return order-1 apple=1\n"
                 "holdfast order return order-1 apple=1 --as damaged --to 2\n",
     .options = OPTIONS(
@@ -242,7 +255,11 @@ const struct subcommand order_return_subcommand = {
         FLAG_OPTION("confirm", &request.confirm,
                     "Confirm the new order, so that its hold does not expire",
                     .requires = "hold-again"),
-        ARRIVAL_OPTIONS("the one that sold them"), LINES_WAREHOUSE_OPTION("Warehouse")),
+        FLAG_OPTION("force", &request.force,
+                    "With --hold-again: hold all units, even if they repay a shortfall or were "
+                    "sold again",
+                    .requires = "hold-again"),
+        ARRIVAL_OPTIONS("the one that sold them", "sellable"), LINES_WAREHOUSE_OPTION("Warehouse")),
     .id = ORDER_ID,
     .lines = true,
     .check = check_arrival,

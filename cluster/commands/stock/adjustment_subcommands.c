@@ -35,6 +35,7 @@ const struct subcommand stock_waiting_subcommand = {
     .summary = "List pending adjustments, which need another person's approval, oldest first.",
     .details = "Approval adds CHANGE to the units on hand at that time, so sales since the "
                "request are preserved. ON HAND is the quantity at the time of the request. "
+               "If a command changes several stock levels, the largest change is shown. "
                "Pending adjustments expire after 7 days.",
     .examples = "holdfast stock waiting\n",
     .reads = true,
@@ -55,16 +56,80 @@ static bool take_adjustment(struct cli *cli)
     return true;
 }
 
+/* Sets `import_id` if the pending adjustment is an undo. The approval's result does not name the
+ * import. Returns false after reporting that the cluster cannot be reached. */
+static bool find_undone_import(struct cli *cli, char import_id[LIMIT_ID_BYTES + 1])
+{
+    struct pages pages = pages_of(NULL, NULL);
+    bool is_reachable = true;
+    while (pages_next(&pages)) {
+        hf_v1_list_waiting_adjustments_response *page;
+        hf_verdict verdict = CLI_CALL(cli, fetch_adjustments(cli, pages.token, &page));
+        if (verdict == HF_UNREACHABLE || verdict == HF_CLOSED) {
+            cli_fail_call(cli, verdict, page->message, NULL);
+            is_reachable = false;
+        }
+        size_t count = pages_accept(&pages, verdict, page) ? page->count : 0;
+        for (size_t i = 0; i < count; i++) {
+            const hf_v1_waiting_adjustment *pending = page->items[i];
+            if (pending->adjustment == request.adjustment &&
+                strcmp(pending->command, "undo_import") == 0) {
+                snprintf(import_id, LIMIT_ID_BYTES + 1, "%s", pending->import_id);
+            }
+        }
+    }
+    return is_reachable;
+}
+
+/* An approval undoes only the first stock levels of an import, and covers the commands that undo
+ * the rest. Returns false if one of them fails. */
+static bool continue_undo(struct cli *cli, const char *import_id)
+{
+    hf_request undo = HF_REQUEST(HF_UNDO_IMPORT);
+    undo.import_id = import_id;
+    undo.command.actor = request.command.actor;
+    undo.command.reason = request.command.reason != NULL ? request.command.reason : "UNDO";
+    undo.command.remark = request.command.remark;
+    undo.command.trace_id = request.command.trace_id;
+    cli->request_id = NULL; /* the ledger knows where to continue, so each command gets a new id */
+    bool is_unfinished = true;
+    while (is_unfinished) {
+        is_unfinished = change_run_request(cli, &undo).is_unfinished;
+    }
+    return cli->exit_code == EXIT_CODE_DONE;
+}
+
+static void run_approve(struct cli *cli)
+{
+    char import_id[LIMIT_ID_BYTES + 1] = "";
+    if (cli->collector == NULL && !(cli_connect(cli) && find_undone_import(cli, import_id))) {
+        return;
+    }
+    if (!change_run_request(cli, &request).is_unfinished ||
+        (import_id[0] != '\0' && continue_undo(cli, import_id))) {
+        return;
+    }
+    struct buffer id = {0};
+    append_name(&id, bytes_of_string(import_id[0] != '\0' ? import_id : "IMPORT_ID"));
+    stdout_flush();
+    cli_note(cli, "the undo is approved; to make sure that it is complete, run: holdfast undo %.*s",
+             (int)id.len, (const char *)id.data);
+    buffer_free(&id);
+}
+
 const struct subcommand stock_approve_subcommand = {
     .name = "stock approve",
     .title = "Approve a pending adjustment",
     .operands = "NUMBER",
     .summary = "Approve and apply a pending adjustment that another person requested.",
     .details = "The difference is added to the current quantity, so sales and transfers since "
-               "the request are preserved. To find NUMBER, run holdfast stock waiting.",
+               "the request are preserved. To find NUMBER, run holdfast stock waiting.\n\n"
+               "An approved undo is continued to its end, with one result for every 1,000 stock "
+               "levels. If it is interrupted, finish it with holdfast undo.",
     .examples = "holdfast stock approve 17\n",
     .check = take_adjustment,
     .sends = HF_APPROVE_ADJUSTMENT,
+    .run = run_approve,
 };
 
 const struct subcommand stock_reject_subcommand = {

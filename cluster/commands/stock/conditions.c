@@ -8,7 +8,8 @@
 const char *const condition_names[] = {"sellable", "damaged", "inspection", NULL};
 int condition_choice = -1;
 bool has_condition;
-static int from_choice = -1;
+int from_choice = -1;
+bool has_from;
 
 /* Converts an index in condition_names, which is in the order of the enum. An option that was not
  * given (-1) yields the unspecified condition, which precedes HF_V1_CONDITION_SELLABLE. */
@@ -24,6 +25,16 @@ bool check_arrival(struct cli *cli)
         request.has_destination || request.discard || request.condition > HF_V1_CONDITION_SELLABLE;
     return request.hold_again == NULL || !is_redirected ||
            cli_usage_error(cli, "--hold-again cannot be used with --to, --as or --discard");
+}
+
+bool check_departure(struct cli *cli)
+{
+    (void)cli;
+    /* The default is not sent, because the field requires ledger version 5. */
+    if (condition_of(from_choice) > HF_V1_CONDITION_SELLABLE) {
+        request.from_condition = condition_of(from_choice);
+    }
+    return true;
 }
 
 static bool check_mark(struct cli *cli)
@@ -60,7 +71,10 @@ const struct subcommand stock_mark_subcommand = {
                       "Current condition (default: sellable)"),
         FLAG_OPTION("discard", &request.discard, "Write the units off; requires --from",
                     .excludes = "as"),
-        FLAG_OPTION("force", &request.force, "Allow fewer sellable units than orders hold"),
+        FLAG_OPTION("force", &request.force,
+                    "Allow fewer sellable units than orders hold. With --occurred-at, also allow "
+                    "more units than the stock level has in that condition, because their arrival "
+                    "may not be recorded yet"),
         WAREHOUSE_OPTION("warehouse", &request.command.warehouse, "Warehouse (default: 1)")),
     .id = {"the SKU", &request.command.sku},
     .check = check_mark,

@@ -5,6 +5,8 @@
 
 #include "cli/moment.h"
 
+const char *const net_of_words[] = {"confirmed", "backordered", "unsellable", NULL};
+
 static bool take_word(struct bytes word, struct net_figure *figure)
 {
     if (bytes_equal(word, BYTES_LITERAL("confirmed"))) {
@@ -34,8 +36,12 @@ bool net_figure_parse(struct cli *cli, const struct net_options *options, struct
     if (options->orders_until != NULL && !out->confirmed) {
         return cli_usage_error(cli, "--orders-until requires --net-of confirmed or backordered");
     }
-    return parse_time_argument(cli, "--orders-until", options->orders_until, MOMENT_PAST,
-                               &out->orders_until_ms);
+    if (!parse_time_argument(cli, "--orders-until", options->orders_until, MOMENT_PAST,
+                             &out->orders_until_ms)) {
+        return false;
+    }
+    moment_report_date(cli, "--orders-until", options->orders_until, out->orders_until_ms);
+    return true;
 }
 
 void net_figure_apply(const struct net_figure *figure, hf_request *set_stock)

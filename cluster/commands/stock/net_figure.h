@@ -13,10 +13,13 @@ struct net_options {
     const char *orders_until;
 };
 
+extern const char *const net_of_words[];
+
 #define NET_FIGURE_OPTIONS(options)                                                                \
     TEXT_OPTION("net-of", &(options).net_of, "UNITS", 64,                                          \
                 "Units that the sender has subtracted, separated by commas: confirmed, "           \
-                "backordered (confirmed orders and their backorders) or unsellable"),              \
+                "backordered (confirmed orders and their backorders) or unsellable",               \
+                .choices = net_of_words),                                                          \
         TEXT_OPTION("orders-until", &(options).orders_until, "TIME", LIMIT_TEXT_BYTES,             \
                     "With --net-of confirmed or backordered: the sender knew only the orders "     \
                     "confirmed by this time (default: the time of the quantity)")
@@ -29,7 +32,7 @@ struct net_figure {
 };
 
 /* Parses the options, in the current time zone. A date means the start of that day, which adds the
- * fewest units. Returns false after reporting a usage error. */
+ * fewest units, and the chosen time is printed. Returns false after reporting a usage error. */
 bool net_figure_parse(struct cli *cli, const struct net_options *options, struct net_figure *out);
 
 /* Sets the corresponding fields of a SetStock. */

@@ -9,6 +9,7 @@
 
 #include "base/limits.h"
 #include "cli/change.h"
+#include "cli/command_time.h"
 #include "cli/moment.h"
 #include "cli/subcommand.h"
 #include "cli/warehouse_names.h"
@@ -23,10 +24,13 @@
 /* ---- set, adjust ---- */
 
 /* Parses the quantity of `stock set`. A sign is refused, because a user who writes "+7" wants to
- * add 7 units, not to set the level to 7. */
+ * add 7 units, not to set the level to 7. Only a quantity that is net of orders can be negative. */
 static bool parse_absolute_quantity(struct cli *cli, const char *sku, int64_t *quantity)
 {
     const char *word = cli->arguments.operands[1];
+    if (*word == '-' && request.net_of_confirmed) {
+        return take_quantity(cli, 1, -LIMIT_QUANTITY, quantity);
+    }
     if ((*word == '+' || *word == '-') && word[1] != '\0') {
         return cli_fail(cli, EXIT_CODE_USAGE,
                         "%s is a relative change, but stock set takes the total on hand; use: "
@@ -73,6 +77,7 @@ static int64_t expected_version;
             .given = &request.command.has_expected_version)
 
 static struct net_options net_options;
+static const char *as_of;
 
 static bool check_set(struct cli *cli)
 {
@@ -84,7 +89,7 @@ static bool check_set(struct cli *cli)
     }
     net_figure_apply(&figure, &request);
     return parse_absolute_quantity(cli, command->sku, &command->quantity) &&
-           check_new_sku(cli, command);
+           check_new_sku(cli, command) && parse_as_of(cli, as_of, &request);
 }
 
 const struct subcommand stock_set_subcommand = {
@@ -95,14 +100,24 @@ const struct subcommand stock_set_subcommand = {
     .details =
         "With --as-of, N is what was there at that time, and the sales and other movements since "
         "then are added to it. It is refused with COUNT_STALE if the stock level has a newer "
-        "observation.",
+        "observation. A date means the start of that day, and is refused if units arrived on that "
+        "day, because N may or may not include them.\n\n"
+        "N includes damaged units and units in inspection, unless it is --net-of unsellable. Their "
+        "numbers stay as they are, unless you state them or N is smaller. With --net-of confirmed "
+        "or backordered, N may be negative.",
     .examples = "holdfast stock set apple 100\n"
                 "holdfast stock set apple 97 --as-of 10m --net-of confirmed\n"
+                "holdfast stock set apple 100 --damaged 4\n"
                 "holdfast stock set apple 40 --warehouse 2\n",
     .options = OPTIONS(
         LEVEL_OPTIONS,
-        PAST_OPTION("as-of", &request.as_of_ms, "When N was observed (default: now), " MOMENT_HELP),
+        TEXT_OPTION("as-of", &as_of, "TIME", LIMIT_TEXT_BYTES,
+                    "When N was observed (default: now), " MOMENT_HELP),
         NET_FIGURE_OPTIONS(net_options),
+        NUMBER_OPTION("damaged", &request.damaged, "N", 0, LIMIT_QUANTITY,
+                      "Damaged units that were observed", .given = &request.has_damaged),
+        NUMBER_OPTION("inspection", &request.inspection, "N", 0, LIMIT_QUANTITY,
+                      "Units in inspection that were observed", .given = &request.has_inspection),
         FLAG_OPTION("force", &request.force,
                     "Allow a quantity below the reserved units, leaving the stock overcommitted")),
     .id = {"the SKU", &request.command.sku},
@@ -126,9 +141,11 @@ const struct subcommand stock_adjust_subcommand = {
     .title = "Add or remove units, with a reason",
     .operands = "SKU +N|-N",
     .summary = "Add units to a stock level, or remove units from it. Requires --reason.",
+    .details = "Only sellable units that no order holds can be removed, unless you use --force. To "
+               "write off units that are marked as damaged, use stock mark --discard.",
     .examples = "holdfast stock adjust apple +20 --reason RECEIVE\n"
                 "holdfast stock adjust apple -2 --reason DAMAGE --remark \"dropped crate\"\n",
-    .options = OPTIONS(LEVEL_OPTIONS),
+    .options = OPTIONS(LEVEL_OPTIONS, FORCE_DEPARTURE_OPTION("units that have already left")),
     .id = {"the SKU", &request.command.sku},
     .check = check_adjust,
     .sends = HF_ADJUST_STOCK,

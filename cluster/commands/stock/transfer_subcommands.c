@@ -7,6 +7,7 @@
 #include "cli/change.h"
 #include "cli/moment.h"
 #include "cli/subcommand.h"
+#include "cli/warnings.h"
 #include "conditions.h"
 #include "output/readable.h"
 #include "output/render.h"
@@ -67,17 +68,38 @@ const struct subcommand transfer_ship_subcommand = {
                             "Record a supplier delivery, which has no source warehouse"),
                 FUTURE_OPTION("expected", &request.expected_at_ms,
                               "Expected arrival time, " MOMENT_FUTURE_HELP),
+                FROM_CONDITION_OPTION(.excludes = "from-outside"),
+                FORCE_DEPARTURE_OPTION("a shipment that has already left"),
                 LINES_WAREHOUSE_OPTION("Source warehouse")),
     .id = {"the transfer id", &request.transfer_id},
     .lines = true,
+    .check = check_departure,
     .sends = HF_SHIP_TRANSFER,
 };
 
 static void run_receive(struct cli *cli)
 {
-    change_run_request(cli, &request);
-    if (request.command.line_count > 0 && cli->exit_code == EXIT_CODE_DONE &&
-        cli->output == OUTPUT_TABLE && cli->collector == NULL) {
+    if (cli->output != OUTPUT_TABLE || cli->collector != NULL) {
+        change_run_request(cli, &request);
+        return;
+    }
+    if (!cli_connect(cli)) {
+        return;
+    }
+    /* Read an earlier transfer with this id first, because a complete receipt replaces it. */
+    const hf_v1_get_transfer_request get = {
+        .size = sizeof get, .transfer_id = request.transfer_id, .closed = true};
+    hf_v1_get_transfer_response *earlier;
+    hf_verdict verdict = CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, NULL, &earlier));
+    if (verdict == HF_UNREACHABLE || verdict == HF_CLOSED) {
+        cli_fail_call(cli, verdict, earlier->message, NULL);
+    } else if (change_run_request(cli, &request).is_applied && verdict == HF_OK) {
+        warn_about_reused_transfer_id(cli, earlier->transfer,
+                                      "If this receipt is a duplicate, its units are now counted "
+                                      "twice; remove them with holdfast stock adjust");
+    }
+    hf_free(earlier);
+    if (request.command.line_count > 0 && cli->exit_code == EXIT_CODE_DONE) {
         print_outstanding_lines(cli, request.transfer_id);
     }
 }
@@ -93,7 +115,7 @@ const struct subcommand transfer_receive_subcommand = {
     .examples = "holdfast transfer receive truck-1\n"
                 "holdfast transfer receive po-1001 apple=200\n"
                 "holdfast transfer receive po-1001 apple=5 --as damaged\n",
-    .options = OPTIONS(ARRIVAL_OPTIONS("the transfer's destination"),
+    .options = OPTIONS(ARRIVAL_OPTIONS("the transfer's destination", "as they were shipped"),
                        LINES_WAREHOUSE_OPTION("Source warehouse")),
     .id = {"the transfer id", &request.transfer_id},
     .lines = true,
@@ -169,8 +191,9 @@ static void report_transfer_not_found(struct cli *cli, hf_verdict verdict)
 
 /* ---- list --closed ---- */
 
-static const char *const closed_headings[] = {"TRANSFER",  ">TO",    "CLOSED",      ">SHIPPED",
-                                              ">RECEIVED", "?>LOST", "?>CANCELLED", NULL};
+static const char *const closed_headings[] = {"TRANSFER",    ">TO",        "CLOSED",
+                                              ">SHIPPED",    ">RECEIVED",  "?>LOST",
+                                              "?>CANCELLED", "?CONDITION", NULL};
 static const char *const progress_headings[] = {
     "SKU", ">FROM WAREHOUSE", ">SHIPPED", ">RECEIVED", "?>LOST", "?>CANCELLED", NULL};
 
@@ -193,6 +216,7 @@ static void print_closed(struct table *table, const hf_v1_transfer_on_its_way *t
     table_uint(table, transfer->to_warehouse);
     table_text(table, readable_local_time(transfer->closed_at_ms, time));
     tabulate_progress(table, transfer->total);
+    tabulate_transfer_condition(table, transfer);
 }
 
 static hf_verdict fetch_closed(struct cli *cli, const char *token, void *page)

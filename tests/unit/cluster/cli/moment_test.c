@@ -121,12 +121,113 @@ static void periods(void **state)
         period_parse(&(struct period){"9:00", "8:00"}, at(NOON), &since_ms, &until_ms, &error));
 }
 
+static int64_t parse_at(const char *text, enum moment_kind kind, const char *now)
+{
+    struct error error;
+    int64_t time_ms;
+    if (!moment_parse(text, kind, at(now), &time_ms, &error)) {
+        fail_msg("%s %s", text, error.text);
+    }
+    return time_ms;
+}
+
+static void assert_refused(const char *text, enum moment_kind kind, const char *now,
+                           const char *message)
+{
+    struct error error;
+    int64_t time_ms;
+    assert_false(moment_parse(text, kind, at(now), &time_ms, &error));
+    if (strstr(error.text, message) == NULL) {
+        fail_msg("%s %s", text, error.text);
+    }
+}
+
+static void a_departure_is_at_the_end_of_its_day(void **state)
+{
+    (void)state;
+    assert_int_equal(parse_at("2026-11-18", MOMENT_DEPARTURE, NOON), at("2026-11-18 23:59:59.999"));
+    assert_int_equal(parse_at("yesterday", MOMENT_DEPARTURE, NOON), at("2026-11-19 23:59:59.999"));
+    assert_int_equal(parse_at("today", MOMENT_DEPARTURE, NOON), at(NOON));
+    assert_int_equal(parse_at("20.11.2026", MOMENT_DEPARTURE, NOON), at(NOON));
+    assert_int_equal(parse_at("18:00", MOMENT_DEPARTURE, NOON), at("2026-11-19 18:00"));
+    assert_int_equal(parse_at("2h", MOMENT_DEPARTURE, NOON), at("2026-11-20 10:00"));
+    assert_refused("tomorrow", MOMENT_DEPARTURE, NOON, "is in the future");
+}
+
+static void only_a_date_is_a_day(void **state)
+{
+    (void)state;
+    static const char *const times[] = {"now", "2h", "9:00", "2026-11-18 00:00", "1795000000", ""};
+    int64_t start_ms;
+    int64_t end_ms;
+    for (size_t i = 0; i < sizeof times / sizeof *times; i++) {
+        assert_false(moment_parse_day(times[i], at(NOON), &start_ms, &end_ms));
+    }
+    assert_true(moment_parse_day("2026-10-25", at(NOON), &start_ms, &end_ms));
+    assert_int_equal(start_ms, at("2026-10-24 22:00Z"));
+    assert_int_equal(end_ms, at("2026-10-25 22:59:59.999Z"));
+}
+
+static void a_local_time_that_occurs_twice_is_refused(void **state)
+{
+    (void)state;
+    static const char forms[] = "\"2026-10-25 02:30 +02:00\" for the time before the change, or "
+                                "\"2026-10-25 02:30 +01:00\" for the time after it";
+    assert_refused("2026-10-25 02:30", MOMENT_PAST, NOON, forms);
+    assert_refused("02:30", MOMENT_PAST, "2026-10-25 09:00", forms);
+    assert_refused("02:30", MOMENT_PAST, "2026-10-26 01:00", forms);
+    assert_refused("02:30", MOMENT_FUTURE, "2026-10-24 09:00", forms);
+    assert_refused("2026-10-25 02:00", MOMENT_END, NOON, "is ambiguous");
+    assert_int_equal(parse_at("02:30", MOMENT_PAST, "2026-10-25 01:00"), at("2026-10-24 00:30Z"));
+    assert_int_equal(at("2026-10-25 02:30 +02:00"), at("2026-10-25 00:30Z"));
+    assert_int_equal(at("2026-10-25 01:59:59"), at("2026-10-24 23:59:59Z"));
+    assert_int_equal(at("2026-10-25 03:00"), at("2026-10-25 02:00Z"));
+}
+
+static void a_local_time_that_is_skipped_is_refused(void **state)
+{
+    (void)state;
+    assert_refused("2026-03-29 02:00", MOMENT_PAST, NOON, "does not exist");
+    assert_refused("2026-03-29 02:30", MOMENT_PAST, NOON,
+                   "\"2026-03-29 02:30 +01:00\" for the time before the change, or "
+                   "\"2026-03-29 02:30 +02:00\"");
+    assert_int_equal(at("2026-03-29 01:59:59"), at("2026-03-29 00:59:59Z"));
+    assert_int_equal(at("2026-03-29 03:00"), at("2026-03-29 01:00Z"));
+}
+
+static void assert_day(const char *zone, const char *day, const char *start, const char *end)
+{
+    int64_t start_ms;
+    int64_t end_ms;
+    setenv("TZ", zone, 1);
+    assert_true(moment_parse_day(day, at(NOON), &start_ms, &end_ms));
+    assert_int_equal(start_ms, at(start));
+    assert_int_equal(end_ms + 1, at(end));
+}
+
+/* This test changes the time zone, so it runs last. */
+static void the_clocks_change_at_midnight(void **state)
+{
+    (void)state;
+    static const char havana[] = "CST5CDT,M3.2.0/0,M11.1.0/1";
+    static const char nuuk[] = "<-02>2<-01>,M3.5.0/-1,M10.5.0/0";
+    assert_day(havana, "2026-03-08", "2026-03-08 05:00Z", "2026-03-09 04:00Z");
+    assert_day(havana, "2026-11-01", "2026-11-01 04:00Z", "2026-11-02 05:00Z");
+    assert_day(nuuk, "2026-03-28", "2026-03-28 02:00Z", "2026-03-29 01:00Z");
+    assert_day(nuuk, "2026-10-24", "2026-10-24 01:00Z", "2026-10-25 02:00Z");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_same_words),
         cmocka_unit_test(days_without_an_hour),
         cmocka_unit_test(periods),
+        cmocka_unit_test(a_departure_is_at_the_end_of_its_day),
+        cmocka_unit_test(only_a_date_is_a_day),
+        cmocka_unit_test(a_local_time_that_occurs_twice_is_refused),
+        cmocka_unit_test(a_local_time_that_is_skipped_is_refused),
+        cmocka_unit_test(the_clocks_change_at_midnight),
     };
     setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1);
     tzset();

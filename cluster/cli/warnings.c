@@ -1,0 +1,307 @@
+/* warnings.c - see warnings.h. */
+#include "warnings.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
+
+#include "output/readable.h"
+#include "output/table.h"
+
+/* The maximum number of stock levels that get a warning of the same kind. */
+#define LEVELS_SHOWN 5
+
+/* An id or a SKU as it is printed. Each of its bytes may be escaped as \xNN. */
+struct name {
+    char text[4 * LIMIT_ID_BYTES + 3];
+};
+
+static struct name name_of(const char *id)
+{
+    struct name name;
+    struct buffer text = {0};
+    append_name(&text, bytes_of_string(id));
+    snprintf(name.text, sizeof name.text, "%.*s", (int)text.len, (const char *)text.data);
+    buffer_free(&text);
+    return name;
+}
+
+static bool is_same_level(const hf_v1_history_row *row, const hf_v1_stock *stock)
+{
+    return row->warehouse == stock->warehouse && strcmp(row->sku, stock->sku) == 0;
+}
+
+/* Reads the stock levels, and calls `warn` for each one that exists until it has returned true
+ * LEVELS_SHOWN times. */
+static void warn_about_levels(struct cli *cli, const hf_stock_key *keys, size_t count,
+                              bool (*warn)(struct cli *, const hf_v1_stock *, const void *),
+                              const void *user)
+{
+    hf_stock_list *list;
+    size_t shown = 0;
+    if (count == 0) {
+        return;
+    }
+    hf_verdict verdict = CLI_CALL(cli, hf_get_stocks(cli->client, keys, count, NULL, &list));
+    for (size_t i = 0; verdict >= 0 && i < list->count; i++) {
+        if (list->items[i].verdict != HF_OK || !warn(cli, hf_stock_message_at(list, i), user)) {
+            continue;
+        }
+        shown++;
+        if (shown == LEVELS_SHOWN && i + 1 < list->count) {
+            cli_note(cli, "warning: this may apply to more of the command's stock levels");
+            break;
+        }
+    }
+    hf_free(list);
+}
+
+/* ---- order cancel ---- */
+
+/* `user` is the order's history, newest row first. */
+static bool warn_if_observed_since_sale(struct cli *cli, const hf_v1_stock *stock, const void *user)
+{
+    const hf_v1_list_history_response *history = user;
+    for (size_t i = 0; i < history->count; i++) {
+        const hf_v1_history_row *row = history->items[i];
+        int64_t sold_ms = row->occurred_at_ms != 0 ? row->occurred_at_ms : row->time_ms;
+        if (row->op != HF_OP_DEDUCT || !is_same_level(row, stock) ||
+            stock->observed_at_ms <= sold_ms) {
+            continue;
+        }
+        char sold[READABLE_BYTES];
+        cli_note(cli,
+                 "warning: %s in warehouse %" PRIu32 " was set or counted after the sale. If the "
+                 "units never left the shelf, they are now counted twice; count them again. To "
+                 "cancel a mistaken sale without this effect, give the time of the sale, as in "
+                 "--occurred-at \"%s\"",
+                 name_of(stock->sku).text, stock->warehouse, readable_time(sold_ms, sold));
+        return true;
+    }
+    return false;
+}
+
+static void warn_about_cancel(struct cli *cli, const hf_request *request, const hf_result *result)
+{
+    const hf_v1_list_history_request filter = {.size = sizeof filter,
+                                               .order_id = request->command.order_id,
+                                               .page_size = LIMIT_PAGE_ROWS,
+                                               .newest_first = true};
+    hf_v1_list_history_response *history;
+    hf_verdict verdict = CLI_CALL(cli, hf_v1_list_history(cli->client, &filter, NULL, &history));
+    hf_stock_key restocked[LIMIT_PAGE_ROWS];
+    size_t count = 0;
+    bool has_released = false;
+    for (size_t i = 0; verdict == HF_OK && i < history->count && i < LIMIT_PAGE_ROWS; i++) {
+        const hf_v1_history_row *row = history->items[i];
+        if (row->log_index != result->log_index) {
+            continue;
+        }
+        has_released = has_released || row->op == HF_OP_RELEASE;
+        if (row->op == HF_OP_RETURN) {
+            restocked[count++] = (hf_stock_key){row->sku, row->warehouse};
+        }
+    }
+    if (count > 0 && has_released) {
+        cli_note(cli,
+                 "warning: order %s was partly shipped, and the shipped units were returned to "
+                 "stock too. If they have not come back, remove them with holdfast stock adjust. "
+                 "To cancel only the rest of an order, use holdfast order release",
+                 name_of(request->command.order_id).text);
+    }
+    if (request->occurred_at_ms == 0) {
+        warn_about_levels(cli, restocked, count, warn_if_observed_since_sale, history);
+    }
+    hf_free(history);
+}
+
+/* ---- order deduct ---- */
+
+static const hf_order_line *find_hold_elsewhere(const hf_order *order, const hf_failed_line *line)
+{
+    for (size_t i = 0; i < order->line_count; i++) {
+        const hf_order_line *held = &order->lines[i];
+        if (held->open > 0 && held->warehouse != line->warehouse &&
+            strcmp(held->sku, line->sku) == 0) {
+            return held;
+        }
+    }
+    return NULL;
+}
+
+/* The ledger advises naming the warehouse of the hold, which is wrong if the parcel left from the
+ * warehouse that the user named. */
+static void warn_about_other_warehouse(struct cli *cli, const char *order_id,
+                                       const hf_failed_line *line)
+{
+    hf_order *order;
+    hf_verdict verdict = CLI_CALL(cli, hf_get_order(cli->client, order_id, NULL, &order));
+    const hf_order_line *held = verdict == HF_OK ? find_hold_elsewhere(order, line) : NULL;
+    if (held != NULL) {
+        bool holds_more = order->line_count > 1 || held->open > line->requested;
+        cli_note(cli,
+                 "warning: if the units left warehouse %" PRIu32 ", do not deduct them from "
+                 "warehouse %" PRIu32 ". Move the hold, and then deduct again: holdfast order "
+                 "reserve %s %s=%" PRId64 "@%" PRIu32 " --set-lines%s",
+                 line->warehouse, held->warehouse, name_of(order_id).text, name_of(line->sku).text,
+                 line->requested, line->warehouse,
+                 holds_more ? " (also list all other units that the order should keep)" : "");
+    }
+    hf_free(order);
+}
+
+/* ---- stock adjust, stock set ---- */
+
+static void warn_about_damage(struct cli *cli, const hf_command *command, const hf_result *result,
+                              const hf_v1_stock *stock)
+{
+    bool is_for_damage = command->quantity < 0 && command->reason != NULL &&
+                         strncasecmp(command->reason, "DAMAGE", strlen("DAMAGE")) == 0;
+    if (!is_for_damage || stock->damaged == 0) {
+        return;
+    }
+    int64_t units = -command->quantity < stock->damaged ? -command->quantity : stock->damaged;
+    cli_note(cli,
+             "warning: stock adjust removes sellable units, not the %" PRId64 " that are marked as "
+             "damaged. To write those off instead, %srun: holdfast stock mark %s %" PRId64
+             " --warehouse %" PRIu32 " --from damaged --discard",
+             stock->damaged, result->verdict == HF_OK ? "add the removed units back, and " : "",
+             name_of(stock->sku).text, units, stock->warehouse);
+}
+
+static void warn_about_backorders(struct cli *cli, const hf_v1_stock *stock)
+{
+    int64_t accepted = stock->backorder_limit - stock->backordered - stock->overcommitted;
+    if (stock->on_hand == 0 && accepted > 0) {
+        cli_note(cli,
+                 "warning: the stock level is empty, but still accepts backorders (limit: %" PRId64
+                 "). To stop selling it, run: holdfast stock policy %s --warehouse %" PRIu32
+                 " --backorder-limit 0",
+                 stock->backorder_limit, name_of(stock->sku).text, stock->warehouse);
+    }
+}
+
+/* ---- transfer ship, transfer receive ---- */
+
+void warn_about_reused_transfer_id(struct cli *cli, const hf_v1_transfer_on_its_way *earlier,
+                                   const char *consequence)
+{
+    char time[READABLE_BYTES];
+    if (earlier->total == NULL || earlier->total->received == 0) {
+        return;
+    }
+    stdout_flush();
+    cli_note(cli,
+             "warning: an earlier transfer with the id %s was closed at %s (units received: "
+             "%" PRId64 "). %s",
+             name_of(earlier->transfer_id).text, readable_time(earlier->closed_at_ms, time),
+             earlier->total->received, consequence);
+}
+
+static void warn_about_shipment(struct cli *cli, const char *transfer_id)
+{
+    const hf_v1_get_transfer_request get = {
+        .size = sizeof get, .transfer_id = transfer_id, .closed = true};
+    hf_v1_get_transfer_response *reply;
+    if (CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, NULL, &reply)) == HF_OK) {
+        warn_about_reused_transfer_id(
+            cli, reply->transfer,
+            "This is a new transfer, and receiving it adds its units again. If it is a duplicate, "
+            "use holdfast transfer cancel");
+    }
+    hf_free(reply);
+}
+
+/* ---- --force ---- */
+
+static bool warn_if_short(struct cli *cli, const hf_v1_stock *stock, const void *user)
+{
+    (void)user;
+    if (stock->shortfall > 0) {
+        cli_note(cli,
+                 "warning: %s in warehouse %" PRIu32 " has a shortfall of %" PRId64
+                 ", because more units have left than were on hand. Record the missing delivery, "
+                 "or count the stock level",
+                 name_of(stock->sku).text, stock->warehouse, stock->shortfall);
+    }
+    if (stock->overcommitted > 0) {
+        cli_note(cli,
+                 "warning: %s in warehouse %" PRIu32 " is overcommitted by %" PRId64
+                 ". To find the affected orders, run: holdfast order list --sku %s",
+                 name_of(stock->sku).text, stock->warehouse, stock->overcommitted,
+                 name_of(stock->sku).text);
+    }
+    return stock->shortfall > 0 || stock->overcommitted > 0;
+}
+
+static void warn_about_forced_transfer(struct cli *cli, const hf_command *command)
+{
+    hf_stock_key *keys = memory_alloc(command->line_count * sizeof *keys);
+    for (size_t i = 0; i < command->line_count; i++) {
+        keys[i] = (hf_stock_key){command->lines[i].sku, command->lines[i].warehouse};
+    }
+    warn_about_levels(cli, keys, command->line_count, warn_if_short, NULL);
+    free(keys);
+}
+
+/* Reads the order, because the command's lines may be missing, or may not name their warehouses. */
+static void warn_about_forced_order(struct cli *cli, const char *order_id)
+{
+    hf_order *order;
+    if (CLI_CALL(cli, hf_get_order(cli->client, order_id, NULL, &order)) == HF_OK) {
+        hf_stock_key *keys = memory_alloc((order->line_count + 1) * sizeof *keys);
+        for (size_t i = 0; i < order->line_count; i++) {
+            keys[i] = (hf_stock_key){order->lines[i].sku, order->lines[i].warehouse};
+        }
+        warn_about_levels(cli, keys, order->line_count, warn_if_short, NULL);
+        free(keys);
+    }
+    hf_free(order);
+}
+
+/* Other forced commands have a stock level in their result, which is printed anyway. */
+static void warn_about_force(struct cli *cli, const hf_request *request)
+{
+    const hf_command *command = &request->command;
+    if (command->order_id != NULL) {
+        warn_about_forced_order(cli, request->hold_again != NULL ? request->hold_again
+                                                                 : command->order_id);
+    } else if (command->line_count > 0 && !request->from_outside) {
+        warn_about_forced_transfer(cli, command);
+    }
+}
+
+/* ---- all commands ---- */
+
+void warn_about_result(struct cli *cli, const hf_request *request, const hf_result *result,
+                       const hf_v1_command_result *message)
+{
+    const hf_command *command = &request->command;
+    if (cli->output != OUTPUT_TABLE || result->replayed) {
+        return;
+    }
+    stdout_flush();
+    if (command->kind == HF_ADJUST_STOCK && message->stock != NULL) {
+        warn_about_damage(cli, command, result, message->stock);
+    }
+    if (command->kind == HF_DEDUCT && result->verdict == HF_QUANTITY_EXCEEDS_OPEN &&
+        result->failed_line_count > 0 && result->failed_lines[0].available == 0) {
+        warn_about_other_warehouse(cli, command->order_id, &result->failed_lines[0]);
+    }
+    if (result->verdict != HF_OK) {
+        return;
+    }
+    if (command->kind == HF_CANCEL && result->existed) {
+        warn_about_cancel(cli, request, result);
+    }
+    if (command->kind == HF_SET_STOCK && message->stock != NULL) {
+        warn_about_backorders(cli, message->stock);
+    }
+    if (command->kind == HF_SHIP_TRANSFER) {
+        warn_about_shipment(cli, request->transfer_id);
+    }
+    if (request->force) {
+        warn_about_force(cli, request);
+    }
+}

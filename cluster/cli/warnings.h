@@ -1,0 +1,21 @@
+/*
+ * warnings.h - explains results that are correct, but often not what the user meant. Each warning
+ * says what happened, and names the command that was probably intended.
+ *
+ * Warnings go to stderr, and never change the exit code. Some need a read after the command, so
+ * they are printed only with table output, and are left out if that read fails.
+ */
+#ifndef CLUSTER_WARNINGS_H
+#define CLUSTER_WARNINGS_H
+
+#include "cli.h"
+
+void warn_about_result(struct cli *cli, const hf_request *request, const hf_result *result,
+                       const hf_v1_command_result *message);
+
+/* Warns that an earlier transfer with the same id was already received, if it was. `earlier` is the
+ * closed transfer, and `consequence` ends the warning. */
+void warn_about_reused_transfer_id(struct cli *cli, const hf_v1_transfer_on_its_way *earlier,
+                                   const char *consequence);
+
+#endif

@@ -1,0 +1,378 @@
+#!/usr/bin/python3
+"""The command line records what has happened: --force, dates, net quantities, approvals, and its warnings.
+
+The commands run against one node. Each test has a SKU of its own, which the commands call `A`.
+"""
+
+import datetime
+import json
+import re
+import shlex
+import subprocess
+import time
+from typing import Any
+
+import harness  # first: it finds grpcio and the stubs
+from command import DONE, REFUSED, USAGE, CommandCase
+
+# A zone in which it is about noon, so that "1h" is always today, and no test runs across midnight.
+HOURS_WEST = datetime.datetime.now(datetime.timezone.utc).hour - 12
+ZONE = datetime.timezone(datetime.timedelta(hours=-HOURS_WEST))
+ENVIRONMENT = {"TZ": f"NOON{HOURS_WEST:+d}", "HOLDFAST_ACTOR": "tom"}
+BERLIN = "CET-1CEST,M3.5.0,M10.5.0/3"
+
+
+def instant() -> int:
+    """Returns a Unix time in milliseconds that is after all earlier commands, and before all later ones."""
+    chosen = time.time_ns() // 1_000_000 + 2
+    harness.wait_until(lambda: time.time_ns() // 1_000_000 > chosen + 2, "the clock to advance")
+    return chosen
+
+
+class Recording(CommandCase):
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.cluster = cls.open_class_cluster(1)
+
+    def setUp(self) -> None:
+        self.sku = self.id().rsplit(".test_", 1)[1]
+
+    def expand(self, text: str) -> str:
+        """Replaces `A` with the test's SKU, and makes ids such as `#o` unique."""
+        return re.sub(r"\bA\b", self.sku, text).replace("#", f"{self.sku}-")
+
+    def cli(self, line: str, status: int = DONE, zone: str = "", stdin: str = "") -> subprocess.CompletedProcess[str]:
+        run: subprocess.CompletedProcess[str] = self.run_holdfast(
+            *shlex.split(self.expand(line)),
+            status=status,
+            endpoints=self.cluster.endpoints,
+            environment=ENVIRONMENT | ({"TZ": zone} if zone else {}),
+            input=self.expand(stdin),
+        )
+        return run
+
+    def given(self, *lines: str) -> None:
+        for line in lines:
+            self.cli(line)
+
+    def objects(self, line: str, status: int = DONE) -> list[dict[str, Any]]:
+        return [json.loads(text) for text in self.cli(f"{line} -o json", status).stdout.splitlines()]
+
+    def assert_stock(self, warehouse: int = 1, **expected: int) -> None:
+        stock = self.objects(f"stock get A --warehouse {warehouse}")[0]["stock"]
+        self.assertEqual({name: stock[name] for name in expected}, expected)
+
+    def assert_prints(self, output: str, text: str) -> None:
+        self.assertIn(self.expand(text), output)
+
+    def require_approvals(self) -> None:
+        self.cli("settings largest_adjustment=100 larger_adjustments_wait=yes")
+        self.addCleanup(self.cli, "settings largest_adjustment=0 larger_adjustments_wait=no")
+
+    def pending(self, line: str) -> str:
+        """Runs a command that must wait for approval, and returns its adjustment number."""
+        found = re.search(r"^AWAITS_APPROVAL: .*holdfast stock approve (\d+)$", self.cli(line, REFUSED).stdout, re.M)
+        assert found is not None
+        return found[1]
+
+    # ---- the signed quantity, and --force ----
+
+    def test_cancelling_an_oversold_order(self) -> None:
+        self.given("stock set A 5 --as-of 1h", "order sell #o A=5")
+        self.assertIn("shortfall of 5", self.cli("stock set A 0 --as-of 10m").stdout)
+        self.given("order cancel #o")
+        self.assert_stock(on_hand=0, shortfall=0)
+
+    def test_an_offline_sale_displaces_a_cart(self) -> None:
+        self.given("stock set A 1 --as-of 1h", "order reserve #c A=1")
+        self.assertIn("use --force", self.cli("order sell #t A=1 --occurred-at 10m", REFUSED).stdout)
+        forced = self.cli("order sell #t A=1 --occurred-at 10m --force")
+        self.assert_prints(forced.stderr, "A in warehouse 1 is overcommitted by 1")
+        self.cli("order confirm #c", REFUSED)
+        self.assertRegex(self.cli("stock history A").stdout, r"DEDUCT .*, forced")
+        self.assertEqual([row["op"] for row in self.objects("order history #t") if row.get("forced")], ["DEDUCT"])
+
+    def test_a_paid_order_ships_before_a_cart(self) -> None:
+        self.given("stock set A 1", "order reserve #c A=1")
+        self.assertNotIn("--force", self.cli("order reserve #x A=1", REFUSED).stdout)
+        self.assertIn("already paid, use --force", self.cli("order reserve #m A=1 --confirm", REFUSED).stdout)
+        self.assertIn("--confirm", self.cli("order reserve #m A=1 --force", USAGE).stderr)
+        self.given("order reserve #m A=1 --confirm --force")
+        self.cli("order deduct #c", REFUSED)
+        self.given("order deduct #m")
+
+    def test_a_parcel_left_before_the_cancellation(self) -> None:
+        self.given("stock set A 1", "order reserve #o A=1 --confirm")
+        left = instant()
+        self.given("order cancel #o", "order reserve #c A=1")
+        self.assertIn("use --force", self.cli(f"order deduct #o --reacquire --occurred-at {left}", REFUSED).stdout)
+        self.given(f"order deduct #o --force --occurred-at {left}")
+        self.assert_stock(on_hand=0, overcommitted=1)
+
+    def test_goods_pass_through_between_two_feeds(self) -> None:
+        self.given("stock set A 0", "stock policy A --backorder-limit 5", "order reserve #o A=2 --allow-backorder")
+        arrived, left = instant(), instant()
+        self.given(
+            "stock set A 0 --as-of now",
+            f"stock adjust A +2 --reason RECEIVE --occurred-at {arrived}",
+            f"order deduct #o --occurred-at {left} --force",
+        )
+        self.assertEqual(self.objects("order get #o")[0]["order"]["state"], "DEDUCTED")
+        self.assert_stock(on_hand=0, shortfall=0, backordered=0)
+
+    def test_a_resale_arrives_before_the_return(self) -> None:
+        self.given("stock set A 1 --as-of 6h", "order sell #1 A=1 --occurred-at 5h")
+        self.assertIn("has a shortfall of 1", self.cli("order sell #2 A=1 --occurred-at 3h --force").stderr)
+        self.given("order return #1 --occurred-at 4h")
+        self.assert_stock(on_hand=0, shortfall=0)
+
+    def test_force_on_stock_commands_in_a_batch(self) -> None:
+        self.given("stock set A 0")
+        lines = ["stock adjust A -1 --reason LOSS", "stock transfer A=2 --to 2", "transfer ship #t A=4 --to 2"]
+        for line in lines:
+            self.assertIn("have already left, use --force", self.cli(line, REFUSED).stdout)
+        forced = [f"{line} --force" for line in lines]
+        self.cli("batch -", REFUSED, stdin="\n".join([*forced, lines[0]]))  # --force does not carry over
+        self.assertIn("has a shortfall of 7", self.cli("batch -", stdin="\n".join(forced)).stderr)
+        self.assert_stock(2, on_hand=2, incoming=4)
+
+    def test_holding_a_return_again(self) -> None:
+        self.given("stock set A 0", "order sell #o A=1 --force")
+        self.assertIn("--hold-again", self.cli("order return #o --force", USAGE).stderr)
+        self.assertIn("or use --force", self.cli("order return #o --hold-again #new", REFUSED).stdout)
+        self.assertIn("overcommitted by 1", self.cli("order return #o --hold-again #new --force").stderr)
+
+    def test_a_mark_arrives_before_the_delivery(self) -> None:
+        self.given("stock set A 0 --as-of 3h")
+        self.assertIn("use --force", self.cli("stock mark A 2 --as damaged --occurred-at 1h", REFUSED).stdout)
+        self.given(
+            "stock mark A 2 --as damaged --occurred-at today --force",
+            "stock adjust A +5 --reason RECEIVE --occurred-at 2h",
+        )
+        self.assert_stock(on_hand=5, damaged=2)
+
+    def test_the_role_record(self) -> None:
+        self.assertIn("has roles: record@2", self.cli("user set #till record@2").stdout)
+        self.assertEqual(self.objects("user list")[0]["grants"][0]["role"], "RECORD")
+        self.assertIn("record@2", self.cli("user list").stdout)
+
+    # ---- observations ----
+
+    def test_a_late_cancellation_under_a_net_quantity(self) -> None:
+        self.given("stock set A 10", "order reserve #1 A=3 --confirm", "order reserve #2 A=2 --confirm")
+        cancelled = instant()
+        self.given("stock set A 10 --as-of now --net-of confirmed", f"order cancel #1 --occurred-at {cancelled}")
+        self.assert_stock(on_hand=12)
+        self.given(f"order release #2 --occurred-at {cancelled}")
+        self.assert_stock(on_hand=10)
+
+    def test_the_sender_has_not_fetched_an_order(self) -> None:
+        self.given("stock set A 1")
+        fetched = instant()
+        self.given("order reserve #o A=1 --confirm", f"stock set A 1 --net-of confirmed --orders-until {fetched}")
+        self.assert_stock(on_hand=1)
+        self.assertIn("requires --net-of", self.cli("stock set A 1 --orders-until 1m", USAGE).stderr)
+
+    def test_a_net_quantity_covers_paid_backorders(self) -> None:
+        self.given(
+            "stock set A 0",
+            "stock policy A --backorder-limit 4",
+            "order reserve #o A=4 --allow-backorder --confirm",
+            "stock set A -2 --net-of backordered",
+        )
+        self.assert_stock(on_hand=2)
+        self.given("stock set A 0 --net-of confirmed,backordered")
+        self.assert_stock(on_hand=4, reserved=4, backordered=0)
+        self.assertIn("relative change", self.cli("stock set A -2 --net-of unsellable", USAGE).stderr)
+        self.assertIn("relative change", self.cli("stock set A +2 --net-of confirmed", USAGE).stderr)
+
+    def test_stated_and_removed_marks(self) -> None:
+        self.given("stock set A 10 --damaged 4 --inspection 1", "stock set A 10 --inspection 0")
+        self.assert_stock(available=6, damaged=4, inspection=0)
+        self.cli("stock set A 3 --damaged 4", USAGE)
+        self.assertIn("or in inspection: 1. If they turn up", self.cli("stock set A 3").stdout)
+        self.given("count open #c A", "count submit #c A=1")
+        self.assertIn("or in inspection: 2. If they turn up", self.cli("count post #c").stdout)
+
+    def test_a_shelf_was_counted_before_the_count_was_opened(self) -> None:
+        self.given("stock set A 9 --as-of 1h")
+        counted = instant()
+        self.given("order sell #o A=4", "count open #c A")
+        self.cli("batch -", stdin=f"count submit #c A=9 --counted-at {counted if counted % 60_000 else counted + 1}")
+        self.given("count post #c")
+        self.assert_stock(on_hand=5)
+
+    def test_damaged_goods_go_to_repair(self) -> None:
+        self.given("stock set A 4", "stock mark A 4 --as damaged")
+        self.assertIn("use --from", self.cli("transfer ship #t A=3 --to 2", REFUSED).stdout)
+        self.cli("transfer ship #t A=3 --to 2 --from damaged --from-outside", USAGE)
+        self.given("transfer ship #t A=3 --to 2 --from damaged", "stock transfer A=1 --to 2 --from damaged")
+        self.assertRegex(self.cli("transfer list #t").stdout, r"CONDITION .*\n.* damaged ")
+        self.assertEqual(self.objects("transfer list #t")[0]["condition"], "DAMAGED")
+        self.assertIn("receive that transfer with --as damaged", self.cli("export transfers").stderr)
+        self.given("transfer receive #t")
+        self.assertRegex(self.cli("transfer list #t --closed").stdout, r"CONDITION\n.* damaged\n")
+        self.assert_stock(2, on_hand=4, damaged=4)
+        self.given("transfer ship #po A=1 --to 1 --from-outside")
+        self.assertNotIn("condition", self.objects("transfer list #po")[0])
+
+    # ---- times ----
+
+    def test_units_leave_at_the_end_of_a_date(self) -> None:
+        today = datetime.datetime.now(ZONE).date()
+        self.given("stock set A 9 --as-of 1h", "order reserve #o A=5 --confirm")
+        self.assertIn("was read as now", self.cli(f"order deduct #o --occurred-at {today}").stderr)
+        self.given(
+            "order sell #s A=1 --occurred-at today",
+            "stock adjust A -1 --reason LOSS --occurred-at today",
+            "transfer ship #t A=1 --to 2 --occurred-at today",
+            "stock transfer A=1 --to 2 --occurred-at today",
+        )
+        self.assert_stock(on_hand=0)
+        earlier = self.cli("order sell #y A=1 --occurred-at yesterday").stderr
+        self.assertIn(f"the end of that day ({today - datetime.timedelta(days=1)} 23:59:59", earlier)
+        self.assertIn("in the future", self.cli("order sell #f A=1 --occurred-at tomorrow", USAGE).stderr)
+
+    def test_units_arrive_at_the_start_of_a_date(self) -> None:
+        self.given("transfer ship #po A=7 --to 1 --from-outside", "stock set A 5 --as-of 1h")
+        for line in ("stock adjust A +3 --reason RECEIVE", "transfer receive #po"):
+            self.assertIn("the start of that day", self.cli(f"{line} --occurred-at today").stderr)
+        self.assert_stock(on_hand=5)
+
+    def test_dates_of_marks_and_releases(self) -> None:
+        self.given("stock set A 5 --as-of 1h --damaged 2", "stock mark A 1 --as damaged --occurred-at today")
+        self.assert_stock(available=2)
+        self.given("stock set A 5 --damaged 3", "stock mark A 1 --from damaged --as sellable --occurred-at today")
+        self.assert_stock(available=2)
+        self.given("order reserve #o A=2 --confirm", "stock set A 5 --net-of confirmed")
+        self.given("order release #o --occurred-at today")
+        self.assert_stock(on_hand=5)
+
+    def test_a_date_that_could_oversell_either_way(self) -> None:
+        self.assertIn("the start of that day", self.cli("stock set A 5 --as-of yesterday").stderr)
+        self.given("order sell #o A=1", "stock adjust A -1 --reason LOSS", "stock set A 5 --as-of today")
+        self.given("stock adjust A +1 --reason RECEIVE", "stock set A 2 --warehouse 2 --as-of 1h")
+        self.assertIn("needs a time of day", self.cli("stock transfer A=1 --to 2 --occurred-at today", USAGE).stderr)
+        self.cli("batch -", USAGE, stdin="stock set A 9 --as-of today")
+        refusal = self.cli("stock set A 9 --as-of today", USAGE).stderr
+        self.assert_stock(on_hand=4)
+        self.given("stock set A 9 " + re.findall(r'--as-of ".*"', refusal)[0])
+        self.assert_stock(on_hand=8)
+
+    def test_a_return_is_dated_before_its_sale(self) -> None:
+        self.given("stock set A 5 --as-of 1h", "order sell #o A=2")
+        self.assertIn("--occurred-at is before the units left", self.cli("order return #o --occurred-at 2h").stdout)
+        self.assert_stock(on_hand=5)
+
+    def test_the_night_of_the_clock_change(self) -> None:
+        refusal = self.cli('stock set A 1 --as-of "2024-10-27 02:30"', USAGE, zone=BERLIN).stderr
+        forms = re.findall(r'"2024-10-27 02:30 [^"]*"', refusal)
+        times = [self.objects(f"stock set A 1 --as-of {form}")[0]["stock"]["observed_at"] for form in forms]
+        self.assertEqual([text[:16] for text in times], ["2024-10-27T00:30", "2024-10-27T01:30"])
+
+    # ---- approvals ----
+
+    def test_commands_that_wait_for_approval(self) -> None:
+        self.given("stock set A 900 --as-of 1h", "stock set A 0 --warehouse 2 --as-of 10m")
+        self.given("transfer ship #lost A=150 --to 2", "transfer ship #broken A=150 --to 2")
+        self.require_approvals()
+        commands = {
+            "stock mark": "A 150 --from sellable --discard",
+            "stock transfer": "A=150 --to 2 --occurred-at 30m",
+            "transfer cancel #lost": "--lost",
+            "transfer receive #broken": "--discard",
+        }
+        for command, arguments in commands.items():
+            number = self.pending(f"{command} {arguments}")
+            self.assertRegex(self.cli("stock waiting").stdout, self.expand(rf"(?m)^ *{number} +A .* tom +{command}$"))
+            self.cli(f"stock approve {number}", REFUSED)
+            self.given(f"stock approve {number} --actor mia")
+        self.assert_stock(on_hand=300)
+        self.assert_stock(2, on_hand=0, incoming=0)
+
+    def test_settings_for_deliveries_and_marks(self) -> None:
+        self.require_approvals()
+        self.addCleanup(self.cli, "settings larger_deliveries_wait=no keep_missing_marks=no")
+        changed = self.cli("settings larger_deliveries_wait=yes keep_missing_marks=yes").stdout
+        self.assertIn("larger_deliveries_wait: no -> yes\nkeep_missing_marks: no -> yes\n", changed)
+        self.given("transfer ship #po A=150 --to 1 --from-outside")
+        self.given("stock reject " + self.pending("transfer receive #po"))
+
+    def test_a_return_that_is_not_fully_restocked(self) -> None:
+        self.given("stock set A 600 --as-of 1h", "order sell #o A=500 --occurred-at 2h")
+        self.require_approvals()
+        output = self.cli("order return #o").stdout
+        self.assertRegex(output, r"^OK.*not restocked.*AVAILABLE: restocked\)\n.*\n.* 500 +100 +LIMIT_EXCEEDED\n")
+        self.assert_stock(on_hand=700)
+
+    def test_an_approved_undo_is_continued_to_its_end(self) -> None:
+        rows = "".join(f"A-{number:04},200\n" for number in range(1005))
+        import_id = json.loads(self.cli("import - -o json", stdin=f"sku,on_hand\n{rows}").stdout)["import_id"]
+        self.require_approvals()
+        self.cli(f"undo {import_id}", REFUSED)
+        self.assertIn(f"undo {import_id}", self.cli("stock waiting").stdout)
+        number = self.objects("stock waiting")[0]["adjustment"]
+        output = self.cli(f"stock approve {number} --actor mia --request-id #r").stdout
+        self.assertIn("the undo is complete (stock levels restored: 1,005, skipped: 0)", output.splitlines()[-1])
+        self.assertFalse([stock for stock in self.objects("stock list --sku-prefix A-") if stock["on_hand"]])
+
+    # ---- warnings ----
+
+    def test_cancelling_a_partly_shipped_order(self) -> None:
+        self.given("stock set A 9", "order reserve #o A=5 --confirm", "order deduct #o A=2")
+        self.assertRegex(self.cli("order cancel #o").stderr, "partly shipped.*holdfast order release")
+        self.assert_stock(on_hand=9)
+        self.given("order sell #sold A=1", "order reserve #held A=1")
+        self.assertEqual([self.cli(f"order cancel {order}").stderr for order in ("#sold", "#held", "#o")], [""] * 3)
+
+    def test_cancelling_a_sale_after_a_recount(self) -> None:
+        self.given("stock set A 9 --as-of 3h", "order sell #1 A=2 --occurred-at 2h")
+        self.given("order sell #2 A=1 --occurred-at 2h", "stock set A 9")
+        warning = self.cli("order cancel #1").stderr
+        self.assertIn("counted twice", warning)
+        self.assert_stock(on_hand=11)
+        self.assertEqual(self.cli("order cancel #2 " + re.findall(r'--occurred-at ".*"', warning)[0]).stderr, "")
+        self.assert_stock(on_hand=11)
+
+    def test_adjusting_for_damage_that_is_marked(self) -> None:
+        self.given("stock set A 10")
+        self.assertEqual(self.cli("stock adjust A -1 --reason DAMAGE").stderr, "")
+        self.given("stock mark A 3 --as damaged")
+        warning = self.cli("stock adjust A -3 --reason DAMAGE").stderr
+        self.assert_stock(on_hand=6, damaged=3)
+        self.given(warning.split("run: holdfast ")[1])
+        self.assert_stock(on_hand=3, damaged=0)
+
+    def test_a_delivery_is_entered_twice(self) -> None:
+        lines = ("transfer ship #po A=5 --to 1 --from-outside", "transfer receive #po")
+        self.assertEqual([self.cli(line).stderr for line in lines], ["", ""])
+        for line in lines:
+            self.assertRegex(self.cli(line).stderr, r"an earlier transfer .*units received: 5.* duplicate")
+        self.assert_stock(on_hand=10)
+
+    def test_a_zeroed_level_accepts_backorders(self) -> None:
+        self.assertEqual(self.cli("stock set A 0").stderr, "")
+        self.given("stock policy A --backorder-limit 10")
+        self.assertEqual(self.cli("stock set A 3").stderr, "")
+        self.given(self.cli("stock set A 0").stderr.split("run: holdfast ")[1])
+        self.cli("order reserve #o A=1 --allow-backorder", REFUSED)
+
+    def test_shipping_from_another_warehouse(self) -> None:
+        self.given("stock set A 5", "stock set A 5 --warehouse 2", "order reserve #o A=5@2 --confirm")
+        warning = self.cli("order deduct #o A=5@1", REFUSED).stderr
+        self.given(warning.split("again: holdfast ")[1], "order deduct #o A=5@1")
+        self.assert_stock(1, on_hand=0)
+        self.assert_stock(2, on_hand=5, reserved=0)
+
+    def test_completion(self) -> None:
+        for words, offered in (
+            (("order", "sell", "--for"), "--force"),
+            (("order", "release", "--occ"), "--occurred-at"),
+            (("transfer", "ship", "--from", "d"), "damaged"),
+            (("stock", "set", "--net-of", "b"), "backordered"),
+        ):
+            self.assertEqual(self.run_holdfast("--complete", *words).stdout.split()[0], offered)
+
+
+if __name__ == "__main__":
+    harness.main()
