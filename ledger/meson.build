@@ -109,11 +109,16 @@ ledger_sources = files(
   'records/transfer_record.c',
   'records/user_record.c',
   'reports/abc.c',
+  'reports/demand.c',
   'reports/forecast.c',
+  'reports/late_movements.c',
+  'reports/level_table.c',
+  'reports/occurrence.c',
   'reports/ranking.c',
   'reports/report.c',
   'reports/scan_counts.c',
-  'reports/scan_levels.c')
+  'reports/scan_levels.c',
+  'reports/scan_transfers.c')
 ledger_lib = static_library('ledger', ledger_sources, ledger_command_list,
   include_directories: 'include', dependencies: [base_dep, math])
 ledger_dep = declare_dependency(link_with: ledger_lib, sources: ledger_command_list, include_directories: 'include', dependencies: base_dep)

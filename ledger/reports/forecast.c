@@ -1,5 +1,5 @@
 /*
- * forecast.c - simple exponential smoothing of weekly net sales, and the textbook reorder point:
+ * forecast.c - simple exponential smoothing of weekly demand, and the textbook reorder point:
  * the demand during the lead time, plus a safety stock for the forecast's error.
  */
 #include "reports/forecast.h"
@@ -8,6 +8,7 @@
 
 #define SMOOTHING             0.3 /* the weight of the newest week */
 #define DEFAULT_SERVICE_LEVEL 0.95
+#define SHORTEST_HISTORY_MS   (2 * REPORT_WEEK_MS)
 enum { EVALUATED_WEEKS = 8 };
 
 /* Returns the quantile of the standard normal distribution, for a probability of at least 0.5. */
@@ -31,9 +32,8 @@ static double normal_quantile(double probability)
 
 struct reorder_rule reorder_rule_of(const struct report_request *request)
 {
-    int64_t lead_ms = request->lead_time_ms != 0 ? request->lead_time_ms : REPORT_WEEK_MS;
     return (struct reorder_rule){
-        .lead_weeks = (double)lead_ms / (double)REPORT_WEEK_MS,
+        .lead_ms = request->lead_time_ms != 0 ? request->lead_time_ms : REPORT_WEEK_MS,
         .z_score = normal_quantile(request->service_level > 0 ? request->service_level
                                                               : DEFAULT_SERVICE_LEVEL),
         .keep_safety_stock = request->keep_safety_stock,
@@ -46,11 +46,6 @@ static int64_t to_units(double amount)
     return (int64_t)round(fmin(amount, (double)LIMIT_QUANTITY));
 }
 
-static double demand(int64_t net_sold)
-{
-    return net_sold > 0 ? (double)net_sold : 0;
-}
-
 /* Sets the forecast and its errors, and returns the standard deviation of a week's demand. */
 static double forecast(const int64_t *weeks, uint32_t week_count, struct report_figures *figures)
 {
@@ -58,15 +53,14 @@ static double forecast(const int64_t *weeks, uint32_t week_count, struct report_
      * predicted from the weeks before it. */
     uint32_t predicted = week_count - 1;
     uint32_t evaluated = predicted < EVALUATED_WEEKS ? predicted : EVALUATED_WEEKS;
-    double level = demand(weeks[predicted]);
+    double level = (double)weeks[predicted];
     double variance = 0;
     for (uint32_t week = predicted; week-- > 0;) {
-        double error = demand(weeks[week]) - level;
+        double error = (double)weeks[week] - level;
         variance += error * error / predicted;
         if (week < evaluated) {
             figures->forecast_error += fabs(error) / evaluated;
-            figures->last_week_error +=
-                fabs(demand(weeks[week]) - demand(weeks[week + 1])) / evaluated;
+            figures->last_week_error += fabs((double)(weeks[week] - weeks[week + 1])) / evaluated;
         }
         level += SMOOTHING * error;
     }
@@ -76,21 +70,48 @@ static double forecast(const int64_t *weeks, uint32_t week_count, struct report_
     return sqrt(fmax(variance, level));
 }
 
-void reorder_advise(const struct reorder_rule *rule, const struct stock_record *stock,
-                    const int64_t *weeks, uint32_t week_count, struct report_figures *figures)
+/* Sets the forecast and the suggested policy, and returns the reorder point. */
+static int64_t suggest_policy(const struct reorder_rule *rule, const struct demand *demand,
+                              struct report_figures *figures)
 {
-    double deviation = forecast(weeks, week_count, figures);
-    int64_t safety = to_units(rule->z_score * deviation * sqrt(rule->lead_weeks));
-    int64_t reorder_point = to_units(figures->weekly_forecast * rule->lead_weeks + (double)safety);
-    int64_t withheld = rule->keep_safety_stock ? stock->safety_stock : safety;
-    int64_t position =
-        stock_sellable(stock) - stock->reserved - stock->backordered + stock->incoming;
-    figures->safety_stock = stock->safety_stock;
-    figures->low_stock_threshold = stock->low_stock_threshold;
+    double lead_weeks = (double)rule->lead_ms / (double)REPORT_WEEK_MS;
+    double deviation = forecast(demand->weeks, demand->week_count, figures);
+    int64_t safety = to_units(rule->z_score * deviation * sqrt(lead_weeks));
+    int64_t reorder_point = to_units(figures->weekly_forecast * lead_weeks + (double)safety);
+    int64_t withheld = rule->keep_safety_stock ? figures->safety_stock : safety;
     figures->suggested_safety_stock = withheld;
     /* The threshold applies to `available`, which excludes the safety stock. */
     figures->suggested_low_stock_threshold =
         reorder_point > withheld ? reorder_point - withheld : 0;
+    return reorder_point;
+}
+
+static bool has_units(const struct demand *demand)
+{
+    for (uint32_t week = 0; week < demand->week_count; week++) {
+        if (demand->weeks[week] > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void reorder_advise(const struct reorder_rule *rule, const struct stock_record *stock,
+                    const struct demand *demand, struct report_figures *figures)
+{
+    /* Arrivals repay a shortfall before they can be sold. */
+    int64_t position = stock_sellable(stock) - stock->observed.shortfall - stock->reserved -
+                       stock->backordered + figures->incoming_due;
+    int64_t reorder_point = 0;
+    figures->safety_stock = stock->safety_stock;
+    figures->low_stock_threshold = stock->low_stock_threshold;
+    figures->suggested_safety_stock = stock->safety_stock;
+    figures->suggested_low_stock_threshold = stock->low_stock_threshold;
+    if (demand->week_count > 0 && demand->history_ms < SHORTEST_HISTORY_MS) {
+        figures->short_history_levels = 1;
+    } else if (has_units(demand)) {
+        reorder_point = suggest_policy(rule, demand, figures);
+    }
     if (position <= reorder_point) {
         figures->order_quantity =
             to_units((double)(reorder_point - position) + figures->weekly_forecast);

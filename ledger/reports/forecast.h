@@ -6,18 +6,18 @@
 #define LEDGER_REPORTS_FORECAST_H
 
 #include "ledger/report.h"
+#include "reports/demand.h"
 
 struct reorder_rule {
-    double lead_weeks;
+    int64_t lead_ms;
     double z_score; /* the safety stock, in standard deviations of the lead time's demand */
     bool keep_safety_stock;
 };
 
 struct reorder_rule reorder_rule_of(const struct report_request *request);
 
-/* Fills in the ReorderAdvice fields of `figures`. `weeks` holds the net sales of at least one week,
- * newest first. */
+/* Fills in the ReorderAdvice fields of `figures`, except for incoming_due, which is an input. */
 void reorder_advise(const struct reorder_rule *rule, const struct stock_record *stock,
-                    const int64_t *weeks, uint32_t week_count, struct report_figures *figures);
+                    const struct demand *demand, struct report_figures *figures);
 
 #endif

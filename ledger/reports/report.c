@@ -2,14 +2,17 @@
  * report.c - builds a report: determines the period, runs a scan, and ranks the results.
  *
  * No state is kept between pages, so each page repeats the scan. The cursor holds the period and
- * the key of the last row.
+ * the key of the last row. By time of occurrence, it also holds the time of the first page, because
+ * a movement that is booked later could change the period's figures.
  */
+#include <float.h>
 #include <math.h>
 #include <stdlib.h>
 
 #include "base/codec.h"
 #include "reports/abc.h"
 #include "reports/forecast.h"
+#include "reports/level_table.h"
 #include "reports/ranking.h"
 #include "reports/scan.h"
 
@@ -24,6 +27,8 @@ struct builder {
     struct ranking low_stock;
     struct abc abc;
     struct reorder_rule rule;
+    struct demand demand;
+    struct level_table incoming_due;
     struct buffer sku; /* the SKU whose stock levels are being summed */
     struct report_figures sku_figures;
 };
@@ -39,6 +44,14 @@ static void add_figures(struct report_figures *sum, const struct report_figures 
 }
 
 /* ---- rows ---- */
+
+/* Without a forecast, sellable units last longer than any others. */
+static double weeks_of_supply(const struct report_figures *figures)
+{
+    return figures->sellable > 0 && figures->weekly_forecast <= 0
+               ? DBL_MAX
+               : report_ratio((double)figures->sellable, figures->weekly_forecast);
+}
 
 /* Returns whether the report has a row for these figures, and sets its rank. The rank must depend
  * only on data within the period. Otherwise a sale between two page requests could move a row so
@@ -58,8 +71,12 @@ static bool rank_row(enum report_kind kind, const struct report_figures *figures
         return has_sales || figures->average_on_hand > 0;
     case REPORT_REORDER:
         /* The fewest weeks of supply rank first. Unlike negation, `0 - x` never yields -0.0. */
-        *rank = 0 - report_ratio((double)figures->on_hand, figures->weekly_forecast);
-        return figures->weekly_forecast > 0;
+        *rank = 0 - weeks_of_supply(figures);
+        return figures->weekly_forecast > 0 || figures->order_quantity > 0 ||
+               figures->short_history_levels > 0;
+    case REPORT_STOCK:
+        *rank = 0;
+        return figures->on_hand > 0;
     case REPORT_ACCURACY:
         *rank = (double)(figures->counted_lines - figures->exact_lines);
         return true;
@@ -104,16 +121,16 @@ static void end_sku(struct builder *builder)
     builder->sku_figures = (struct report_figures){0};
 }
 
-/* Computes the reorder advice for a stock level. The forecast uses the whole weeks in which the
- * level existed, or one partial week if the level is newer than that. */
 static void advise(const struct builder *builder, struct scanned *level)
 {
-    const struct report_scan *scan = &builder->scan;
-    int64_t weeks = (scan->until_ms - level->since_ms) / REPORT_WEEK_MS;
-    if (!level->stock->retired && level->since_ms < scan->until_ms) {
-        reorder_advise(&builder->rule, level->stock, scan->weeks, weeks > 0 ? (uint32_t)weeks : 1,
-                       &level->figures);
+    if (level->stock->retired || level->since_ms >= builder->scan.until_ms) {
+        return;
     }
+    if (level->stock->incoming > 0) {
+        level->figures.incoming_due = level_table_sum(
+            &builder->incoming_due, (struct stock_key){level->id, level->warehouse});
+    }
+    reorder_advise(&builder->rule, level->stock, &builder->demand, &level->figures);
 }
 
 static void visit(void *context, struct scanned *scanned)
@@ -125,7 +142,7 @@ static void visit(void *context, struct scanned *scanned)
         advise(builder, scanned);
     }
     add_figures(&builder->report->totals, figures);
-    if (kind == REPORT_REORDER || kind == REPORT_ACCURACY) {
+    if (kind == REPORT_REORDER || kind == REPORT_ACCURACY || kind == REPORT_STOCK) {
         offer_row(builder, scanned->id, scanned->warehouse, figures);
         return;
     }
@@ -160,25 +177,36 @@ static bool classify(struct builder *builder)
 
 /* ---- the cursor and the period ---- */
 
-/* Encodes the report's kind and direction, so that a cursor of another report is refused. */
-static uint8_t sort_code(const struct report_request *request)
+static bool is_by_occurred(const struct report_request *request)
 {
-    return (uint8_t)(2 * request->kind + request->ascending);
+    return request->by_occurred || request->kind == REPORT_REORDER ||
+           request->kind == REPORT_ACCURACY;
 }
 
-static void write_cursor(const struct report_request *request, struct report *report)
+/* Encodes the report's kind, direction and time basis, so that a cursor of another report is
+ * refused. */
+static uint8_t sort_code(const struct report_request *request)
 {
+    return (uint8_t)(128 * is_by_occurred(request) + 2 * (int)request->kind + request->ascending);
+}
+
+static void write_cursor(const struct builder *builder)
+{
+    struct report *report = builder->report;
     const struct report_key *last = &report->page.items[report->page.count - 1].key;
     struct buffer *out = &report->next_cursor;
     uint64_t rank_bits;
     memcpy(&rank_bits, &last->rank, sizeof rank_bits);
     write_u8(out, REPORT_CURSOR);
-    write_u8(out, sort_code(request));
+    write_u8(out, sort_code(builder->request));
     write_i64(out, report->since_ms);
     write_i64(out, report->until_ms);
     write_u64(out, rank_bits);
     write_u32(out, last->warehouse);
     write_bytes16(out, report_key_id(last));
+    if (report->by_occurred) {
+        write_i64(out, builder->scan.booked_until_ms);
+    }
 }
 
 static bool read_cursor(struct builder *builder)
@@ -194,6 +222,9 @@ static bool read_cursor(struct builder *builder)
     memcpy(&after->rank, &rank_bits, sizeof rank_bits);
     after->warehouse = read_u32(&in);
     struct bytes id = read_bytes16(&in);
+    if (report->by_occurred) {
+        builder->scan.booked_until_ms = read_i64(&in);
+    }
     if (!matches_request || !reader_finished(&in) || id.len == 0 || id.len > LIMIT_ID_BYTES ||
         !isfinite(after->rank) || report->since_ms < 0 || report->until_ms > LIMIT_DUE_MS) {
         return error_refuse(
@@ -235,14 +266,9 @@ static bool resolve_period(struct builder *builder)
                         LIMIT_REPORT_DAYS);
 }
 
-static uint32_t spans_in(const struct report *report, int64_t span_ms)
-{
-    return (uint32_t)((report->until_ms - report->since_ms + span_ms - 1) / span_ms);
-}
-
 /* Limits the scan to the part of the period whose data has not been purged, so that averages and
- * rates are correct for that part. */
-static void prepare_scan(struct builder *builder)
+ * rates are correct for that part. Returns false on error. */
+static bool prepare_scan(struct builder *builder)
 {
     const struct report_request *request = builder->request;
     struct report *report = builder->report;
@@ -262,14 +288,19 @@ static void prepare_scan(struct builder *builder)
     }
     if (request->kind == REPORT_REORDER) {
         builder->rule = reorder_rule_of(request);
-        scan->week_count = spans_in(report, REPORT_WEEK_MS);
-        scan->weeks = memory_zalloc(scan->week_count * sizeof *scan->weeks);
-    } else if (request->kind != REPORT_ACCURACY) {
-        report->day_count = spans_in(report, SETTING_DAY_MS);
+        demand_init(&builder->demand, scan->since_ms, scan->until_ms);
+        scan->demand = &builder->demand;
+        return report_scan_transfers(scan, request->now_ms + builder->rule.lead_ms,
+                                     &builder->incoming_due);
+    }
+    if (request->kind != REPORT_ACCURACY) {
+        report->day_count =
+            (uint32_t)((report->until_ms - report->since_ms + SETTING_DAY_MS - 1) / SETTING_DAY_MS);
         report->days = memory_zalloc(report->day_count * sizeof *report->days);
         scan->days = report->days;
         scan->days_since_ms = report->since_ms;
     }
+    return true;
 }
 
 /* ---- the interface ---- */
@@ -278,13 +309,15 @@ bool ledger_report(struct ledger *ledger, const struct report_request *request,
                    const struct ledger_yield_hook *yield_hook, struct report *report,
                    struct error *error)
 {
-    *report = (struct report){0};
+    *report = (struct report){.by_occurred = is_by_occurred(request)};
     struct builder builder = {
         .request = request,
         .report = report,
         .scan = {.ledger = ledger,
                  .warehouse = request->warehouse,
                  .sku_prefix = request->sku_prefix,
+                 .by_occurred = report->by_occurred,
+                 .booked_until_ms = request->now_ms + 1,
                  .visit = visit,
                  .context = &builder,
                  .yield_hook = yield_hook,
@@ -295,8 +328,8 @@ bool ledger_report(struct ledger *ledger, const struct report_request *request,
     if (!resolve_period(&builder)) {
         return false;
     }
-    prepare_scan(&builder);
-    bool ok = scan_rows(&builder) && (request->kind != REPORT_ABC || classify(&builder));
+    bool ok = prepare_scan(&builder) && scan_rows(&builder) &&
+              (request->kind != REPORT_ABC || classify(&builder));
     report->page = ranking_finish(&builder.page);
     report->low_stock = ranking_finish(&builder.low_stock);
     for (uint32_t i = 0; i < report->page.count && builder.abc.is_classified; i++) {
@@ -304,9 +337,10 @@ bool ledger_report(struct ledger *ledger, const struct report_request *request,
         row->abc_class = abc_class_of(&builder.abc, report_net_sold(&row->figures));
     }
     if (builder.page.offered > report->page.count) {
-        write_cursor(request, report);
+        write_cursor(&builder);
     }
-    free(builder.scan.weeks);
+    demand_free(&builder.demand);
+    level_table_free(&builder.incoming_due);
     buffer_free(&builder.abc.sales);
     buffer_free(&builder.sku);
     return ok;

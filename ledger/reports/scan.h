@@ -1,11 +1,18 @@
 /*
- * scan.h - the two scans that supply the data for reports. One reads stock levels with their
- * history, and the other reads counts. Private to reports/.
+ * scan.h - the scans that supply the data for reports: of stock levels with their history, of
+ * counts, and of transfers. Private to reports/.
  */
 #ifndef LEDGER_REPORTS_SCAN_H
 #define LEDGER_REPORTS_SCAN_H
 
 #include "ledger/report.h"
+
+/* Maximum changes of one stock level that a report by time of occurrence keeps in memory, at up to
+ * 72 bytes each. Also the maximum lines of transfers or of counts, at 16 bytes each. */
+#define LIMIT_REPORT_RECORDS 4000000
+
+struct demand;
+struct level_table;
 
 /* The result for one stock level or count. */
 struct scanned {
@@ -14,7 +21,7 @@ struct scanned {
     struct report_figures figures;
     /* Set only for a stock level. */
     const struct stock_record *stock;
-    int64_t since_ms; /* its creation time or the start of the period, whichever is later */
+    int64_t since_ms; /* when it began to exist, or the start of the period if that is later */
 };
 
 struct report_scan {
@@ -23,13 +30,16 @@ struct report_scan {
     struct bytes sku_prefix;
     int64_t since_ms;
     int64_t until_ms;
+    /* If set, changes count when they occurred, and rows booked from booked_until_ms on are left
+     * out. */
+    bool by_occurred;
+    int64_t booked_until_ms;
     /* Optional outputs. The scan adds daily totals to `days`, where days[0] starts at
-     * days_since_ms. Before it visits a stock level, it fills `weeks` with that level's weekly net
-     * sales, where weeks[0] ends at until_ms. */
+     * days_since_ms. Before it visits a stock level, it computes that level's `demand`, which
+     * requires by_occurred. */
     struct report_day *days;
     int64_t days_since_ms;
-    int64_t *weeks;
-    uint32_t week_count;
+    struct demand *demand;
     /* Called for each result. It must not call the ledger. */
     void (*visit)(void *context, struct scanned *scanned);
     void *context;
@@ -44,6 +54,9 @@ bool report_scan_levels(struct report_scan *scan);
 /* Visits each count with at least one posted line that was counted in the period. Returns false on
  * error. */
 bool report_scan_counts(struct report_scan *scan);
+/* Collects the sellable units in transit that are expected by due_ms, for each destination. Returns
+ * false on error. */
+bool report_scan_transfers(struct report_scan *scan, int64_t due_ms, struct level_table *due);
 
 /* Adds `value` to *sum. An overflow saturates at plus or minus INT64_MAX, so the sum can be
  * negated. */

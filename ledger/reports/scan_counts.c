@@ -1,93 +1,217 @@
 /*
- * scan_counts.c - compares the posted lines of each count with what the ledger expected.
+ * scan_counts.c - compares the posted lines of each count with what the ledger would have expected,
+ * had all movements been booked on time.
  */
-#include "reports/scan.h"
+#include <stdlib.h>
+
+#include "commands/stock/signed_stock.h"
+#include "reports/late_movements.h"
+#include "reports/level_table.h"
 #include "state.h"
 
-struct count_scan {
+enum { BATCH_LINES = 256 };
+
+struct posted_line {
+    uint8_t sku[LIMIT_ID_BYTES];
+    size_t sku_len;
+    struct count_line line; /* only its numbers are valid, not its texts */
+};
+
+/* Iterates over the counts, and over the posted lines of each in batches, because a scan callback
+ * must not call the store. */
+struct count_walk {
     struct report_scan *scan;
+    int64_t since_ms; /* these two select lines by the time at which they were counted */
+    int64_t until_ms;
     struct buffer cursor;
     struct ledger_key id;      /* the key of the current count */
     struct count_record count; /* only its numbers are valid, not its texts */
     bool found;
-    struct report_figures figures;
+    struct buffer from; /* the key at which the next batch starts; empty after the last batch */
+    struct posted_line *lines;
+    uint32_t line_count;
 };
+
+/* ---- iteration ---- */
+
+static struct count_walk begin_walk(struct report_scan *scan, int64_t since_ms, int64_t until_ms)
+{
+    return (struct count_walk){.scan = scan,
+                               .since_ms = since_ms,
+                               .until_ms = until_ms,
+                               .lines = memory_alloc(BATCH_LINES * sizeof(struct posted_line))};
+}
+
+static void end_walk(struct count_walk *walk)
+{
+    buffer_free(&walk->cursor);
+    buffer_free(&walk->from);
+    free(walk->lines);
+}
 
 static bool find_count(void *context, struct bytes count_id, const struct count_record *count,
                        struct bytes cursor)
 {
-    struct count_scan *walk = context;
+    struct count_walk *walk = context;
     struct report_scan *scan = walk->scan;
     walk->found = count->totals.posted > 0 &&
                   (scan->warehouse == 0 || count->warehouse == scan->warehouse) &&
-                  (count->closed_ms == 0 || count->closed_ms >= scan->since_ms);
+                  (count->closed_ms == 0 || count->closed_ms >= walk->since_ms);
     if (walk->found) {
+        struct ledger_key first;
         walk->count = *count;
         ledger_key_count(&walk->id, count_id);
         buffer_clear(&walk->cursor);
         buffer_append_bytes(&walk->cursor, cursor);
+        ledger_key_count_line(&first, count, bytes_of(NULL, 0));
+        buffer_clear(&walk->from);
+        buffer_append_bytes(&walk->from, ledger_key_bytes(&first));
     }
     return report_scan_step(scan) && !walk->found;
 }
 
-static bool add_line(void *context, struct bytes key, struct bytes value)
+static bool next_count(struct count_walk *walk)
 {
-    struct count_scan *walk = context;
+    struct report_scan *scan = walk->scan;
+    walk->found = false;
+    if (!scan->failed) {
+        report_scan_check(scan, ledger_list_counts(scan->ledger, buffer_bytes(&walk->cursor),
+                                                   find_count, walk, scan->error));
+    }
+    return !scan->failed && walk->found;
+}
+
+static bool copy_line(void *context, struct bytes key, struct bytes value)
+{
+    struct count_walk *walk = context;
     struct report_scan *scan = walk->scan;
     struct count_line line;
     struct bytes sku;
-    if (!ledger_key_read_count_line(key, &sku)) {
+    if (walk->line_count == BATCH_LINES) {
+        buffer_append_bytes(&walk->from, key);
+        return false;
+    }
+    if (!ledger_key_read_count_line(key, &sku) || sku.len > LIMIT_ID_BYTES) {
         return report_scan_check(scan, ledger_contradiction(scan->error, "invalid count line key"));
     }
     if (!report_scan_check(
             scan, stored_count_line_decode(&scan->ledger->times, value, &line, scan->error))) {
         return false;
     }
-    if (line.is_posted && line.counted_ms >= scan->since_ms && line.counted_ms < scan->until_ms &&
+    if (line.is_posted && line.counted_ms >= walk->since_ms && line.counted_ms < walk->until_ms &&
         bytes_begin_with(sku, scan->sku_prefix)) {
-        int64_t difference = line.counted - line.expected;
-        walk->figures.counted_lines++;
-        if (difference == 0) {
-            walk->figures.exact_lines++;
-        } else if (difference > 0) {
-            report_add(&walk->figures.units_over, difference);
-        } else {
-            report_add(&walk->figures.units_short, -difference);
-        }
+        struct posted_line *copy = &walk->lines[walk->line_count++];
+        memcpy(copy->sku, sku.data, sku.len);
+        copy->sku_len = sku.len;
+        copy->line = line;
     }
     return report_scan_step(scan);
 }
 
-static void scan_lines(struct count_scan *walk)
+static bool next_lines(struct count_walk *walk)
 {
     struct report_scan *scan = walk->scan;
     const struct ledger_store *store = &scan->ledger->store;
-    struct ledger_key from;
+    struct buffer from = walk->from;
     struct ledger_key to;
-    ledger_key_count_line(&from, &walk->count, bytes_of(NULL, 0));
+    if (scan->failed || from.len == 0) {
+        return false;
+    }
+    walk->from = (struct buffer){0};
+    walk->line_count = 0;
     ledger_key_count_end(&to, &walk->count);
-    walk->figures = (struct report_figures){0};
-    report_scan_check(scan,
-                      store->ops->scan(store->store, LEDGER_KIND_COUNT, ledger_key_bytes(&from),
-                                       ledger_key_bytes(&to), add_line, walk, scan->error));
-    if (!scan->failed && walk->figures.counted_lines > 0) {
-        scan->visit(scan->context, &(struct scanned){.id = ledger_key_bytes(&walk->id),
-                                                     .warehouse = walk->count.warehouse,
-                                                     .figures = walk->figures});
+    report_scan_check(scan, store->ops->scan(store->store, LEDGER_KIND_COUNT, buffer_bytes(&from),
+                                             ledger_key_bytes(&to), copy_line, walk, scan->error));
+    buffer_free(&from);
+    return !scan->failed;
+}
+
+static struct stock_key level_of(const struct count_walk *walk, const struct posted_line *posted)
+{
+    return (struct stock_key){bytes_of(posted->sku, posted->sku_len), walk->count.warehouse};
+}
+
+/* ---- late movements ---- */
+
+/* Collects when each stock level was counted. The history lacks the counts that matched. */
+static void load_count_times(struct report_scan *scan, struct level_table *times)
+{
+    struct count_walk walk = begin_walk(scan, 0, scan->until_ms);
+    while (next_count(&walk)) {
+        while (next_lines(&walk)) {
+            for (uint32_t i = 0; i < walk.line_count && !scan->failed; i++) {
+                report_scan_check(scan, level_table_add(times, level_of(&walk, &walk.lines[i]),
+                                                        walk.lines[i].line.counted_ms,
+                                                        "lines of counts", scan->error));
+            }
+        }
+    }
+    level_table_sort(times);
+    end_walk(&walk);
+}
+
+/* Returns the quantity that the count should have found. A late movement belongs to the first
+ * observation after it. `count_times` is loaded when it is first needed. */
+static int64_t expected_units(const struct count_walk *walk, const struct posted_line *posted,
+                              struct level_table *count_times)
+{
+    struct late_query query = {.level = level_of(walk, posted),
+                               .count_id = ledger_key_bytes(&walk->id),
+                               .counted_ms = posted->line.counted_ms,
+                               .version = posted->line.version};
+    int64_t expected = posted->line.expected;
+    if (!walk->count.observes) {
+        return expected;
+    }
+    struct late_movements late = report_find_late_movements(walk->scan, &query);
+    if (late.earliest_ms == 0) {
+        return expected;
+    }
+    if (count_times->count == 0) {
+        load_count_times(walk->scan, count_times);
+    }
+    query.after_ms = larger(late.observed_ms,
+                            level_table_largest_below(count_times, query.level, query.counted_ms));
+    if (late.earliest_ms <= query.after_ms && !walk->scan->failed) {
+        late = report_find_late_movements(walk->scan, &query);
+    }
+    report_add(&expected, late.change);
+    return late.change != 0 ? clamp(expected, 0, LIMIT_QUANTITY) : expected;
+}
+
+/* ---- accuracy ---- */
+
+static void add_difference(struct report_figures *figures, int64_t difference)
+{
+    figures->counted_lines++;
+    if (difference == 0) {
+        figures->exact_lines++;
+    } else if (difference > 0) {
+        report_add(&figures->units_over, difference);
+    } else {
+        report_add(&figures->units_short, -difference);
     }
 }
 
 bool report_scan_counts(struct report_scan *scan)
 {
-    struct count_scan walk = {.scan = scan};
-    do {
-        walk.found = false;
-        report_scan_check(scan, ledger_list_counts(scan->ledger, buffer_bytes(&walk.cursor),
-                                                   find_count, &walk, scan->error));
-        if (!scan->failed && walk.found) {
-            scan_lines(&walk);
+    struct count_walk walk = begin_walk(scan, scan->since_ms, scan->until_ms);
+    struct level_table count_times = {0};
+    while (next_count(&walk)) {
+        struct scanned count = {.id = ledger_key_bytes(&walk.id),
+                                .warehouse = walk.count.warehouse};
+        while (next_lines(&walk)) {
+            for (uint32_t i = 0; i < walk.line_count && !scan->failed; i++) {
+                const struct posted_line *posted = &walk.lines[i];
+                add_difference(&count.figures,
+                               posted->line.counted - expected_units(&walk, posted, &count_times));
+            }
         }
-    } while (!scan->failed && walk.found);
-    buffer_free(&walk.cursor);
+        if (!scan->failed && count.figures.counted_lines > 0) {
+            scan->visit(scan->context, &count);
+        }
+    }
+    level_table_free(&count_times);
+    end_walk(&walk);
     return !scan->failed;
 }

@@ -9,11 +9,16 @@
  * on_hand and available were constant. The last interval is closed by the first row after the
  * period, or by the level's own record if there is no such row. No row from before the period is
  * needed.
+ *
+ * By time of occurrence, any later row may belong to the period. The scan then reads each level's
+ * history to its end, and takes the intervals from a replay (occurrence.h).
  */
 #include <stdlib.h>
 
 #include "commands/admin/warehouse.h"
 #include "queries/history.h"
+#include "reports/demand.h"
+#include "reports/occurrence.h"
 #include "reports/scan.h"
 
 enum {
@@ -21,6 +26,10 @@ enum {
     SKIPPED_BEFORE_SEEK = 16,
     HISTORY_KEY_SUFFIX = 8 + 4, /* index and sub, after the key of the stock level */
 };
+
+/* A late movement from just before the period may have been offset by an observation before the
+ * period or within it. The rows of this long before the period are read to find out which. */
+#define OBSERVATION_LOOKBACK_MS REPORT_WEEK_MS
 
 struct batch_level {
     struct ledger_key key;
@@ -31,7 +40,8 @@ struct batch_level {
 
 struct level_scan {
     struct report_scan *scan;
-    uint64_t first_index; /* entries before this log index precede the period */
+    int64_t first_ms;     /* rows that were booked earlier are not needed */
+    uint64_t first_index; /* entries before this log index precede first_ms */
     struct batch_level *levels;
     uint32_t count;
     uint32_t at;            /* the level whose history is being read */
@@ -39,51 +49,65 @@ struct level_scan {
     struct scanned current; /* the result for levels[at] */
     int64_t covered_ms;     /* the end of that level's last closed interval */
     double unit_ms;         /* the integral of that level's on_hand over time */
+    struct occurrence occurrence;
 };
 
 /* ---- one stock level ---- */
 
+static void set_level_start(struct level_scan *walk, int64_t start_ms)
+{
+    walk->covered_ms = start_ms > walk->scan->since_ms ? start_ms : walk->scan->since_ms;
+    walk->current.since_ms = walk->covered_ms;
+}
+
 static void begin_level(struct level_scan *walk)
 {
-    const struct report_scan *scan = walk->scan;
     const struct batch_level *level = &walk->levels[walk->at];
-    int64_t created_ms = level->stock.created_ms;
-    walk->covered_ms = created_ms > scan->since_ms ? created_ms : scan->since_ms;
     walk->unit_ms = 0;
-    walk->current = (struct scanned){.id = level->sku,
-                                     .warehouse = level->warehouse,
-                                     .stock = &level->stock,
-                                     .since_ms = walk->covered_ms};
-    for (uint32_t i = 0; i < scan->week_count; i++) {
-        scan->weeks[i] = 0;
+    walk->current =
+        (struct scanned){.id = level->sku, .warehouse = level->warehouse, .stock = &level->stock};
+    set_level_start(walk, level->stock.created_ms);
+    occurrence_begin(&walk->occurrence, &level->stock);
+    if (walk->scan->demand != NULL) {
+        demand_begin(walk->scan->demand);
     }
 }
 
-static void close_interval(struct level_scan *walk, int64_t end_ms, int64_t on_hand,
-                           int64_t available)
+static void close_interval(void *context, int64_t end_ms, struct level_state state)
 {
+    struct level_scan *walk = context;
     if (end_ms <= walk->covered_ms) {
         return;
     }
+    if (walk->scan->demand != NULL && state.available > 0) {
+        demand_add_availability(walk->scan->demand, walk->covered_ms, end_ms);
+    }
     double length_ms = (double)(end_ms - walk->covered_ms);
     walk->covered_ms = end_ms;
-    walk->unit_ms += length_ms * (double)on_hand;
+    walk->unit_ms += length_ms * (double)state.on_hand;
     if (!walk->current.stock->retired) {
         walk->current.figures.on_sale_ms += length_ms;
-        walk->current.figures.sold_out_ms += available > 0 ? 0 : length_ms;
+        walk->current.figures.sold_out_ms += state.available > 0 ? 0 : length_ms;
     }
 }
 
-/* Returns the available quantity before the row's change. Rows from before ledger version 4 do not
- * store it, so it is estimated using the current safety stock. */
-static int64_t available_before(const struct history_record *row, const struct stock_record *stock)
+/* Rows from before ledger version 4 do not store the available quantity, so it is estimated using
+ * the current safety stock. */
+static struct level_state state_before(const struct history_record *row,
+                                       const struct stock_record *stock)
 {
-    return row->has_available ? row->available_before
-                              : row->on_hand_before - row->reserved_before -
-                                    row->backordered_before - stock->safety_stock;
+    const struct stock_quantities before = history_before(row);
+    return (struct level_state){
+        .on_hand = before.on_hand,
+        .sellable = STOCK_SELLABLE(&before),
+        .available = row->has_available ? row->available_before
+                                        : before.on_hand - before.reserved - before.backordered -
+                                              stock->safety_stock,
+    };
 }
 
-static void add_row(struct level_scan *walk, const struct history_record *row)
+/* Counts the row's units at time_ms, which is within the period. */
+static void add_row(struct level_scan *walk, const struct history_record *row, int64_t time_ms)
 {
     const struct report_scan *scan = walk->scan;
     struct report_figures *figures = &walk->current.figures;
@@ -100,29 +124,29 @@ static void add_row(struct level_scan *walk, const struct history_record *row)
                                                    row->backordered_after);
     }
     if (scan->days != NULL) {
-        struct report_day *day = &scan->days[(row->time_ms - scan->days_since_ms) / SETTING_DAY_MS];
+        struct report_day *day = &scan->days[(time_ms - scan->days_since_ms) / SETTING_DAY_MS];
         report_add(&day->sold, change.sold);
         report_add(&day->returned, change.returned);
         report_add(&day->expired_units, change.expired_units);
     }
-    if (scan->week_count > 0) {
-        report_add(&scan->weeks[(scan->until_ms - 1 - row->time_ms) / REPORT_WEEK_MS],
-                   change.sold - change.returned);
-    }
 }
 
-/* Reports the current level to the visitor and moves to the next level. The arguments are the
- * level's quantities at the end of the period. */
-static void end_level(struct level_scan *walk, int64_t on_hand, int64_t available)
+/* Reports the current level to the visitor and moves to the next level. `last` is the level's state
+ * at the end of the period. */
+static void end_level(struct level_scan *walk, struct level_state last)
 {
     const struct report_scan *scan = walk->scan;
     const struct stock_record *stock = walk->current.stock;
     struct report_figures *figures = &walk->current.figures;
-    close_interval(walk, scan->until_ms, on_hand, available);
+    close_interval(walk, scan->until_ms, last);
+    if (scan->demand != NULL) {
+        demand_finish(scan->demand, walk->current.since_ms);
+    }
     if (walk->current.since_ms < scan->until_ms) {
         double existed_ms = (double)(scan->until_ms - walk->current.since_ms);
         double days = existed_ms / (double)SETTING_DAY_MS;
-        figures->on_hand = on_hand;
+        figures->on_hand = last.on_hand;
+        figures->sellable = last.sellable;
         figures->average_on_hand = walk->unit_ms / existed_ms;
         figures->daily_sales = (double)report_net_sold(figures) / (days > 1 ? days : 1);
     }
@@ -140,7 +164,51 @@ static void end_level(struct level_scan *walk, int64_t on_hand, int64_t availabl
 static void end_level_without_later_rows(struct level_scan *walk)
 {
     const struct stock_record *stock = walk->current.stock;
-    end_level(walk, stock->on_hand, stock_available_if_enabled(stock));
+    if (walk->scan->by_occurred) {
+        set_level_start(walk, walk->occurrence.first_ms);
+        end_level(walk,
+                  occurrence_replay(&walk->occurrence, walk->scan->until_ms, close_interval, walk));
+    } else {
+        end_level(walk, (struct level_state){stock->on_hand, stock_sellable(stock),
+                                             stock_available_if_enabled(stock)});
+    }
+}
+
+static void add_by_booking(struct level_scan *walk, const struct history_record *row)
+{
+    const struct level_state before = state_before(row, walk->current.stock);
+    if (row->time_ms >= walk->scan->until_ms) {
+        end_level(walk, before);
+    } else {
+        close_interval(walk, row->time_ms, before);
+        add_row(walk, row, row->time_ms);
+    }
+}
+
+static void add_by_occurrence(struct level_scan *walk, const struct history_record *row)
+{
+    struct report_scan *scan = walk->scan;
+    int64_t time_ms = history_occurred_ms(row);
+    if (row->time_ms >= scan->booked_until_ms) {
+        occurrence_skip(&walk->occurrence, row);
+        return;
+    }
+    if (!occurrence_add(&walk->occurrence, row)) {
+        report_scan_check(scan,
+                          error_refuse(scan->error, ERROR_ARGUMENT,
+                                       "the stock level " STOCK_KEY_FORMAT
+                                       " has changed more than %d times since the start of "
+                                       "the period; choose a later start",
+                                       STOCK_KEY_ARGUMENTS(STOCK_KEY_OF(&walk->levels[walk->at])),
+                                       LIMIT_REPORT_RECORDS));
+        return;
+    }
+    if (time_ms >= scan->since_ms && time_ms < scan->until_ms) {
+        add_row(walk, row, time_ms);
+    }
+    if (scan->demand != NULL) {
+        demand_add_row(scan->demand, row);
+    }
 }
 
 /* ---- the history of a batch ---- */
@@ -176,14 +244,10 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
                            stored_history_decode(&scan->ledger->times, value, &row, scan->error))) {
         return false;
     }
-    int64_t available = available_before(&row, walk->current.stock);
-    if (row.time_ms >= scan->until_ms) {
-        end_level(walk, row.on_hand_before, available);
-    } else if (row.time_ms >= scan->since_ms) {
-        close_interval(walk, row.time_ms, row.on_hand_before, available);
-        add_row(walk, &row);
+    if (row.time_ms >= walk->first_ms) {
+        (scan->by_occurred ? add_by_occurrence : add_by_booking)(walk, &row);
     }
-    return true;
+    return !scan->failed;
 }
 
 /* Reads history rows, starting at the current level, until the batch ends or a seek becomes
@@ -260,11 +324,14 @@ static bool copy_level(void *context, struct bytes key, struct bytes value)
 bool report_scan_levels(struct report_scan *scan)
 {
     const struct ledger_store *store = &scan->ledger->store;
-    struct time_bounds bounds = ledger_time_bounds(scan->ledger, scan->since_ms);
+    int64_t lookback_ms = scan->by_occurred ? OBSERVATION_LOOKBACK_MS : 0;
+    int64_t first_ms = scan->since_ms > lookback_ms ? scan->since_ms - lookback_ms : 0;
+    struct time_bounds bounds = ledger_time_bounds(scan->ledger, first_ms);
     if (!ledger_narrow_by_changes(scan->ledger, &bounds, scan->error)) {
         return false;
     }
     struct level_scan walk = {.scan = scan,
+                              .first_ms = first_ms,
                               .first_index = bounds.before + 1,
                               .levels = memory_alloc(BATCH_LEVELS * sizeof *walk.levels)};
     struct buffer from = {0};
@@ -283,5 +350,6 @@ bool report_scan_levels(struct report_scan *scan)
     } while (!scan->failed && walk.count == BATCH_LEVELS);
     buffer_free(&from);
     free(walk.levels);
+    occurrence_free(&walk.occurrence);
     return !scan->failed;
 }

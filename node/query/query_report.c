@@ -8,7 +8,7 @@
 #include "requests/reply.h"
 #include "requests/reply_parts.h"
 
-_Static_assert((int)REPORT_OVERVIEW == (int)HOLDFAST__V1__REPORT_KIND__REPORT_KIND_OVERVIEW,
+_Static_assert((int)REPORT_STOCK == (int)HOLDFAST__V1__REPORT_KIND__REPORT_KIND_STOCK,
                "the kinds must match the API's");
 
 static bool read_lead_time(const Google__Protobuf__Duration *lead_time, int64_t *ms,
@@ -35,7 +35,7 @@ bool query_check_get_report(const void *decoded, struct error *error)
      * equality comparison of doubles. */
     bool has_service_level = !(request->service_level >= 0 && request->service_level <= 0);
     int64_t lead_time_ms;
-    if (kind < REPORT_BEST_SELLERS || kind > REPORT_OVERVIEW) {
+    if (kind < REPORT_BEST_SELLERS || kind > REPORT_STOCK) {
         return error_set(error, "kind %d is not a report that this node knows", kind);
     }
     if (request->max_rows < 0 || request->max_rows > LIMIT_REPORT_ROWS) {
@@ -76,6 +76,8 @@ static Holdfast__V1__ReorderAdvice *reply_advice(struct arena *arena,
     advice->order_quantity = figures->order_quantity;
     advice->forecast_error = figures->forecast_error;
     advice->last_week_error = figures->last_week_error;
+    advice->incoming_due = figures->incoming_due;
+    advice->short_history_levels = (uint64_t)figures->short_history_levels;
     return advice;
 }
 
@@ -99,11 +101,12 @@ static Holdfast__V1__ReportRow *reply_figures(struct arena *arena, enum report_k
     row->returned = figures->returned;
     row->net_sold = report_net_sold(figures);
     row->on_hand = figures->on_hand;
+    row->sellable = figures->sellable;
     row->average_on_hand = figures->average_on_hand;
     row->turnover = report_turnover(figures);
     if (row->net_sold > 0 && figures->daily_sales > 0) {
         row->cover_case = HOLDFAST__V1__REPORT_ROW__COVER_DAYS_OF_COVER;
-        row->days_of_cover = (double)figures->on_hand / figures->daily_sales;
+        row->days_of_cover = report_days_of_cover(figures);
     }
     row->stock_out_rate = report_stock_out_rate(figures);
     row->ended_hold_units = figures->ended_hold_units;
@@ -200,6 +203,7 @@ static bool reply_report(struct query_run *run, const struct report_request *req
     response.incomplete_until = timestamp(run->arena, report->incomplete_until_ms);
     response.since = timestamp(run->arena, report->since_ms);
     response.until = timestamp(run->arena, report->until_ms);
+    response.by_occurred = report->by_occurred;
     response.row_count = report->row_count;
     response.totals = reply_figures(run->arena, request->kind, &report->totals);
     response.totals->warehouse = request->warehouse;
@@ -227,6 +231,7 @@ bool query_run_get_report(struct query_run *run, const void *decoded)
         .abc_class = message->abc_class[0],
         .service_level = message->service_level,
         .keep_safety_stock = message->keep_safety_stock,
+        .by_occurred = message->by_occurred,
     };
     struct report report = {0};
     bool ok = read_lead_time(message->lead_time, &request.lead_time_ms, run->error) &&

@@ -25,7 +25,7 @@ def level_sums(level, since, until):
         length = min(end, until) - max(time, start)
         if length > 0:
             sums["averageOnHand"] += on_hand * length / (until - start)
-            sums["onHand"] = on_hand
+            sums["onHand"] = sums["sellable"] = on_hand
             sums["on sale"] += 0 if level.retired else length
             sums["sold out"] += 0 if level.retired or available else length
     sums["per day"] = (sums["sold"] - sums["returned"]) / max(1, (until - start) / DAY)
@@ -38,28 +38,59 @@ def level_sums(level, since, until):
 
 
 def row_of(sums):
-    copied = "sold returned onHand averageOnHand endedHoldUnits expiredUnits available incoming stockLevels lowLevels soldOutLevels"
+    copied = "sold returned onHand sellable averageOnHand endedHoldUnits expiredUnits available incoming stockLevels lowLevels soldOutLevels"
     net = sums["sold"] - sums["returned"]
     return {name: sums[name] for name in copied.split()} | {
         "netSold": net,
         "turnover": ratio(net, sums["averageOnHand"]),
-        "daysOfCover": sums["onHand"] / sums["per day"] if net > 0 and sums["per day"] > 0 else None,
+        "daysOfCover": sums["sellable"] / sums["per day"] if net > 0 and sums["per day"] > 0 else None,
         "stockOutRate": ratio(sums["sold out"], sums["on sale"]),
         "expiryRate": ratio(sums["expiredUnits"], sums["endedHoldUnits"]),
     }
 
 
+def available_intervals(level, since, until):
+    ends = [time for time, _, _ in level.states[1:]] + [math.inf]
+    for (time, _, available), end in zip(level.states, ends, strict=True):
+        if available and max(time, since) < min(end, until):
+            yield max(time, since), min(end, until)
+
+
 def weekly_demand(level, since, until):
-    """Oldest first."""
-    weeks = [0] * max(1, (until - max(since, level.created)) // WEEK)
-    for time, figure, units in level.events:
-        age = (until - 1 - time) // WEEK
-        if since <= time < until and age < len(weeks):
-            weeks[-1 - age] += {"sold": units, "returned": -units}.get(figure, 0)
-    return [max(0, units) for units in weeks]
+    """Returns the demand of each week, oldest first, and the length of the history. No weeks without demand."""
+
+    def age(time):
+        return (until - 1 - time) // DAY
+
+    daily = collections.Counter()
+    times = []
+    for sold_at, time, units in level.demand:
+        if since <= sold_at and time < until:
+            daily[age(sold_at)] += units
+            times.append(sold_at)
+    if not any(daily.values()):
+        return [], 0
+    stocked = set()
+    for start, end in available_intervals(level, since, until):
+        stocked.update(range(age(end - 1), age(start) + 1))
+        times.append(start)
+    implied = {day + back for day, units in daily.items() if units and day not in stocked for back in range(7)}
+    days = [daily[day] for day in sorted(stocked | implied) if day <= age(max(since, level.created))]
+    weeks = [sum(days[7 * week : 7 * week + 7]) for week in range(max(1, len(days) // 7))]
+    return weeks[::-1], until - min(times)
 
 
-def advice(level, demand, lead_weeks, service_level, keep_safety_stock):
+def too_little_history(level):
+    return {
+        "weeklyForecast": 0,
+        "suggestedSafetyStock": level.safety,
+        "suggestedLowStockThreshold": level.threshold,
+        "orderQuantity": 0,
+        "shortHistoryLevels": 1,
+    }
+
+
+def advice(level, demand, due, lead_weeks, service_level, keep_safety_stock):
     forecasts = [demand[0]]
     for units in demand[1:]:
         forecasts.append(forecasts[-1] + 0.3 * (units - forecasts[-1]))
@@ -70,9 +101,11 @@ def advice(level, demand, lead_weeks, service_level, keep_safety_stock):
     safety = rounded(statistics.NormalDist().inv_cdf(service_level) * math.sqrt(variance * lead_weeks))
     reorder_point = rounded(weekly * lead_weeks + safety)
     withheld = level.safety if keep_safety_stock else safety
-    position = level.on_hand - level.reserved + level.incoming
+    position = level.on_hand - level.reserved + due
     return {
         "weeklyForecast": weekly,
+        "incomingDue": due,
+        "shortHistoryLevels": 0,
         "safetyStock": level.safety,
         "lowStockThreshold": level.threshold,
         "suggestedSafetyStock": withheld,
@@ -98,7 +131,7 @@ class Books:
     """The figures of a selection. Rows are dictionaries by (SKU or count, warehouse)."""
 
     def __init__(self, shop, since, until, warehouse=0, prefix=""):
-        self.since, self.until, self.warehouse = since, until, warehouse
+        self.since, self.until, self.warehouse, self.now = since, until, warehouse, shop.now
         self.levels = {
             key: level for key, level in shop.levels.items() if key[0].startswith(prefix) and warehouse in (0, key[1])
         }
@@ -139,10 +172,15 @@ class Books:
     def reorder(self, lead_weeks=1, service_level=0.95, keep_safety_stock=False):
         rows = {}
         for key, level in self.levels.items():
-            demand = weekly_demand(level, self.since, self.until)
-            if not level.retired and level.created < self.until and any(demand):
+            demand, history = weekly_demand(level, self.since, self.until)
+            due = level.incoming if 0 < level.expected_at <= self.now + lead_weeks * WEEK else 0
+            if level.retired or not demand:
+                continue
+            if history < 2 * WEEK:
+                rows[key] = row_of(self.sums[key]) | {"reorder": too_little_history(level)}
+            elif any(demand):
                 rows[key] = row_of(self.sums[key]) | {
-                    "reorder": advice(level, demand, lead_weeks, service_level, keep_safety_stock)
+                    "reorder": advice(level, demand, due, lead_weeks, service_level, keep_safety_stock)
                 }
         return rows
 

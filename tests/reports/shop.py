@@ -55,9 +55,11 @@ class Level:
     safety: int = 0
     threshold: int = 0
     incoming: int = 0
+    expected_at: int = 0  # of the incoming units; 0 if unknown
     retired: bool = False
     states: list = dataclasses.field(default_factory=list)  # (time, on_hand, available) after each change
     events: list = dataclasses.field(default_factory=list)  # (time, figure, units)
+    demand: list = dataclasses.field(default_factory=list)  # (time of the sale, time of this step, signed units)
     sales: list = dataclasses.field(default_factory=list)  # [time, order, units not yet returned]
 
     @property
@@ -126,6 +128,7 @@ class Shop:
             self.ledger.send(f"reserve {order} {name}={units}")
             self.change(key, f"deduct {order}", on_hand=-units, sold=units, endedHoldUnits=units)
         level.sales.append([self.now, order, units])
+        level.demand.append((self.now, self.now, units))
         if way > 0.9 and level.available > 0:  # another shopper leaves
             held = min(units, level.available)
             self.change(key, f"reserve {order}-left {name}={held} ttl=30m", reserved=held)
@@ -140,6 +143,7 @@ class Shop:
         while units > 0 and sales and sales[-1][0] > self.now - 80 * DAY:
             back = min(units, sales[-1][2])
             self.change(key, "return {} {}@{}={}".format(sales[-1][1], *key, back), on_hand=back, returned=back)
+            self.levels[key].demand.append((sales[-1][0], self.now, -back))
             units -= back
             sales[-1][2] -= back
             if sales[-1][2] == 0:
@@ -161,10 +165,13 @@ class Shop:
             for sku, expected, counted in lines:
                 self.change((sku, warehouse), on_hand=counted - expected)
 
-    def expect(self, key, units):
+    def expect(self, key, units, days):
+        """The delivery has no date if `days` is 0."""
         self.orders += 1
-        self.levels[key].incoming += units
-        self.ledger.send(f"ship t{self.orders} {key[0]}={units} to={key[1]} outside")
+        self.levels[key].incoming = units
+        self.levels[key].expected_at = days and self.now + days * DAY
+        date = f" expected={days}d" if days else ""
+        self.ledger.send(f"ship t{self.orders} {key[0]}={units} to={key[1]} outside{date}")
 
     def retire(self, key):
         self.levels[key].retired = True
@@ -182,7 +189,7 @@ class Shop:
                 next_count = time + WEEK
         self.advance(self.now + HOLD + MINUTE)
         keys = self.random.sample(sorted(self.levels), 20)
-        for key in keys[:10]:
-            self.expect(key, self.random.randint(1, 300))
+        for key, days in zip(keys[:10], (0, 1, 3, 5, 7, 8, 14, 21, 22, 180), strict=True):
+            self.expect(key, self.random.randint(1, 300), days)
         for key in keys[10:]:
             self.retire(key)

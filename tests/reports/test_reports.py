@@ -25,13 +25,19 @@ DRIVER = sys.argv[1]
 ORDERS = sys.argv[2] if len(sys.argv) > 2 else None
 START = 1_700_000_000_000
 
+
+def weeks_of_supply(row):
+    forecast = row["reorder"]["weeklyForecast"]
+    return row["sellable"] / forecast if forecast else math.inf if row["sellable"] else 0
+
+
 RANKS = {
     "BEST_SELLERS": lambda row: row["netSold"],
     "OVERVIEW": lambda row: row["netSold"],
     "TURNOVER": lambda row: row["turnover"],
     "ABC": lambda row: row["netSold"],
     "RATES": lambda row: row["stockOutRate"],
-    "REORDER": lambda row: -row["onHand"] / row["reorder"]["weeklyForecast"],
+    "REORDER": lambda row: -weeks_of_supply(row),
     "ACCURACY": lambda row: row["accuracy"]["lines"] - row["accuracy"]["exactLines"],
 }
 
@@ -112,6 +118,9 @@ class Case(unittest.TestCase):
         self.check("BEST_SELLERS", books.best_sellers(), **request)
         self.check("TURNOVER", books.turnover(), ascending=True, **request)
         self.check("RATES", books.rates(), **request)
+        # Nothing was booked late, so the time of occurrence gives the same figures.
+        self.check("TURNOVER", books.turnover(), byOccurred=True, **request)
+        self.check("RATES", books.rates(), byOccurred=True, **request)
         self.check("REORDER", books.reorder(), **request)
         classes = books.abc()
         for found in self.check("ABC", classes, **request)["classes"]:
@@ -166,7 +175,8 @@ class Trading(Case):
         )
         books = Books(self.shop, self.end - 26 * WEEK, self.end)
         errors = self.check("REORDER", books.reorder())["totals"]["reorder"]
-        weeks = [weekly_demand(level, books.since, books.until) for level in books.levels.values() if not level.retired]
+        demands = [weekly_demand(level, books.since, books.until) for level in books.levels.values() if not level.retired]
+        weeks = [demand for demand, history in demands if history >= 2 * WEEK]
         weekly = sum(sum(demand[1:][-8:]) / len(demand[1:][-8:]) for demand in weeks if len(demand) > 1)
         print(
             f"{self.shop.orders} orders; left out: {dict(self.shop.skipped)}. Error in the last eight weeks, as a share of the demand:",
@@ -200,6 +210,7 @@ class Trading(Case):
             ("RATES", {"until": timestamp(0)}, "after 1970"),
             ("RATES", {"pageToken": token}, "invalid page token"),
             ("ABC", {"pageToken": token, "ascending": True}, "invalid page token"),
+            ("ABC", {"pageToken": token, "byOccurred": True}, "invalid page token"),
             ("ABC", {"pageToken": token[:-2]}, "invalid page token"),
         ]:
             with self.subTest(fields):

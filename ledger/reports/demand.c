@@ -1,0 +1,216 @@
+/*
+ * demand.c - see demand.h.
+ *
+ * A history row does not say whether a sale was a backorder, or where returned units were sold. The
+ * rows of a stock level are therefore grouped by order.
+ */
+#include "reports/demand.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "commands/lines.h"
+#include "commands/stock/signed_stock.h"
+#include "reports/occurrence.h"
+#include "reports/scan.h"
+
+enum { WEEK_DAYS = 7 };
+
+struct demand_day {
+    int64_t units;
+    bool had_stock;
+};
+
+enum step_kind { STEP_NONE, STEP_BACKORDER, STEP_SALE, STEP_RELEASE, STEP_RETURN };
+
+struct order_step {
+    uint64_t order; /* a hash of its id */
+    int64_t units;
+    uint32_t position;
+    uint16_t day; /* day_count if the step occurred before the period */
+    uint8_t kind;
+};
+
+_Static_assert(LIMIT_REPORT_DAYS < UINT16_MAX, "a day must fit in order_step.day");
+
+static uint32_t day_of(const struct demand *demand, int64_t time_ms)
+{
+    assert(time_ms < demand->until_ms);
+    return time_ms < demand->since_ms
+               ? demand->day_count
+               : (uint32_t)((demand->until_ms - 1 - time_ms) / SETTING_DAY_MS);
+}
+
+void demand_init(struct demand *demand, int64_t since_ms, int64_t until_ms)
+{
+    uint32_t days = (uint32_t)((until_ms - since_ms + SETTING_DAY_MS - 1) / SETTING_DAY_MS);
+    *demand = (struct demand){
+        .weeks = memory_zalloc((days / WEEK_DAYS + 1) * sizeof *demand->weeks),
+        .since_ms = since_ms,
+        .until_ms = until_ms,
+        .days = memory_zalloc((days + 1) * sizeof *demand->days),
+        .day_count = days,
+    };
+}
+
+void demand_begin(struct demand *demand)
+{
+    if (demand->step_count > 0) {
+        memset(demand->days, 0, (demand->day_count + 1) * sizeof *demand->days);
+    }
+    demand->week_count = 0;
+    demand->first_ms = demand->until_ms;
+    demand->step_count = 0;
+    demand->has_backorders = false;
+    demand->has_returns = false;
+}
+
+/* ---- collecting ---- */
+
+static struct order_step step_of(const struct demand *demand, const struct history_record *row)
+{
+    const struct stock_quantities change = history_change(row);
+    if (change.backordered > 0) {
+        return (struct order_step){.kind = STEP_BACKORDER, .units = change.backordered};
+    }
+    if (row->op == HISTORY_DEDUCT) {
+        return (struct order_step){.kind = STEP_SALE, .units = history_units(row)};
+    }
+    if (row->op == HISTORY_RETURN && STOCK_SELLABLE(&change) > 0) {
+        return (struct order_step){.kind = STEP_RETURN, .units = STOCK_SELLABLE(&change)};
+    }
+    if ((row->op == HISTORY_RELEASE || row->op == HISTORY_EXPIRE) && demand->has_backorders) {
+        return (struct order_step){.kind = STEP_RELEASE, .units = history_units(row)};
+    }
+    return (struct order_step){.kind = STEP_NONE};
+}
+
+void demand_add_row(struct demand *demand, const struct history_record *row)
+{
+    struct order_step step = step_of(demand, row);
+    int64_t time_ms = history_occurred_ms(row);
+    if (step.kind == STEP_NONE || time_ms >= demand->until_ms) {
+        return;
+    }
+    step.order = hash128_of(row->order_id).low;
+    step.position = demand->step_count;
+    step.day = (uint16_t)day_of(demand, time_ms);
+    demand->steps = array_grow(demand->steps, &demand->step_capacity, demand->step_count + 1,
+                               sizeof *demand->steps);
+    demand->steps[demand->step_count++] = step;
+    demand->has_backorders = demand->has_backorders || step.kind == STEP_BACKORDER;
+    demand->has_returns = demand->has_returns || step.kind == STEP_RETURN;
+    if ((step.kind == STEP_BACKORDER || step.kind == STEP_SALE) && time_ms >= demand->since_ms) {
+        demand->first_ms = smaller(demand->first_ms, time_ms);
+    }
+}
+
+void demand_add_availability(struct demand *demand, int64_t since_ms, int64_t until_ms)
+{
+    assert(demand->since_ms <= since_ms && since_ms < until_ms);
+    if (demand->step_count == 0) {
+        return;
+    }
+    demand->first_ms = smaller(demand->first_ms, since_ms);
+    for (uint32_t day = day_of(demand, until_ms - 1); day <= day_of(demand, since_ms); day++) {
+        demand->days[day].had_stock = true;
+    }
+}
+
+/* ---- orders ---- */
+
+static int compare_steps(const void *a, const void *b)
+{
+    const struct order_step *first = a;
+    const struct order_step *second = b;
+    if (first->order != second->order) {
+        return first->order < second->order ? -1 : 1;
+    }
+    return (first->position > second->position) - (first->position < second->position);
+}
+
+/* Subtracts up to `units` from *balance, and returns how many it subtracted. */
+static int64_t take(int64_t *balance, int64_t units)
+{
+    int64_t taken = smaller(*balance, units);
+    *balance -= taken;
+    return taken;
+}
+
+/* Adds the demand of one order to the days. The start of `steps` is reused as a stack of the steps
+ * that added demand, so that the newest demand is the first to be taken back. */
+static void add_order(struct demand *demand, struct order_step *steps, uint32_t count)
+{
+    int64_t backordered = 0; /* counted as demand, and neither sold nor given up yet */
+    int64_t sold = 0;
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        struct order_step step = steps[i];
+        if (step.kind == STEP_BACKORDER) {
+            report_add(&backordered, step.units);
+            steps[kept++] = step;
+        } else if (step.kind == STEP_SALE) {
+            report_add(&sold, step.units);
+            step.units -= take(&backordered, step.units);
+            steps[kept++] = step;
+        } else {
+            int64_t units = take(step.kind == STEP_RETURN ? &sold : &backordered, step.units);
+            while (units > 0 && kept > 0) {
+                units -= take(&steps[kept - 1].units, units);
+                kept -= steps[kept - 1].units == 0;
+            }
+        }
+    }
+    for (uint32_t i = 0; i < kept; i++) {
+        report_add(&demand->days[steps[i].day].units, steps[i].units);
+    }
+}
+
+static void add_orders(struct demand *demand)
+{
+    struct order_step *steps = demand->steps;
+    if (demand->has_backorders || demand->has_returns) { /* otherwise there are only sales */
+        qsort(steps, demand->step_count, sizeof *steps, compare_steps);
+    }
+    for (uint32_t first = 0, end = 0; first < demand->step_count; first = end) {
+        while (end < demand->step_count && steps[end].order == steps[first].order) {
+            end++;
+        }
+        add_order(demand, steps + first, end - first);
+    }
+}
+
+/* ---- weeks ---- */
+
+void demand_finish(struct demand *demand, int64_t since_ms)
+{
+    uint32_t selling_days = 0;
+    uint32_t implied_end = 0; /* the days below this number are selling days without stock */
+    bool has_demand = false;
+    if (demand->step_count == 0 || since_ms >= demand->until_ms) {
+        return;
+    }
+    add_orders(demand);
+    memset(demand->weeks, 0, (demand->day_count / WEEK_DAYS + 1) * sizeof *demand->weeks);
+    for (uint32_t i = 0, oldest = day_of(demand, since_ms); i <= oldest; i++) {
+        const struct demand_day *day = &demand->days[i];
+        if (day->units > 0 && !day->had_stock) {
+            implied_end = i + WEEK_DAYS;
+        }
+        if (day->had_stock || i < implied_end) {
+            report_add(&demand->weeks[selling_days++ / WEEK_DAYS], day->units);
+            has_demand = has_demand || day->units > 0;
+        }
+    }
+    if (has_demand) {
+        demand->week_count = selling_days < WEEK_DAYS ? 1 : selling_days / WEEK_DAYS;
+        demand->history_ms = demand->until_ms - demand->first_ms;
+    }
+}
+
+void demand_free(struct demand *demand)
+{
+    free(demand->weeks);
+    free(demand->days);
+    free(demand->steps);
+}

@@ -1,0 +1,46 @@
+/*
+ * demand.h - the weekly demand for one stock level, as the reorder report defines it.
+ *
+ * Each ordered unit counts once: on the day of its backorder, or else on the day of its sale. It is
+ * taken off that same day if the backorder is given up, or if the unit comes back to this stock
+ * level in sellable condition.
+ *
+ * A week consists of seven selling days, on which demand could be seen. These are the days on which
+ * units were available at some time. Demand on any other day shows that orders were taken without
+ * stock, so that day and the six days before it are selling days too.
+ */
+#ifndef LEDGER_REPORTS_DEMAND_H
+#define LEDGER_REPORTS_DEMAND_H
+
+#include "ledger/record.h"
+
+/* It can be reused for many stock levels. */
+struct demand {
+    /* Set by demand_finish. There are no weeks if there was no demand. */
+    int64_t *weeks; /* the newest first: whole weeks, or else one partial week */
+    uint32_t week_count;
+    int64_t history_ms; /* from the first available units or demand to the end of the period */
+    /* private */
+    int64_t since_ms;
+    int64_t until_ms;
+    int64_t first_ms;
+    struct demand_day *days; /* days[0] ends at until_ms */
+    uint32_t day_count;
+    struct order_step *steps;
+    uint32_t step_count;
+    uint32_t step_capacity;
+    bool has_backorders;
+    bool has_returns;
+};
+
+void demand_init(struct demand *demand, int64_t since_ms, int64_t until_ms);
+void demand_begin(struct demand *demand);
+/* Adds a history row, in the order of booking. The caller limits the number of rows. */
+void demand_add_row(struct demand *demand, const struct history_record *row);
+/* Adds a part of the period in which units were available. Call it after the last row. */
+void demand_add_availability(struct demand *demand, int64_t since_ms, int64_t until_ms);
+/* Computes the results for a stock level that has existed since since_ms, within the period. */
+void demand_finish(struct demand *demand, int64_t since_ms);
+void demand_free(struct demand *demand);
+
+#endif

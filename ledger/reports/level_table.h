@@ -1,0 +1,30 @@
+/*
+ * level_table.h - numbers that belong to stock levels, for data that is stored by document but
+ * needed by stock level. Add all numbers, sort the table once, and then look them up.
+ *
+ * A stock level is represented by a 64-bit hash, so that an entry takes only 16 bytes.
+ */
+#ifndef LEDGER_REPORTS_LEVEL_TABLE_H
+#define LEDGER_REPORTS_LEVEL_TABLE_H
+
+#include "ledger/record.h"
+
+/* Initialize it to zero. */
+struct level_table {
+    struct level_entry *entries;
+    uint32_t count;
+    uint32_t capacity;
+};
+
+/* Returns false if the table is full. `what` names the entries in the message. */
+bool level_table_add(struct level_table *table, struct stock_key level, int64_t value,
+                     const char *what, struct error *error);
+void level_table_sort(struct level_table *table);
+/* Returns the sum of the stock level's numbers. */
+int64_t level_table_sum(const struct level_table *table, struct stock_key level);
+/* Returns the stock level's largest number below `bound`, or 0 if there is none. */
+int64_t level_table_largest_below(const struct level_table *table, struct stock_key level,
+                                  int64_t bound);
+void level_table_free(struct level_table *table);
+
+#endif

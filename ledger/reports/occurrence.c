@@ -1,0 +1,173 @@
+/*
+ * occurrence.c - see occurrence.h.
+ */
+#include "reports/occurrence.h"
+
+#include <stdlib.h>
+
+#include "commands/lines.h"
+#include "commands/stock/signed_stock.h"
+#include "reports/scan.h"
+
+enum { BEFORE_ALL_MS = 0 };
+
+void occurrence_begin(struct occurrence *occurrence, const struct stock_record *stock)
+{
+    occurrence->first_ms = stock->created_ms;
+    occurrence->stock = stock;
+    occurrence->sum = (struct level_change){0};
+    occurrence->count = 0;
+    occurrence->observation_count = 0;
+    occurrence->has_rows = false;
+    occurrence->has_opening = false;
+}
+
+static struct level_change change_of(const struct history_record *row)
+{
+    const struct stock_quantities change = history_change(row);
+    int64_t safety_stock =
+        row->op == HISTORY_POLICY ? row->safety_stock - row->safety_stock_before : 0;
+    return (struct level_change){
+        .on_hand = change.on_hand,
+        .unsellable = STOCK_UNSELLABLE(&change),
+        .withheld = change.reserved + change.backordered + safety_stock,
+        .retired = (row->op == HISTORY_RETIRE) - (row->op == HISTORY_REVIVE),
+    };
+}
+
+static void add_change(struct level_change *sum, const struct level_change *change)
+{
+    report_add(&sum->on_hand, change->on_hand);
+    report_add(&sum->unsellable, change->unsellable);
+    report_add(&sum->withheld, change->withheld);
+    sum->retired += change->retired;
+}
+
+/* ---- when a row takes effect ---- */
+
+/* Records an observation, and returns when its correction takes effect. */
+static int64_t add_observation(struct occurrence *occurrence, const struct history_record *row)
+{
+    int64_t time_ms = history_occurred_ms(row);
+    uint32_t count = occurrence->observation_count;
+    if (count == 0 || time_ms > occurrence->observations[count - 1]) {
+        occurrence->observations =
+            array_grow(occurrence->observations, &occurrence->observation_capacity, count + 1,
+                       sizeof *occurrence->observations);
+        occurrence->observations[occurrence->observation_count++] = time_ms;
+    }
+    if (!occurrence->has_rows && row->time_ms == occurrence->stock->created_ms) {
+        occurrence->has_opening = true;
+        return BEFORE_ALL_MS;
+    }
+    return time_ms;
+}
+
+static int64_t correction_ms(const struct occurrence *occurrence, const struct history_record *row)
+{
+    int64_t movement_ms = history_occurred_ms(row);
+    uint32_t low = 0;
+    uint32_t high = occurrence->observation_count;
+    if (movement_ms >= row->time_ms) {
+        return row->time_ms;
+    }
+    while (low < high) {
+        uint32_t middle = low + (high - low) / 2;
+        if (occurrence->observations[middle] < movement_ms) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    if (low < occurrence->observation_count) {
+        return low == 0 && occurrence->has_opening ? BEFORE_ALL_MS : occurrence->observations[low];
+    }
+    /* An observation that made no correction has no row. The newest one is known nevertheless. */
+    int64_t basis_ms = stock_basis_ms(occurrence->stock);
+    return movement_ms <= basis_ms ? smaller(basis_ms, row->time_ms) : row->time_ms;
+}
+
+void occurrence_skip(struct occurrence *occurrence, const struct history_record *row)
+{
+    const struct level_change change = change_of(row);
+    add_change(&occurrence->sum, &change);
+}
+
+bool occurrence_add(struct occurrence *occurrence, const struct history_record *row)
+{
+    struct level_change change = change_of(row);
+    if (occurrence->count == LIMIT_REPORT_RECORDS) {
+        return false;
+    }
+    if (row->op == HISTORY_CORRECTION) {
+        change.time_ms = correction_ms(occurrence, row);
+    } else if (history_op_is_correction(row->op)) {
+        change.time_ms = add_observation(occurrence, row);
+    } else {
+        change.time_ms = history_occurred_ms(row);
+    }
+    occurrence->has_rows = true;
+    occurrence->first_ms = smaller(occurrence->first_ms, history_occurred_ms(row));
+    if ((change.on_hand | change.unsellable | change.withheld | change.retired) != 0) {
+        add_change(&occurrence->sum, &change);
+        occurrence->changes = array_grow(occurrence->changes, &occurrence->capacity,
+                                         occurrence->count + 1, sizeof *occurrence->changes);
+        occurrence->changes[occurrence->count++] = change;
+    }
+    return true;
+}
+
+/* ---- the replay ---- */
+
+static int compare_times(const void *a, const void *b)
+{
+    int64_t first = ((const struct level_change *)a)->time_ms;
+    int64_t second = ((const struct level_change *)b)->time_ms;
+    return (first > second) - (first < second);
+}
+
+static void sort_changes(struct occurrence *occurrence)
+{
+    for (uint32_t i = 1; i < occurrence->count; i++) {
+        if (occurrence->changes[i].time_ms < occurrence->changes[i - 1].time_ms) {
+            qsort(occurrence->changes, occurrence->count, sizeof *occurrence->changes,
+                  compare_times);
+            return;
+        }
+    }
+}
+
+/* A sum is negative if the report of an earlier change is missing. */
+static struct level_state state_of(const struct level_change *sum)
+{
+    struct level_state state = {.on_hand = clamp(sum->on_hand, 0, LIMIT_QUANTITY)};
+    state.sellable = state.on_hand - clamp(sum->unsellable, 0, state.on_hand);
+    state.available =
+        sum->retired > 0 ? 0 : state.sellable - clamp(sum->withheld, 0, state.sellable);
+    return state;
+}
+
+struct level_state occurrence_replay(struct occurrence *occurrence, int64_t until_ms,
+                                     interval_visit *visit, void *context)
+{
+    const struct stock_record *stock = occurrence->stock;
+    const struct level_change *rows = &occurrence->sum;
+    struct level_change sum = {
+        .on_hand = stock->on_hand - rows->on_hand,
+        .unsellable = stock_unsellable(stock) - rows->unsellable,
+        .withheld = stock->reserved + stock->backordered + stock->safety_stock - rows->withheld,
+        .retired = stock->retired - rows->retired,
+    };
+    sort_changes(occurrence);
+    for (uint32_t i = 0; i < occurrence->count && occurrence->changes[i].time_ms < until_ms; i++) {
+        visit(context, occurrence->changes[i].time_ms, state_of(&sum));
+        add_change(&sum, &occurrence->changes[i]);
+    }
+    return state_of(&sum);
+}
+
+void occurrence_free(struct occurrence *occurrence)
+{
+    free(occurrence->changes);
+    free(occurrence->observations);
+}
