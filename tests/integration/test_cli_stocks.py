@@ -79,7 +79,7 @@ class Stocks(ClusterCase):
             number = asked["adjustment"]
             said = self.holdfast("stock", "set", "cli-much", "30", "--actor", "tom", status=REFUSED).stdout
             self.assertRegex(said, rf"^AWAITS_APPROVAL: .*; to approve it, they run: holdfast stock approve {number + 1}\n")
-            self.assertRegex(self.holdfast("stock", "waiting").stdout, rf"(?m)^ *{number} +cli-much +1 +100 +-60 .* tom +DAMAGE$")
+            self.assertRegex(self.holdfast("stock", "waiting").stdout, rf"(?m)^ *{number} +cli-much +1 +100 +-60 .* tom +stock adjust, DAMAGE$")
             (first, second) = self.json_lines("stock", "waiting")
             self.assertEqual([first[name] for name in ("adjustment", "set", "change", "on_hand", "request_id")], [number, False, -60, 100, "cli-much-1"])
             self.assertEqual([second[name] for name in ("adjustment", "set", "change")], [number + 1, True, -70])
@@ -170,7 +170,8 @@ class Stocks(ClusterCase):
         self.holdfast("stock", "adjust", "cli-few", "+2", "--reason", "RECEIVE")
         self.assertNotIn("cli-few", [stock["sku"] for stock in self.json_lines("stock", "list", "--overcommitted")])
         self.holdfast("order", "deduct", "cli-few-1")
-        self.holdfast("stock", "adjust", "cli-few", "+2", "--reason", "RECEIVE", "--force", status=USAGE)
+        self.holdfast("stock", "adjust", "cli-few", "-2", "--reason", "LOSS", status=REFUSED)
+        self.assertEqual(self.json_line("stock", "adjust", "cli-few", "-2", "--reason", "LOSS", "--force")["stock"]["shortfall"], 2)
 
     def test_a_refusal_that_was_kept(self):
         self.holdfast("stock", "set", "cli-kept", "1")

@@ -143,7 +143,8 @@ MAY_GROW_SINCE_SECOND = MAY_GROW - {"hf_order"} | {
 }  # fmt: skip
 # The library allocates these replies, and hands them out one by one.
 MAY_GROW_SINCE_THIRD = MAY_GROW_SINCE_SECOND | {
-    "hf_v1_command_result", "hf_v1_history_row", "hf_v1_waiting_adjustment", "hf_v1_transfer_on_its_way",
+    "hf_v1_command_result", "hf_v1_history_row", "hf_v1_waiting_adjustment", "hf_v1_transfer_on_its_way", "hf_log",
+    "hf_v1_get_report_response", "hf_v1_report_row", "hf_v1_reorder_advice",
 }  # fmt: skip
 
 
@@ -195,10 +196,11 @@ class Library(harness.TestCase):
     def test_sources_compile_with_today_s_header(self):
         """Those that use all of it: that release's example, and its `holdfast` command."""
         sources = self.release.sources
-        files = [sources / "client" / "examples" / "order.c", *sorted((sources / "cluster").glob("*.c"))]
+        files = [sources / "client" / "examples" / "order.c", *sorted((sources / "cluster").rglob("*.c"))]
         self.assertGreater(len(files), 20)
         flags = ["-std=c17", "-D_GNU_SOURCE", '-DHOLDFAST_VERSION="0"', "-Wall", "-Werror", "-fsyntax-only"]
-        includes = [SOURCES / "client" / "include", sources / "base" / "include", sources / "tls" / "include"]
+        includes = [SOURCES / "client" / "include", sources / "cluster", self.release.build / "cluster"]
+        includes += [each for each in (*sources.glob("*/include"), *sources.glob("support/*/include")) if each.parent.name != "client"]
         run = subprocess.run(["cc", *flags, *(f"-I{each}" for each in includes), *files], capture_output=True, text=True, check=False)
         self.assertEqual(run.returncode, 0, run.stderr)
 
