@@ -85,8 +85,11 @@ class Reports(ClusterCase):
         )
 
     def test_reorder_applies_its_suggestions_and_they_can_be_undone(self):
-        mine = self.shop("order-")
-        self.holdfast("order", "sell", "more", "order-a=19")
+        mine = "--sku-prefix", "order-"
+        self.batch(
+            "stock set order-a 1", "stock set order-b 85", "stock set order-new 900", "order sell new order-new=800"
+        )
+        self.batch(*(f"order sell week-{days} order-a=99 order-b=15 --occurred-at {days}d" for days in (1, 8, 15)))
         first = self.rows("reorder", *mine)[0]  # 99 units a week, with a deviation of 9.95
         self.assertEqual(
             [first[name] for name in ("suggested_safety_stock", "suggested_low_stock_threshold", "order_quantity")],
@@ -99,6 +102,8 @@ class Reports(ClusterCase):
         self.assertEqual(self.policy("order-b"), (0, 0))
         notes = self.holdfast("report", "reorder", "--apply", "--force", *mine).stderr
         self.assertEqual((self.policy("order-a"), self.policy("order-b")), ((16, 99), (6, 15)))
+        self.assertIn("skipped 1 stock level with too little history", notes)
+        self.assertEqual(self.policy("order-new"), (0, 0))
         self.assertIn("already as suggested", self.holdfast("report", "reorder", "--apply", *mine).stderr)
         self.holdfast("undo", re.search(r"holdfast undo (\S+)", notes)[1])
         self.assertEqual(self.policy("order-a"), (0, 0))
@@ -106,6 +111,77 @@ class Reports(ClusterCase):
         self.assertEqual(self.policy("order-a"), (0, 115))
         self.assertIn("percentage", self.holdfast("report", "reorder", "--service-level", "0.95", status=USAGE).stderr)
         self.assertIn("write 14d", self.holdfast("report", "reorder", "--lead-time", "14", status=USAGE).stderr)
+
+    def test_reorder_explains_short_history_and_ignored_deliveries(self):
+        mine = "--sku-prefix", "pre-"
+        self.batch(
+            "stock set pre-a 0",
+            "stock policy pre-a --backorder-limit 500",
+            "order reserve pre pre-a=200 --allow-backorder --confirm",
+            "transfer ship pre-soon pre-a=20 --to 1 --from-outside --expected 2d",
+            "transfer ship pre-late pre-a=500 --to 1 --from-outside --expected 180d",
+        )
+        [row] = self.rows("reorder", *mine)
+        self.assertEqual((row["order_quantity"], row["incoming_due"], row["note"]), (180, 20, "too little history"))
+        table = self.holdfast("report", "reorder", *mine).stdout
+        self.assertIn("ignores 500 incoming units", table)
+        self.assertIn("Too little history for 1 stock level", table)
+
+    def test_by_occurred(self):
+        mine = "--sku-prefix", "by-", "--since", "7d", "--totals"
+        self.batch("stock set by-a 9", "order sell by-old by-a=2 --occurred-at 8d", "order sell by-new by-a=1")
+        for report in ("best-sellers", "turnover", "abc"):
+            with self.subTest(report):
+                self.assertEqual(self.rows(report, *mine)[0]["net_sold"], 3)
+                self.assertEqual(self.rows(report, *mine, "--by", "occurred")[0]["net_sold"], 1)
+
+    def costs(self, sku):
+        path = WORK.new("costs") / "costs.csv"
+        path.write_text(f"sku,unit_cost\n{sku},2\n")
+        return "--costs", path, "--sku-prefix", sku
+
+    def values(self, *options):
+        return [(row["warehouse"], row["on_hand"], row["in_transit"]) for row in self.rows("value", *options)]
+
+    def test_case_39_goods_in_transit_are_valued_separately(self):
+        mine = self.costs("road")
+        self.batch(
+            "stock set road 10",
+            "transfer ship road road=6 --to 2",
+            "transfer ship road-supplier road=500 --to 2 --from-outside",
+        )
+        self.assertRegex(
+            self.holdfast("report", "value", *mine).stdout, r"\(total\) +4 +8.00\n\(in transit\) +6 +12.00\n"
+        )
+        self.assertEqual(self.values(*mine), [(1, 4, 0), (2, 0, 6)])
+        self.assertEqual(self.values(*mine, "--warehouse", "1"), [(1, 4, 0)])
+        [totals] = self.rows("value", *mine, "--totals")
+        self.assertEqual([totals[key] for key in ("on_hand", "value", "in_transit", "in_transit_value")], [4, 8, 6, 12])
+
+        self.holdfast("transfer", "receive", "road", "road=2")
+        then = self.json_line("stock", "get", "road", "--warehouse", "2")["stock"]["updated_at"]
+
+        def is_later():
+            self.holdfast("stock", "adjust", "road", "+1", "--reason", "RECEIVE", "--warehouse", "3")
+            return self.json_line("stock", "get", "road", "--warehouse", "3")["stock"]["updated_at"] != then
+
+        self.holdfast("stock", "set", "road", "0", "--warehouse", "3")
+        wait_until(is_later, "ledger time does not advance", 10)
+        self.holdfast("transfer", "receive", "road")
+        self.assertEqual(self.values(*mine, "--warehouse", "2"), [(2, 6, 0)])
+        self.assertEqual(self.values(*mine, "--warehouse", "2", "--at", then), [(2, 2, 4)])
+
+    def test_value_by_occurred(self):
+        mine = *self.costs("late"), "--by", "occurred", "--at"
+        self.batch(
+            "stock set late 10 --as-of 9d",
+            "transfer ship late late=6 --to 2 --occurred-at 7d",
+            "transfer receive late --occurred-at 5d",
+            "order sell late late=1 --occurred-at 3d",
+        )
+        self.assertEqual(self.values(*mine, "8d"), [(1, 10, 0)])
+        self.assertEqual(self.values(*mine, "6d"), [(1, 4, 0), (2, 0, 6)])
+        self.assertEqual(self.values(*mine, "2d"), [(1, 3, 0), (2, 6, 0)])
 
     def test_expired_holds(self):
         mine = self.shop("rate-")
@@ -121,7 +197,7 @@ class Reports(ClusterCase):
         run = self.holdfast("report", "value", "-", "--costs", costs, *mine)
         self.assertEqual(
             run.stdout.splitlines()[1:],
-            ["value-a,1,20,0.10,2.00", "value-b,1,85,1234.5678,104938.263", "value-c,1,95,,"],
+            ["value-a,1,20,0.10,2.00,0,0.00", "value-b,1,85,1234.5678,104938.263,0,0.00", "value-c,1,95,,,0,"],
         )
         self.assertIn("no cost for 1 stock level", run.stderr)
         self.assertEqual(

@@ -175,7 +175,9 @@ class Trading(Case):
         )
         books = Books(self.shop, self.end - 26 * WEEK, self.end)
         errors = self.check("REORDER", books.reorder())["totals"]["reorder"]
-        demands = [weekly_demand(level, books.since, books.until) for level in books.levels.values() if not level.retired]
+        demands = [
+            weekly_demand(level, books.since, books.until) for level in books.levels.values() if not level.retired
+        ]
         weeks = [demand for demand, history in demands if history >= 2 * WEEK]
         weekly = sum(sum(demand[1:][-8:]) / len(demand[1:][-8:]) for demand in weeks if len(demand) > 1)
         print(

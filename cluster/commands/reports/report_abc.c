@@ -108,7 +108,7 @@ const struct subcommand report_abc_subcommand = {
                "and C the rest. SKUs with equal sales share the higher class.\n\n" REPORT_FILE_HELP,
     .examples = "holdfast report abc --since 365d\n"
                 "holdfast report abc --warehouse 1 --class A --open-count week-12\n",
-    .options = OPTIONS(REPORT_OPTIONS,
+    .options = OPTIONS(REPORT_OPTIONS, REPORT_BY_OPTION,
                        CHOICE_OPTION("class", &chosen_class, "CLASS", classes,
                                      "Only the SKUs of this class", .given = &has_class),
                        ID_OPTION("open-count", &count_id, "COUNT",

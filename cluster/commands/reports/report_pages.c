@@ -7,6 +7,7 @@
 
 enum { TABLE_ROWS = 20 };
 
+const char *const report_time_bases[] = {"booked", "occurred", NULL};
 struct report_options report_options = {.request.size = sizeof report_options.request};
 
 struct report_run {
@@ -17,7 +18,15 @@ struct report_run {
 bool report_check_period(struct cli *cli)
 {
     hf_v1_get_report_request *query = &report_options.request;
+    query->by_occurred = report_options.time_basis == REPORT_BY_OCCURRED;
     return parse_period_options(cli, &report_options.period, &query->since_ms, &query->until_ms);
+}
+
+bool report_check_basis(struct cli *cli, const hf_v1_get_report_response *page)
+{
+    return report_options.time_basis != REPORT_BY_OCCURRED || page->by_occurred ||
+           cli_fail(cli, EXIT_CODE_REFUSED,
+                    "the node is too old for --by occurred; upgrade it, or omit the option");
 }
 
 static uint64_t wanted_rows(const struct report_output *output, const struct report_view *view)
@@ -52,8 +61,9 @@ static void write_footer(struct report_output *output, const struct report_view 
     }
     if (output->table != NULL) {
         table_flush(output->table);
-        printf("\nPeriod: %s to %s\n", readable_local_time(page->since_ms, first),
-               readable_time(page->until_ms, second));
+        printf("\nPeriod: %s to %s%s\n", readable_local_time(page->since_ms, first),
+               readable_time(page->until_ms, second),
+               page->by_occurred ? ", by time of occurrence" : "");
         if (shown < page->row_count && !report_options.totals_only) {
             printf("Showing %s of %s rows; --limit 0 shows all.\n",
                    readable_number((int64_t)shown, first),
@@ -91,7 +101,8 @@ static void write_pages(struct report_output *output, void *context)
         query->page_token = pages.token;
         hf_verdict verdict =
             CLI_CALL(cli, hf_v1_get_report(cli->client, query, &cli->reading.options, &page));
-        if (!pages_accept(&pages, verdict, page)) {
+        if (!pages_accept(&pages, verdict, page) || !report_check_basis(cli, page)) {
+            pages.more = false;
             continue;
         }
         for (size_t i = 0; i < page->count && shown < wanted; i++, shown++) {

@@ -12,12 +12,16 @@
 /* On a large ledger, computing one page can take many seconds. */
 #define REPORT_TIMEOUT_MS 300000
 
+enum { REPORT_BY_BOOKED, REPORT_BY_OCCURRED };
+extern const char *const report_time_bases[];
+
 extern struct report_options {
     hf_v1_get_report_request request;
     struct period period;
     int64_t limit;
     bool has_limit;
     bool totals_only;
+    int time_basis;
 } report_options;
 
 #define REPORT_OPTIONS                                                                             \
@@ -33,6 +37,10 @@ extern struct report_options {
         FLAG_OPTION("totals", &report_options.totals_only, "Show only the row of totals",          \
                     .excludes = "limit")
 
+#define REPORT_BY_OPTION                                                                           \
+    CHOICE_OPTION("by", &report_options.time_basis, "BASIS", report_time_bases,                    \
+                  "Count each change when it was booked (default) or when it occurred")
+
 struct report_view {
     hf_v1_report_kind kind;
     const struct report_column *columns;
@@ -47,6 +55,8 @@ struct report_view {
 };
 
 bool report_check_period(struct cli *cli);
+/* Returns false after reporting an error if the node has ignored `--by occurred`. */
+bool report_check_basis(struct cli *cli, const hf_v1_get_report_response *page);
 /* Fetches and writes the report. Returns false after reporting an error, or if the output was
  * closed before all rows were written. */
 bool report_show(struct cli *cli, const struct report_view *view);

@@ -24,9 +24,15 @@ static struct {
      * available. */
     uint64_t sold_out;
     uint64_t refused;
+    uint64_t skipped; /* stock levels with too little history */
     int64_t run_ms;
     struct cli *cli;
 } changes;
+
+static bool is_too_new(const hf_v1_report_row *row)
+{
+    return row->sku[0] != '\0' && row->reorder->short_history_levels > 0; /* not in the totals */
+}
 
 static void write_row(struct report_output *output, const hf_v1_report_row *row)
 {
@@ -43,6 +49,8 @@ static void write_row(struct report_output *output, const hf_v1_report_row *row)
     report_real(output, advice->forecast_error);
     report_real(output, advice->last_week_error);
     report_text(output, row->name);
+    report_int(output, advice->incoming_due);
+    report_text(output, is_too_new(row) ? "too little history" : "");
 }
 
 static void explain(const hf_v1_get_report_response *page)
@@ -51,6 +59,16 @@ static void explain(const hf_v1_get_report_response *page)
     char forecast[READABLE_BYTES];
     char last_week[READABLE_BYTES];
     printf("SAFETY and LOW AT are the suggested policy; --wide adds the current one.\n");
+    if (page->totals->incoming > totals->incoming_due) {
+        printf("ORDER ignores %s incoming units that are undated, unsellable or due after the lead "
+               "time.\n",
+               readable_number(page->totals->incoming - totals->incoming_due, forecast));
+    }
+    if (totals->short_history_levels > 0) {
+        printf("Too little history for %" PRIu64 " stock %s: a forecast needs two weeks.\n",
+               totals->short_history_levels,
+               readable_plural(totals->short_history_levels, "level", "levels"));
+    }
     if (totals->forecast_error > 0 || totals->last_week_error > 0) {
         printf("Error in units per week: %s for the forecast, %s for \"same as last week\".\n",
                readable_decimal(totals->forecast_error, 1, forecast),
@@ -67,6 +85,10 @@ static void collect_change(const hf_v1_report_row *row)
         .low_stock_threshold = advice->suggested_low_stock_threshold,
         .safety_stock = safety_stock_increase != 0 ? advice->suggested_safety_stock : -1,
         .backorder_limit = -1};
+    if (is_too_new(row)) {
+        changes.skipped++;
+        return;
+    }
     if (safety_stock_increase == 0 && policy.low_stock_threshold == advice->low_stock_threshold) {
         return;
     }
@@ -123,8 +145,13 @@ static void apply_changes(struct cli *cli)
                  changes.sold_out, readable_plural(changes.sold_out, "level", "levels"));
         return;
     }
+    if (changes.skipped > 0) {
+        cli_note(cli, "skipped %" PRIu64 " stock %s with too little history", changes.skipped,
+                 readable_plural(changes.skipped, "level", "levels"));
+    }
     if (changes.levels.count == 0) {
-        cli_note(cli, "all policies are already as suggested");
+        cli_note(cli, "all %spolicies are already as suggested",
+                 changes.skipped > 0 ? "other " : "");
         return;
     }
     changes.cli = cli;
@@ -175,7 +202,9 @@ static void run(struct cli *cli)
                                                    {"suggested_low_stock_threshold", ">LOW AT"},
                                                    {"forecast_error", "+>ERROR"},
                                                    {"last_week_error", "+>LAST WEEK'S ERROR"},
-                                                   {"name", "?~NAME"},
+                                                   {"name", "?NAME"},
+                                                   {"incoming_due", "+>DUE"},
+                                                   {"note", "?~NOTE"},
                                                    {NULL, NULL}};
     const struct report_view view = {.kind = HF_V1_REPORT_KIND_REORDER,
                                      .columns = columns,
@@ -196,9 +225,13 @@ const struct subcommand report_reorder_subcommand = {
     .operands = "[FILE]",
     .summary = "Forecast the weekly demand for each stock level, and suggest an order quantity, a "
                "safety stock and a low-stock threshold. The default period is the last 26 weeks.",
-    .details = "The forecast is an exponentially weighted average of weekly net sales, in which "
-               "the newest week counts 30 %. The threshold is the forecast for the lead time. The "
-               "safety stock covers the forecast's error at the service level.\n\n"
+    .details = "The forecast is an exponentially weighted average of weekly demand, in which the "
+               "newest week counts 30 %. Demand is sales and backorders at the time when they "
+               "occurred, on the days when the stock level was not sold out. A stock level with "
+               "less than two weeks of history has no forecast, and --apply skips it.\n\n"
+               "The threshold is the forecast for the lead time. The safety stock covers the "
+               "forecast's error at the service level. Incoming units reduce the order only if "
+               "they are expected within the lead time.\n\n"
                "Orders cannot reserve safety stock. To keep selling to the last unit, use "
                "--keep-safety-stock, which adds that margin to the threshold "
                "instead.\n\n" REPORT_FILE_HELP,

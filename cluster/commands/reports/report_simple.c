@@ -36,7 +36,7 @@ const struct subcommand report_best_sellers_subcommand = {
     .details = REPORT_FILE_HELP,
     .examples = "holdfast report best-sellers --since 7d\n"
                 "holdfast report best-sellers sales.csv\n",
-    .options = OPTIONS(REPORT_OPTIONS),
+    .options = OPTIONS(REPORT_OPTIONS, REPORT_BY_OPTION),
     .timeout_ms = REPORT_TIMEOUT_MS,
     .check = report_check_period,
     .reads = true,
@@ -79,10 +79,10 @@ const struct subcommand report_turnover_subcommand = {
     .summary = "Rank SKUs by inventory turnover. The default period is the last 30 days.",
     .details =
         "Turnover is the net units sold in the period, divided by the average units on "
-        "hand. Days of cover is how long the units on hand at the end of the period would "
+        "hand. Days of cover is how long the sellable units at the end of the period would "
         "last at that rate. --ascending shows the slowest movers first.\n\n" REPORT_FILE_HELP,
     .examples = "holdfast report turnover --since 90d --ascending\n",
-    .options = OPTIONS(REPORT_OPTIONS),
+    .options = OPTIONS(REPORT_OPTIONS, REPORT_BY_OPTION),
     .timeout_ms = REPORT_TIMEOUT_MS,
     .check = report_check_period,
     .reads = true,
@@ -126,7 +126,8 @@ const struct subcommand report_accuracy_subcommand = {
     .summary = "Show the inventory accuracy of each count, those with the most differences first. "
                "The default period is the last 30 days.",
     .details = "Accuracy is the share of posted lines whose counted quantity matched the ledger "
-               "exactly. Counts are kept for 90 days.\n\n" REPORT_FILE_HELP,
+               "exactly, including the movements that occurred before the count but were booked "
+               "later. Counts are kept for 90 days.\n\n" REPORT_FILE_HELP,
     .examples = "holdfast report accuracy --warehouse 1\n",
     .options = OPTIONS(REPORT_OPTIONS),
     .timeout_ms = REPORT_TIMEOUT_MS,
@@ -168,7 +169,7 @@ const struct subcommand report_rates_subcommand = {
                "available. The expiry rate is the share of held units that expired, rather than "
                "being sold or released.\n\n" REPORT_FILE_HELP,
     .examples = "holdfast report rates --since 7d\n",
-    .options = OPTIONS(REPORT_OPTIONS),
+    .options = OPTIONS(REPORT_OPTIONS, REPORT_BY_OPTION),
     .timeout_ms = REPORT_TIMEOUT_MS,
     .check = report_check_period,
     .reads = true,

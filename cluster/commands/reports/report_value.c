@@ -1,9 +1,14 @@
 /*
  * report_value.c - `holdfast report value`: multiplies the units on hand by unit costs from a file.
  * The ledger holds no prices, so this report is computed here rather than in the node.
+ *
+ * Units in transit belong to their destination. They have their own columns, and in a table their
+ * own line below the total.
  */
 #include <inttypes.h>
 
+#include "files/stock_keys.h"
+#include "in_transit.h"
 #include "output/readable.h"
 #include "report_pages.h"
 #include "unit_costs.h"
@@ -13,44 +18,85 @@ static struct table_form form = {.guarded_ids = true};
 static int64_t at_ms;
 static struct unit_costs costs;
 
+struct amount {
+    int64_t units;
+    money value;
+};
+
 struct valuation {
     struct report_output *output;
-    money value;
-    int64_t units; /* the units on hand whose cost is known */
+    struct in_transit transit;
+    /* The totals of the stock levels whose cost is known. */
+    struct amount on_hand;
+    struct amount in_transit;
     uint64_t levels_without_cost;
     bool overflowed;
 };
 
-static void add_level(struct valuation *sum, const char *sku, uint32_t warehouse, int64_t on_hand)
+static void add_amount(struct valuation *sum, struct amount *total, struct amount amount)
+{
+    sum->overflowed |= __builtin_add_overflow(total->value, amount.value, &total->value);
+    sum->overflowed |= __builtin_add_overflow(total->units, amount.units, &total->units);
+}
+
+/* `amount` may be NULL. */
+static void write_money(struct report_output *output, const money *amount)
+{
+    char text[MONEY_TEXT_BYTES];
+    if (amount != NULL) {
+        report_decimal(output, money_text(*amount, text));
+    } else {
+        report_none(output);
+    }
+}
+
+/* Writes the last two cells of a row. A table hides these columns if nothing is in transit. */
+static void write_transit(const struct valuation *sum, struct amount amount, bool has_cost)
+{
+    struct report_output *output = sum->output;
+    if (!sum->transit.is_known || (output->table != NULL && sum->transit.levels.count == 0)) {
+        report_none(output);
+        report_none(output);
+        return;
+    }
+    report_int(output, amount.units);
+    write_money(output, has_cost ? &amount.value : NULL);
+}
+
+static void add_level(struct valuation *sum, const char *sku, uint32_t warehouse, int64_t units)
 {
     const hf_v1_get_report_request *filter = &report_options.request;
     struct report_output *output = sum->output;
-    char text[MONEY_TEXT_BYTES];
+    struct amount on_hand = {.units = units};
+    struct amount in_transit = {0};
+    uint32_t level;
     money cost;
-    if (on_hand == 0 || (filter->warehouse != 0 && warehouse != filter->warehouse) ||
+    if (stock_keys_find(&sum->transit.levels, sku, warehouse, &level)) {
+        in_transit.units = in_transit_take(&sum->transit, level);
+    }
+    if ((on_hand.units == 0 && in_transit.units == 0) ||
+        (filter->warehouse != 0 && warehouse != filter->warehouse) ||
         !bytes_begin_with(bytes_of_string(sku), bytes_of_string(filter->sku_prefix))) {
         return;
     }
     bool has_cost = unit_costs_find(&costs, sku, &cost);
-    money value = cost * (uint64_t)on_hand;
-    if (!has_cost) {
+    if (has_cost) {
+        on_hand.value = cost * (uint64_t)on_hand.units;
+        in_transit.value = cost * (uint64_t)in_transit.units;
+        add_amount(sum, &sum->on_hand, on_hand);
+        add_amount(sum, &sum->in_transit, in_transit);
+    } else {
         sum->levels_without_cost++;
     }
-    sum->overflowed |= __builtin_add_overflow(sum->value, value, &sum->value);
-    sum->overflowed |= __builtin_add_overflow(sum->units, has_cost ? on_hand : 0, &sum->units);
     if (report_options.totals_only) {
         return;
     }
     report_text(output, sku);
     report_warehouse(output, warehouse);
-    report_int(output, on_hand);
-    if (has_cost) {
-        report_decimal(output, money_text(cost, text));
-        report_decimal(output, money_text(value, text));
-    } else {
-        report_none(output);
-        report_none(output);
-    }
+    report_int(output, on_hand.units);
+    write_money(output, has_cost ? &cost : NULL);
+    write_money(output, has_cost ? &on_hand.value : NULL);
+    write_transit(sum, in_transit, has_cost);
 }
 
 static void add_current_page(struct valuation *sum, struct pages *pages)
@@ -87,17 +133,84 @@ static void add_past_page(struct valuation *sum, struct pages *pages)
     }
 }
 
-static void write_total(const struct valuation *sum)
+static void add_page_by_occurrence(struct valuation *sum, struct pages *pages)
+{
+    struct cli *cli = sum->output->cli;
+    hf_v1_get_report_request query = report_options.request;
+    hf_v1_get_report_response *page;
+    query.kind = HF_V1_REPORT_KIND_STOCK;
+    query.by_occurred = true;
+    query.since_ms = at_ms;
+    query.until_ms = at_ms + 1;
+    query.max_rows = LIMIT_REPORT_ROWS;
+    query.page_token = pages->token;
+    hf_verdict verdict =
+        CLI_CALL(cli, hf_v1_get_report(cli->client, &query, &cli->reading.options, &page));
+    if (!pages_accept(pages, verdict, page)) {
+        return;
+    }
+    if (page->incomplete_until_ms != 0) {
+        char time[READABLE_BYTES];
+        cli_fail(cli, EXIT_CODE_REFUSED, "history is retained only after %s; choose a later --at",
+                 readable_time(page->incomplete_until_ms, time));
+        pages->more = false;
+        return;
+    }
+    for (size_t i = 0; i < page->count; i++) {
+        add_level(sum, page->items[i]->sku, page->items[i]->warehouse, page->items[i]->on_hand);
+    }
+}
+
+static void write_total(const struct valuation *sum, const char *label, struct amount total)
 {
     struct report_output *output = sum->output;
-    char text[MONEY_TEXT_BYTES];
-    report_text(output, output->table != NULL ? "(total)" : "");
+    report_text(output, label);
     report_warehouse(output, report_options.request.warehouse);
-    report_int(output, sum->units);
+    report_int(output, total.units);
     report_none(output);
-    report_decimal(output, money_text(sum->value, text));
+    write_money(output, &total.value);
     if (output->table != NULL) {
-        table_flush(output->table);
+        report_none(output);
+        report_none(output);
+    } else {
+        write_transit(sum, sum->in_transit, true);
+    }
+}
+
+static void write_totals(const struct valuation *sum)
+{
+    if (sum->output->table != NULL) {
+        write_total(sum, "(total)", sum->on_hand);
+        if (sum->in_transit.units > 0) {
+            write_total(sum, "(in transit)", sum->in_transit);
+        }
+        table_flush(sum->output->table);
+    } else if (report_options.totals_only) {
+        write_total(sum, "", sum->on_hand);
+    }
+}
+
+static void add_levels(struct valuation *sum, bool by_occurred)
+{
+    struct report_output *output = sum->output;
+    struct pages pages = pages_of(output->cli, output->out);
+    while (pages_next(&pages)) {
+        if (at_ms == 0) {
+            add_current_page(sum, &pages);
+        } else if (by_occurred) {
+            add_page_by_occurrence(sum, &pages);
+        } else {
+            add_past_page(sum, &pages);
+        }
+        if (output->table != NULL && output->table->cell_count > 0 && pages.more) {
+            table_flush(output->table);
+        }
+    }
+    /* Add the destinations that were not listed because they had nothing on hand. */
+    for (uint32_t i = 0; i < sum->transit.levels.count && output->cli->exit_code == EXIT_CODE_DONE;
+         i++) {
+        hf_stock_key key = stock_keys_at(&sum->transit.levels, i);
+        add_level(sum, key.sku, key.warehouse, 0);
     }
 }
 
@@ -105,28 +218,23 @@ static void write_levels(struct report_output *output, void *context)
 {
     struct cli *cli = output->cli;
     struct valuation sum = {.output = output};
-    struct pages pages = pages_of(cli, output->out);
+    const struct transit_filter filter = {.at_ms = at_ms,
+                                          .by_occurred =
+                                              report_options.time_basis == REPORT_BY_OCCURRED,
+                                          .warehouse = report_options.request.warehouse,
+                                          .sku_prefix = report_options.request.sku_prefix};
     (void)context;
-    while (pages_next(&pages)) {
-        if (at_ms != 0) {
-            add_past_page(&sum, &pages);
-        } else {
-            add_current_page(&sum, &pages);
-        }
-        if (output->table != NULL && output->table->cell_count > 0 && pages.more) {
-            table_flush(output->table);
-        }
+    if (in_transit_read(&sum.transit, cli, &filter)) {
+        add_levels(&sum, filter.by_occurred);
     }
     if (sum.overflowed) {
         cli_fail(cli, EXIT_CODE_USAGE, "the total is too large; check the quantities and costs");
     }
-    if (cli->exit_code != EXIT_CODE_DONE) {
-        return;
+    if (cli->exit_code == EXIT_CODE_DONE) {
+        write_totals(&sum);
     }
-    if (output->table != NULL || report_options.totals_only) {
-        write_total(&sum);
-    }
-    if (sum.levels_without_cost > 0) {
+    in_transit_free(&sum.transit);
+    if (cli->exit_code == EXIT_CODE_DONE && sum.levels_without_cost > 0) {
         stdout_flush();
         cli_note(cli, "%s has no cost for %" PRIu64 " stock %s; the total leaves out their units",
                  costs_path, sum.levels_without_cost,
@@ -136,10 +244,14 @@ static void write_levels(struct report_output *output, void *context)
 
 static void run(struct cli *cli)
 {
-    static const struct report_column columns[] = {
-        {"sku", "SKU"},          {"warehouse", ">WAREHOUSE"},
-        {"on_hand", ">ON HAND"}, {"unit_cost", ">UNIT COST"},
-        {"value", ">VALUE"},     {NULL, NULL}};
+    static const struct report_column columns[] = {{"sku", "SKU"},
+                                                   {"warehouse", ">WAREHOUSE"},
+                                                   {"on_hand", ">ON HAND"},
+                                                   {"unit_cost", ">UNIT COST"},
+                                                   {"value", ">VALUE"},
+                                                   {"in_transit", "?>IN TRANSIT"},
+                                                   {"in_transit_value", "?>TRANSIT VALUE"},
+                                                   {NULL, NULL}};
     struct error error;
     if (unit_costs_read(&costs, costs_path, &form, &error)) {
         report_output_run(cli, columns, write_levels, NULL);
@@ -155,21 +267,22 @@ const struct subcommand report_value_subcommand = {
     .operands = "[FILE]",
     .summary = "Multiply the units on hand by unit costs, which the ledger does not store.",
     .details = "The file of costs is CSV, JSON lines or .xlsx, with the columns sku and unit_cost. "
-               "Units on hand include reserved and damaged ones, but not those in transit. On a "
-               "busy cluster, use --at to value all stock levels at the same "
-               "moment.\n\n" REPORT_FILE_HELP,
+               "Units on hand include reserved and damaged ones. Units in transit between "
+               "warehouses are shown separately, with their destination. On a busy cluster, use "
+               "--at to value all stock levels at the same moment.\n\n" REPORT_FILE_HELP,
     .examples = "holdfast report value --costs costs.csv --totals\n"
                 "holdfast report value --costs costs.csv --at today value.csv\n",
-    .options =
-        OPTIONS(TEXT_OPTION("costs", &costs_path, "COSTS", 4096, "The file of unit costs",
-                            .required = true),
-                PAST_OPTION("at", &at_ms, "Value the stock at a past time, " MOMENT_HELP),
-                WAREHOUSE_OPTION("warehouse", &report_options.request.warehouse,
-                                 "Only this warehouse (default: all)"),
-                ID_OPTION("sku-prefix", &report_options.request.sku_prefix, "TEXT",
-                          "Only SKUs with this prefix"),
-                FLAG_OPTION("totals", &report_options.totals_only, "Show only the row of totals"),
-                FORM_OPTION_TABLE(form)),
+    .options = OPTIONS(
+        TEXT_OPTION("costs", &costs_path, "COSTS", 4096, "The file of unit costs",
+                    .required = true),
+        PAST_OPTION("at", &at_ms, "Value the stock at a past time, " MOMENT_HELP), REPORT_BY_OPTION,
+        WAREHOUSE_OPTION("warehouse", &report_options.request.warehouse,
+                         "Only this warehouse (default: all)"),
+        ID_OPTION("sku-prefix", &report_options.request.sku_prefix, "TEXT",
+                  "Only SKUs with this prefix"),
+        FLAG_OPTION("totals", &report_options.totals_only, "Show only the row of totals"),
+        FORM_OPTION_TABLE(form)),
+    .timeout_ms = REPORT_TIMEOUT_MS,
     .reads = true,
     .run = run,
 };

@@ -1,0 +1,195 @@
+/*
+ * in_transit.c - see in_transit.h.
+ *
+ * A transfer's record has only its current state. For a past time, its departures and arrivals are
+ * read from the history of its source and its destination.
+ */
+#include "in_transit.h"
+
+#include "cli/pages.h"
+#include "files/stock_keys.h"
+
+struct transit_search {
+    struct in_transit *transit;
+    struct cli *cli;
+    const struct transit_filter *filter;
+};
+
+static bool can_continue(const struct transit_search *search)
+{
+    return search->transit->is_known && search->cli->exit_code == EXIT_CODE_DONE;
+}
+
+/* Handles a failed call. The stock on hand can be valued even if the transfers cannot be read. */
+static void check_call(struct transit_search *search, hf_verdict verdict, const char *message)
+{
+    if (verdict == HF_DENIED || verdict == HF_UNSUPPORTED || verdict == HF_REFUSED) {
+        search->transit->is_known = false;
+        cli_note(search->cli, "units in transit are left out: %s", message);
+    } else if (verdict < 0) {
+        cli_fail_call(search->cli, verdict, message, NULL);
+    }
+}
+
+static void add_units(struct transit_search *search, const char *sku, uint32_t warehouse,
+                      int64_t units)
+{
+    struct in_transit *transit = search->transit;
+    uint32_t count = transit->levels.count;
+    uint32_t level = stock_keys_add(&transit->levels, bytes_of_string(sku), warehouse);
+    if (level == count) {
+        buffer_append(&transit->units, &units, sizeof units);
+    } else {
+        int64_t *sums = (void *)transit->units.data;
+        sums[level] = units > INT64_MAX - sums[level] ? INT64_MAX : sums[level] + units;
+    }
+}
+
+static bool is_selected(const struct transit_search *search, const char *sku)
+{
+    return bytes_begin_with(bytes_of_string(sku), bytes_of_string(search->filter->sku_prefix));
+}
+
+/* ---- a past time ---- */
+
+/* Returns the units that the transfer had taken from a stock level by the filter's time, less those
+ * that it had brought there. */
+static int64_t units_taken(struct transit_search *search, const hf_v1_transfer_on_its_way *transfer,
+                           const char *sku, uint32_t warehouse)
+{
+    const struct transit_filter *filter = search->filter;
+    struct cli *cli = search->cli;
+    int64_t last_ms = filter->by_occurred ? transfer->closed_at_ms : filter->at_ms;
+    hf_v1_list_history_request query = {.size = sizeof query,
+                                        .sku = sku,
+                                        .warehouse = warehouse,
+                                        .page_size = LIMIT_PAGE_ROWS,
+                                        .since_ms = transfer->created_at_ms,
+                                        .until_ms = last_ms != 0 ? last_ms + 1 : 0};
+    struct pages pages = pages_of(NULL, NULL);
+    int64_t units = 0;
+    pages.more = can_continue(search);
+    while (pages_next(&pages)) {
+        hf_v1_list_history_response *page;
+        query.page_token = pages.token;
+        hf_verdict verdict =
+            CLI_CALL(cli, hf_v1_list_history(cli->client, &query, &cli->reading.options, &page));
+        check_call(search, verdict, page->message);
+        bool is_read = pages_accept(&pages, verdict, page);
+        for (size_t i = 0; is_read && i < page->count; i++) {
+            const hf_v1_history_row *row = page->items[i];
+            int64_t time_ms = row->occurred_at_ms != 0 ? row->occurred_at_ms : row->time_ms;
+            if ((row->op == HF_OP_TRANSFER_OUT || row->op == HF_OP_TRANSFER_IN) &&
+                time_ms <= filter->at_ms && strcmp(row->order_id, transfer->transfer_id) == 0) {
+                units -= row->on_hand_change;
+            }
+        }
+    }
+    return units;
+}
+
+static void add_past_lines(struct transit_search *search, const hf_v1_transfer_on_its_way *transfer)
+{
+    int64_t units = 0;
+    for (size_t i = 0; i < transfer->progress_count; i++) {
+        const char *sku = transfer->progress[i]->sku;
+        if (!is_selected(search, sku)) {
+            continue;
+        }
+        units += units_taken(search, transfer, sku, transfer->progress[i]->warehouse);
+        /* The lines are sorted by SKU, and one SKU can have several sources. */
+        if (i + 1 == transfer->progress_count || strcmp(sku, transfer->progress[i + 1]->sku) != 0) {
+            units += units_taken(search, transfer, sku, transfer->to_warehouse);
+            add_units(search, sku, transfer->to_warehouse, units > 0 ? units : 0);
+            units = 0;
+        }
+    }
+}
+
+/* ---- transfers ---- */
+
+static bool may_be_in_transit(const struct transit_filter *filter,
+                              const hf_v1_transfer_on_its_way *transfer)
+{
+    bool was_shipped =
+        filter->at_ms == 0 || filter->by_occurred || transfer->created_at_ms <= filter->at_ms;
+    bool was_closed = transfer->closed_at_ms != 0 && transfer->closed_at_ms <= filter->at_ms;
+    return !transfer->from_outside && was_shipped && !was_closed &&
+           (filter->warehouse == 0 || filter->warehouse == transfer->to_warehouse);
+}
+
+static void add_transfer(struct transit_search *search, const char *id, bool closed)
+{
+    struct cli *cli = search->cli;
+    const hf_v1_get_transfer_request get = {
+        .size = sizeof get, .transfer_id = id, .closed = closed};
+    hf_v1_get_transfer_response *reply;
+    hf_verdict verdict =
+        CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, &cli->reading.options, &reply));
+    check_call(search, verdict, reply->message);
+    if (verdict == HF_OK && search->filter->at_ms != 0) {
+        add_past_lines(search, reply->transfer);
+    } else if (verdict == HF_OK) {
+        for (size_t i = 0; i < reply->transfer->lines_count; i++) {
+            const hf_v1_line *line = reply->transfer->lines[i];
+            if (is_selected(search, line->sku)) {
+                add_units(search, line->sku, reply->transfer->to_warehouse, line->quantity);
+            }
+        }
+    }
+    hf_free(reply);
+}
+
+static void add_transfers(struct transit_search *search, bool closed)
+{
+    struct cli *cli = search->cli;
+    hf_v1_list_transfers_request query = {
+        .size = sizeof query, .page_size = LIMIT_PAGE_ROWS, .closed = closed};
+    struct pages pages = pages_of(NULL, NULL);
+    pages.more = can_continue(search);
+    while (pages_next(&pages)) {
+        hf_v1_list_transfers_response *page;
+        query.page_token = pages.token;
+        hf_verdict verdict =
+            CLI_CALL(cli, hf_v1_list_transfers(cli->client, &query, &cli->reading.options, &page));
+        check_call(search, verdict, page->message);
+        bool is_read = pages_accept(&pages, verdict, page);
+        for (size_t i = 0; is_read && i < page->count && can_continue(search); i++) {
+            if (may_be_in_transit(search->filter, page->items[i])) {
+                add_transfer(search, page->items[i]->transfer_id, closed);
+            }
+        }
+        pages.more = pages.more && can_continue(search);
+    }
+}
+
+bool in_transit_read(struct in_transit *transit, struct cli *cli,
+                     const struct transit_filter *filter)
+{
+    struct transit_search search = {transit, cli, filter};
+    transit->is_known = true;
+    /* The closed ones come first, so that a transfer that closes meanwhile cannot count twice. */
+    if (filter->at_ms != 0) {
+        add_transfers(&search, true);
+    }
+    add_transfers(&search, false);
+    if (!transit->is_known) {
+        in_transit_free(transit);
+    }
+    return cli->exit_code == EXIT_CODE_DONE;
+}
+
+int64_t in_transit_take(struct in_transit *transit, uint32_t level)
+{
+    int64_t *sums = (void *)transit->units.data;
+    int64_t units = sums[level];
+    sums[level] = 0;
+    return units;
+}
+
+void in_transit_free(struct in_transit *transit)
+{
+    id_table_free(&transit->levels);
+    buffer_free(&transit->units);
+    *transit = (struct in_transit){0};
+}

@@ -1,0 +1,33 @@
+/*
+ * in_transit.h - finds the units that are in transit between two warehouses, now or at a past time.
+ * Deliveries from outside are left out, because their units have never been in the stock.
+ */
+#ifndef CLUSTER_IN_TRANSIT_H
+#define CLUSTER_IN_TRANSIT_H
+
+#include "cli/cli.h"
+#include "files/id_table.h"
+
+struct transit_filter {
+    int64_t at_ms; /* inclusive; 0 for now */
+    bool by_occurred;
+    uint32_t warehouse;     /* the destination; 0 for all */
+    const char *sku_prefix; /* may be NULL */
+};
+
+/* The units in transit to each stock level. Initialize it to zero. */
+struct in_transit {
+    struct id_table levels; /* see files/stock_keys.h */
+    struct buffer units;    /* an int64_t for each of them */
+    /* False if the caller may not read the transfers, or the cluster does not keep them. */
+    bool is_known;
+};
+
+/* Returns false after reporting an error. */
+bool in_transit_read(struct in_transit *transit, struct cli *cli,
+                     const struct transit_filter *filter);
+/* Returns the units of stock level number `level`, and forgets them. */
+int64_t in_transit_take(struct in_transit *transit, uint32_t level);
+void in_transit_free(struct in_transit *transit);
+
+#endif
