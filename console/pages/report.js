@@ -7,7 +7,7 @@ import { warn } from "../notices.js";
 import { heading, primaryAction, section } from "../page.js";
 import { applySuggestions, countClass } from "../reports/actions.js";
 import { DayChart, tile } from "../reports/charts.js";
-import { kinds } from "../reports/kinds.js";
+import { kinds, timeBasisChoice } from "../reports/kinds.js";
 import { incompleteNotice, periodChoice, periodOf } from "../reports/period.js";
 import { readReport, readReportRows } from "../reports/reader.js";
 import { Selection } from "../selection.js";
@@ -22,7 +22,7 @@ const ROWS = 1000;
 const MAX_EXPORTED_ROWS = 100000;
 const USUAL_DAYS = 30;
 /** The filters that stay when another report is chosen. */
-const SHARED = ["days", "since", "until", "warehouse", "sku"];
+const SHARED = ["days", "since", "until", "warehouse", "sku", "by"];
 
 /** @param {Row} row */
 const rowKey = (row) => `${row.warehouse} ${row.countId || row.sku}`;
@@ -62,6 +62,7 @@ export function reportPage(address, again) {
     warehouse: Number(query.get("warehouse") ?? 0),
     skuPrefix: query.get("sku") ?? "",
     ...(kind.days && Number(query.get("days") ?? kind.days) === kind.days ? {} : periodOf(address, USUAL_DAYS)),
+    ...(!kind.isByOccurred && query.get("by") === "occurred" ? { byOccurred: true } : {}),
     ...kind.request?.(query),
   });
   /** @type {Selection<Row>} */
@@ -90,6 +91,7 @@ export function reportPage(address, again) {
   const filter = filterForm(address, again, [
     ...periodChoice(address, kind.days ?? USUAL_DAYS),
     warehouseChoice(address),
+    ...(kind.isByOccurred ? [] : [timeBasisChoice(address)]),
     ...(kind.controls?.(address) ?? []),
     el("input", { ...prefix, placeholder: "SKU starts with", "aria-label": "SKU starts with" }),
   ]);
@@ -113,7 +115,8 @@ export function reportPage(address, again) {
     signal.throwIfAborted(); // a newer refresh may have finished meanwhile
     shown = report;
     selection.keep(report.rows);
-    fill(status, incompleteNotice(report));
+    const notice = report.totals && kind.notice?.(report.totals);
+    fill(status, incompleteNotice(report), notice && el("p", { class: "trouble warn" }, notice));
     fill(
       tiles,
       report.totals && kind.tiles(report.totals, report).map(([label, value, note]) => tile(label).show(value, note)),

@@ -8,6 +8,7 @@ import { countIdField, planCount } from "../tasks/counts.js";
 import { planPolicies } from "../tasks/policies.js";
 import { newImportId, rememberImport } from "../tasks/undo.js";
 import { counted, number } from "../words.js";
+import { hasShortHistory } from "./kinds.js";
 import { readReportRows } from "./reader.js";
 
 /** @typedef {import('../messages.d.ts').ReportRow} Row */
@@ -65,12 +66,18 @@ export function applySuggestions(request, selected) {
   openTask({
     title: "Apply suggestions",
     wide: true,
-    fields: [el("p", {}, `Sets the suggested ${parts} for ${scope}.`)],
+    fields: [
+      el("p", {}, `Sets the suggested ${parts} for ${scope}. Stock levels with too little history are skipped.`),
+    ],
     reasons: ["REORDER"],
     reason: "REORDER",
     async plan() {
       const rows = selected.length > 0 ? selected : await allRows(request);
-      const wanted = rows.flatMap(({ sku, warehouse, reorder }) => {
+      const forecasted = rows.filter((row) => !hasShortHistory(row));
+      if (rows.length > 0 && forecasted.length === 0) {
+        throw new Slip("These stock levels have too little history. A forecast needs two weeks.");
+      }
+      const wanted = forecasted.flatMap(({ sku, warehouse, reorder }) => {
         const safetyStock = request.keepSafetyStock ? undefined : Number(reorder?.suggestedSafetyStock);
         return reorder
           ? [{ sku, warehouse, policy: { safetyStock, lowStockThreshold: Number(reorder.suggestedLowStockThreshold) } }]

@@ -22,6 +22,8 @@ import { barList, salesSeries } from "./charts.js";
  * @property {string} kind the API's name
  * @property {string} about how to read it
  * @property {number} [days] the node's default period, if that is to be used; default: the last 30 whole days
+ * @property {boolean} [isByOccurred] it always goes by the time of occurrence, so there is no choice
+ * @property {(totals: Row) => string | false} [notice] a warning above the figures
  * @property {(address: Address) => HTMLElement[]} [controls]
  * @property {(query: URLSearchParams) => object} [request] the fields that its controls set
  * @property {(totals: Row, report: Report) => [string, string, string?][]} tiles label, value, note
@@ -103,6 +105,16 @@ function select({ query }, name, label, choices) {
   return el("select", { name, "aria-label": label }, options);
 }
 
+/** @param {Address} address */
+export const timeBasisChoice = (address) =>
+  select(address, "by", "Time basis", [
+    ["", "By booking time"],
+    ["occurred", "By time of occurrence"],
+  ]);
+
+/** @param {Row} row */
+export const hasShortHistory = ({ reorder }) => Number(reorder?.shortHistoryLevels ?? 0) > 0;
+
 /** @type {Record<string, Kind>} */
 export const kinds = {
   "best-sellers": {
@@ -132,7 +144,7 @@ export const kinds = {
     title: "Turnover",
     kind: "REPORT_KIND_TURNOVER",
     about:
-      "Turnover is the net units sold in the period, divided by the average stock. Days of cover is how long the stock lasts at that rate.",
+      "Turnover is the net units sold in the period, divided by the average stock. Days of cover is how long the sellable units last at that rate.",
     controls: (address) => [
       choice(address, "order", "Order", [
         ["", "Fastest first"],
@@ -199,8 +211,12 @@ export const kinds = {
     title: "Reorder",
     kind: "REPORT_KIND_REORDER",
     about:
-      "Forecasts weekly demand from past sales. The suggested threshold covers the lead time, with a buffer for the chosen service level.",
+      "Forecasts weekly demand from sales and backorders, without the days that were sold out. The suggested threshold covers the lead time, with a buffer for the chosen service level.",
     days: 182,
+    isByOccurred: true,
+    notice: (totals) =>
+      hasShortHistory(totals) &&
+      `Too little history for ${counted(totals.reorder?.shortHistoryLevels ?? 0, "stock level")}: a forecast needs two weeks.`,
     controls: (address) => [
       el(
         "label",
@@ -238,7 +254,7 @@ export const kinds = {
         decimal(reorder?.forecastError ?? 0),
         `units per week; “same as last week”: ${decimal(reorder?.lastWeekError ?? 0)}`,
       ],
-      ["Stock levels with a forecast", number(rowCount)],
+      ["Stock levels with demand", number(rowCount)],
     ],
     charts: ({ rows }) => [
       [
@@ -265,19 +281,23 @@ export const kinds = {
         main: true,
         still: (row) => !row.reorder?.orderQuantity,
       }),
-      ratio("Forecast per week", "weekly_forecast", (row) => row.reorder?.weeklyForecast, decimal),
+      ratio("Forecast per week", "weekly_forecast", (row) => row.reorder?.weeklyForecast, decimal, {
+        show: (row) => (hasShortHistory(row) ? "Too little history" : decimal(row.reorder?.weeklyForecast ?? 0)),
+      }),
       units("Available", "available", (row) => row.available),
       units("Incoming", "incoming", (row) => row.incoming, { quiet: true }),
       units("Safety stock", "safety_stock", (row) => row.reorder?.safetyStock),
       units("Suggested safety stock", "suggested_safety_stock", (row) => row.reorder?.suggestedSafetyStock),
       units("Threshold", "low_stock_threshold", (row) => row.reorder?.lowStockThreshold),
       units("Suggested threshold", "suggested_low_stock_threshold", (row) => row.reorder?.suggestedLowStockThreshold),
+      units("Due in lead time", "incoming_due", (row) => row.reorder?.incomingDue, { quiet: true }),
     ],
   },
   accuracy: {
     title: "Accuracy",
     kind: "REPORT_KIND_ACCURACY",
-    about: "The share of posted count lines that matched the ledger.",
+    about: "The share of posted count lines that matched the ledger, including the movements that were booked late.",
+    isByOccurred: true,
     tiles: ({ accuracy }) => [
       [
         "Accuracy",

@@ -53,6 +53,13 @@ def command(method: str, verdict: str = "OK", **request: object) -> None:
         raise AssertionError(f"{method}: {result}")
 
 
+def sell_weekly(order: str, *sold: tuple[str, int]) -> None:
+    """Gives the stock levels enough history for a forecast."""
+    for days in (1, 8, 15):
+        occurred = datetime.datetime.now(datetime.UTC) - datetime.timedelta(days=days)
+        command("DeductNow", orderId=f"{order}-{days}", lines=lines(*sold), occurredAt=occurred.isoformat())
+
+
 def level(sku: str, *parts: str, warehouse: int = HAMBURG) -> list[int]:
     stock = call("GetStock", sku=sku, warehouse=warehouse)["stock"]
     return [stock[part] for part in parts or ("onHand",)]
@@ -355,8 +362,11 @@ class Desktop(Case):
 
     def test_reorder_suggestions_are_applied(self) -> None:
         user = self.user
-        command("DeductNow", orderId=self.tag, lines=lines((self.pot, 4), (self.mug, 9)))
+        sell_weekly(self.tag, (self.pot, 4), (self.mug, 9))
+        command("SetStock", sku=f"{self.tag}-NEW", onHand=900)
+        command("DeductNow", orderId=self.tag, lines=lines((f"{self.tag}-NEW", 800)))
         user.visit(f"#/reports/reorder?sku={self.tag}-&buffer=threshold", "Red teapot")
+        user.sees("Too little history for 1 stock level")
         user.press("Apply suggestions")
         self.preview("Low-stock threshold in Hamburg 0")
         previewed = self.page.run(
@@ -367,6 +377,11 @@ class Desktop(Case):
         self.assertEqual(dict(previewed), {sku: level(sku, "lowStockThreshold")[0] for sku in (self.pot, self.mug)})
         self.assertGreater(min(dict(previewed).values()), 0)
         self.assertEqual(level(self.pot, "safetyStock"), [0])
+
+    def test_a_report_can_go_by_the_time_of_occurrence(self) -> None:
+        sell_weekly(self.tag, (self.pot, 4))
+        self.user.visit(f"#/reports/best-sellers?sku={self.pot}&days=7", "Net units sold 12")
+        self.user.visit(f"#/reports/best-sellers?sku={self.pot}&days=7&by=occurred", "Net units sold 4")
 
     def test_one_search_finds_skus_names_barcodes_orders_and_transfers(self) -> None:
         user, order, truck = self.user, f"order-{self.tag}", f"truck-{self.tag}"
@@ -638,7 +653,7 @@ class Guards(Case):
         self.apply("Add 5", "25 on hand now")
 
     def test_a_selected_suggestion_is_the_one_in_the_table(self) -> None:
-        command("DeductNow", orderId=self.tag, lines=lines((self.pot, 9)))
+        sell_weekly(self.tag, (self.pot, 9))
         self.user.visit(f"#/reports/reorder?sku={self.pot}&buffer=threshold", "Red teapot")
         cell = "document.querySelector('main td[data-head=\"Suggested threshold\"]').textContent"
         before = self.page.settled(cell)
