@@ -389,9 +389,9 @@ bool ledger_list_changes(struct ledger *ledger, struct ledger_position *at,
 
 /* ---- transfers ---- */
 
-/* The maximum number of rows between the two rows of a transfer. Such rows are alarms of the source
- * stock level. */
-#define MAX_ROWS_BETWEEN 2
+/* The search for a transfer's source starts this many rows before the destination's row, which is
+ * nearly always enough. The rows in between are corrections, alarms and superseded adjustments. */
+#define ROWS_SEARCHED_FIRST 8
 
 struct other_end {
     struct ledger_position at;
@@ -402,9 +402,9 @@ struct other_end {
     bool finished;
 };
 
-/* Looks for the other row of a transfer. If the known row is the destination's, the other row is
- * the last change before it. If the known row is the source's, the other row is the next change in
- * a different warehouse. */
+/* Looks for the other row of a transfer. If the known row is the destination's, the source is the
+ * last other warehouse in which the SKU changed before it. If the known row is the source's, the
+ * destination is the next one. */
 static bool visit_end(void *context, struct ledger_position at, struct bytes sku,
                       uint32_t warehouse)
 {
@@ -414,9 +414,27 @@ static bool visit_end(void *context, struct ledger_position at, struct bytes sku
         return false;
     }
     bool same_entry_and_sku = at.index == end->at.index && bytes_equal(sku, end->sku);
-    end->other = same_entry_and_sku && warehouse != end->warehouse ? warehouse : 0;
+    if (!same_entry_and_sku) {
+        end->other = 0;
+    } else if (warehouse != end->warehouse) {
+        end->other = warehouse;
+    }
     end->finished = !end->is_inbound && (!same_entry_and_sku || end->other != 0);
     return !end->finished;
+}
+
+static bool search_other_end(struct ledger *ledger, struct other_end *end, uint32_t first_sub,
+                             struct error *error)
+{
+    struct ledger_position next = {end->at.index, first_sub};
+    struct ledger_position before;
+    bool ok;
+    end->finished = false;
+    do {
+        before = next;
+        ok = ledger_list_change_refs(ledger, &next, visit_end, end, error);
+    } while (ok && !end->finished && ledger_position_is_before(before, next));
+    return ok;
 }
 
 bool ledger_find_other_end(struct ledger *ledger, struct ledger_position at, struct bytes sku,
@@ -424,16 +442,17 @@ bool ledger_find_other_end(struct ledger *ledger, struct ledger_position at, str
                            struct error *error)
 {
     struct other_end end = {.at = at, .sku = sku, .warehouse = warehouse, .is_inbound = is_inbound};
-    struct ledger_position next = {at.index, is_inbound ? 0 : at.sub + 1};
-    struct ledger_position before;
     bool ok = true;
-    if (is_inbound && at.sub > MAX_ROWS_BETWEEN) {
-        next.sub = at.sub - MAX_ROWS_BETWEEN - 1;
+    if (is_inbound) {
+        uint32_t first_sub = at.sub;
+        for (uint64_t rows = ROWS_SEARCHED_FIRST; ok && end.other == 0 && first_sub > 0;
+             rows *= 4) {
+            first_sub = at.sub > rows ? at.sub - (uint32_t)rows : 0;
+            ok = search_other_end(ledger, &end, first_sub, error);
+        }
+    } else {
+        ok = search_other_end(ledger, &end, at.sub + 1, error);
     }
-    do {
-        before = next;
-        ok = ledger_list_change_refs(ledger, &next, visit_end, &end, error);
-    } while (ok && !end.finished && ledger_position_is_before(before, next));
     *other = end.other;
     return ok;
 }

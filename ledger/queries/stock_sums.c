@@ -11,6 +11,7 @@
 #include <inttypes.h>
 
 #include "commands/admin/warehouse.h"
+#include "commands/stock/signed_stock.h"
 
 /* Adds a non-negative amount to *sum, saturating at INT64_MAX. */
 static void add(int64_t *sum, int64_t amount)
@@ -114,15 +115,26 @@ static bool gather_arrivals(void *context, struct bytes key, struct bytes value)
 }
 
 /* Returns the quantity that would be available if all arrivals due by the requested time were on
- * hand. Like stock_available, it excludes holds, safety stock and backorders. */
-static int64_t promisable(const struct ledger_stock_place *place)
+ * hand. Like stock_available, it excludes holds, safety stock and backorders. Arrivals repay a
+ * shortfall first. */
+static int64_t promisable(const struct ledger *ledger, const struct ledger_stock_place *place,
+                          int64_t by_ms)
 {
     struct stock_record then = place->stock;
-    then.on_hand += place->arriving;
+    if (!ledger_has(ledger, FEATURE_SIGNED_STOCK) || place->arriving == 0) {
+        then.on_hand += place->arriving;
+        return stock_available(&then);
+    }
+    const struct movement arrival = {.change.on_hand = place->arriving, .time_ms = by_ms};
+    struct signed_stock level = signed_stock_of(&then);
+    struct stock_quantities after = stock_quantities_of(&then);
+    (void)signed_stock_move(&level, &arrival);
+    signed_stock_cap(&level, larger(then.observed.shortfall - place->arriving, 0), by_ms, &after);
+    stock_set_quantities(&then, after);
     return stock_available(&then);
 }
 
-static bool sum_places(struct ledger *ledger, uint32_t count, bool has_promise_time,
+static bool sum_places(struct ledger *ledger, uint32_t count, const struct ledger_promise_time *by,
                        struct ledger_stock_sum *sum, struct error *error)
 {
     const struct ledger_arrival *arrivals = ledger->arrivals.items;
@@ -131,7 +143,7 @@ static bool sum_places(struct ledger *ledger, uint32_t count, bool has_promise_t
         place->arrivals = place->arrival_count > 0 ? arrivals : NULL;
         arrivals += place->arrival_count;
         place->disabled = place->stock.disabled = ledger_is_disabled(ledger, place->warehouse);
-        place->promisable = has_promise_time ? promisable(place) : 0;
+        place->promisable = by != NULL ? promisable(ledger, place, by->by_ms) : 0;
         add(&sum->on_hand, place->stock.on_hand);
         add(&sum->reserved, place->stock.reserved);
         add(&sum->available, stock_available(&place->stock));
@@ -169,5 +181,5 @@ bool ledger_sum_stock(struct ledger *ledger, struct bytes sku, const struct ledg
     }
     return scan(&query, LEDGER_KIND_STOCK, sku, gather_stock) &&
            (by == NULL || scan(&query, LEDGER_KIND_ARRIVALS, sku, gather_arrivals)) &&
-           sum_places(ledger, query.count, by != NULL, sum, error);
+           sum_places(ledger, query.count, by, sum, error);
 }

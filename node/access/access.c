@@ -16,7 +16,6 @@
 #include "daemon/log.h"
 #include "login.h"
 #include "requests/forwarder.h"
-#include "scope.h"
 #include "services/pages.h"
 #include "services/service.h"
 
@@ -439,28 +438,39 @@ static struct ledger *ledger_of(const struct access *access)
     return applier_is_busy(&access->core->applier) ? NULL : access->core->applier.ledger;
 }
 
-bool access_authorize_command(void *context, const struct ledger_command *command,
-                              struct error *error)
+bool access_begin_commands(struct access *access, struct rpc_call *call,
+                           struct access_authorization *authorization)
+{
+    *authorization = (struct access_authorization){.access = access};
+    struct scope_call *scope = &authorization->scope;
+    if (!access_caller(access, call, &scope->caller)) {
+        return false;
+    }
+    if (scope->caller != NULL) {
+        scope->ledger = ledger_of(access);
+        scope->ledger_version = access->core->applier.facts.version;
+        scope->claims = (struct claims){.table = &access->claims, .caller = rpc_call_caller(call)};
+    }
+    return true;
+}
+
+bool access_authorize_command(void *context, struct ledger_command *command, struct error *error)
 {
     struct access_authorization *authorization = context;
-    const struct caller *caller = authorization->caller;
+    const struct caller *caller = authorization->scope.caller;
     if (command->kind == LEDGER_BATCH) {
         return true; /* the commands in the batch were authorized one by one */
     }
     enum access_need need = authorization->access->command_needs[command->kind];
     authorization->has_admin_command |= need == NEED_ADMIN;
-    if (caller_may_all(caller, need)) {
-        return true;
-    }
-    struct rpc_denial denial;
     if (!caller_may(caller, need)) {
+        struct rpc_denial denial;
         refuse_missing_role(&denial, caller, (struct requirement){need, false});
         *error = denial.why;
         authorization->status = denial.status;
         return false;
     }
-    authorization->status =
-        status_of(scope_command(caller, need, ledger_of(authorization->access), command, error));
+    authorization->status = status_of(scope_authorize(&authorization->scope, need, command, error));
     return authorization->status == RPC_OK;
 }
 

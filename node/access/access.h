@@ -21,6 +21,7 @@
 #include "ledger/command.h"
 #include "ledger/verdict.h"
 #include "rpc/client.h"
+#include "scope.h"
 
 struct core;
 struct node_options;
@@ -40,6 +41,7 @@ struct access {
     uint64_t undecided_second; /* the second that undecided_count refers to */
     unsigned undecided_count;
     enum access_need command_needs[LEDGER_FIRST_INTERNAL_KIND];
+    struct claim_table claims;
     const struct rpc_page *login; /* the page shown to a browser that is not logged in */
     struct audit_log audit;
 };
@@ -82,14 +84,19 @@ bool access_is_current(const struct access *access, const struct rpc_call *call)
 
 struct access_authorization {
     struct access *access;
-    const struct caller *caller;
-    enum rpc_status status; /* status of the refusal, or RPC_OK if nothing was refused */
-    bool has_admin_command; /* at least one command requires the admin role */
+    struct scope_call scope; /* its caller is NULL if access control is off */
+    enum rpc_status status;  /* status of the refusal, or RPC_OK if nothing was refused */
+    bool has_admin_command;  /* at least one command requires the admin role */
 };
 
-/* Returns true if the caller may send this command. Otherwise sets `error` and
- * authorization->status. `authorization` points to a struct access_authorization. */
-bool access_authorize_command(void *authorization, const struct ledger_command *command,
+/* Prepares the authorization of a call's commands, which must follow without interruption. Returns
+ * false as access_caller does. Afterwards, scope.claims must be released. */
+bool access_begin_commands(struct access *access, struct rpc_call *call,
+                           struct access_authorization *authorization);
+
+/* Returns true if the caller may send this command, and sets its lacks_stock_role. Otherwise sets
+ * `error` and authorization->status. `authorization` points to a struct access_authorization. */
+bool access_authorize_command(void *authorization, struct ledger_command *command,
                               struct error *error);
 
 /* Authorizes a read or a Watch that is about to begin. Returns false if the call has been

@@ -17,17 +17,23 @@ struct caller *caller_new(struct bytes name)
     return caller;
 }
 
-/* Returns the bit set of the needs that a role satisfies. `sell` and `stock` include `read`, and
- * `admin` includes everything. `backup` includes no other role. */
+/* Returns the bit set of the needs that a role satisfies. */
 static unsigned needs_of(enum access_need role)
 {
-    unsigned all =
-        BIT(NEED_READ) | BIT(NEED_SELL) | BIT(NEED_STOCK) | BIT(NEED_ADMIN) | BIT(NEED_BACKUP);
-    if (role == NEED_BACKUP) {
+    unsigned reading = BIT(NEED_READ) | BIT(NEED_ANY) | BIT(NEED_STATUS);
+    switch (role) {
+    case NEED_BACKUP:
         return BIT(NEED_BACKUP) | BIT(NEED_STATUS);
+    case NEED_RECORD:
+        return reading | BIT(NEED_SELL) | BIT(NEED_RECORD);
+    case NEED_STOCK:
+        return reading | BIT(NEED_STOCK) | BIT(NEED_RECORD);
+    case NEED_ADMIN:
+        return reading | BIT(NEED_SELL) | BIT(NEED_RECORD) | BIT(NEED_STOCK) | BIT(NEED_ADMIN) |
+               BIT(NEED_BACKUP);
+    default:
+        return reading | BIT(role);
     }
-    return (role == NEED_ADMIN ? all : BIT(role) | BIT(NEED_READ)) | BIT(NEED_ANY) |
-           BIT(NEED_STATUS);
 }
 
 void caller_grant(struct caller *caller, enum access_need role, struct bytes sku_prefix,
@@ -87,10 +93,77 @@ bool caller_may_touch(const struct caller *caller, enum access_need need, struct
     return false;
 }
 
+bool caller_may_touch_some(const struct caller *caller, enum access_need need, struct bytes prefix,
+                           uint32_t warehouse)
+{
+    for (size_t i = 0; i < caller->grant_count; i++) {
+        const struct caller_grant *grant = &caller->grants[i];
+        struct bytes granted = prefix_of(caller, grant);
+        if ((grant->needs & BIT(need)) != 0 &&
+            (grant->warehouse == 0 || warehouse == 0 || grant->warehouse == warehouse) &&
+            (bytes_begin_with(prefix, granted) || bytes_begin_with(granted, prefix))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool caller_may_touch_anywhere(const struct caller *caller, enum access_need need, struct bytes sku)
+{
+    for (size_t i = 0; i < caller->grant_count; i++) {
+        const struct caller_grant *grant = &caller->grants[i];
+        if ((grant->needs & BIT(need)) != 0 && bytes_begin_with(sku, prefix_of(caller, grant))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool caller_covers(const struct caller *caller, enum access_need need, const struct caller *other,
+                   enum access_need other_need)
+{
+    for (size_t i = 0; i < other->grant_count; i++) {
+        const struct caller_grant *grant = &other->grants[i];
+        if ((grant->needs & BIT(other_need)) != 0 &&
+            !caller_may_touch(caller, need, prefix_of(other, grant), grant->warehouse)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+void caller_narrow(const struct caller *caller, enum access_need need, struct bytes *prefix,
+                   uint32_t *warehouse)
+{
+    const struct caller_grant *first = NULL;
+    struct bytes common = {NULL, 0};
+    bool has_one_warehouse = true;
+    for (size_t i = 0; i < caller->grant_count; i++) {
+        const struct caller_grant *grant = &caller->grants[i];
+        if ((grant->needs & BIT(need)) == 0) {
+            continue;
+        }
+        if (first == NULL) {
+            first = grant;
+            common = prefix_of(caller, grant);
+        }
+        has_one_warehouse &= grant->warehouse == first->warehouse;
+        while (!bytes_begin_with(prefix_of(caller, grant), common)) {
+            common.len--;
+        }
+    }
+    if (bytes_begin_with(common, *prefix)) {
+        *prefix = common;
+    }
+    if (first != NULL && has_one_warehouse && *warehouse == 0) {
+        *warehouse = first->warehouse;
+    }
+}
+
 static const char *role_of(const struct caller_grant *grant)
 {
     static const enum access_need strongest_first[] = {NEED_ADMIN, NEED_BACKUP, NEED_STOCK,
-                                                       NEED_SELL};
+                                                       NEED_RECORD, NEED_SELL};
     for (size_t i = 0; i < sizeof strongest_first / sizeof strongest_first[0]; i++) {
         if ((grant->needs & BIT(strongest_first[i])) != 0) {
             return access_need_name(strongest_first[i]);

@@ -3,7 +3,8 @@
  * for all stock levels, or only for a SKU prefix or a warehouse.
  *
  * A caller is built once, and is then immutable and shared by all its calls.
- * Ownership: reference-counted. Threads: event loop only.
+ * Ownership: reference-counted. Threads: any thread may read a caller, but only the event loop
+ * counts references.
  */
 #ifndef NODE_ACCESS_CALLER_H
 #define NODE_ACCESS_CALLER_H
@@ -62,6 +63,20 @@ static inline bool caller_may_all(const struct caller *caller, enum access_need 
  * An empty `sku` means all SKUs, and warehouse 0 means all warehouses. */
 bool caller_may_touch(const struct caller *caller, enum access_need need, struct bytes sku,
                       uint32_t warehouse);
+
+/* Like caller_may_touch, but one of those stock levels is enough. */
+bool caller_may_touch_some(const struct caller *caller, enum access_need need, struct bytes prefix,
+                           uint32_t warehouse);
+/* Returns true if the caller has the permission for the SKU in at least one warehouse. */
+bool caller_may_touch_anywhere(const struct caller *caller, enum access_need need,
+                               struct bytes sku);
+/* Returns true if `caller` has `need` for every stock level for which `other` has `other_need`. */
+bool caller_covers(const struct caller *caller, enum access_need need, const struct caller *other,
+                   enum access_need other_need);
+/* Narrows the filter of a list, without losing a stock level for which the caller has the
+ * permission. *prefix may then point into the caller. */
+void caller_narrow(const struct caller *caller, enum access_need need, struct bytes *prefix,
+                   uint32_t *warehouse);
 
 /* Appends a description of the grants, such as "sell for SKU prefix 'A', read". */
 void caller_describe(const struct caller *caller, struct buffer *out);

@@ -16,6 +16,7 @@ enum access_need {
     NEED_ANY,         /* Execute: each command is checked separately */
     NEED_BACKUP,      /* take backups and read the log */
     NEED_STATUS,      /* list the members; every role allows this */
+    NEED_RECORD,      /* set `force` on an order command */
     NEED_COUNT
 };
 

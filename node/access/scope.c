@@ -15,7 +15,7 @@ static enum scope_answer refuse(const struct caller *caller, enum access_need ne
     struct buffer grants_text = {0};
     caller_describe(caller, &grants_text);
     error_set(error, "%s requires the role %s, but '%.100s' has: %.*s", what,
-              access_need_name(need), caller->name,
+              need == NEED_RECORD ? "record or stock" : access_need_name(need), caller->name,
               bytes_shown_len(buffer_bytes(&grants_text), 200), (const char *)grants_text.data);
     buffer_free(&grants_text);
     return SCOPE_OUTSIDE;
@@ -41,22 +41,37 @@ enum scope_answer scope_stock(const struct caller *caller, enum access_need need
     return refuse(caller, need, what, error);
 }
 
-static enum scope_answer report_unavailable(struct error *error)
+enum scope_answer scope_unavailable(struct error *error)
 {
     error_set(error, "this node cannot check the command's permissions right now; nothing was "
                      "executed, try again");
     return SCOPE_UNAVAILABLE;
 }
 
-/* Uses one message for a missing record and a forbidden one, so that the caller cannot learn
- * whether the record exists. */
-static enum scope_answer refuse_unknown(const char *what, struct bytes id, struct error *error)
+enum scope_answer scope_refuse_unknown(const char *what, struct bytes id, struct error *error)
 {
     error_set(error,
               "%s '%.*s' does not exist or has lines that you are not allowed to access. If your "
               "role is limited to some SKUs or warehouses, specify the lines",
               what, bytes_shown_len(id, 100), (const char *)id.data);
     return SCOPE_OUTSIDE;
+}
+
+static bool may_touch_order(const struct caller *caller, enum access_need need,
+                            const struct order_record *order)
+{
+    for (uint32_t i = 0; i < order->line_count; i++) {
+        if (!caller_may_touch(caller, need, order->lines[i].sku, order->lines[i].warehouse)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool scope_shows_order(const struct caller *caller, const struct order_record *order)
+{
+    /* An order without lines is a tombstone, which belongs to no scope. */
+    return order->line_count > 0 && may_touch_order(caller, NEED_READ, order);
 }
 
 enum scope_answer scope_order(const struct caller *caller, enum access_need need,
@@ -67,18 +82,34 @@ enum scope_answer scope_order(const struct caller *caller, enum access_need need
     struct error why;
     bool found;
     if (ledger == NULL || !ledger_get_order(ledger, order_id, &order, &found, &why)) {
-        return report_unavailable(error);
+        return scope_unavailable(error);
     }
-    if (!found) {
-        return must_exist ? refuse_unknown("order", order_id, error) : SCOPE_WITHIN;
-    }
-    for (uint32_t i = 0; i < order.line_count; i++) {
-        const struct order_line *line = &order.lines[i];
-        if (!caller_may_touch(caller, need, line->sku, line->warehouse)) {
-            return refuse_unknown("order", order_id, error);
+    bool is_within = found ? may_touch_order(caller, need, &order) : !must_exist;
+    return is_within ? SCOPE_WITHIN : scope_refuse_unknown("order", order_id, error);
+}
+
+static bool may_touch_transfer(const struct caller *caller, enum access_need need,
+                               const struct transfer_record *transfer,
+                               const struct ledger_command *command)
+{
+    bool is_receipt = command != NULL && command->kind == LEDGER_RECEIVE_TRANSFER;
+    bool has_explicit_lines = is_receipt && command->line_count > 0;
+    bool by_destination = is_receipt || command == NULL || transfer->from_outside;
+    bool by_source = !is_receipt && !transfer->from_outside;
+    uint32_t line_count = has_explicit_lines ? command->line_count : transfer->line_count;
+    for (uint32_t i = 0; i < line_count; i++) {
+        struct bytes sku = has_explicit_lines ? command->lines[i].sku : transfer->lines[i].sku;
+        if (!(by_destination && caller_may_touch(caller, need, sku, transfer->to_warehouse)) &&
+            !(by_source && caller_may_touch(caller, need, sku, transfer->lines[i].warehouse))) {
+            return false;
         }
     }
-    return SCOPE_WITHIN;
+    return true;
+}
+
+bool scope_shows_transfer(const struct caller *caller, const struct transfer_record *transfer)
+{
+    return may_touch_transfer(caller, NEED_READ, transfer, NULL);
 }
 
 enum scope_answer scope_transfer(const struct caller *caller, enum access_need need,
@@ -90,24 +121,15 @@ enum scope_answer scope_transfer(const struct caller *caller, enum access_need n
     bool found;
     if (ledger == NULL ||
         !ledger_get_transfer(ledger, transfer_id, closed, &transfer, &found, &why)) {
-        return report_unavailable(error);
+        return scope_unavailable(error);
     }
-    if (!found) {
-        return command != NULL ? refuse_unknown("transfer", transfer_id, error) : SCOPE_WITHIN;
+    /* The command may be a retry of the one that closed the transfer. */
+    if (!found && command != NULL &&
+        !ledger_get_transfer(ledger, transfer_id, true, &transfer, &found, &why)) {
+        return scope_unavailable(error);
     }
-    bool is_receipt = command != NULL && command->kind == LEDGER_RECEIVE_TRANSFER;
-    bool has_explicit_lines = is_receipt && command->line_count > 0;
-    uint32_t line_count = has_explicit_lines ? command->line_count : transfer.line_count;
-    for (uint32_t i = 0; i < line_count; i++) {
-        struct bytes sku = has_explicit_lines ? command->lines[i].sku : transfer.lines[i].sku;
-        bool by_destination = is_receipt || command == NULL || transfer.from_outside;
-        bool by_source = !is_receipt && !transfer.from_outside;
-        if (!(by_destination && caller_may_touch(caller, need, sku, transfer.to_warehouse)) &&
-            !(by_source && caller_may_touch(caller, need, sku, transfer.lines[i].warehouse))) {
-            return refuse_unknown("transfer", transfer_id, error);
-        }
-    }
-    return SCOPE_WITHIN;
+    bool is_within = found ? may_touch_transfer(caller, need, &transfer, command) : command == NULL;
+    return is_within ? SCOPE_WITHIN : scope_refuse_unknown("transfer", transfer_id, error);
 }
 
 struct count_scope {
@@ -130,7 +152,7 @@ enum scope_answer scope_count(const struct caller *caller, enum access_need need
     struct error why;
     bool found;
     if (ledger == NULL || !ledger_get_count(ledger, count_id, &count, &found, &why)) {
-        return report_unavailable(error);
+        return scope_unavailable(error);
     }
     struct count_scope count_scope = {caller, need, count.warehouse};
     bool is_within = found ? may_access_counted_sku(&count_scope, sku) : !must_exist;
@@ -139,7 +161,7 @@ enum scope_answer scope_count(const struct caller *caller, enum access_need need
     if (found && !is_within && sku.len == 0 && !count.whole &&
         !ledger_count_all_skus_match(ledger, &count, may_access_counted_sku, &count_scope,
                                      &is_within, &why)) {
-        return report_unavailable(error);
+        return scope_unavailable(error);
     }
-    return is_within ? SCOPE_WITHIN : refuse_unknown("count", count_id, error);
+    return is_within ? SCOPE_WITHIN : scope_refuse_unknown("count", count_id, error);
 }

@@ -1,6 +1,6 @@
 /*
  * scope.h - checks a request against the SKUs and warehouses that the caller's grants cover. Unless
- * the result is SCOPE_WITHIN, each function sets `error`. Private to access/.
+ * the result is SCOPE_WITHIN, each function sets `error`. They need a ledger, but no node.
  */
 #ifndef NODE_ACCESS_SCOPE_H
 #define NODE_ACCESS_SCOPE_H
@@ -8,20 +8,29 @@
 #include <protobuf-c/protobuf-c.h>
 
 #include "caller.h"
+#include "claims.h"
 #include "ledger/ledger.h"
 
 enum scope_answer {
     SCOPE_WITHIN,
     SCOPE_OUTSIDE,
-    SCOPE_UNAVAILABLE, /* the ledger cannot be read right now */
+    SCOPE_UNAVAILABLE, /* the check is impossible right now, and a retry can succeed */
 };
 
 /* Checks access to a SKU or a SKU prefix, as caller_may_touch does. */
 enum scope_answer scope_stock(const struct caller *caller, enum access_need need, struct bytes sku,
                               uint32_t warehouse, struct error *error);
+/* These two functions only set the error and return its answer. A missing document and a forbidden
+ * one get the same message, so that the caller cannot learn whether the document exists. */
+enum scope_answer scope_unavailable(struct error *error);
+enum scope_answer scope_refuse_unknown(const char *what, struct bytes id, struct error *error);
+
+/* These functions return true if the caller may read the whole document. */
+bool scope_shows_order(const struct caller *caller, const struct order_record *order);
+bool scope_shows_transfer(const struct caller *caller, const struct transfer_record *transfer);
+
 /* Checks access to every line of an order. A missing order is refused if `must_exist` is set, and
- * is SCOPE_WITHIN otherwise. `must_exist` keeps a command from bypassing the check if the order is
- * created between the check and the command's execution. */
+ * is SCOPE_WITHIN otherwise. */
 enum scope_answer scope_order(const struct caller *caller, enum access_need need,
                               struct ledger *ledger, struct bytes order_id, bool must_exist,
                               struct error *error);
@@ -45,10 +54,30 @@ enum scope_answer scope_read(const struct caller *caller, struct ledger *ledger,
 
 /* ---- scope_commands.c ---- */
 
-/* Checks a command against the caller's scope. `ledger` is NULL if the ledger cannot be read right
- * now. */
+/* The state that the commands of one call share. */
+struct scope_call {
+    const struct caller *caller;
+    struct ledger *ledger; /* NULL if the ledger cannot be read right now */
+    unsigned ledger_version;
+    struct claims claims;     /* may stay zeroed if no other commands are in flight */
+    uint32_t records_read;    /* at most LIMIT_SCOPE_RECORDS */
+    uint32_t known_warehouse; /* the last warehouse that was found to exist, or 0 */
+};
+
+/* Authorizes a command whose method requires `need`, including its `force`. Also sets
+ * command->lacks_stock_role. */
+enum scope_answer scope_authorize(struct scope_call *call, enum access_need need,
+                                  struct ledger_command *command, struct error *error);
+/* Like scope_authorize, for a single command with no others in flight. Leaves the command as is. */
 enum scope_answer scope_command(const struct caller *caller, enum access_need need,
                                 struct ledger *ledger, const struct ledger_command *command,
                                 struct error *error);
+
+/* ---- scope_warehouses.c ---- */
+
+/* Checks that an order command would not create a warehouse by creating this stock level, unless
+ * the caller has the role `stock` for it. */
+enum scope_answer scope_existing_warehouse(struct scope_call *call, struct bytes sku,
+                                           uint32_t warehouse, struct error *error);
 
 #endif

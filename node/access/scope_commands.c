@@ -5,50 +5,134 @@
  * to all stock levels of the order, transfer or count that it refers to.
  *
  * For each command, `scope` in proto/methods.toml names the function in this file that checks it.
- * scope_command builds the table.
+ * apply_rule builds the table.
  */
 #include "scope.h"
+
+#include <inttypes.h>
 
 #include "method_list.h"
 
 struct scope_check {
-    const struct caller *caller;
+    struct scope_call *call;
     enum access_need need;
-    struct ledger *ledger;
     const struct ledger_command *command;
     struct error *error;
 };
 
+static enum scope_answer apply_rule(const struct scope_check *scope_check);
+
+static struct scope_check with_need(const struct scope_check *scope_check, enum access_need need)
+{
+    struct scope_check changed = *scope_check;
+    changed.need = need;
+    return changed;
+}
+
+/* ---- claims on documents (claims.h) ---- */
+
+static enum scope_answer claim(const struct scope_check *scope_check, enum claim_mode mode,
+                               enum claim_subject subject, struct bytes id)
+{
+    switch (claims_add(&scope_check->call->claims, mode, subject, id, scope_check->need)) {
+    case CLAIM_GRANTED:
+        break;
+    case CLAIM_CONFLICTS:
+        error_set(
+            scope_check->error,
+            "another command for '%.*s' is in flight, and permissions cannot be checked until "
+            "it ends; nothing was executed, try again",
+            bytes_shown_len(id, 100), (const char *)id.data);
+        return SCOPE_UNAVAILABLE;
+    case CLAIM_CONFLICTS_IN_CALL:
+        error_set(
+            scope_check->error,
+            "an earlier command of the batch may add lines to '%.*s' that you are not allowed "
+            "to access; send this command separately",
+            bytes_shown_len(id, 100), (const char *)id.data);
+        return SCOPE_OUTSIDE;
+    }
+    return SCOPE_WITHIN;
+}
+
+/* Keeps `answer`, which depends on the stock levels of a document, valid until the execution. */
+static enum scope_answer rely_on(const struct scope_check *scope_check, enum scope_answer answer,
+                                 enum claim_subject subject, struct bytes id)
+{
+    return answer == SCOPE_WITHIN ? claim(scope_check, CLAIM_RELIES, subject, id) : answer;
+}
+
+/* Claims the document to which the command can add stock levels, if there is one. */
+static enum scope_answer claim_extension(const struct scope_check *scope_check)
+{
+    const struct ledger_command *command = scope_check->command;
+    switch (command->kind) {
+    case LEDGER_RESERVE:
+        return claim(scope_check, CLAIM_EXTENDS,
+                     command->mode == LEDGER_RESERVE_WHOLE ? CLAIM_NEW_ORDER : CLAIM_ORDER,
+                     command->order_id);
+    case LEDGER_RETURN_ORDER:
+        return command->hold_again.len == 0
+                   ? SCOPE_WITHIN
+                   : claim(scope_check, CLAIM_EXTENDS, CLAIM_NEW_ORDER, command->hold_again);
+    case LEDGER_SHIP_TRANSFER:
+        return claim(scope_check, CLAIM_EXTENDS, CLAIM_TRANSFER, command->transfer_id);
+    case LEDGER_OPEN_COUNT:
+        return claim(scope_check, CLAIM_EXTENDS, CLAIM_COUNT, command->count_id);
+    default:
+        return command->import_id.len == 0 || command->kind == LEDGER_UNDO_IMPORT
+                   ? SCOPE_WITHIN
+                   : claim(scope_check, CLAIM_EXTENDS, CLAIM_IMPORT, command->import_id);
+    }
+}
+
+/* ---- stock levels ---- */
+
+typedef enum scope_answer (*level_check)(const struct scope_check *scope_check, struct bytes sku,
+                                         uint32_t warehouse);
+
 static enum scope_answer check_stock(const struct scope_check *scope_check, struct bytes sku,
                                      uint32_t warehouse)
 {
-    return scope_stock(scope_check->caller, scope_check->need, sku, warehouse, scope_check->error);
+    return scope_stock(scope_check->call->caller, scope_check->need, sku, warehouse,
+                       scope_check->error);
+}
+
+static enum scope_answer check_warehouse_exists(const struct scope_check *scope_check,
+                                                struct bytes sku, uint32_t warehouse)
+{
+    return scope_existing_warehouse(scope_check->call, sku, warehouse, scope_check->error);
 }
 
 /* Checks one line. If the line has no warehouse and the command lists sources, the ledger may
  * choose any of the sources, so all of them are checked. */
 static enum scope_answer check_line(const struct scope_check *scope_check,
-                                    const struct ledger_line *line)
+                                    const struct ledger_line *line, level_check check)
 {
     const struct ledger_sources *sources = &scope_check->command->sources;
     enum scope_answer answer = SCOPE_WITHIN;
     if (line->warehouse != 0 || sources->count == 0) {
-        return check_stock(scope_check, line->sku, ledger_warehouse(line->warehouse));
+        return check(scope_check, line->sku, ledger_warehouse(line->warehouse));
     }
     for (uint32_t i = 0; i < sources->count && answer == SCOPE_WITHIN; i++) {
-        answer = check_stock(scope_check, line->sku, ledger_warehouse(sources->warehouses[i]));
+        answer = check(scope_check, line->sku, ledger_warehouse(sources->warehouses[i]));
+    }
+    return answer;
+}
+
+static enum scope_answer check_each_line(const struct scope_check *scope_check, level_check check)
+{
+    const struct ledger_command *command = scope_check->command;
+    enum scope_answer answer = SCOPE_WITHIN;
+    for (uint32_t i = 0; i < command->line_count && answer == SCOPE_WITHIN; i++) {
+        answer = check_line(scope_check, &command->lines[i], check);
     }
     return answer;
 }
 
 static enum scope_answer check_lines(const struct scope_check *scope_check)
 {
-    const struct ledger_command *command = scope_check->command;
-    enum scope_answer answer = SCOPE_WITHIN;
-    for (uint32_t i = 0; i < command->line_count && answer == SCOPE_WITHIN; i++) {
-        answer = check_line(scope_check, &command->lines[i]);
-    }
-    return answer;
+    return check_each_line(scope_check, check_stock);
 }
 
 /* Checks the SKUs of the command's lines in `warehouse`. If there are no lines, checks the whole
@@ -66,51 +150,143 @@ static enum scope_answer check_skus_in_warehouse(const struct scope_check *scope
     return answer;
 }
 
-/* Checks the warehouse to which a return or a receipt is redirected, if any. */
-static enum scope_answer check_destination(const struct scope_check *scope_check)
-{
-    const struct ledger_command *command = scope_check->command;
-    return command->has_destination
-               ? check_skus_in_warehouse(scope_check, ledger_warehouse(command->destination))
-               : SCOPE_WITHIN;
-}
+/* ---- orders ---- */
 
 static enum scope_answer check_order(const struct scope_check *scope_check, struct bytes order_id,
                                      bool must_exist)
 {
-    return scope_order(scope_check->caller, scope_check->need, scope_check->ledger, order_id,
-                       must_exist, scope_check->error);
+    const struct scope_call *call = scope_check->call;
+    if (caller_may_all(call->caller, scope_check->need)) {
+        return SCOPE_WITHIN;
+    }
+    enum scope_answer answer = scope_order(call->caller, scope_check->need, call->ledger, order_id,
+                                           must_exist, scope_check->error);
+    answer = rely_on(scope_check, answer, CLAIM_ORDER, order_id);
+    return must_exist ? answer : rely_on(scope_check, answer, CLAIM_NEW_ORDER, order_id);
 }
 
-/* Checks a command that creates an order or changes an existing one. Access to the whole order is
- * required if the command also affects lines that it does not list. That is the case for SET_LINES,
- * which replaces them, for a TTL, which extends their hold, and for `confirm`, which confirms
- * them. */
+/* Checks a command that creates an order or changes an existing one. An edit needs access to all
+ * lines that the order already has, so that it cannot lock the order's owner out. So does
+ * `confirm`, which confirms them. */
 static enum scope_answer authorize_new_order(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;
-    bool needs_whole_order = command->mode == LEDGER_RESERVE_SET_LINES || command->confirm ||
-                             (command->mode == LEDGER_RESERVE_ADD_LINES &&
-                              (command->has_ttl || command->replaces.len > 0));
     enum scope_answer answer = check_lines(scope_check);
     if (answer == SCOPE_WITHIN && command->replaces.len > 0) {
         answer = check_order(scope_check, command->replaces, true);
     }
-    return answer == SCOPE_WITHIN && needs_whole_order
+    return answer == SCOPE_WITHIN && (command->mode != LEDGER_RESERVE_WHOLE || command->confirm)
                ? check_order(scope_check, command->order_id, false)
                : answer;
 }
 
-static enum scope_answer authorize_order(const struct scope_check *scope_check)
+/* Checks the listed lines, and the whole order if the command affects its other lines too. */
+static enum scope_answer check_affected_lines(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;
     enum scope_answer answer = check_lines(scope_check);
-    bool needs_whole_order = command->line_count == 0 || command->final;
-    if (answer == SCOPE_WITHIN && needs_whole_order) {
-        answer = check_order(scope_check, command->order_id, true);
-    }
-    return answer == SCOPE_WITHIN ? check_destination(scope_check) : answer;
+    return answer == SCOPE_WITHIN && (command->line_count == 0 || command->final)
+               ? check_order(scope_check, command->order_id, true)
+               : answer;
 }
+
+/* Checks the SKUs of a return in its destination. */
+static enum scope_answer check_returned_skus(const struct scope_check *scope_check)
+{
+    const struct ledger_command *command = scope_check->command;
+    const struct scope_call *call = scope_check->call;
+    uint32_t destination = ledger_warehouse(command->destination);
+    struct order_record order;
+    struct error why;
+    bool found;
+    if (command->line_count > 0 ||
+        caller_may_touch(call->caller, scope_check->need, bytes_of(NULL, 0), destination)) {
+        return check_skus_in_warehouse(scope_check, destination);
+    }
+    if (call->ledger == NULL ||
+        !ledger_get_order(call->ledger, command->order_id, &order, &found, &why)) {
+        return scope_unavailable(scope_check->error);
+    }
+    enum scope_answer answer =
+        found ? SCOPE_WITHIN : scope_refuse_unknown("order", command->order_id, scope_check->error);
+    for (uint32_t i = 0; i < order.line_count && answer == SCOPE_WITHIN; i++) {
+        answer = check_stock(scope_check, order.lines[i].sku, destination);
+    }
+    return rely_on(scope_check, answer, CLAIM_ORDER, command->order_id);
+}
+
+/* A return to another warehouse changes stock only there, so it only has to read the order. */
+static enum scope_answer authorize_order(const struct scope_check *scope_check)
+{
+    if (!scope_check->command->has_destination) {
+        return check_affected_lines(scope_check);
+    }
+    const struct scope_check reading = with_need(scope_check, NEED_READ);
+    enum scope_answer answer = check_affected_lines(&reading);
+    return answer == SCOPE_WITHIN ? check_returned_skus(scope_check) : answer;
+}
+
+/* Checks the stock levels in which `force` overrides the stock check. They do not include the lines
+ * that the command only releases. */
+static enum scope_answer authorize_force(const struct scope_check *scope_check)
+{
+    const struct ledger_command *command = scope_check->command;
+    const struct scope_check forcing = with_need(scope_check, NEED_RECORD);
+    enum scope_answer answer;
+    if (!caller_may(scope_check->call->caller, NEED_RECORD)) {
+        answer = command->line_count > 0 ? check_lines(&forcing)
+                                         : check_stock(&forcing, bytes_of(NULL, 0), 0);
+    } else if (command->line_count == 0) {
+        answer = check_order(&forcing, command->order_id, true);
+    } else {
+        answer = check_lines(&forcing);
+    }
+    if (answer == SCOPE_WITHIN && command->kind == LEDGER_RESERVE) {
+        answer = check_order(&forcing, command->order_id, false); /* it confirms all lines */
+    }
+    if (answer == SCOPE_OUTSIDE) {
+        error_wrap(scope_check->error, "cannot use force");
+    }
+    return answer;
+}
+
+/* Checks the warehouses in which an order command can create stock levels. */
+static enum scope_answer check_new_levels(const struct scope_check *scope_check)
+{
+    const struct ledger_command *command = scope_check->command;
+    if (command->has_destination) {
+        struct bytes sku = command->line_count > 0 ? command->lines[0].sku : bytes_of(NULL, 0);
+        return check_warehouse_exists(scope_check, sku, ledger_warehouse(command->destination));
+    }
+    bool is_new_order = command->kind == LEDGER_RESERVE || command->kind == LEDGER_DEDUCT_NOW;
+    return command->force && is_new_order ? check_each_line(scope_check, check_warehouse_exists)
+                                          : SCOPE_WITHIN;
+}
+
+/* Sets lacks_stock_role on an order command that can book unmatched units. The other commands that
+ * can do so require the role `stock` anyway. */
+static enum scope_answer note_stock_role(const struct scope_check *scope_check,
+                                         struct ledger_command *command)
+{
+    const struct scope_call *call = scope_check->call;
+    bool may_be_limited = command->occurred_at_ms != 0 || command->kind == LEDGER_RETURN_ORDER ||
+                          command->kind == LEDGER_CANCEL;
+    if (!may_be_limited || call->ledger_version < LEDGER_VERSION_SIGNED_STOCK) {
+        return SCOPE_WITHIN;
+    }
+    struct error why;
+    const struct scope_check as_stock = {scope_check->call, NEED_STOCK, command, &why};
+    enum scope_answer answer =
+        caller_may(call->caller, NEED_STOCK) ? apply_rule(&as_stock) : SCOPE_OUTSIDE;
+    if (answer == SCOPE_UNAVAILABLE) {
+        *scope_check->error = why;
+        return answer;
+    }
+    command->lacks_stock_role = answer == SCOPE_OUTSIDE;
+    return SCOPE_WITHIN;
+}
+
+/* ---- transfers and counts ---- */
 
 static enum scope_answer authorize_new_transfer(const struct scope_check *scope_check)
 {
@@ -138,24 +314,120 @@ static enum scope_answer authorize_count(const struct scope_check *scope_check)
     enum scope_answer answer;
     do {
         struct bytes sku = command->line_count > 0 ? command->lines[i].sku : bytes_of(NULL, 0);
-        answer = scope_count(scope_check->caller, scope_check->need, scope_check->ledger,
-                             command->count_id, sku, true, scope_check->error);
+        answer =
+            scope_count(scope_check->call->caller, scope_check->need, scope_check->call->ledger,
+                        command->count_id, sku, true, scope_check->error);
     } while (answer == SCOPE_WITHIN && ++i < command->line_count);
+    return rely_on(scope_check, answer, CLAIM_COUNT, command->count_id);
+}
+
+static enum scope_answer authorize_transfer(const struct scope_check *scope_check)
+{
+    const struct ledger_command *command = scope_check->command;
+    const struct scope_call *call = scope_check->call;
+    enum scope_answer answer =
+        scope_transfer(call->caller, scope_check->need, call->ledger, command->transfer_id, false,
+                       command, scope_check->error);
+    if (answer == SCOPE_WITHIN && command->has_destination) {
+        answer = check_skus_in_warehouse(scope_check, ledger_warehouse(command->destination));
+    }
+    return rely_on(scope_check, answer, CLAIM_TRANSFER, command->transfer_id);
+}
+
+/* ---- imports and approvals ---- */
+
+static enum scope_answer authorize_cutoff(const struct scope_check *scope_check)
+{
+    return check_stock(scope_check, scope_check->command->sku_prefix,
+                       ledger_warehouse(scope_check->command->warehouse));
+}
+
+static bool may_undo_level(void *context, struct bytes sku, uint32_t warehouse)
+{
+    const struct scope_check *scope_check = context;
+    return caller_may_touch(scope_check->call->caller, scope_check->need, sku, warehouse);
+}
+
+static enum scope_answer authorize_import(const struct scope_check *scope_check)
+{
+    struct scope_call *call = scope_check->call;
+    struct bytes id = scope_check->command->import_id;
+    struct scope_check context = *scope_check;
+    struct ledger_import_test test = {.accept = may_undo_level,
+                                      .context = &context,
+                                      .records_left = LIMIT_SCOPE_RECORDS - call->records_read};
+    struct error why;
+    if (call->ledger == NULL || !ledger_test_import(call->ledger, id, &test, &why)) {
+        return scope_unavailable(scope_check->error);
+    }
+    call->records_read = LIMIT_SCOPE_RECORDS - test.records_left;
+    if (!test.is_accepted) {
+        error_set(
+            scope_check->error,
+            "import '%.*s' %s. A user who has the role stock without a scope can undo any "
+            "import",
+            bytes_shown_len(id, 100), (const char *)id.data,
+            test.records_left == 0
+                ? "is too large to check against your scope"
+                : "has nothing to undo, or has stock levels that you are not allowed to change");
+        return SCOPE_OUTSIDE;
+    }
+    return rely_on(scope_check, SCOPE_WITHIN, CLAIM_IMPORT, id);
+}
+
+static enum scope_answer check_waiting_command(const struct scope_check *scope_check,
+                                               struct adjustment_record adjustment)
+{
+    struct buffer encoded = {0};
+    struct ledger_command_lines lines = {0};
+    struct ledger_command waiting;
+    struct scope_check inner = *scope_check;
+    struct error why;
+    /* The rule may read other records, which invalidates the bytes of this one. */
+    buffer_append_bytes(&encoded, adjustment.command);
+    adjustment.command = buffer_bytes(&encoded);
+    inner.command = &waiting;
+    enum scope_answer answer = ledger_waiting_command(&adjustment, &waiting, &lines, &why)
+                                   ? apply_rule(&inner)
+                                   : scope_unavailable(scope_check->error);
+    ledger_command_lines_free(&lines);
+    buffer_free(&encoded);
     return answer;
 }
+
+/* The caller must be allowed to send the command that waits. */
+static enum scope_answer authorize_adjustment(const struct scope_check *scope_check)
+{
+    struct ledger *ledger = scope_check->call->ledger;
+    uint64_t number = scope_check->command->adjustment;
+    struct adjustment_record adjustment;
+    struct error why;
+    bool found;
+    bool has_ended;
+    if (ledger == NULL ||
+        !ledger_get_adjustment(ledger, number, &adjustment, &found, &has_ended, &why)) {
+        return scope_unavailable(scope_check->error);
+    }
+    if (has_ended) {
+        return SCOPE_WITHIN; /* the command can change nothing, but it may be a retry */
+    }
+    enum scope_answer answer =
+        found ? check_waiting_command(scope_check, adjustment) : SCOPE_OUTSIDE;
+    if (answer == SCOPE_OUTSIDE) {
+        error_set(scope_check->error,
+                  "adjustment %" PRIu64 " does not exist, or its command affects stock levels that "
+                  "you are not allowed to change. It needs a user who could send that command",
+                  number);
+    }
+    return answer;
+}
+
+/* ---- other commands ---- */
 
 static enum scope_answer authorize_stock(const struct scope_check *scope_check)
 {
     return check_stock(scope_check, scope_check->command->sku,
                        ledger_warehouse(scope_check->command->warehouse));
-}
-
-static enum scope_answer authorize_transfer(const struct scope_check *scope_check)
-{
-    enum scope_answer answer = scope_transfer(
-        scope_check->caller, scope_check->need, scope_check->ledger,
-        scope_check->command->transfer_id, false, scope_check->command, scope_check->error);
-    return answer == SCOPE_WITHIN ? check_destination(scope_check) : answer;
 }
 
 static enum scope_answer authorize_warehouse(const struct scope_check *scope_check)
@@ -174,9 +446,9 @@ static enum scope_answer authorize_all(const struct scope_check *scope_check)
     return check_stock(scope_check, bytes_of(NULL, 0), 0);
 }
 
-enum scope_answer scope_command(const struct caller *caller, enum access_need need,
-                                struct ledger *ledger, const struct ledger_command *command,
-                                struct error *error)
+/* ---- all commands ---- */
+
+static enum scope_answer apply_rule(const struct scope_check *scope_check)
 {
     static enum scope_answer (*const rules[LEDGER_FIRST_INTERNAL_KIND])(
         const struct scope_check *) = {
@@ -184,7 +456,32 @@ enum scope_answer scope_command(const struct caller *caller, enum access_need ne
         COMMAND_SCOPES(X)
 #undef X
     };
-    const struct scope_check scope_check = {caller, need, ledger, command, error};
-    bool has_rule = command->kind < LEDGER_FIRST_INTERNAL_KIND && rules[command->kind] != NULL;
-    return has_rule ? rules[command->kind](&scope_check) : authorize_all(&scope_check);
+    enum ledger_command_kind kind = scope_check->command->kind;
+    if (caller_may_all(scope_check->call->caller, scope_check->need)) {
+        return SCOPE_WITHIN;
+    }
+    bool has_rule = kind < LEDGER_FIRST_INTERNAL_KIND && rules[kind] != NULL;
+    return has_rule ? rules[kind](scope_check) : authorize_all(scope_check);
+}
+
+enum scope_answer scope_authorize(struct scope_call *call, enum access_need need,
+                                  struct ledger_command *command, struct error *error)
+{
+    const struct scope_check scope_check = {call, need, command, error};
+    enum scope_answer answer = apply_rule(&scope_check);
+    if (answer == SCOPE_WITHIN && command->order_id.len != 0) {
+        answer = command->force ? authorize_force(&scope_check) : SCOPE_WITHIN;
+        answer = answer == SCOPE_WITHIN ? check_new_levels(&scope_check) : answer;
+        answer = answer == SCOPE_WITHIN ? note_stock_role(&scope_check, command) : answer;
+    }
+    return answer == SCOPE_WITHIN ? claim_extension(&scope_check) : answer;
+}
+
+enum scope_answer scope_command(const struct caller *caller, enum access_need need,
+                                struct ledger *ledger, const struct ledger_command *command,
+                                struct error *error)
+{
+    struct scope_call call = {.caller = caller, .ledger = ledger};
+    struct ledger_command copy = *command;
+    return scope_authorize(&call, need, &copy, error);
 }

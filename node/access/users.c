@@ -26,8 +26,9 @@ static enum access_need role_of(enum ledger_role role)
     case LEDGER_ROLE_READ:
         return NEED_READ;
     case LEDGER_ROLE_SELL:
-    case LEDGER_ROLE_RECORD:
         return NEED_SELL;
+    case LEDGER_ROLE_RECORD:
+        return NEED_RECORD;
     case LEDGER_ROLE_STOCK:
         return NEED_STOCK;
     case LEDGER_ROLE_ADMIN:

@@ -93,7 +93,7 @@ static void set_actor(struct ledger_command *command, const struct admitted *adm
 }
 
 /* Checks a valid command against the caller's permissions, its rate limits and read-only mode. */
-static bool is_permitted(const struct ledger_command *command, const struct admitted *admitted,
+static bool is_permitted(struct ledger_command *command, const struct admitted *admitted,
                          struct error *error)
 {
     if (admitted->authorize != NULL &&

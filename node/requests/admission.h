@@ -36,10 +36,9 @@ struct admitted {
     /* The authenticated user, which overrides the actor in each command. If it is empty, the
      * commands keep their own actors. */
     struct bytes actor;
-    /* Authorizes one command. Returns false, with an error, to reject it. NULL skips
-     * authorization. */
-    bool (*authorize)(void *authorization, const struct ledger_command *command,
-                      struct error *error);
+    /* Authorizes one command, and may set its lacks_stock_role. Returns false, with an error, to
+     * reject it. NULL skips authorization. */
+    bool (*authorize)(void *authorization, struct ledger_command *command, struct error *error);
     void *authorization;
     /* Counts one command of an Execute against the caller's rate limits. Returns false, with an
      * error, to reject it. NULL skips the count. */

@@ -49,11 +49,13 @@ struct pending_command {
     struct requests *requests;
     struct rpc_call *call;
     enum pending_shape shape;
+    struct claims claims;
     struct buffer reply;
 };
 
 static void pending_command_free(struct pending_command *pending)
 {
+    claims_release(&pending->claims);
     buffer_free(&pending->reply);
     free(pending);
 }
@@ -143,7 +145,8 @@ static void traced_result(struct proposal *proposal, const struct ledger_result 
 }
 
 void pending_call_propose(struct requests *requests, struct rpc_call *call,
-                          struct admitted *admitted, enum pending_shape shape)
+                          struct admitted *admitted, enum pending_shape shape,
+                          struct claims *claims)
 {
     static const struct proposal_ops ops = {
         .result = command_result,
@@ -171,7 +174,9 @@ void pending_call_propose(struct requests *requests, struct rpc_call *call,
         .requests = requests,
         .call = call,
         .shape = shape,
+        .claims = *claims,
     };
+    *claims = (struct claims){0};
     admitted->encoded = (struct buffer){0};
     /* The caller has just checked that this node is the leader. */
     if (core_propose(requests->core, &pending->proposal)) {

@@ -16,9 +16,10 @@
 enum pending_shape { PENDING_SINGLE, PENDING_BATCH };
 
 /* Proposes the admitted commands, and answers the call when their outcome is known. Takes ownership
- * of admitted->encoded. If the queue is full, the call fails immediately. */
+ * of admitted->encoded and of the claims. If the queue is full, the call fails immediately. */
 void pending_call_propose(struct requests *requests, struct rpc_call *call,
-                          struct admitted *admitted, enum pending_shape shape);
+                          struct admitted *admitted, enum pending_shape shape,
+                          struct claims *claims);
 /* Defers a command until a newly elected leader has applied all committed entries, and then passes
  * the command to `resume`. Until then, the leader's view of the users' permissions and of read-only
  * mode may be out of date. */

@@ -1,8 +1,8 @@
 /*
  * read_only.h - enforces the read_only setting.
  *
- * While the setting is on, commands are rejected before they reach the log. Two kinds of command
- * are exempt: changes of settings (so that the mode can be turned off) and revocations of access.
+ * While the setting is on, commands are rejected before they reach the log. Changes of settings are
+ * exempt (so that the mode can be turned off), and so are revocations of access and dry runs.
  * The check is not made in the ledger, because the ledger would store the refusal under the request
  * id and return the same refusal to every later retry.
  *
@@ -24,7 +24,8 @@ bool read_only_is_on(struct core *core, struct error *why);
  * operator can revoke access without first resuming sales. */
 static inline bool read_only_allows(const struct ledger_command *command)
 {
-    return command->kind == LEDGER_CHANGE_SETTINGS || command_is_revocation(command);
+    return command->kind == LEDGER_CHANGE_SETTINGS || command->dry_run ||
+           command_is_revocation(command);
 }
 
 #endif

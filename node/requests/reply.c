@@ -182,6 +182,7 @@ Holdfast__V1__TransferOnItsWay *reply_transfer(struct arena *arena, struct bytes
     message->actor = copy_text(arena, transfer->actor);
     message->reason = copy_text(arena, transfer->reason);
     message->closed_at = timestamp(arena, transfer->closed_ms);
+    message->condition = (Holdfast__V1__Condition)transfer->condition;
     message->total = NEW_MESSAGE(arena, transfer_progress);
     size_t capacity = with_lines ? transfer->line_count : 0;
     message->lines = must_alloc(arena, capacity * sizeof *message->lines);
@@ -196,6 +197,22 @@ Holdfast__V1__TransferOnItsWay *reply_transfer(struct arena *arena, struct bytes
         }
     }
     return message;
+}
+
+static void add_waiting_command(struct arena *arena, Holdfast__V1__WaitingAdjustment *message,
+                                const struct adjustment_record *adjustment)
+{
+    struct ledger_command_lines lines = {0};
+    struct ledger_command command;
+    struct error error;
+    /* The audit reports a damaged command. The rest of the row is still worth listing. */
+    if (ledger_waiting_command(adjustment, &command, &lines, &error)) {
+        message->command =
+            copy_text(arena, bytes_of_string(ledger_command_row(command.kind)->name));
+        message->transfer_id = copy_text(arena, command.transfer_id);
+        message->import_id = copy_text(arena, command.import_id);
+    }
+    ledger_command_lines_free(&lines);
 }
 
 Holdfast__V1__WaitingAdjustment *reply_adjustment(struct arena *arena, uint64_t number,
@@ -215,6 +232,7 @@ Holdfast__V1__WaitingAdjustment *reply_adjustment(struct arena *arena, uint64_t 
     message->ends_at = timestamp(arena, adjustment->purge_ms);
     message->request_id = copy_text(arena, adjustment->request_id);
     message->force = adjustment->force;
+    add_waiting_command(arena, message, adjustment);
     return message;
 }
 
@@ -384,6 +402,7 @@ Holdfast__V1__HistoryRow *reply_history(struct arena *arena, const struct histor
     message->occurred_at =
         timestamp(arena, row->occurred_ms != row->time_ms ? row->occurred_ms : 0);
     message->import_id = copy_text(arena, row->import_id);
+    message->forced = row->forced;
     return message;
 }
 

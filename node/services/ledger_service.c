@@ -102,7 +102,7 @@ static void handle_commands(struct ledger_service *service, struct rpc_call *cal
                             struct bytes message, admit_function admit, enum pending_shape shape)
 {
     struct requests *requests = service->requests;
-    struct access_authorization authorization = {.access = requests->access};
+    struct access_authorization authorization;
     if (fence_is_set(&requests->peers->fence)) {
         refuse_leaderless(requests, call);
         return;
@@ -116,7 +116,7 @@ static void handle_commands(struct ledger_service *service, struct rpc_call *cal
             shape == PENDING_BATCH ? ledger_service_execute : ledger_service_command, service);
         return;
     }
-    if (!access_caller(requests->access, call, &authorization.caller)) {
+    if (!access_begin_commands(requests->access, call, &authorization)) {
         return;
     }
     uint32_t queue_key = call_queue_key(requests->peers, call);
@@ -146,8 +146,8 @@ static void handle_commands(struct ledger_service *service, struct rpc_call *cal
         admitted.count = call_batch_count;
         admitted.rate_count = &rate_count;
     }
-    if (authorization.caller != NULL) {
-        admitted.actor = bytes_of_string(authorization.caller->name);
+    if (authorization.scope.caller != NULL) {
+        admitted.actor = bytes_of_string(authorization.scope.caller->name);
         admitted.authorize = access_authorize_command;
         admitted.authorization = &authorization;
     }
@@ -157,7 +157,7 @@ static void handle_commands(struct ledger_service *service, struct rpc_call *cal
         }
         if (!admitted.needs_disk_reserve || !pending_call_refused_for_disk(requests, call)) {
             call_batch_charge(&rate_count);
-            pending_call_propose(requests, call, &admitted, shape);
+            pending_call_propose(requests, call, &admitted, shape, &authorization.scope.claims);
         }
     } else if (rate_count.wait_ms > 0) { /* the caller has exceeded its rate limit */
         rpc_call_set_retry_delay(call, rate_count.wait_ms);
@@ -168,6 +168,7 @@ static void handle_commands(struct ledger_service *service, struct rpc_call *cal
     } else {
         refuse_unadmitted(requests, call, &error);
     }
+    claims_release(&authorization.scope.claims);
     buffer_free(&admitted.encoded);
 }
 

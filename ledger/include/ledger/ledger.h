@@ -193,6 +193,29 @@ uint64_t ledger_users_changed(const struct ledger *ledger);
 bool ledger_get_transfer(struct ledger *ledger, struct bytes transfer_id, bool closed,
                          struct transfer_record *transfer, bool *found, struct error *error);
 
+/* Gets a pending adjustment. If there is none, *has_ended tells whether the number was used, and
+ * therefore can never name another adjustment. */
+bool ledger_get_adjustment(struct ledger *ledger, uint64_t number,
+                           struct adjustment_record *adjustment, bool *found, bool *has_ended,
+                           struct error *error);
+/* Decodes the command that waits, which then points into the record's bytes. For an adjustment from
+ * before ledger version 5, sets only its kind, stock level and import. */
+bool ledger_waiting_command(const struct adjustment_record *adjustment,
+                            struct ledger_command *command, struct ledger_command_lines *lines,
+                            struct error *error);
+
+/* A test of everything that an undo of an import would change. */
+struct ledger_import_test {
+    /* Receives a stock level, or the SKU prefix and the warehouse of a cutoff. */
+    bool (*accept)(void *context, struct bytes sku, uint32_t warehouse);
+    void *context;
+    uint32_t records_left; /* the test fails if it would have to read more records */
+    /* The result. An import that is unknown, or has nothing to undo, fails unless it was undone. */
+    bool is_accepted;
+};
+bool ledger_test_import(struct ledger *ledger, struct bytes import_id,
+                        struct ledger_import_test *test, struct error *error);
+
 /* The units that a stock level expects at one time, summed over all transfers. */
 struct ledger_arrival {
     int64_t expected_ms; /* 0 if unknown */
@@ -467,10 +490,10 @@ bool ledger_get_change(struct ledger *ledger, struct ledger_position at, struct 
                        uint32_t warehouse, struct history_record *row, bool *found,
                        struct error *error);
 /* Finds the other warehouse of an immediate Transfer, from the position of one of its two history
- * rows. A Transfer writes consecutive rows at its source and destination, and neither row names the
- * other warehouse. If `is_inbound` is true, the given row is the destination's, and *other receives
- * the source. Otherwise *other receives the destination. *other is 0 if the row is not yet in the
- * change feed. */
+ * rows. A Transfer writes the rows of its source and then those of its destination, and none names
+ * the other warehouse. If `is_inbound` is true, the given row is the destination's, and *other
+ * receives the source. Otherwise *other receives the destination. *other is 0 if the row is not yet
+ * in the change feed. */
 bool ledger_find_other_end(struct ledger *ledger, struct ledger_position at, struct bytes sku,
                            uint32_t warehouse, bool is_inbound, uint32_t *other,
                            struct error *error);

@@ -1,0 +1,130 @@
+/*
+ * import_extent.c - tests the stock levels, pending adjustments and cutoffs of an import, so that a
+ * node can authorize its undo.
+ */
+#include "commands/stock/imports.h"
+#include "records/store_access.h"
+
+struct extent {
+    struct ledger *ledger;
+    struct ledger_import_test *test;
+    struct bytes import_id;
+    bool is_empty;
+    struct cutoff cutoffs[LIMIT_CUTOFFS];
+};
+
+/* Returns false, and fails the test, if no more records may be read. */
+static bool charge_record(struct extent *extent)
+{
+    struct ledger_import_test *test = extent->test;
+    if (test->records_left == 0) {
+        test->is_accepted = false;
+    } else {
+        test->records_left--;
+    }
+    return test->is_accepted;
+}
+
+static bool test_level(struct extent *extent, struct bytes sku, uint32_t warehouse)
+{
+    struct ledger_import_test *test = extent->test;
+    extent->is_empty = false;
+    test->is_accepted = test->is_accepted && test->accept(test->context, sku, warehouse);
+    return test->is_accepted;
+}
+
+static bool visit_imported(void *context, struct bytes key, struct bytes value)
+{
+    struct extent *extent = context;
+    struct stock_key level;
+    int64_t tag;
+    (void)value;
+    if (!ledger_key_read_imported(key, &tag, &level)) {
+        ledger_inconsistent(extent->ledger, "an import has an invalid key");
+        return false;
+    }
+    return charge_record(extent) && test_level(extent, level.sku, level.warehouse);
+}
+
+static bool test_adjustment(struct extent *extent, struct bytes value)
+{
+    struct adjustment_record record;
+    if (!charge_record(extent) ||
+        !stored_adjustment_decode(&extent->ledger->times, value, &record, &extent->ledger->error)) {
+        return false;
+    }
+    bool is_withdrawn = record.is_set && bytes_equal(record.import_id, extent->import_id);
+    return !is_withdrawn || test_level(extent, record.sku, record.warehouse);
+}
+
+/* The index of pending adjustments is much smaller than their records, which include the superseded
+ * ones. Every adjustment of an import is in that index. */
+static bool collect_adjustment_number(void *context, struct bytes key, struct bytes value)
+{
+    uint64_t number = 0;
+    (void)value;
+    (void)ledger_key_read_pending(key, &number);
+    write_u64(context, number);
+    return true;
+}
+
+static void test_adjustments(struct extent *extent)
+{
+    const struct bytes none = {NULL, 0};
+    struct buffer numbers = {0};
+    ledger_scan(extent->ledger, LEDGER_KIND_PENDING, none, none, collect_adjustment_number,
+                &numbers);
+    struct reader in = reader_of(buffer_bytes(&numbers));
+    struct ledger_key key;
+    struct bytes value;
+    while (reader_left(&in) > 0) {
+        if (!ledger_get(extent->ledger, ledger_key_adjustment(&key, read_u64(&in)), &value)) {
+            ledger_inconsistent(extent->ledger, "a pending adjustment is missing");
+            break;
+        }
+        if (!test_adjustment(extent, value)) {
+            break;
+        }
+    }
+    buffer_free(&numbers);
+}
+
+static bool visit_cutoffs(void *context, struct bytes key, struct bytes value)
+{
+    struct extent *extent = context;
+    uint32_t warehouse;
+    if (!ledger_key_read_warehouse(key, &warehouse)) {
+        ledger_inconsistent(extent->ledger, "a cutoff has an invalid key");
+        return false;
+    }
+    uint32_t count = cutoffs_record_decode(value, extent->cutoffs, &extent->ledger->error);
+    for (uint32_t i = 0; i < count; i++) {
+        if (bytes_equal(extent->cutoffs[i].import_id, extent->import_id)) {
+            test_level(extent, extent->cutoffs[i].sku_prefix, warehouse);
+        }
+    }
+    return charge_record(extent);
+}
+
+bool ledger_test_import(struct ledger *ledger, struct bytes import_id,
+                        struct ledger_import_test *test, struct error *error)
+{
+    const struct bytes none = {NULL, 0};
+    struct extent extent = {
+        .ledger = ledger, .test = test, .import_id = import_id, .is_empty = true};
+    struct import_slot import;
+    struct ledger_key first;
+    struct ledger_key end;
+    ledger_load_import(ledger, import_tag(import_id), &import);
+    ledger_key_imported_bound(&first, import.tag, false);
+    ledger_key_imported_bound(&end, import.tag, true);
+    test->is_accepted = true;
+    ledger_scan(ledger, LEDGER_KIND_IMPORT, ledger_key_bytes(&first), ledger_key_bytes(&end),
+                visit_imported, &extent);
+    test_adjustments(&extent);
+    ledger_scan(ledger, LEDGER_KIND_CUTOFF, none, none, visit_cutoffs, &extent);
+    if (extent.is_empty && !import.record.is_undone) {
+        test->is_accepted = false;
+    }
+    return ledger_take_error(ledger, error);
+}

@@ -1,0 +1,66 @@
+/*
+ * claims.h - keeps the authorization of a command valid until the command is executed.
+ *
+ * A scoped command that refers to a document, such as a Deduct without lines, is authorized against
+ * the stock levels that the document has in the leader's state. Other commands may be executed
+ * first, and may add stock levels to the document. The leader therefore keeps a claim for each
+ * command in flight that relies on a document or can extend one. It admits no command whose claim
+ * conflicts with an earlier one. The client retries that command, and is authorized again.
+ *
+ * A new leader needs no claims from its predecessor, because it applies its log before it admits
+ * commands.
+ *
+ * Ownership: a call owns its claims, and releases them once its commands have ended.
+ * Threads: event loop only.
+ */
+#ifndef NODE_ACCESS_CLAIMS_H
+#define NODE_ACCESS_CLAIMS_H
+
+#include <sys/queue.h>
+
+#include "caller.h"
+
+enum claim_subject {
+    CLAIM_ORDER,     /* the lines of an order */
+    CLAIM_NEW_ORDER, /* the creation of an order */
+    CLAIM_TRANSFER,
+    CLAIM_COUNT,
+    CLAIM_IMPORT,
+};
+
+enum claim_mode {
+    CLAIM_RELIES,  /* the caller must have the need for all stock levels of the document */
+    CLAIM_EXTENDS, /* the command may add any stock level for which the caller has the need */
+    CLAIM_MODES
+};
+
+enum claim_outcome {
+    CLAIM_GRANTED,
+    CLAIM_CONFLICTS,         /* with another call, so a retry can succeed */
+    CLAIM_CONFLICTS_IN_CALL, /* with an earlier command of the same batch */
+};
+
+enum { CLAIM_BUCKETS = 1024 };
+
+struct claim;
+LIST_HEAD(claim_bucket, claim);
+
+/* The claims of all calls in flight. A zeroed table is empty. */
+struct claim_table {
+    struct claim_bucket buckets[CLAIM_MODES][CLAIM_BUCKETS];
+    uint64_t calls; /* the last call number that was assigned */
+};
+
+/* The claims of one call. Set `table` and `caller`, and zero the rest. */
+struct claims {
+    struct claim_table *table; /* if NULL, every claim is granted */
+    struct caller *caller;
+    uint64_t call;
+    struct claim *newest;
+};
+
+enum claim_outcome claims_add(struct claims *claims, enum claim_mode mode,
+                              enum claim_subject subject, struct bytes id, enum access_need need);
+void claims_release(struct claims *claims);
+
+#endif

@@ -1,0 +1,82 @@
+/*
+ * scope_warehouses.c - keeps order commands from creating warehouses.
+ *
+ * A return with a destination and a forced sale create their stock level if it is missing. If the
+ * warehouse number is mistyped or invented, nobody would look for the units there.
+ *
+ * Warehouses need no registration, and stock levels are not indexed by warehouse. A warehouse is
+ * therefore known if it is the default one, a grant of the caller names it, it is registered, or a
+ * bounded search finds a stock level in it.
+ */
+#include "scope.h"
+
+struct search {
+    struct scope_call *call;
+    uint32_t warehouse;
+    bool found;
+};
+
+static bool visit_stock(void *context, struct bytes sku, uint32_t warehouse,
+                        const struct stock_record *stock, struct bytes cursor)
+{
+    struct search *search = context;
+    (void)sku;
+    (void)stock;
+    (void)cursor;
+    search->found = warehouse == search->warehouse;
+    return !search->found && ++search->call->records_read < LIMIT_SCOPE_RECORDS;
+}
+
+static bool is_granted(const struct caller *caller, uint32_t warehouse)
+{
+    for (size_t i = 0; i < caller->grant_count; i++) {
+        if (caller->grants[i].warehouse == warehouse) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns false on a storage error. */
+static bool find_warehouse(struct search *search, struct bytes sku)
+{
+    const struct bytes none = {NULL, 0};
+    struct ledger *ledger = search->call->ledger;
+    struct warehouse_record record;
+    struct stock_record stock;
+    struct error why;
+    if (!ledger_get_stock(ledger, sku, search->warehouse, &stock, &search->found, &why)) {
+        return false;
+    }
+    if (!search->found &&
+        !ledger_get_warehouse(ledger, search->warehouse, &record, &search->found, &why)) {
+        return false;
+    }
+    return search->found || search->call->records_read >= LIMIT_SCOPE_RECORDS ||
+           ledger_list_warehouse_stock(ledger, none, search->warehouse, none, visit_stock, search,
+                                       &why);
+}
+
+enum scope_answer scope_existing_warehouse(struct scope_call *call, struct bytes sku,
+                                           uint32_t warehouse, struct error *error)
+{
+    struct search search = {.call = call, .warehouse = warehouse};
+    if (warehouse == ledger_warehouse(0) || warehouse == call->known_warehouse ||
+        is_granted(call->caller, warehouse) ||
+        caller_may_touch(call->caller, NEED_STOCK, sku, warehouse)) {
+        return SCOPE_WITHIN;
+    }
+    if (call->ledger == NULL || !find_warehouse(&search, sku)) {
+        return scope_unavailable(error);
+    }
+    if (!search.found) {
+        error_set(
+            error,
+            "warehouse %u is unknown, and creating a warehouse requires the role stock. Check "
+            "the number, or have the warehouse registered with `holdfast warehouse put %u`",
+            warehouse, warehouse);
+        return SCOPE_OUTSIDE;
+    }
+    call->known_warehouse = warehouse;
+    return SCOPE_WITHIN;
+}
