@@ -144,6 +144,14 @@ static bool may_access_counted_sku(void *context, struct bytes sku)
     return caller_may_touch(count_scope->caller, count_scope->need, sku, count_scope->warehouse);
 }
 
+bool scope_counted_skus(const struct caller *caller, enum access_need need, struct ledger *ledger,
+                        const struct count_record *count, bool *is_within, struct error *error)
+{
+    struct count_scope count_scope = {caller, need, count->warehouse};
+    return ledger_count_all_skus_match(ledger, count, may_access_counted_sku, &count_scope,
+                                       is_within, error);
+}
+
 enum scope_answer scope_count(const struct caller *caller, enum access_need need,
                               struct ledger *ledger, struct bytes count_id, struct bytes sku,
                               bool must_exist, struct error *error)
@@ -154,13 +162,11 @@ enum scope_answer scope_count(const struct caller *caller, enum access_need need
     if (ledger == NULL || !ledger_get_count(ledger, count_id, &count, &found, &why)) {
         return scope_unavailable(error);
     }
-    struct count_scope count_scope = {caller, need, count.warehouse};
-    bool is_within = found ? may_access_counted_sku(&count_scope, sku) : !must_exist;
+    bool is_within = found ? caller_may_touch(caller, need, sku, count.warehouse) : !must_exist;
     /* A caller without access to the whole warehouse may still have access to every SKU of a
      * partial count. */
     if (found && !is_within && sku.len == 0 && !count.whole &&
-        !ledger_count_all_skus_match(ledger, &count, may_access_counted_sku, &count_scope,
-                                     &is_within, &why)) {
+        !scope_counted_skus(caller, need, ledger, &count, &is_within, &why)) {
         return scope_unavailable(error);
     }
     return is_within ? SCOPE_WITHIN : scope_refuse_unknown("count", count_id, error);

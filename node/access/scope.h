@@ -45,9 +45,14 @@ enum scope_answer scope_transfer(const struct caller *caller, enum access_need n
 enum scope_answer scope_count(const struct caller *caller, enum access_need need,
                               struct ledger *ledger, struct bytes count_id, struct bytes sku,
                               bool must_exist, struct error *error);
+/* Sets *is_within if the caller has access to every SKU of a partial count. Returns false on a
+ * storage error. */
+bool scope_counted_skus(const struct caller *caller, enum access_need need, struct ledger *ledger,
+                        const struct count_record *count, bool *is_within, struct error *error);
 
 /* ---- scope_reads.c ---- */
 
+/* Checks a read. A list that passes must still be filtered (struct query_state). */
 enum scope_answer scope_read(const struct caller *caller, struct ledger *ledger,
                              const ProtobufCMessageDescriptor *type, const void *request,
                              struct error *error);

@@ -1,6 +1,9 @@
 /*
- * scope_reads.c - checks a read against the caller's scope. A read that exceeds the scope is
- * refused, never filtered silently.
+ * scope_reads.c - checks a read against the caller's scope.
+ *
+ * A list is refused only if its filter lies entirely outside the scope. Otherwise its query leaves
+ * out the rows that the caller may not read. Totals and streams are never filtered, because a part
+ * of them would look like the whole.
  *
  * For each read, `scope` in proto/methods.toml names the function in this file that checks it. See
  * the table `reads`.
@@ -91,6 +94,31 @@ static enum scope_answer authorize_prefix(const struct scope_check *scope_check)
                          warehouse_of(scope_check));
 }
 
+static enum scope_answer authorize_overlap(const struct scope_check *scope_check,
+                                           const char *prefix, uint32_t warehouse)
+{
+    return caller_may_touch_some(scope_check->caller, NEED_READ, bytes_of_string(prefix), warehouse)
+               ? SCOPE_WITHIN
+               : authorize_sku(scope_check, prefix, warehouse);
+}
+
+/* The rule for lists that have no filter to check. */
+static enum scope_answer authorize_rows(const struct scope_check *scope_check)
+{
+    return authorize_overlap(scope_check, "", 0);
+}
+
+static enum scope_answer authorize_stock_rows(const struct scope_check *scope_check)
+{
+    return authorize_overlap(scope_check, text_of(scope_check, "sku_prefix"),
+                             warehouse_of(scope_check));
+}
+
+static enum scope_answer authorize_order_rows(const struct scope_check *scope_check)
+{
+    return authorize_overlap(scope_check, text_of(scope_check, "sku"), warehouse_of(scope_check));
+}
+
 static enum scope_answer authorize_order(const struct scope_check *scope_check)
 {
     return authorize_order_id(scope_check, text_of(scope_check, "order_id"));
@@ -116,14 +144,9 @@ static enum scope_answer authorize_count(const struct scope_check *scope_check)
 static enum scope_answer authorize_in_any_warehouse(const struct scope_check *scope_check,
                                                     const char *sku)
 {
-    const struct caller *caller = scope_check->caller;
-    for (size_t i = 0; i < caller->grant_count; i++) {
-        if (caller_may_touch(caller, NEED_READ, bytes_of_string(sku),
-                             caller->grants[i].warehouse)) {
-            return SCOPE_WITHIN;
-        }
-    }
-    return authorize_sku(scope_check, sku, 0);
+    return caller_may_touch_anywhere(scope_check->caller, NEED_READ, bytes_of_string(sku))
+               ? SCOPE_WITHIN
+               : authorize_sku(scope_check, sku, 0);
 }
 
 static enum scope_answer authorize_item(const struct scope_check *scope_check)
@@ -141,13 +164,9 @@ static enum scope_answer authorize_each_item(const struct scope_check *scope_che
     return answer;
 }
 
-/* A search that uses the index requires access to all SKUs, because its page token contains an
- * index key that may belong to any SKU. */
-static enum scope_answer authorize_items(const struct scope_check *scope_check)
+static enum scope_answer authorize_item_rows(const struct scope_check *scope_check)
 {
-    const Holdfast__V1__SearchItemsRequest *request = scope_check->request;
-    bool uses_index = request->query[0] != '\0' || request->barcode[0] != '\0';
-    return authorize_in_any_warehouse(scope_check, uses_index ? "" : request->sku_prefix);
+    return authorize_overlap(scope_check, text_of(scope_check, "sku_prefix"), 0);
 }
 
 static enum scope_answer authorize_keys(const struct scope_check *scope_check)
@@ -198,30 +217,17 @@ static enum scope_answer narrow(const struct scope_check *scope_check, enum scop
 
 /* Checks a history filter. Warehouse 0 means warehouse 1 if the request has a SKU, and all
  * warehouses otherwise. */
-static enum scope_answer authorize_changes(const struct scope_check *scope_check)
+static enum scope_answer authorize_history_rows(const struct scope_check *scope_check)
 {
-    bool has_sku = text_of(scope_check, "sku")[0] != '\0';
-    return narrow(scope_check,
-                  has_sku ? authorize_stock(scope_check)
-                          : authorize_sku(scope_check, "", warehouse_of(scope_check)),
-                  "specify sku and warehouse");
-}
-
-/* The history of an order requires access to the order's lines. */
-static enum scope_answer authorize_history(const struct scope_check *scope_check)
-{
-    const Holdfast__V1__ListHistoryRequest *request = scope_check->request;
-    return request->order_id[0] != '\0' && request->sku[0] == '\0'
-               ? authorize_order_id(scope_check, request->order_id)
-               : authorize_changes(scope_check);
+    return text_of(scope_check, "sku")[0] != '\0'
+               ? authorize_stock(scope_check)
+               : authorize_overlap(scope_check, "", warehouse_of(scope_check));
 }
 
 static enum scope_answer authorize_past_stock(const struct scope_check *scope_check)
 {
     const Holdfast__V1__ListPastStockRequest *request = scope_check->request;
-    return request->n_keys > 0
-               ? authorize_each_key(scope_check, request->keys, request->n_keys)
-               : narrow(scope_check, authorize_all(scope_check), "list the stock levels in keys");
+    return authorize_each_key(scope_check, request->keys, request->n_keys);
 }
 
 /* Checks a SKU or a prefix in each warehouse that the request lists, or in all warehouses if it

@@ -111,6 +111,7 @@ enum query_outcome query_run(const struct query *query, struct arena *arena, str
         .now_ms = later(state->now_ms, ledger_time_ms(state->ledger)),
         .age = state->age_ms != NULL ? proto_duration_to(&age, *state->age_ms) : NULL,
         .breaks = state->breaks,
+        .scoped_caller = state->scoped_caller,
         .response = response,
         .error = error,
     };

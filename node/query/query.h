@@ -12,6 +12,7 @@
 
 #include <protobuf-c/protobuf-c.h>
 
+#include "access/caller.h"
 #include "base/bytes.h"
 #include "base/error.h"
 #include "core/reads.h"
@@ -49,6 +50,8 @@ struct query_state {
     int64_t now_ms;         /* current ledger time; 0 means the time of the last applied entry */
     const uint64_t *age_ms; /* age of the state to report; NULL to omit it */
     const struct ledger_yield_hook *breaks; /* throttles a read that runs on a view */
+    /* Lists return only what this caller may read. NULL if they return everything. */
+    const struct caller *scoped_caller;
 };
 
 enum query_outcome {

@@ -26,6 +26,9 @@ static bool visit_change(void *context, struct bytes sku, uint32_t warehouse,
 {
     struct changes *changes = context;
     struct page *page = &changes->page;
+    if (!query_shows(page->run, sku, warehouse)) {
+        return true;
+    }
     if (changes->transfers == LIMIT_PAGE_TRANSFERS && page->rows < page->size) {
         page->size = page->rows + 1; /* return no further rows after the current one */
     }
@@ -135,6 +138,9 @@ static bool visit_sums(void *context, struct bytes sku, uint32_t warehouse,
                        const struct ledger_kind_sum kinds[HISTORY_KINDS], struct bytes cursor)
 {
     struct page *page = context;
+    if (!query_shows(page->run, sku, warehouse)) {
+        return true;
+    }
     if (!page_add_row(page, cursor)) {
         return false;
     }
@@ -192,6 +198,9 @@ static bool visit_past_stock(void *context, struct bytes sku, uint32_t warehouse
                              const struct ledger_past_stock *stock, struct bytes cursor)
 {
     struct page *page = context;
+    if (!query_shows(page->run, sku, warehouse)) {
+        return true;
+    }
     if (!page_add_row(page, cursor)) {
         return false;
     }

@@ -59,6 +59,10 @@ static bool visit_item(void *context, struct bytes sku, const struct item_record
                        struct bytes cursor)
 {
     struct page *page = context;
+    const struct caller *caller = page->run->scoped_caller;
+    if (caller != NULL && !caller_may_touch_anywhere(caller, NEED_READ, sku)) {
+        return true;
+    }
     if (!page_add_row(page, cursor)) {
         return false;
     }
@@ -71,9 +75,13 @@ bool query_run_search_items(struct query_run *run, const void *decoded)
 {
     const Holdfast__V1__SearchItemsRequest *request = decoded;
     Holdfast__V1__SearchItemsResponse response = HOLDFAST__V1__SEARCH_ITEMS_RESPONSE__INIT;
-    const struct item_filter filter = {.query = bytes_of_string(request->query),
-                                       .barcode = bytes_of_string(request->barcode),
-                                       .sku_prefix = bytes_of_string(request->sku_prefix)};
+    struct item_filter filter = {.query = bytes_of_string(request->query),
+                                 .barcode = bytes_of_string(request->barcode),
+                                 .sku_prefix = bytes_of_string(request->sku_prefix)};
+    uint32_t any_warehouse = 0;
+    if (run->scoped_caller != NULL) {
+        caller_narrow(run->scoped_caller, NEED_READ, &filter.sku_prefix, &any_warehouse);
+    }
     struct page page = page_of(run, request->page_size);
     struct bytes cursor = page_token_decode(run->arena, request->page_token);
     struct buffer resume_cursor = {0};

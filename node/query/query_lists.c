@@ -1,9 +1,10 @@
 /*
  * query_lists.c - the paged lists of stock levels, orders, pending adjustments, warehouses,
- * transfers and counts.
+ * transfers and counts. A scoped caller gets only the rows that it could also read one by one.
  */
+#include "access/scope.h"
 #include "query_page.h"
-#include "requests/reply.h"
+#include "requests/reply_parts.h"
 
 /* Moves past a record without adding a row. Returns false and ends the page if LIMIT_PAGE_RECORDS
  * records have been examined. */
@@ -14,6 +15,46 @@ static bool page_skip_record(struct page *page, struct bytes cursor)
         page->next_token = page_token_encode(page->run->arena, cursor);
     }
     return !page->has_more;
+}
+
+static bool page_pack_row(struct page *page, const ProtobufCMessage *row, struct bytes cursor)
+{
+    if (!page_add_row(page, cursor)) {
+        return false;
+    }
+    reply_pack_field(page->run->response, ROWS_FIELD, row);
+    return true;
+}
+
+/* A page of a list in which a row's scope may depend on other records. A visitor must not read
+ * them, so it stops the list at such a row, and the list is continued after the check. */
+struct paused_page {
+    struct page page;
+    const ProtobufCMessage *row; /* NULL unless the list was stopped for this row */
+    const char *document_id;
+    struct bytes cursor;
+};
+
+/* Stopping and continuing a list costs about as much as examining this many records. */
+enum { RECORDS_PER_PAUSE = 20 };
+
+static bool pause_at(struct paused_page *paused, const ProtobufCMessage *row,
+                     const char *document_id, struct bytes cursor)
+{
+    paused->page.records += RECORDS_PER_PAUSE;
+    paused->row = row;
+    paused->document_id = document_id;
+    paused->cursor = bytes_of(copy_text(paused->page.run->arena, cursor), cursor.len);
+    return false;
+}
+
+/* Adds or skips the row at which the list was stopped. Returns true if the list continues. */
+static bool resume(struct paused_page *paused, bool is_shown)
+{
+    const ProtobufCMessage *row = paused->row;
+    paused->row = NULL;
+    return (!is_shown || page_pack_row(&paused->page, row, paused->cursor)) &&
+           page_skip_record(&paused->page, paused->cursor);
 }
 
 /* Applies the filters of ListStock. Retired stock levels are left out, unless the request asks for
@@ -38,7 +79,7 @@ static bool visit_stock(void *context, struct bytes sku, uint32_t warehouse,
 {
     struct page *page = context;
     page->records++;
-    if (!matches_filters(page, warehouse, stock)) {
+    if (!matches_filters(page, warehouse, stock) || !query_shows(page->run, sku, warehouse)) {
         return page_skip_record(page, cursor);
     }
     if (!page_add_row(page, cursor)) {
@@ -52,13 +93,16 @@ static bool visit_stock(void *context, struct bytes sku, uint32_t warehouse,
 static bool visit_adjustment(void *context, uint64_t number,
                              const struct adjustment_record *adjustment, struct bytes cursor)
 {
-    struct page *page = context;
-    if (!page_add_row(page, cursor)) {
-        return false;
+    struct paused_page *paused = context;
+    struct page *page = &paused->page;
+    Holdfast__V1__WaitingAdjustment *row = reply_adjustment(page->run->arena, number, adjustment);
+    if (query_shows(page->run, adjustment->sku, adjustment->warehouse)) {
+        return page_pack_row(page, &row->base, cursor);
     }
-    reply_pack_field(page->run->response, ROWS_FIELD,
-                     &reply_adjustment(page->run->arena, number, adjustment)->base);
-    return true;
+    /* A receipt can wait because of its effect on the source. The staff of the destination must see
+     * it to approve it, but must not learn the quantity of the source. */
+    row->on_hand = 0;
+    return row->transfer_id[0] == '\0' || pause_at(paused, &row->base, row->transfer_id, cursor);
 }
 
 static bool visit_warehouse(void *context, uint32_t number,
@@ -77,11 +121,12 @@ static bool visit_transfer(void *context, struct bytes id, const struct transfer
                            struct bytes cursor)
 {
     struct page *page = context;
-    if (!page_add_row(page, cursor)) {
+    const struct caller *caller = page->run->scoped_caller;
+    if ((caller == NULL || scope_shows_transfer(caller, transfer)) &&
+        !page_pack_row(page, &reply_transfer(page->run->arena, id, transfer, false)->base,
+                       cursor)) {
         return false;
     }
-    reply_pack_field(page->run->response, ROWS_FIELD,
-                     &reply_transfer(page->run->arena, id, transfer, false)->base);
     page->records += transfer->line_count; /* every line had to be read */
     return page->records < LIMIT_PAGE_RECORDS || page_skip_record(page, cursor);
 }
@@ -95,8 +140,12 @@ bool query_run_list_stock(struct query_run *run, const void *decoded)
     page.overcommitted_only = request->overcommitted_only;
     page.retired_too = request->retired_too;
     page.warehouse = request->warehouse;
-    if (!ledger_list_warehouse_stock(run->ledger, bytes_of_string(request->sku_prefix),
-                                     page.warehouse, cursor, visit_stock, &page, run->error)) {
+    struct bytes prefix = bytes_of_string(request->sku_prefix);
+    if (run->scoped_caller != NULL) {
+        caller_narrow(run->scoped_caller, NEED_READ, &prefix, &page.warehouse);
+    }
+    if (!ledger_list_warehouse_stock(run->ledger, prefix, page.warehouse, cursor, visit_stock,
+                                     &page, run->error)) {
         return false;
     }
     Holdfast__V1__ListStockResponse response = HOLDFAST__V1__LIST_STOCK_RESPONSE__INIT;
@@ -108,6 +157,9 @@ static bool visit_order(void *context, struct bytes order_id, const struct order
                         struct bytes cursor)
 {
     struct page *page = context;
+    if (page->run->scoped_caller != NULL && !scope_shows_order(page->run->scoped_caller, order)) {
+        return true;
+    }
     if (!page_add_row(page, cursor)) {
         return false;
     }
@@ -139,17 +191,37 @@ bool query_run_list_orders(struct query_run *run, const void *decoded)
     return ok;
 }
 
+/* Checks the transfer of the pending adjustment at which the list was stopped. */
+static bool check_waiting_transfer(struct paused_page *paused, bool *is_shown)
+{
+    const struct query_run *run = paused->page.run;
+    struct transfer_record transfer;
+    bool found;
+    if (!ledger_get_transfer(run->ledger, bytes_of_string(paused->document_id), false, &transfer,
+                             &found, run->error)) {
+        return false;
+    }
+    paused->page.records += transfer.line_count;
+    *is_shown = found && scope_shows_transfer(run->scoped_caller, &transfer);
+    return true;
+}
+
 bool query_run_list_waiting_adjustments(struct query_run *run, const void *decoded)
 {
     const Holdfast__V1__ListWaitingAdjustmentsRequest *request = decoded;
-    struct page page = page_of(run, request->page_size);
-    struct bytes cursor = page_token_decode(run->arena, request->page_token);
-    if (!ledger_list_adjustments(run->ledger, cursor, visit_adjustment, &page, run->error)) {
-        return false;
-    }
+    struct paused_page paused = {.page = page_of(run, request->page_size),
+                                 .cursor = page_token_decode(run->arena, request->page_token)};
+    bool is_shown = false;
+    do {
+        if (!ledger_list_adjustments(run->ledger, paused.cursor, visit_adjustment, &paused,
+                                     run->error) ||
+            (paused.row != NULL && !check_waiting_transfer(&paused, &is_shown))) {
+            return false;
+        }
+    } while (paused.row != NULL && resume(&paused, is_shown));
     Holdfast__V1__ListWaitingAdjustmentsResponse response =
         HOLDFAST__V1__LIST_WAITING_ADJUSTMENTS_RESPONSE__INIT;
-    PAGE_ANSWER(&page, NULL, &response);
+    PAGE_ANSWER(&paused.page, NULL, &response);
     return true;
 }
 
@@ -183,25 +255,48 @@ bool query_run_list_transfers(struct query_run *run, const void *decoded)
 static bool visit_count(void *context, struct bytes id, const struct count_record *count,
                         struct bytes cursor)
 {
-    struct page *page = context;
-    if (!page_add_row(page, cursor)) {
-        return false;
+    const struct bytes all_skus = {NULL, 0};
+    struct paused_page *paused = context;
+    struct page *page = &paused->page;
+    if (query_shows(page->run, all_skus, count->warehouse)) {
+        return page_pack_row(page, &reply_count(page->run->arena, id, count)->base, cursor);
     }
-    reply_pack_field(page->run->response, ROWS_FIELD,
-                     &reply_count(page->run->arena, id, count)->base);
-    return true;
+    page->records++;
+    if (count->whole ||
+        !caller_may_touch_some(page->run->scoped_caller, NEED_READ, all_skus, count->warehouse)) {
+        return page_skip_record(page, cursor);
+    }
+    Holdfast__V1__Count *row = reply_count(page->run->arena, id, count);
+    page->records += count->totals.lines;
+    return pause_at(paused, &row->base, row->count_id, cursor);
+}
+
+/* Checks the SKUs of the count at which the list was stopped. */
+static bool check_counted_skus(const struct paused_page *paused, bool *is_shown)
+{
+    const struct query_run *run = paused->page.run;
+    struct count_record count;
+    bool found;
+    return ledger_get_count(run->ledger, bytes_of_string(paused->document_id), &count, &found,
+                            run->error) &&
+           scope_counted_skus(run->scoped_caller, NEED_READ, run->ledger, &count, is_shown,
+                              run->error);
 }
 
 bool query_run_list_counts(struct query_run *run, const void *decoded)
 {
     const Holdfast__V1__ListCountsRequest *request = decoded;
-    struct page page = page_of(run, request->page_size);
-    struct bytes cursor = page_token_decode(run->arena, request->page_token);
-    if (!ledger_list_counts(run->ledger, cursor, visit_count, &page, run->error)) {
-        return false;
-    }
+    struct paused_page paused = {.page = page_of(run, request->page_size),
+                                 .cursor = page_token_decode(run->arena, request->page_token)};
+    bool is_shown = false;
+    do {
+        if (!ledger_list_counts(run->ledger, paused.cursor, visit_count, &paused, run->error) ||
+            (paused.row != NULL && !check_counted_skus(&paused, &is_shown))) {
+            return false;
+        }
+    } while (paused.row != NULL && resume(&paused, is_shown));
     Holdfast__V1__ListCountsResponse response = HOLDFAST__V1__LIST_COUNTS_RESPONSE__INIT;
-    PAGE_ANSWER(&page, NULL, &response);
+    PAGE_ANSWER(&paused.page, NULL, &response);
     return true;
 }
 

@@ -20,9 +20,17 @@ struct query_run {
     int64_t now_ms;                         /* ledger time */
     Google__Protobuf__Duration *age;        /* age of the state to report; NULL to omit it */
     const struct ledger_yield_hook *breaks; /* throttles a slow read; NULL for other reads */
+    const struct caller *scoped_caller;     /* as in struct query_state */
     struct buffer *response;
     struct error *error;
 };
+
+/* Returns true if a list may include the stock level. An empty `sku` means the whole warehouse. */
+static inline bool query_shows(const struct query_run *run, struct bytes sku, uint32_t warehouse)
+{
+    return run->scoped_caller == NULL ||
+           caller_may_touch(run->scoped_caller, NEED_READ, sku, warehouse);
+}
 
 /* Each of these functions answers a validated request. If one fails with ERROR_ARGUMENT, the
  * request is refused. Any other error is a storage error. */

@@ -19,6 +19,7 @@ struct view_query {
     struct view_read read; /* must be the first member */
     struct rpc_call *call;
     const struct query *query;
+    struct caller *scoped_caller;
     struct buffer request;
     struct buffer reply;
     struct arena arena;
@@ -31,6 +32,7 @@ struct view_query {
 
 static void view_query_free(struct view_query *running)
 {
+    caller_release(running->scoped_caller);
     buffer_free(&running->request);
     buffer_free(&running->reply);
     arena_free(&running->arena);
@@ -49,6 +51,7 @@ static bool run(struct view_read *read, struct ledger *ledger)
         .now_ms = running->ledger_now_ms,
         .age_ms = running->is_stale ? &running->age_ms : NULL,
         .breaks = &throttle.breaks,
+        .scoped_caller = running->scoped_caller,
     };
     return query_run(running->query, &running->arena, &running->replies, &state,
                      buffer_bytes(&running->request), &running->reply, &read->error) == QUERY_DONE;
@@ -81,7 +84,7 @@ static void cancelled(void *context, struct rpc_call *call)
 }
 
 void view_query_start(struct core *core, struct rpc_call *call, const struct query *query,
-                      struct buffer *request, const uint64_t *age_ms)
+                      struct buffer *request, const uint64_t *age_ms, struct caller *scoped_caller)
 {
     struct view_query *running = memory_zalloc(sizeof *running);
     struct error error;
@@ -89,6 +92,7 @@ void view_query_start(struct core *core, struct rpc_call *call, const struct que
     running->read.ended = ended;
     running->call = call;
     running->query = query;
+    running->scoped_caller = scoped_caller != NULL ? caller_retain(scoped_caller) : NULL;
     running->request = *request;
     running->ledger_now_ms = core_ledger_now_ms(core);
     running->is_stale = age_ms != NULL;

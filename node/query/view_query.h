@@ -14,6 +14,6 @@ struct rpc_call;
  * reads are running. Takes over the contents of `request` and leaves it empty. `age_ms` is the age
  * of the state to report, or NULL to omit it. */
 void view_query_start(struct core *core, struct rpc_call *call, const struct query *query,
-                      struct buffer *request, const uint64_t *age_ms);
+                      struct buffer *request, const uint64_t *age_ms, struct caller *scoped_caller);
 
 #endif

@@ -273,18 +273,21 @@ static void pending_read_free(struct pending_read *pending)
 }
 
 /* Authorizes the read against the state that will answer it, because the caller's roles may have
- * changed while it waited. If access is denied, fails the call and returns false. */
-static bool authorize_read(struct pending_read *pending)
+ * changed while it waited. If access is denied, fails the call and returns false. Sets
+ * *scoped_caller as struct query_state needs it. */
+static bool authorize_read(struct pending_read *pending, struct caller **scoped_caller)
 {
     struct requests *requests = pending->requests;
     const struct caller *caller;
     const ProtobufCMessageDescriptor *type;
+    *scoped_caller = NULL;
     if (!access_caller(requests->access, pending->call, &caller)) {
         return false;
     }
     if (caller == NULL || caller_may_all(caller, NEED_READ)) {
         return true;
     }
+    *scoped_caller = rpc_call_caller(pending->call);
     const void *request = query_read_request(pending->query, &requests->arena,
                                              buffer_bytes(&pending->request), &type);
     return access_authorize_read(requests->access, pending->call, caller, type, request);
@@ -330,13 +333,14 @@ static bool read_answer(struct state_read *read, struct error *error)
         pending_read_free(pending);
         return true;
     }
-    if (!authorize_read(pending)) {
+    struct caller *scoped_caller;
+    if (!authorize_read(pending, &scoped_caller)) {
         pending_read_free(pending);
         return true;
     }
     if (query_needs_view(pending->query)) {
         view_query_start(requests->core, pending->call, pending->query, &pending->request,
-                         stale ? &age_ms : NULL);
+                         stale ? &age_ms : NULL, scoped_caller);
         pending_read_free(pending);
         return true;
     }
@@ -345,6 +349,7 @@ static bool read_answer(struct state_read *read, struct error *error)
         .applied_index = core_applied_index(requests->core),
         .now_ms = core_ledger_now_ms(requests->core),
         .age_ms = stale ? &age_ms : NULL,
+        .scoped_caller = scoped_caller,
     };
     enum query_outcome outcome =
         query_run(pending->query, &requests->arena, &requests->replies, &state,

@@ -9087,7 +9087,7 @@ func (x *BatchGetItemsResponse) GetAge() *durationpb.Duration {
 	return nil
 }
 
-// Items must match all filters that are set. `query` and `barcode` require a role that is not limited to a SKU prefix.
+// Items must match all filters that are set.
 type SearchItemsRequest struct {
 	state         protoimpl.MessageState
 	sizeCache     protoimpl.SizeCache

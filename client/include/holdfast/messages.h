@@ -934,8 +934,7 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_batch_get_items(
     hf_client *client, const hf_v1_batch_get_items_request *request,
     const hf_call_options *options, hf_v1_batch_get_items_response **out);
 
-/* Items must match all filters that are set. `query` and `barcode` require a role that is not
- * limited to a SKU prefix. */
+/* Items must match all filters that are set. */
 typedef struct hf_v1_search_items_request {
     size_t size;
     /* each of these words must begin a word of the name or barcode, ignoring case */
