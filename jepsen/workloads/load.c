@@ -214,9 +214,10 @@ static bool start_phase(struct load *load, enum phase phase, uint32_t count, str
     pthread_attr_destroy(&attributes);
     if (status != 0) {
         struct error unused;
+        uint32_t client_number = load->running; /* join_phase resets it */
         request_stop(load);
         join_phase(load, &unused);
-        return error_set(error, "client %u has no thread: %s", load->running, strerror(status));
+        return error_set(error, "client %u has no thread: %s", client_number, strerror(status));
     }
     return true;
 }

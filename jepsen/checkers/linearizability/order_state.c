@@ -88,6 +88,7 @@ void order_add_effect(struct order_effects *effects, struct order_effect effect)
             same->on_hand += effect.on_hand;
             same->reserved += effect.reserved;
             same->need += effect.need;
+            same->incoming += effect.incoming;
             return;
         }
     }

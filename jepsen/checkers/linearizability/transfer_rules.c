@@ -121,6 +121,9 @@ bool transfer_apply(struct order_state *transfer, const struct history *history,
     if (command->function == FUNCTION_TRANSFER) {
         transfer_immediately(history, command, answer, effects);
     } else if (command->function == FUNCTION_SHIP_TRANSFER) {
+        if (!transfer->shipped && transfer->line_count + command->asked_count > ORDER_LINES) {
+            return false;
+        }
         ship(transfer, history, command, answer, effects);
     } else if (!transfer->shipped) {
         answer->verdict = HF_TRANSFER_STATE;

@@ -24,6 +24,10 @@ test('jepsen_recording', executable('test_jepsen_recording', 'test_recording.c',
     link_with: fake_cluster, dependencies: [jepsen_load_dep, rpc_server_dep, cmocka]),
   suite: 'jepsen', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 
+test('jepsen_load', executable('test_jepsen_load', 'test_load.c',
+    link_args: '-Wl,--wrap=pthread_create', dependencies: [jepsen_load_dep, cmocka]),
+  suite: 'jepsen', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
+
 # The testbed: they need root, and loop devices, and say so where that is missing.
 foreach name : ['network', 'sandbox']
   test('jepsen_' + name, executable('test_jepsen_' + name, 'test_' + name + '.c', dependencies: [jepsen_run_dep, cmocka]),

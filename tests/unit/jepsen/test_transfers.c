@@ -5,6 +5,7 @@
 #include "../../lib/cmocka_test.h"
 
 #include "history_words.h"
+#include "linearizability/order_internal.h"
 #include "text_history.h"
 
 /* `A` in warehouse 2, at index 2. */
@@ -156,12 +157,43 @@ static void test_rows(void **state)
            SHIPPED READ_ROWS("'A'", "{:log-index 1, :sub 0, :op :set, :on-hand 9}"));
 }
 
+static void test_effects_on_one_stock_level_add_up(void **state)
+{
+    struct order_effects effects = {0};
+    (void)state;
+    order_add_effect(&effects, (struct order_effect){.stock = 1, .on_hand = -2, .incoming = 1});
+    order_add_effect(&effects, (struct order_effect){.stock = 1, .incoming = 2});
+    assert_int_equal(effects.count, 1);
+    assert_int_equal(effects.items[0].on_hand, -2);
+    assert_int_equal(effects.items[0].incoming, 3);
+}
+
+/* An order and a transfer with the same id share their state in the model. */
+static void test_shipment_beyond_the_model(void **state)
+{
+    struct history *history =
+        text_history("{:type :invoke, :process 1, :f :ship-transfer, :value {:transfer 't', "
+                     ":lines [['A' 1]], :to 2, :request-id 'r'}}\n");
+    struct order_state full = {.state = HF_STATE_ACTIVE, .line_count = ORDER_LINES};
+    struct order_answer answer;
+    struct order_effects effects;
+    (void)state;
+    assert_false(transfer_apply(&full, history, &history->operations.items[0], &answer, &effects));
+    assert_int_equal(full.line_count, ORDER_LINES);
+    history_free(history);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_at_once),     cmocka_unit_test(test_unknown),
-        cmocka_unit_test(test_on_the_way),  cmocka_unit_test(test_received_twice),
-        cmocka_unit_test(test_with_orders), cmocka_unit_test(test_rows),
+        cmocka_unit_test(test_at_once),
+        cmocka_unit_test(test_unknown),
+        cmocka_unit_test(test_on_the_way),
+        cmocka_unit_test(test_received_twice),
+        cmocka_unit_test(test_with_orders),
+        cmocka_unit_test(test_rows),
+        cmocka_unit_test(test_effects_on_one_stock_level_add_up),
+        cmocka_unit_test(test_shipment_beyond_the_model),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
