@@ -173,12 +173,14 @@ static bool has_changed(const struct counts *counts, uint32_t first, uint32_t en
 
 /* ---- checking postings ---- */
 
-/* Returns the sum of the corrections that counts made in rows `first` to `end` - 1. */
+/* Returns the sum of the corrections in rows `first` to `end` - 1. Counts make them, and so do
+ * arrivals that repay a shortfall. */
 static int64_t count_corrections(const struct counts *counts, uint32_t first, uint32_t end)
 {
     int64_t units = 0;
     for (uint32_t i = first; i < end; i++) {
-        units += counts->rows[i].op == HF_OP_COUNT ? counts->rows[i].on_hand_change : 0;
+        const struct history_row *row = &counts->rows[i];
+        units += row->op == HF_OP_COUNT || row->op == HF_OP_CORRECTION ? row->on_hand_change : 0;
     }
     return units;
 }

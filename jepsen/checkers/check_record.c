@@ -6,10 +6,12 @@
  * to any read at that index. This applies to the stock level itself, and to the held, backordered
  * and sold units of each order. It follows that no units are created or lost.
  *
- * In addition, no row may:
- * - remove units that orders hold, unless the row comes from a stock count;
- * - fill a backorder ahead of one that has waited longer;
- * - give a new order units that are needed for waiting backorders.
+ * In addition, no row may do the following. The first two rules do not apply to stock levels with
+ * late reports, whose quantities check_shelf.c checks.
+ * - Remove units that orders hold, unless the row comes from a stock count.
+ * - Be a correction, unless it takes back units that have just arrived to repay a shortfall.
+ * - Fill a backorder ahead of one that has waited longer.
+ * - Give a new order units that are needed for waiting backorders.
  *
  * If orders hold more units than are on hand, the rows must report the stock level as
  * overcommitted.
@@ -57,12 +59,14 @@ struct record {
     /* State of the current stock level after the rows replayed so far. */
     uint32_t stock;
     uint32_t reading; /* the operation that read its history */
+    bool has_late_reports;
     bool found;
     int64_t on_hand;
     int64_t reserved;
     int64_t backordered;
     uint64_t log_index;        /* log index of the last row */
     int64_t previous_shortage; /* units reserved beyond on_hand before that log entry */
+    int64_t repayable;         /* units that the last row added to an empty stock level */
     bool is_overcommitted;     /* as reported by the rows */
     struct holder *holders;    /* indexed by order */
     uint32_t *queue;           /* orders with backordered units, unsorted */
@@ -137,6 +141,10 @@ static void compare_stock(struct record *record, const struct read_result *read_
                       " waited for; its history makes %" PRId64 ", %" PRId64 ", %" PRId64,
                       result->on_hand, result->reserved, result->backordered, record->on_hand,
                       record->reserved, record->backordered);
+    } else if (result->shortfall != 0 && result->on_hand != 0) {
+        check_invalid(record->check, CHECK_NAMES(read_result->operation),
+                      "read with %" PRId64 " on hand that have not repaid a shortfall of %" PRId64,
+                      result->on_hand, result->shortfall);
     } else if ((shortage(record) > 0) != record->is_overcommitted) {
         check_invalid(record->check, CHECK_NAMES(read_result->operation, record->reading),
                       "orders hold %" PRId64 " units that are missing; its history says that %s",
@@ -285,10 +293,19 @@ static int64_t max_shortage(const struct record *record, const struct history_ro
 {
     bool takes_over = row->order != NAME_NONE && record->replaced[row->order] != NAME_NONE;
     int64_t before = shortage(record);
-    if (row->op == HF_OP_COUNT) {
-        return INT64_MAX; /* a stock count may cause any shortage */
+    if (row->op == HF_OP_COUNT || row->op == HF_OP_CORRECTION || record->has_late_reports) {
+        return INT64_MAX; /* a stock count may cause any shortage; see also check_correction */
     }
     return takes_over && record->previous_shortage > before ? record->previous_shortage : before;
+}
+
+/* Only a stock level with nothing on hand can have a shortfall. A correction therefore cannot leave
+ * fewer units than there were before the arrival that it follows. */
+static void check_correction(struct record *record, const struct history_row *row)
+{
+    if (row->on_hand_change >= 0 || -row->on_hand_change > record->repayable) {
+        report_violation(record, row, NAME_NONE, "does not repay a shortfall");
+    }
 }
 
 static void apply_row(struct record *record, const struct history_row *row, uint64_t position)
@@ -296,7 +313,14 @@ static void apply_row(struct record *record, const struct history_row *row, uint
     if (row->log_index != record->log_index) {
         record->log_index = row->log_index;
         record->previous_shortage = shortage(record);
+        record->repayable = 0;
     }
+    if (row->op == HF_OP_CORRECTION && !record->has_late_reports) {
+        check_correction(record, row);
+    }
+    bool is_arrival =
+        row->op == HF_OP_ADJUST || row->op == HF_OP_RETURN || row->op == HF_OP_TRANSFER_IN;
+    record->repayable = is_arrival && record->on_hand == 0 ? row->on_hand_change : 0;
     int64_t allowed = max_shortage(record, row);
     if (row->order != NAME_NONE) {
         check_order_row(record, row);
@@ -377,6 +401,7 @@ void check_record(struct check *check, const struct history *history,
         if (stocks[stock].reading != NAME_NONE) {
             check_mark_examined(check);
             record.stock = stock;
+            record.has_late_reports = stocks[stock].has_late_reports;
             record.reading = stocks[stock].reading;
             replay(&record, at);
         }

@@ -97,15 +97,26 @@ static bool names_stock(const struct history *history, const struct operation *c
     return false;
 }
 
+/* Returns whether the command can add units to a stock level. If a count has left a shortfall, a
+ * correction takes back the units that repay it. check_record.c checks the amount. */
+static bool may_repay_shortfall(const struct operation *command)
+{
+    return may_write_op(command, HF_OP_ADJUST) || may_write_op(command, HF_OP_RETURN) ||
+           may_write_op(command, HF_OP_TRANSFER_IN);
+}
+
 /* Returns whether the command can have written this row of the stock level's history. */
 static bool may_have_written(const struct rows *rows, const struct operation *command,
                              const struct history_row *row, uint32_t stock)
 {
+    bool may_write = row->op == HF_OP_CORRECTION
+                         ? rows->stocks[stock].counted && may_repay_shortfall(command)
+                         : may_write_op(command, row->op);
     if (row->order == NAME_NONE) {
-        return command->order == NAME_NONE && may_write_op(command, row->op) &&
+        return command->order == NAME_NONE && may_write &&
                names_stock(rows->history, command, stock);
     }
-    return (command->order == row->order && may_write_op(command, row->op)) ||
+    return (command->order == row->order && may_write) ||
            (command->other == row->order && may_write_op_for_other(command, row->op));
 }
 

@@ -41,6 +41,7 @@ struct set {
     uint32_t element_capacity;
     uint32_t *element_numbers; /* order -> its index in `elements` + 1, or 0 */
     uint32_t *last_seen_in;    /* order -> 1 + the last read that contained it */
+    bool *may_be_held_again;   /* indexed by order */
     int64_t stable;
     int64_t lost;
     int64_t stale;
@@ -99,7 +100,7 @@ static void mark_elements(struct set *set, uint32_t read_index)
         }
         const struct order_facts *facts = &set->orders[row->order];
         if (set->last_seen_in[row->order] == read_index + 1 && !facts->edited &&
-            !facts->may_backorder) {
+            !facts->may_backorder && !set->may_be_held_again[row->order]) {
             check_invalid(set->check, CHECK_NAMES(read_index, set->orders[row->order].reserve),
                           "a hold is there twice");
         }
@@ -194,12 +195,27 @@ static bool has_history_read(const struct set *set)
     return false;
 }
 
+/* A forced Deduct that is dated before its order's release first takes that release back, with a
+ * second hold. Returns an array that marks such orders. The caller frees it. */
+static bool *find_late_shipments(const struct history *history)
+{
+    bool *orders = memory_zalloc((history->texts.count + 1u) * sizeof *orders);
+    for (uint32_t i = 0; i < history->operations.count; i++) {
+        const struct operation *command = &history->operations.items[i];
+        if (command->function == FUNCTION_DEDUCT && command->force && command->has_time) {
+            orders[command->order] = true;
+        }
+    }
+    return orders;
+}
+
 void check_set(struct check *check, const struct history *history,
                const struct check_options *options)
 {
     size_t texts = history->texts.count + 1u;
     struct set set = {.check = check,
                       .history = history,
+                      .may_be_held_again = find_late_shipments(history),
                       .orders = order_table(history, options),
                       .history_reads =
                           memory_alloc((history->operations.count + 1u) * sizeof(uint32_t)),
@@ -223,4 +239,5 @@ void check_set(struct check *check, const struct history *history,
     free(set.elements);
     free(set.element_numbers);
     free(set.last_seen_in);
+    free(set.may_be_held_again);
 }

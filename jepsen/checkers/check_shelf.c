@@ -1,24 +1,30 @@
 /*
- * check_shelf.c - checks late stock reports, undo, confirmed and split orders, unsellable units and
- * item names.
+ * check_shelf.c - checks late and forced stock reports, complete feeds, undo, confirmed and split
+ * orders, unsellable units and item names.
  *
- * Every read of a stock level must equal the result of the requests that succeeded before it.
- * on_hand is the newest observation that was not undone, plus the units that the observation
- * excludes, plus the movements that occurred after it. The times of the requests decide this, not
- * their order in the log. confirmed, damaged, inspection and incoming are plain sums. The ledger's
- * history rows are not used. A read is skipped if a request on its stock level could be either
- * before or after it. A read of an item must return a name that can be the latest one.
+ * Every read of a stock level must equal the result of the requests that succeeded before it. Its
+ * signed quantity is the newest observation that was not undone, plus the units that the
+ * observation excludes, plus the movements that occurred after it. on_hand is the positive part,
+ * and shortfall the negative part. The times of the requests decide this, not their order in the
+ * log. confirmed, damaged, inspection and incoming are plain sums. The ledger's history rows are
+ * not used. A read is skipped if a request on its stock level could be either before or after it.
+ *
+ * No movement may be refused. An undo and its dry run must report the change of on_hand that the
+ * undo makes. A read of an item must return a name that can be the latest one.
  *
  * The checker runs only on histories in which SetStock commands have times. The workload must
  * follow these rules:
  * - Every command has a request id, and every movement has a time.
  * - Every order and transfer has one line and is used by one client.
- * - Stock is plentiful, so only stale observations and commands on expired carts are refused.
+ * - Units that may be missing leave with `force`. Carts and marks are used only if stock is
+ *   plentiful.
  * - An import has one row, and that row makes a correction.
  * - A split order has two sources, and uses private stock levels, which only its client changes.
+ * - A complete feed has no rows. It covers one private stock level, which does not exist yet and
+ *   whose SKU is the feed's prefix, so it counts as an observation of 0 units.
  * - Only private stock levels get observations that have no time or are net of confirmed units. The
- *   only command that may follow such an observation is a Deduct, because the history does not
- *   record when an order was confirmed.
+ *   only commands that may follow such an observation are Deduct and Release, because the history
+ *   does not record when an order was confirmed.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -26,15 +32,21 @@
 #include "check.h"
 #include "linearizability/request_table.h"
 
-enum quantity { ON_HAND, CONFIRMED, DAMAGED, INSPECTION, INCOMING, QUANTITIES };
-static const char *const quantity_names[QUANTITIES] = {"on hand", "confirmed", "damaged",
-                                                       "in inspection", "incoming"};
+/* Report times are at least 10 seconds old, so a request without a time is newer than all of them.
+ * A Release without a time follows its stock level's observation. */
+#define UNDATED_OBSERVATION_MS (INT64_MAX - 1)
+#define UNDATED_RELEASE_MS     INT64_MAX
+
+/* Except in a read, ON_HAND is the signed quantity, and SHORTFALL is unused. */
+enum quantity { ON_HAND, SHORTFALL, CONFIRMED, DAMAGED, INSPECTION, INCOMING, QUANTITIES };
+static const char *const quantity_names[QUANTITIES] = {"on hand", "shortfall",     "confirmed",
+                                                       "damaged", "in inspection", "incoming"};
 
 /* The effect of one request on one stock level, or the result of one read of it. */
 struct step {
     uint32_t stock;
     uint32_t operation;
-    enum { STEP_CHANGE, STEP_OBSERVATION, STEP_STALE, STEP_UNDO, STEP_READ } kind;
+    enum { STEP_CHANGE, STEP_OBSERVATION, STEP_STALE, STEP_UNDO, STEP_DRY_RUN, STEP_READ } kind;
     uint64_t from;  /* the step took effect after this key */
     uint64_t until; /* the step took effect at or before this key */
     int64_t at_ms;
@@ -44,6 +56,8 @@ struct step {
     bool net_of_confirmed;
     bool net_of_unsellable;
     uint64_t undone_by; /* `until` of the step that undid it; 0 until that step is replayed */
+    /* For an undo or a dry run: the response that reports its correction, or NAME_NONE. */
+    uint32_t response;
 };
 
 /* An order, a transfer or an import. */
@@ -52,6 +66,7 @@ struct document {
     uint32_t destination;
     int64_t units;
     bool is_confirmed;
+    int64_t left_ms;       /* when its units left `stock` */
     uint32_t second_stock; /* second source of a split order */
     int64_t second_units;
 };
@@ -69,6 +84,11 @@ struct shelves {
     int64_t split_orders;
     int64_t net_observations;
     int64_t undos;
+    int64_t compared_undos; /* including dry runs */
+    int64_t dry_runs;
+    int64_t complete_feeds;
+    int64_t forced;
+    int64_t shortfall_reads;
     int64_t item_reads;
 };
 
@@ -94,8 +114,13 @@ static void add_to_condition(struct step *step, unsigned condition, int64_t unit
     step->units[INSPECTION] += condition == CONDITION_INSPECTION ? units : 0;
 }
 
-static void receive_units(struct step *step, unsigned condition, int64_t units)
+/* Units cannot come back to a stock level before they left it. */
+static void receive_units(struct step *step, const struct document *document, unsigned condition,
+                          int64_t units)
 {
+    if (step->stock == document->stock && step->at_ms < document->left_ms) {
+        step->at_ms = document->left_ms;
+    }
     step->units[ON_HAND] += condition != CONDITION_DISCARDED ? units : 0;
     add_to_condition(step, condition, units);
 }
@@ -123,7 +148,8 @@ static void add_order_command(struct shelves *shelves, const struct request_span
 {
     const struct history *history = shelves->history;
     struct document *order = &shelves->documents[command->order];
-    if (command->function == FUNCTION_RESERVE) {
+    bool sells = command->function == FUNCTION_DEDUCT || command->function == FUNCTION_DEDUCT_NOW;
+    if (function_makes_order((enum event_function)command->function)) {
         *order = (struct document){.stock = operation_stock(history, command),
                                    .units = operation_quantity(history, command)};
     }
@@ -133,7 +159,7 @@ static void add_order_command(struct shelves *shelves, const struct request_span
     if (command->function == FUNCTION_RETURN_ORDER) {
         uint32_t stock =
             command->places != 0 ? operation_stock_at(history, command, 0, 0) : order->stock;
-        receive_units(add_step(shelves, request_span, stock), command->condition,
+        receive_units(add_step(shelves, request_span, stock), order, command->condition,
                       operation_quantity(history, command));
         return;
     }
@@ -146,7 +172,12 @@ static void add_order_command(struct shelves *shelves, const struct request_span
         if (is_confirmed != order->is_confirmed) {
             step->units[CONFIRMED] = is_confirmed ? units : -units;
         }
-        step->units[ON_HAND] = command->function == FUNCTION_DEDUCT ? -units : 0;
+        if (sells) {
+            step->units[ON_HAND] = -units;
+            order->left_ms = step->at_ms;
+        } else if (command->function == FUNCTION_RELEASE && !command->has_time) {
+            step->at_ms = UNDATED_RELEASE_MS;
+        }
     }
     order->is_confirmed = is_confirmed;
 }
@@ -161,7 +192,8 @@ static void add_transfer_command(struct shelves *shelves, const struct request_s
     if (command->function == FUNCTION_SHIP_TRANSFER) {
         *transfer = (struct document){.stock = operation_stock(history, command),
                                       .destination = operation_stock_at(history, command, 0, 0),
-                                      .units = units};
+                                      .units = units,
+                                      .left_ms = command->number};
         add_step(shelves, request_span, transfer->stock)->units[ON_HAND] = -units;
         add_step(shelves, request_span, transfer->destination)->units[INCOMING] = units;
         return;
@@ -171,7 +203,7 @@ static void add_transfer_command(struct shelves *shelves, const struct request_s
     add_step(shelves, request_span, transfer->destination)->units[INCOMING] = -units;
     receive_units(
         add_step(shelves, request_span, is_received ? transfer->destination : transfer->stock),
-        command->condition, units);
+        transfer, command->condition, units);
 }
 
 static void add_stock_command(struct shelves *shelves, const struct request_span *request_span,
@@ -193,7 +225,7 @@ static void add_observation(struct shelves *shelves, const struct request_span *
     struct step *step = add_step(shelves, request_span, operation_stock(shelves->history, command));
     step->kind = STEP_OBSERVATION;
     if (!command->has_time) {
-        step->at_ms = INT64_MAX; /* it counts as newer than every movement */
+        step->at_ms = UNDATED_OBSERVATION_MS;
     }
     step->units[ON_HAND] = operation_quantity(shelves->history, command);
     step->import = command->order;
@@ -202,6 +234,7 @@ static void add_observation(struct shelves *shelves, const struct request_span *
     if (command->net_of_confirmed || command->net_of_unsellable) {
         shelves->net_observations++;
     }
+    shelves->complete_feeds += command->function == FUNCTION_COMPLETE_IMPORT;
     shelves->last_set[step->stock] = step->units[ON_HAND];
     if (step->import != NAME_NONE) {
         shelves->documents[step->import].stock = step->stock;
@@ -212,9 +245,13 @@ static void add_undo(struct shelves *shelves, const struct request_span *request
                      const struct operation *command)
 {
     struct step *step = add_step(shelves, request_span, shelves->documents[command->order].stock);
-    step->kind = STEP_UNDO;
+    uint32_t response = request_span->first_response;
+    bool is_replay = response != NAME_NONE && shelves->history->operations.items[response].replayed;
+    step->kind = command->dry_run ? STEP_DRY_RUN : STEP_UNDO;
     step->import = command->order;
-    shelves->undos++;
+    step->response = is_replay ? NAME_NONE : response;
+    shelves->undos += !command->dry_run;
+    shelves->dry_runs += command->dry_run;
 }
 
 static void add_refusal(struct shelves *shelves, const struct request_span *request_span,
@@ -236,9 +273,10 @@ static void add_request(struct shelves *shelves, const struct request_span *requ
 {
     const struct operation *command = &shelves->history->operations.items[request_span->first];
     enum event_function function = (enum event_function)command->function;
+    shelves->forced += command->force;
     if (!request_may_have_succeeded(shelves->history, request_span)) {
         add_refusal(shelves, request_span, command);
-    } else if (function == FUNCTION_SET_STOCK) {
+    } else if (function == FUNCTION_SET_STOCK || function == FUNCTION_COMPLETE_IMPORT) {
         add_observation(shelves, request_span, command);
     } else if (function == FUNCTION_UNDO_IMPORT) {
         add_undo(shelves, request_span, command);
@@ -263,8 +301,8 @@ static void add_read(struct shelves *shelves, uint32_t at)
                             .kind = STEP_READ,
                             .from = key_of(read),
                             .until = key_of(read),
-                            .units = {stock->on_hand, stock->confirmed, stock->damaged,
-                                      stock->inspection, stock->incoming}};
+                            .units = {stock->on_hand, stock->shortfall, stock->confirmed,
+                                      stock->damaged, stock->inspection, stock->incoming}};
         buffer_append(&shelves->steps, &step, sizeof step);
     }
 }
@@ -312,13 +350,22 @@ static void recompute_on_hand(struct level *level, const struct step *first,
     level->basis = (struct step){0};
     for (const struct step *step = first; step <= last; step++) {
         if (step->kind == STEP_OBSERVATION && step->undone_by == 0 &&
-            step->at_ms > level->basis.at_ms) {
+            step->at_ms >= level->basis.at_ms) { /* of equal times, the later one wins */
             level->basis = *step;
         }
     }
     level->units[ON_HAND] = level->basis.units[ON_HAND];
     for (const struct step *step = first; step <= last; step++) {
         level->units[ON_HAND] += step->kind == STEP_CHANGE ? on_hand_delta(&level->basis, step) : 0;
+    }
+}
+
+static void mark_undone(struct step *first, const struct step *undo, uint64_t undone_by)
+{
+    for (struct step *earlier = first; earlier < undo; earlier++) {
+        if (earlier->kind == STEP_OBSERVATION && earlier->import == undo->import) {
+            earlier->undone_by = undone_by;
+        }
     }
 }
 
@@ -334,13 +381,38 @@ static void apply(struct level *level, struct step *first, const struct step *st
         return;
     }
     if (step->kind == STEP_UNDO) {
-        for (struct step *earlier = first; earlier < step; earlier++) {
-            if (earlier->kind == STEP_OBSERVATION && earlier->import == step->import) {
-                earlier->undone_by = step->until;
-            }
-        }
+        mark_undone(first, step, step->until);
     }
     recompute_on_hand(level, first, step);
+}
+
+/* Returns the quantity as a read shows it. */
+static int64_t visible_units(const struct level *level, enum quantity quantity)
+{
+    int64_t units = quantity == SHORTFALL ? -level->units[ON_HAND] : level->units[quantity];
+    return units < 0 && (quantity == ON_HAND || quantity == SHORTFALL) ? 0 : units;
+}
+
+/* Compares the correction that an undo or a dry run reports with the effect of the undo. A dry run
+ * must precede the undo of its import. */
+static void compare_undo(struct shelves *shelves, const struct level *level, struct step *first,
+                         const struct step *undo)
+{
+    if (undo->response == NAME_NONE || level->certain_from > undo->until) {
+        return;
+    }
+    struct level without = *level;
+    mark_undone(first, undo, undo->until);
+    recompute_on_hand(&without, first, undo);
+    mark_undone(first, undo, 0);
+    int64_t expected = visible_units(&without, ON_HAND) - visible_units(level, ON_HAND);
+    int64_t reported = shelves->history->operations.items[undo->response].number;
+    shelves->compared_undos++;
+    if (reported != expected) {
+        check_invalid(shelves->check, CHECK_NAMES(undo->response),
+                      "reports a correction of %" PRId64 ", but the undo makes one of %" PRId64,
+                      reported, expected);
+    }
 }
 
 static void compare(struct shelves *shelves, const struct level *level, const struct step *read)
@@ -350,15 +422,17 @@ static void compare(struct shelves *shelves, const struct level *level, const st
         return;
     }
     shelves->reads++;
+    shelves->shortfall_reads += read->units[SHORTFALL] != 0;
     for (int i = 0; i < QUANTITIES; i++) {
-        if (read->units[i] != level->units[i]) {
+        int64_t expected = visible_units(level, (enum quantity)i);
+        if (read->units[i] != expected) {
             struct bytes sku = history_sku(shelves->history, read->stock);
             check_invalid(shelves->check, CHECK_NAMES(read->operation),
                           "%.*s@%" PRIu32 " has %" PRId64
                           " %s, but the requests add up to %" PRId64,
                           (int)sku.len, (const char *)sku.data,
                           history_warehouse(shelves->history, read->stock), read->units[i],
-                          quantity_names[i], level->units[i]);
+                          quantity_names[i], expected);
         }
     }
 }
@@ -388,7 +462,12 @@ static void replay_level(struct shelves *shelves, struct step *first, const stru
             compare(shelves, &level, step);
         } else if (step->kind == STEP_STALE) {
             check_stale_refusal(shelves, &level, first, step, end);
+        } else if (step->kind == STEP_DRY_RUN) {
+            compare_undo(shelves, &level, first, step);
         } else {
+            if (step->kind == STEP_UNDO) {
+                compare_undo(shelves, &level, first, step);
+            }
             apply(&level, first, step);
         }
     }
@@ -491,6 +570,11 @@ void check_shelf(struct check *check, const struct history *history,
     check_add_fact(check, "split-orders", shelves.split_orders);
     check_add_fact(check, "net-observations", shelves.net_observations);
     check_add_fact(check, "undos", shelves.undos);
+    check_add_fact(check, "dry-runs", shelves.dry_runs);
+    check_add_fact(check, "compared-undos", shelves.compared_undos);
+    check_add_fact(check, "complete-feeds", shelves.complete_feeds);
+    check_add_fact(check, "forced", shelves.forced);
+    check_add_fact(check, "shortfall-reads", shelves.shortfall_reads);
     check_add_fact(check, "item-reads", shelves.item_reads);
     buffer_free(&shelves.steps);
     buffer_free(&shelves.names);

@@ -39,6 +39,7 @@ const char *event_function_name(enum event_function function)
         [FUNCTION_CONFIRM] = "confirm",
         [FUNCTION_MARK_STOCK] = "mark-stock",
         [FUNCTION_UNDO_IMPORT] = "undo-import",
+        [FUNCTION_COMPLETE_IMPORT] = "complete-import",
         [FUNCTION_PUT_ITEM] = "put-item",
         [FUNCTION_READ_STOCK] = "read-stock",
         [FUNCTION_CHECK_STOCK] = "check-stock",
@@ -139,7 +140,8 @@ const char *event_condition_name(int condition)
 
 const char *event_name_key(enum event_function function)
 {
-    if (function == FUNCTION_SET_STOCK || function == FUNCTION_UNDO_IMPORT) {
+    if (function == FUNCTION_SET_STOCK || function == FUNCTION_UNDO_IMPORT ||
+        function == FUNCTION_COMPLETE_IMPORT) {
         return "import";
     }
     if (function == FUNCTION_PUT_ITEM || function == FUNCTION_READ_ITEM) {

@@ -74,13 +74,14 @@ enum event_function {
     FUNCTION_CANCEL_COUNT,
     FUNCTION_PUT_WAREHOUSE,   /* enables or disables new holds in a warehouse */
     FUNCTION_CHANGE_SETTINGS, /* changes one setting */
-    /* Only check_shelf.c checks this function and the next three. */
+    /* Only check_shelf.c checks this function and the next four. */
     FUNCTION_CONFIRM,
     FUNCTION_MARK_STOCK,
     FUNCTION_UNDO_IMPORT,
-    FUNCTION_PUT_ITEM,    /* its request id is also used as the item's new name */
-    FUNCTION_READ_STOCK,  /* reads one or more stock levels at one log index */
-    FUNCTION_CHECK_STOCK, /* checks whether quantities are available */
+    FUNCTION_COMPLETE_IMPORT, /* its one line has the SKU prefix and the warehouse */
+    FUNCTION_PUT_ITEM,        /* its request id is also used as the item's new name */
+    FUNCTION_READ_STOCK,      /* reads one or more stock levels at one log index */
+    FUNCTION_CHECK_STOCK,     /* checks whether quantities are available */
     FUNCTION_READ_ORDER,
     FUNCTION_READ_ITEM,
     FUNCTION_READ_HISTORY, /* reads all history rows of one stock level */
@@ -182,6 +183,7 @@ struct event_stock {
     int64_t confirmed;
     int64_t damaged;
     int64_t inspection;
+    int64_t shortfall;
 };
 
 struct event_order_line {
@@ -269,6 +271,8 @@ struct event {
     bool confirm;          /* Reserve only */
     bool net_of_confirmed; /* SetStock only */
     bool net_of_unsellable;
+    bool force;
+    bool dry_run;                        /* UndoImport only */
     enum event_condition from_condition; /* MarkStock only */
     /* The new condition, for MarkStock, ReturnOrder, ReceiveTransfer and CancelTransfer. */
     enum event_condition condition;
@@ -282,9 +286,10 @@ struct event {
     uint64_t log_index;    /* index of the command, or index at which the read was served */
     uint32_t log_position; /* commands only */
     hf_order_state state;
-    uint32_t attempts; /* number of times the client sent the request; 0 means 1 */
-    int64_t age_ms;    /* stale reads only */
-    int64_t held_ms;   /* Reserve, Extend: remaining duration of the hold; 0 if not reported */
+    uint32_t attempts;  /* number of times the client sent the request; 0 means 1 */
+    int64_t age_ms;     /* stale reads only */
+    int64_t held_ms;    /* Reserve, Extend: remaining duration of the hold; 0 if not reported */
+    int64_t correction; /* UndoImport: the sum of its changes of on_hand */
     /* For a command with sources: the warehouse that the ledger chose for each line. Set only if
      * the response reports all of them. */
     const uint32_t *placed;

@@ -231,6 +231,8 @@ static bool read_request(struct reading *reading, uint32_t value)
     if (!reading_text(reading, value, "request-id", &event->request) ||
         !reading_text(reading, value, "batch", &event->batch) ||
         !reading_integer(reading, value, "at-ms", 0, &event->at_ms) ||
+        !reading_flag(reading, value, "force", &event->force) ||
+        !reading_flag(reading, value, "dry-run", &event->dry_run) ||
         !read_condition(reading, value, "from", &event->from_condition) ||
         !read_condition(reading, value, "as", &event->condition)) {
         return false;
@@ -264,6 +266,10 @@ static bool read_request(struct reading *reading, uint32_t value)
         return (event->order.len != 0 && event->request.len != 0) ||
                error_set(reading->error, ":%s or :request-id is missing",
                          event_name_key(event->function));
+    case FUNCTION_COMPLETE_IMPORT:
+        return read_one_stock(reading, value, NULL, 0) &&
+               ((event->order.len != 0 && event->request.len != 0 && event->at_ms != 0) ||
+                error_set(reading->error, ":import, :request-id or :at-ms is missing"));
     case FUNCTION_READ_ITEM:
         return read_consistency(reading, value) &&
                (event->order.len != 0 || error_set(reading->error, ":item is missing"));

@@ -29,7 +29,8 @@ static bool read_stock_state(struct reading *reading, uint32_t node, struct even
            reading_integer(reading, node, "backordered", 0, &stock->backordered) &&
            reading_integer(reading, node, "confirmed", INT64_MIN, &stock->confirmed) &&
            reading_integer(reading, node, "damaged", INT64_MIN, &stock->damaged) &&
-           reading_integer(reading, node, "inspection", INT64_MIN, &stock->inspection);
+           reading_integer(reading, node, "inspection", INT64_MIN, &stock->inspection) &&
+           reading_integer(reading, node, "shortfall", INT64_MIN, &stock->shortfall);
 }
 
 static bool add_stock(struct reading *reading, uint32_t name, uint32_t state)
@@ -239,5 +240,6 @@ bool reading_answer(struct reading *reading, uint32_t value)
            reading_u32(reading, value, "log-position", &event->log_position) &&
            reading_integer(reading, value, "age-ms", 0, &event->age_ms) &&
            reading_integer(reading, value, "held-ms", 0, &event->held_ms) &&
+           reading_integer(reading, value, "correction", INT64_MIN, &event->correction) &&
            read_function_fields(reading, value);
 }

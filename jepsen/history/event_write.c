@@ -176,6 +176,11 @@ static void write_request(struct buffer *out, const struct event *event)
         write_name(out, event);
         write_number(out, "becomes", event->setting);
         break;
+    case FUNCTION_COMPLETE_IMPORT:
+        write_name(out, event);
+        write_key(out, "stock");
+        write_stock_name(out, line->sku, line->warehouse);
+        break;
     case FUNCTION_RETIRE_SKU:
     case FUNCTION_READ_HISTORY:
         write_key(out, "stock");
@@ -198,6 +203,8 @@ static void write_request(struct buffer *out, const struct event *event)
     write_flag(out, "strict", event->strict);
     write_flag(out, "resumed", event->resumed);
     write_flag(out, "confirm", event->confirm);
+    write_flag(out, "force", event->force);
+    write_flag(out, "dry-run", event->dry_run);
     write_nonzero(out, "at-ms", event->at_ms);
     write_condition(out, "from", event->from_condition);
     write_condition(out, "as", event->condition);
@@ -229,6 +236,7 @@ static void write_stock(struct buffer *out, const struct event_stock *stock)
     write_nonzero(out, "confirmed", stock->confirmed);
     write_nonzero(out, "damaged", stock->damaged);
     write_nonzero(out, "inspection", stock->inspection);
+    write_nonzero(out, "shortfall", stock->shortfall);
     write_text(out, "}");
 }
 
@@ -334,6 +342,7 @@ static void write_answer(struct buffer *out, const struct event *event)
         write_keyword(out, "state", event_state_name(event->state));
     }
     write_flag(out, "existed", event->existed);
+    write_nonzero(out, "correction", event->correction);
     write_warehouses(out, "placed", event->placed, event->placed_count);
     write_failed(out, event);
     write_nonempty(out, "digest", event->digest);

@@ -164,6 +164,9 @@ static bool add_invocation(struct history *history, const struct event *event, s
     if (history->operations.count == HISTORY_OPERATIONS) {
         return error_set(error, "more than %" PRIu32 " operations", HISTORY_OPERATIONS);
     }
+    if (count_warehouses(event) != 0 && event->line_count == 0) { /* the lines store them */
+        return error_set(error, "a command with :to or :sources needs :lines");
+    }
     *running = history->operations.count + 1;
     struct operation operation = {
         .invoked_ns = event->time_ns,
@@ -200,6 +203,8 @@ static bool add_invocation(struct history *history, const struct event *event, s
         .split_lines = event->split_lines,
         .net_of_confirmed = event->net_of_confirmed,
         .net_of_unsellable = event->net_of_unsellable,
+        .force = event->force,
+        .dry_run = event->dry_run,
         /* The masks fit the conditions into their 3-bit fields. */
         .from_condition = event->from_condition & 7u,
         .condition = event->condition & 7u,
@@ -226,7 +231,7 @@ static void add_stocks(struct history *history, struct operation *operation,
                  (struct history_stock){name, stock->found, stock->on_hand, stock->reserved,
                                         stock->version, stock->incoming, stock->safety_stock,
                                         stock->retired, stock->backordered, stock->confirmed,
-                                        stock->damaged, stock->inspection});
+                                        stock->damaged, stock->inspection, stock->shortfall});
     }
 }
 
@@ -299,6 +304,9 @@ static void add_answer(struct history *history, struct operation *operation,
     operation->log_index = event->log_index;
     operation->log_position = event->log_position;
     operation->state = (uint8_t)event->state;
+    if (event->function == FUNCTION_UNDO_IMPORT) {
+        operation->number = event->correction;
+    }
     operation->age_ms = reported_ms < (int64_t)UINT32_MAX ? (uint32_t)reported_ms : UINT32_MAX;
     switch (event->function) {
     case FUNCTION_SET_STOCK:

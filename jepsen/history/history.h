@@ -42,6 +42,7 @@ struct operation {
      * - SetStock, AdjustStock: the expected version
      * - PutWarehouse: the warehouse
      * - ChangeSettings: the new value
+     * - UndoImport, which has none: the correction that its response reports
      * - READ_DIGEST: the node
      * - other reads: min_index */
     int64_t number;
@@ -91,6 +92,8 @@ struct operation {
     bool split_lines : 1;
     bool net_of_confirmed : 1;
     bool net_of_unsellable : 1;
+    bool force : 1;
+    bool dry_run : 1;
     unsigned from_condition : 3; /* enum event_condition */
     unsigned condition : 3;
 };
@@ -133,6 +136,7 @@ struct history_stock {
     int64_t confirmed;
     int64_t damaged;
     int64_t inspection;
+    int64_t shortfall;
 };
 struct history_order_line {
     uint32_t stock;

@@ -35,6 +35,8 @@ static void set_number(struct event *event, const struct operation *operation)
     case FUNCTION_READ_DIGEST:
         event->node = (uint32_t)operation->number;
         break;
+    case FUNCTION_UNDO_IMPORT:
+        break;
     default:
         event->min_index = (uint64_t)operation->number;
         break;
@@ -96,6 +98,8 @@ void history_write_invocation(struct buffer *out, const struct history *history,
         .split_lines = operation->split_lines,
         .net_of_confirmed = operation->net_of_confirmed,
         .net_of_unsellable = operation->net_of_unsellable,
+        .force = operation->force,
+        .dry_run = operation->dry_run,
         .from_condition = (enum event_condition)operation->from_condition,
         .condition = (enum event_condition)operation->condition,
         /* READ_EVENTS is always stale, so the flag is not written for it. */
@@ -127,7 +131,8 @@ static void *fill_stocks(const struct history *history, const struct operation *
                                          stock->backordered,
                                          stock->confirmed,
                                          stock->damaged,
-                                         stock->inspection};
+                                         stock->inspection,
+                                         stock->shortfall};
     }
     event->stocks = stocks;
     event->stock_count = operation->answered_count;
@@ -228,6 +233,9 @@ static void *fill_response(const struct history *history, const struct operation
     case FUNCTION_READ_ITEM:
         event->name = text_of(history, operation->note);
         return NULL;
+    case FUNCTION_UNDO_IMPORT:
+        event->correction = operation->number;
+        return fill_failed_lines(history, operation, event);
     default:
         return fill_failed_lines(history, operation, event);
     }

@@ -4,8 +4,9 @@
  * Meanwhile other clients sell, receive and count the same SKUs, so some counts are stale when they
  * are posted.
  *
- * A counted quantity is often off by a unit or two, and sometimes half of the stock is missing. The
- * stock may then be overcommitted, and the orders that are paid first get the remaining units.
+ * A counted quantity is often off by a unit or two, and sometimes half or all of the stock is
+ * missing. The stock may then be overcommitted, and the orders that are paid first get the
+ * remaining units. If more units were sold since than were found, deliveries repay the shortfall.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -105,10 +106,12 @@ static int64_t draw_counted_quantity(struct random *random, int64_t on_hand)
     int64_t found;
     if (draw < 60) {
         found = on_hand;
-    } else if (draw < 95) {
+    } else if (draw < 91) {
         found = on_hand - 2 + draw_below(random, 5); /* off by up to two units */
-    } else {
+    } else if (draw < 95) {
         found = on_hand / 2;
+    } else {
+        found = 0;
     }
     return found > 0 ? found : 0;
 }

@@ -63,11 +63,12 @@ static enum event_function function_of(hf_command_kind kind)
         return FUNCTION_MARK_STOCK;
     case HF_UNDO_IMPORT:
         return FUNCTION_UNDO_IMPORT;
+    case HF_COMPLETE_IMPORT:
+        return FUNCTION_COMPLETE_IMPORT;
     case HF_PUT_ITEM:
         return FUNCTION_PUT_ITEM;
     case HF_APPROVE_ADJUSTMENT: /* no workload sends these commands */
     case HF_REJECT_ADJUSTMENT:
-    case HF_COMPLETE_IMPORT:
     case HF_SET_USER:
     case HF_REMOVE_USER:
     case HF_ADD_TOKEN:
@@ -148,6 +149,7 @@ struct event recording_invocation(struct client *client, const hf_request *reque
 {
     const hf_command *command = &request->command;
     bool returns = command->kind == HF_RETURN_ORDER;
+    bool completes = command->kind == HF_COMPLETE_IMPORT;
     struct event invocation = {
         .function = function_of(command->kind),
         .order = bytes_of_string(name_of(request)),
@@ -170,21 +172,24 @@ struct event recording_invocation(struct client *client, const hf_request *reque
         .reacquire = command->reacquire,
         .has_expected_version = command->has_expected_version,
         .expected_version = command->expected_version,
-        .at_ms = command->kind == HF_SET_STOCK ? request->as_of_ms : request->occurred_at_ms,
+        .at_ms = command->kind == HF_SET_STOCK || completes ? request->as_of_ms
+                                                            : request->occurred_at_ms,
         .confirm = request->confirm,
         .split_lines = request->split_lines,
         .net_of_confirmed = request->net_of_confirmed,
         .net_of_unsellable = request->net_of_unsellable,
+        .force = request->force,
+        .dry_run = request->dry_run,
         .from_condition = condition_of(request->from_condition),
         .condition = request->discard || request->lost ? CONDITION_DISCARDED
                                                        : condition_of(request->condition),
     };
     if (!function_is_stock_command(invocation.function) &&
-        invocation.function != FUNCTION_MARK_STOCK) {
+        invocation.function != FUNCTION_MARK_STOCK && !completes) {
         invocation.lines = recording_lines(client, command->lines, command->line_count);
     } else {
         bool policy = command->kind == HF_SET_POLICY;
-        hf_line stock = {command->sku, command->warehouse,
+        hf_line stock = {completes ? request->sku_prefix : command->sku, command->warehouse,
                          policy ? request->safety_stock : command->quantity};
         invocation.lines = recording_lines(client, &stock, 1);
         invocation.line_count = 1;
@@ -246,6 +251,16 @@ struct event recording_answer(struct client *client, const struct event *invocat
     return answer;
 }
 
+static int64_t correction_of(const hf_result *result)
+{
+    const hf_v1_command_result *message = hf_result_message(result);
+    int64_t units = 0;
+    for (size_t i = 0; message != NULL && i < message->corrected_lines_count; i++) {
+        units += message->corrected_lines[i]->quantity;
+    }
+    return units;
+}
+
 static enum client_outcome record_result(struct client *client, const struct event *invocation,
                                          const hf_result *result)
 {
@@ -254,6 +269,9 @@ static enum client_outcome record_result(struct client *client, const struct eve
     const hf_line *placed = hf_placed_lines(result, &placed_count);
     struct event answer =
         recording_answer(client, invocation, result, placed, placed_count, &storage);
+    if (invocation->function == FUNCTION_UNDO_IMPORT) {
+        answer.correction = correction_of(result);
+    }
     return recording_complete(client, invocation, &answer);
 }
 

@@ -60,6 +60,7 @@ static const struct event_stock *convert_stocks(struct client *client, const hf_
             recorded[i].confirmed = message->confirmed;
             recorded[i].damaged = message->damaged;
             recorded[i].inspection = message->inspection;
+            recorded[i].shortfall = message->shortfall;
         }
     }
     return recorded;

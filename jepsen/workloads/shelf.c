@@ -3,9 +3,12 @@
  * - Stock levels and movements are reported late and out of order.
  * - Orders are confirmed long before they ship.
  * - Returns and receipts arrive damaged, and goods are lost in transit.
- * - Wrong feed rows are undone, and items are renamed.
+ * - Tills and marketplaces sell units that the ledger does not have, and record that with `force`.
+ * - Complete feeds cross with older reports.
+ * - Wrong feeds are undone, often after a dry run, and items are renamed.
  *
- * All clients share a few stock levels, except that each split order has a scarce SKU of its own.
+ * All clients share a few stock levels. Half of their SKUs are plentiful, and the others are often
+ * oversold. Each split order and each complete feed has a SKU of its own.
  * check_shelf.c lists the assumptions that the checker makes about this workload.
  *
  * Each client takes one order or transfer at a time through its stages, and retries each request
@@ -19,8 +22,12 @@
 #include "shop.h"
 
 enum {
-    /* Initial quantity of each shared stock level. */
+    /* Initial quantity of each plentiful stock level. */
     UNITS = 1000000,
+    SCARCE_UNITS = 6,
+    /* Each client sends its complete feeds to its own warehouse, from this number on. A warehouse
+     * keeps only its newest cutoffs, so other clients could displace a slow client's. */
+    FIRST_FEED_WAREHOUSE = 100,
     /* Minimum age of a report, so that none is in the future for a slow ledger clock. */
     LAG_MS = 10000,
     CART_TTL_MS = 1000,
@@ -30,18 +37,26 @@ enum {
 enum stage {
     IDLE,
     IN_CART,
+    EXPIRED,
     PAID,
+    RELEASED,
     SHIPPED,
     IN_TRANSIT,
     PARTLY_RECEIVED,
     MARKED,
     IMPORTED,
+    PREVIEWED, /* the undo has had its dry run */
     /* The stages of a split order. From SPLIT on, its stock levels are read after each request. */
     ONE_SOURCE_STOCKED,
     BOTH_SOURCES_STOCKED,
     SPLIT,
     SPLIT_OBSERVED,
-    SPLIT_SHIPPED,
+    SPLIT_CLOSED,
+    /* The stages of a complete feed. Its stock level is read after each request. */
+    COMPLETED,
+    COMPLETED_AND_REPORTED,
+    COMPLETED_AND_UNDONE,
+    COMPLETED_AND_CLOSED,
 };
 
 /* The warehouses that a split order draws on, in order of preference. */
@@ -53,8 +68,9 @@ struct task {
     uint32_t number;
     char name[SHOP_NAME];
     hf_line line;
+    bool is_scarce; /* the line's SKU is often oversold */
     hf_v1_condition condition;
-    int64_t marked_ms;
+    int64_t started_ms; /* the time of a mark or of a complete feed */
     bool is_unanswered; /* true if `request` must be sent again */
     enum stage next;    /* the stage to enter if `request` succeeds */
     hf_request request;
@@ -77,7 +93,7 @@ static int64_t lagged_now_ms(void)
 static void *shelf_open(const struct workload_options *options)
 {
     static const struct shop_shape shape = {
-        .stock_count = 4, .even = true, .max_lines = 1, .warehouses = 2, .max_open = 1};
+        .stock_count = 6, .even = true, .max_lines = 1, .warehouses = 2, .max_open = 1};
     struct shelf *shelf = memory_zalloc(sizeof *shelf);
     shelf->shop = shop_open(&shape, options);
     shelf->tasks = memory_zalloc(options->client_count * sizeof *shelf->tasks);
@@ -109,6 +125,11 @@ static int64_t next_report_time(struct shelf *shelf)
     return shelf->start_ms + 1 + next_ms / 256 * 256 + next_ms * 167 % 256;
 }
 
+static bool is_scarce(uint32_t sku)
+{
+    return sku % 2 == 1;
+}
+
 static bool shelf_begin(void *shared, struct client *client, struct error *error)
 {
     struct shelf *shelf = shared;
@@ -117,7 +138,7 @@ static bool shelf_begin(void *shared, struct client *client, struct error *error
         hf_request set = HF_REQUEST(HF_SET_STOCK);
         set.command.sku = shop_sku(shelf->shop, i / 2);
         set.command.warehouse = 1 + i % 2;
-        set.command.quantity = UNITS;
+        set.command.quantity = is_scarce(i / 2) ? SCARCE_UNITS : UNITS;
         set.as_of_ms = shelf->start_ms;
         if (client_request(client, &set, &result) != CLIENT_OK || result->replayed) {
             return error_set(error, "cannot create the stock level of %s: %s", set.command.sku,
@@ -142,6 +163,10 @@ static hf_request *prepare(struct task *task, hf_command_kind kind, enum stage n
         task->request.command.quantity = task->line.quantity;
     } else if (kind == HF_UNDO_IMPORT) {
         task->request.import_id = task->name;
+    } else if (kind == HF_COMPLETE_IMPORT) {
+        task->request.import_id = task->name;
+        task->request.sku_prefix = task->line.sku;
+        task->request.command.warehouse = task->line.warehouse;
     } else if (kind == HF_PUT_ITEM) {
         task->request.command.sku = task->line.sku;
         task->request.name = task->request_id;
@@ -159,64 +184,127 @@ static hf_request *prepare_with_line(struct task *task, hf_command_kind kind, en
     return request;
 }
 
-static void draw_condition(struct random *random, hf_request *request)
+/* Scarce goods are never marked, because an observation would then remove marks. */
+static void draw_condition(const struct task *task, struct random *random, hf_request *request)
 {
-    uint32_t draw = draw_below(random, 4);
+    uint32_t draw = draw_below(random, task->is_scarce ? 2 : 4);
     request->discard = draw == 0;
     if (draw >= 2) {
         request->condition = draw == 2 ? HF_V1_CONDITION_DAMAGED : HF_V1_CONDITION_INSPECTION;
     }
 }
 
-static void start_task(struct shelf *shelf, struct task *task, struct random *random)
+static void start_observation(struct shelf *shelf, struct task *task, struct random *random)
 {
-    uint32_t draw = draw_below(random, 100);
-    hf_request *request;
-    task->line = (hf_line){shop_sku(shelf->shop, shop_draw_sku(shelf->shop, random)),
-                           1 + draw_below(random, 2), 2 + draw_below(random, 8)};
-    snprintf(task->name, sizeof task->name, "%s", task->request_id);
-    if (draw < 5) {
-        prepare(task, HF_PUT_ITEM, IDLE);
-    } else if (draw < 10) {
-        task->line.sku = task->name;
-        task->line.warehouse = sources[0];
-        prepare(task, HF_SET_STOCK, ONE_SOURCE_STOCKED)->as_of_ms = next_report_time(shelf);
-    } else if (draw < 17) {
-        request = prepare(task, HF_SET_STOCK, IMPORTED);
+    bool is_wrong = draw_permille(random, 280);
+    hf_request *request = prepare(task, HF_SET_STOCK, is_wrong ? IMPORTED : IDLE);
+    request->as_of_ms = next_report_time(shelf);
+    request->net_of_unsellable = draw_permille(random, 300);
+    if (is_wrong) {
         request->import_id = task->name;
-        request->as_of_ms = next_report_time(shelf);
         /* Use a quantity far from every other observation, so that it always causes a
          * correction. */
         request->command.quantity = UNITS * (1 + request->as_of_ms - shelf->start_ms);
-        request->net_of_unsellable = draw_permille(random, 300);
-    } else if (draw < 35) {
-        request = prepare(task, HF_SET_STOCK, IDLE);
+    } else if (task->is_scarce) {
+        request->command.quantity = draw_below(random, SCARCE_UNITS);
+    } else {
         request->command.quantity = UNITS + draw_below(random, 1000);
-        request->as_of_ms = next_report_time(shelf);
-        request->net_of_unsellable = draw_permille(random, 300);
-    } else if (draw < 47) {
+    }
+}
+
+static void start_order(struct shelf *shelf, struct task *task, struct random *random)
+{
+    uint32_t draw = draw_below(random, 3);
+    hf_request *request;
+    if (draw == 0) {
+        request = prepare_with_line(task, HF_RESERVE, PAID);
+        request->confirm = true;
+    } else if (draw == 1 || task->is_scarce) {
+        request = prepare_with_line(task, HF_DEDUCT_NOW, SHIPPED);
+        request->occurred_at_ms = next_report_time(shelf);
+    } else {
+        request = prepare_with_line(task, HF_RESERVE, IN_CART);
+        request->command.ttl_ms = CART_TTL_MS;
+    }
+    request->force = task->is_scarce;
+}
+
+static void start_complete_feed(struct shelf *shelf, struct task *task)
+{
+    /* The suffix keeps this name from being a prefix of the client's later names. */
+    snprintf(task->name, sizeof task->name, "%.*s.", SHOP_NAME - 2, task->request_id);
+    task->line.sku = task->name;
+    task->line.warehouse = FIRST_FEED_WAREHOUSE + (uint32_t)(task - shelf->tasks);
+    task->started_ms = next_report_time(shelf);
+    prepare(task, HF_COMPLETE_IMPORT, COMPLETED)->as_of_ms = task->started_ms;
+}
+
+static void start_task(struct shelf *shelf, struct task *task, struct random *random)
+{
+    uint32_t draw = draw_below(random, 100);
+    uint32_t sku = shop_draw_sku(shelf->shop, random);
+    hf_request *request;
+    task->line =
+        (hf_line){shop_sku(shelf->shop, sku), 1 + draw_below(random, 2), 2 + draw_below(random, 8)};
+    task->is_scarce = is_scarce(sku);
+    snprintf(task->name, sizeof task->name, "%s", task->request_id);
+    if (draw < 4) {
+        prepare(task, HF_PUT_ITEM, IDLE);
+    } else if (draw < 9) {
+        task->line.sku = task->name;
+        task->line.warehouse = sources[0];
+        prepare(task, HF_SET_STOCK, ONE_SOURCE_STOCKED)->as_of_ms = next_report_time(shelf);
+    } else if (draw < 14) {
+        start_complete_feed(shelf, task);
+    } else if (draw < 37) {
+        start_observation(shelf, task, random);
+    } else if (draw < 67) {
+        start_order(shelf, task, random);
+    } else if (draw < 82) {
+        request = prepare_with_line(task, HF_SHIP_TRANSFER, IN_TRANSIT);
+        request->to_warehouse = task->line.warehouse == 1 ? 2 : 1;
+        request->occurred_at_ms = next_report_time(shelf);
+        request->force = task->is_scarce;
+    } else if (draw < 92 || task->is_scarce) {
         request = prepare(task, HF_ADJUST_STOCK, IDLE);
         request->command.quantity *= draw % 2 == 0 ? 1 : -1;
         request->command.reason = "ADJUSTMENT";
         request->occurred_at_ms = next_report_time(shelf);
-    } else if (draw < 60) {
-        prepare_with_line(task, HF_RESERVE, IN_CART)->command.ttl_ms = CART_TTL_MS;
-    } else if (draw < 73) {
-        prepare_with_line(task, HF_RESERVE, PAID)->confirm = true;
-    } else if (draw < 90) {
-        request = prepare_with_line(task, HF_SHIP_TRANSFER, IN_TRANSIT);
-        request->to_warehouse = task->line.warehouse == 1 ? 2 : 1;
-        request->occurred_at_ms = next_report_time(shelf);
+        request->force = task->is_scarce && request->command.quantity < 0;
     } else {
         task->condition = draw % 2 == 0 ? HF_V1_CONDITION_DAMAGED : HF_V1_CONDITION_INSPECTION;
         request = prepare(task, HF_MARK_STOCK, MARKED);
         request->condition = task->condition;
-        request->occurred_at_ms = task->marked_ms = next_report_time(shelf);
+        request->occurred_at_ms = task->started_ms = next_report_time(shelf);
     }
 }
 
+/* Prepares the next request after a complete feed. A report of the stock level that the feed left
+ * out arrives, and is dated just before, at or just after the feed. The feed may be undone before
+ * or after that. */
+static void continue_complete_feed(struct task *task, struct random *random)
+{
+    bool is_last = task->stage != COMPLETED;
+    if (task->stage == COMPLETED_AND_REPORTED || (!is_last && draw_permille(random, 250))) {
+        prepare(task, HF_UNDO_IMPORT, is_last ? COMPLETED_AND_CLOSED : COMPLETED_AND_UNDONE);
+        return;
+    }
+    enum stage next =
+        is_last || draw_permille(random, 500) ? COMPLETED_AND_CLOSED : COMPLETED_AND_REPORTED;
+    int64_t time_ms = task->started_ms - 1 + draw_below(random, 3);
+    if (draw_permille(random, 500)) {
+        prepare(task, HF_SET_STOCK, next)->as_of_ms = time_ms;
+        return;
+    }
+    hf_request *request = prepare(task, HF_ADJUST_STOCK, next);
+    request->command.quantity *= -1;
+    request->command.reason = "ADJUSTMENT";
+    request->occurred_at_ms = time_ms;
+    request->force = true;
+}
+
 /* Prepares the next request of a split order. The steps are to stock the second source, order
- * nearly all units of both sources, observe the first source, and ship. */
+ * nearly all units of both sources, observe the first source, and ship or release the order. */
 static void continue_split(struct shelf *shelf, struct task *task, struct random *random)
 {
     hf_request *request;
@@ -243,7 +331,10 @@ static void continue_split(struct shelf *shelf, struct task *task, struct random
         request->net_of_confirmed = true;
         break;
     default: /* SPLIT_OBSERVED */
-        prepare(task, HF_DEDUCT, SPLIT_SHIPPED)->occurred_at_ms = next_report_time(shelf);
+        request = prepare(task, draw_permille(random, 500) ? HF_DEDUCT : HF_RELEASE, SPLIT_CLOSED);
+        if (request->command.kind == HF_DEDUCT || draw_permille(random, 700)) {
+            request->occurred_at_ms = next_report_time(shelf);
+        }
         break;
     }
 }
@@ -253,7 +344,8 @@ static void continue_task(struct shelf *shelf, struct task *task, struct random 
     hf_request *request;
     switch (task->stage) {
     case IDLE:
-    case SPLIT_SHIPPED:
+    case SPLIT_CLOSED:
+    case COMPLETED_AND_CLOSED:
         start_task(shelf, task, random);
         return;
     case ONE_SOURCE_STOCKED:
@@ -262,8 +354,18 @@ static void continue_task(struct shelf *shelf, struct task *task, struct random 
     case SPLIT_OBSERVED:
         continue_split(shelf, task, random);
         return;
+    case COMPLETED:
+    case COMPLETED_AND_REPORTED:
+    case COMPLETED_AND_UNDONE:
+        continue_complete_feed(task, random);
+        return;
     case IMPORTED:
-        prepare(task, HF_UNDO_IMPORT, IDLE);
+    case PREVIEWED:
+        request = prepare(task, HF_UNDO_IMPORT, IDLE);
+        if (task->stage == IMPORTED && draw_permille(random, 500)) {
+            request->dry_run = true;
+            task->next = PREVIEWED;
+        }
         return;
     case IN_CART:
         prepare(task, HF_CONFIRM, PAID);
@@ -273,25 +375,31 @@ static void continue_task(struct shelf *shelf, struct task *task, struct random 
         request->from_condition = task->condition;
         request->condition = HF_V1_CONDITION_SELLABLE;
         request->occurred_at_ms =
-            task->marked_ms; /* next_report_time might return an earlier time */
+            task->started_ms; /* next_report_time might return an earlier time */
         return;
     case PAID:
-        if (draw_permille(random, 200)) {
-            prepare(task, HF_RELEASE, IDLE);
-            return;
+        if (draw_permille(random, 300)) {
+            request = prepare(task, HF_RELEASE, draw_permille(random, 400) ? RELEASED : IDLE);
+            break;
         }
         request = prepare(task, HF_DEDUCT, draw_permille(random, 500) ? SHIPPED : IDLE);
+        request->force = task->is_scarce;
+        break;
+    case EXPIRED:
+    case RELEASED: /* the parcel has left all the same */
+        request = prepare(task, HF_DEDUCT, draw_permille(random, 500) ? SHIPPED : IDLE);
+        request->force = true;
         break;
     case SHIPPED:
         request = prepare_with_line(task, HF_RETURN_ORDER, IDLE);
-        draw_condition(random, request);
+        draw_condition(task, random, request);
         request->destination = request->discard ? 0 : draw_below(random, 3);
         request->has_destination = request->destination != 0;
         break;
     case IN_TRANSIT:
         task->line.quantity /= 2;
         request = prepare_with_line(task, HF_RECEIVE_TRANSFER, PARTLY_RECEIVED);
-        draw_condition(random, request);
+        draw_condition(task, random, request);
         break;
     default: /* PARTLY_RECEIVED */
         request = prepare(task, HF_CANCEL_TRANSFER, IDLE);
@@ -305,10 +413,17 @@ static void send_request(struct task *task, struct client *client)
 {
     enum client_outcome outcome = client_request(client, &task->request, NULL);
     task->is_unanswered = outcome != CLIENT_OK && outcome != CLIENT_REFUSED;
-    if (!task->is_unanswered) {
-        task->stage = outcome == CLIENT_OK ? task->next : IDLE;
+    if (task->is_unanswered) {
+        return;
     }
-    if (outcome == CLIENT_OK && task->stage >= SPLIT) {
+    if (outcome == CLIENT_OK || task->next >= COMPLETED) { /* a stale report ends no feed */
+        task->stage = task->next;
+    } else {
+        task->stage = task->request.command.kind == HF_CONFIRM ? EXPIRED : IDLE;
+    }
+    if (task->stage >= COMPLETED) {
+        client_read_stock(client, &task->line, 1, NULL, NULL);
+    } else if (task->stage >= SPLIT) {
         const hf_line levels[] = {{task->name, sources[0], 0}, {task->name, sources[1], 0}};
         client_read_stock(client, levels, 2, NULL, NULL);
     }
@@ -362,7 +477,7 @@ static void shelf_configure_checks(struct check_options *options)
 
 const struct workload workload_shelf = {
     .name = "shelf",
-    .help = "late stock reports, undo, confirmed and split orders, damaged and lost goods, items",
+    .help = "late and forced reports, complete feeds, undo, split orders, damaged goods, items",
     .rate = 800,
     .open = shelf_open,
     .close = shelf_close,

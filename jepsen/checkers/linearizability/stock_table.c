@@ -27,13 +27,14 @@ struct stock_facts *stock_table(const struct history *history)
             !operation->stale) {
             note_history_read(table, history, i);
         }
-        if (!operation->allow_backorder && !is_count) {
+        if (!operation->allow_backorder && !is_count && !operation->has_time) {
             continue;
         }
         for (uint32_t k = 0; k < lines; k++) {
             struct stock_facts *facts = &table[history->lines.items[operation->asked + k].stock];
             facts->may_be_backordered |= operation->allow_backorder;
             facts->counted |= is_count;
+            facts->has_late_reports |= operation->has_time;
         }
     }
     return table;

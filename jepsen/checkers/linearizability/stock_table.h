@@ -1,6 +1,6 @@
 /*
  * stock_table.h - a summary of each stock level in a history: the last read of its history rows,
- * and whether backorders or counts affect it.
+ * and whether backorders, counts or late reports affect it.
  */
 #ifndef JEPSEN_STOCK_TABLE_H
 #define JEPSEN_STOCK_TABLE_H
@@ -15,6 +15,8 @@ struct stock_facts {
     bool may_be_backordered;
     /* It is part of a stock count, so it may have fewer units on hand than are reserved. */
     bool counted;
+    /* A command with a time names it, so corrections may offset any of its movements. */
+    bool has_late_reports;
 };
 
 /* Returns an array with one entry per stock level. The caller frees it. */

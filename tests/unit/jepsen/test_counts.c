@@ -109,13 +109,47 @@ static void test_others(void **state)
            SET_A(9) FOUND("") READ_ROWS(6, CORRECTED(6, -1, "c")));
 }
 
+/* A count can leave a shortfall. The next delivery repays it, with a correction. */
+static void test_shortfall(void **state)
+{
+    (void)state;
+#define RECEIVED(index, units) "{:log-index " #index ", :sub 0, :op :adjust, :on-hand " #units "} "
+#define REPAID(index, units)                                                                       \
+    "{:log-index " #index ", :sub 1, :op :correction, :on-hand " #units "} "
+#define DELIVERY                                                                                   \
+    "{:type :invoke, :process 2, :f :adjust-stock, :value {:stock 'A', :change 5, :request-id "    \
+    "'d'}}\n" OK(2, "adjust-stock", 7, "")
+#define SOLD_OUT SOLD(4, 9)
+    /* The count replaces the shortfall that was repaid: 8 were found, 9 left, and 5 arrived. */
+    expect(check_counts, CHECK_VALID, NULL,
+           POSTED("") READ_ROWS(6, SOLD_OUT RECEIVED(5, 5) REPAID(5, -2) CORRECTED(6, 1, "c")));
+    expect(check_counts, CHECK_INVALID, "counted less what it had then",
+           POSTED("") READ_ROWS(6, SOLD_OUT RECEIVED(5, 5) REPAID(5, -2) CORRECTED(6, -1, "c")));
+
+    expect(check_rows, CHECK_VALID, NULL,
+           SET_A(9) POSTED("") DELIVERY READ_ROWS(7, RECEIVED(7, 5) REPAID(7, -1)));
+    expect(check_rows, CHECK_INVALID, "has a correction",
+           SET_A(9) DELIVERY READ_ROWS(7, RECEIVED(7, 5) REPAID(7, -1)));
+
+#define HOLDS_ALL  "{:log-index 2, :sub 0, :op :reserve, :held 9, :order 'o'} "
+#define NONE_FOUND HOLDS_ALL CORRECTED(6, -9, "c") "{:log-index 6, :sub 1, :op :overcommitted} "
+    expect(check_record, CHECK_VALID, NULL, READ_ROWS(7, NONE_FOUND RECEIVED(7, 5) REPAID(7, -5)));
+    expect(check_record, CHECK_INVALID, "does not repay a shortfall",
+           READ_ROWS(7, NONE_FOUND RECEIVED(7, 5) REPAID(7, -6)));
+    expect(check_record, CHECK_INVALID, "does not repay a shortfall",
+           READ_ROWS(7, RECEIVED(7, 5) REPAID(7, -1)));
+    expect(check_record, CHECK_INVALID, "have not repaid a shortfall",
+           "{:type :invoke, :process 0, :f :read-stock, :value {:stocks ['A']}}\n"
+           "{:type :ok, :process 0, :f :read-stock, :value {:verdict :ok, :log-index 1, "
+           ":stocks {'A' {:on-hand 9, :shortfall 1}}}}\n" READ_ROWS(7, ""));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_posted),
-        cmocka_unit_test(test_too_old),
-        cmocka_unit_test(test_doubts),
-        cmocka_unit_test(test_others),
+        cmocka_unit_test(test_posted),    cmocka_unit_test(test_too_old),
+        cmocka_unit_test(test_doubts),    cmocka_unit_test(test_others),
+        cmocka_unit_test(test_shortfall),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

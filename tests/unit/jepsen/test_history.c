@@ -74,6 +74,11 @@ static void test_impossible(void **state)
     refuse(INVOKE "{:type :info, :process 0, :f :deduct, :value {:order \"o\"}, :time 1}\n" INVOKE,
            "after an info");
     refuse("words\n", "no map");
+    refuse("{:type :invoke, :process 0, :f :return-order, :value {:order \"o\", :to 2}, :time 1}\n",
+           "needs :lines");
+    refuse(
+        "{:type :invoke, :process 0, :f :deduct, :value {:order \"o\", :sources [2]}, :time 1}\n",
+        "needs :lines");
 }
 
 static void test_torn(void **state)
@@ -107,6 +112,32 @@ static void test_round_trip(void **state)
         buffer_free(&text);
         buffer_free(&again);
     }
+}
+
+static void test_round_trip_of_late_reports(void **state)
+{
+    static const char text[] =
+        "{:type :invoke, :f :complete-import, :value {:import \"i\", :stock [\"A\" 2], :at-ms 5, "
+        ":request-id \"r1\"}, :process 0, :time 1, :index 0}\n"
+        "{:type :invoke, :f :deduct, :value {:order \"o\", :force true}, :process 1, :time 2, "
+        ":index 1}\n"
+        "{:type :invoke, :f :undo-import, :value {:import \"i\", :dry-run true, :request-id "
+        "\"r2\"}, "
+        ":process 2, :time 3, :index 2}\n"
+        "{:type :ok, :f :undo-import, :value {:import \"i\", :verdict :ok, :log-index 4, "
+        ":log-position 0, :correction -7}, :process 2, :time 4, :index 3}\n"
+        "{:type :invoke, :f :read-stock, :value {:stocks [\"A\"]}, :process 2, :time 5, :index 4}\n"
+        "{:type :ok, :f :read-stock, :value {:verdict :ok, :log-index 4, :stocks {\"A\" {:on-hand "
+        "0, "
+        ":reserved 0, :version 2, :shortfall 3}}}, :process 2, :time 6, :index 5}\n";
+    struct history *history = text_history(text);
+    struct buffer again = {0};
+    (void)state;
+    history_write(&again, history);
+    buffer_append(&again, "", 1);
+    assert_string_equal((const char *)again.data, text);
+    history_free(history);
+    buffer_free(&again);
 }
 
 /* ---- the recorder ---- */
@@ -173,8 +204,11 @@ static void test_recorder(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_pairs),    cmocka_unit_test(test_impossible),
-        cmocka_unit_test(test_torn),     cmocka_unit_test(test_round_trip),
+        cmocka_unit_test(test_pairs),
+        cmocka_unit_test(test_impossible),
+        cmocka_unit_test(test_torn),
+        cmocka_unit_test(test_round_trip),
+        cmocka_unit_test(test_round_trip_of_late_reports),
         cmocka_unit_test(test_recorder),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

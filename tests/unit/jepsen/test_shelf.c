@@ -135,6 +135,41 @@ static void test_net_observations(void **state)
     invalid("add up to 5", SHIPPED_LATE A(5, ":on-hand 8"));
 }
 
+static void test_signed_quantity(void **state)
+{
+    (void)state;
+#define OVERSOLD TEN DONE("deduct-now", 2, ":order 'o', :lines [['A' 13]], :force true, :at-ms 200")
+#define RETURNED(units, at)                                                                        \
+    DONE("return-order", 3, ":order 'o', :lines [['A' " #units "]], :at-ms " #at)
+    valid(OVERSOLD A(2, ":on-hand 0, :shortfall 3"));
+    invalid("has 0 shortfall, but the requests add up to 3", OVERSOLD A(2, ":on-hand 0"));
+    valid(OVERSOLD RETURNED(5, 300) A(3, ":on-hand 2"));
+    invalid("add up to 2", OVERSOLD RETURNED(5, 300) A(3, ":on-hand 5, :shortfall 3"));
+    valid(OVERSOLD OBSERVED(3, 4, 300) A(3, ":on-hand 4"));
+    /* A return that is dated before its sale takes the time of the sale. */
+    valid(OVERSOLD RETURNED(5, 50) A(3, ":on-hand 2"));
+    invalid("add up to 2", OVERSOLD RETURNED(5, 50) A(3, ":on-hand 0, :shortfall 3"));
+    invalid("refused without a reason",
+            TEN ASK("deduct-now", 2, ":order 'o', :lines [['A' 13]], :force true, :at-ms 200")
+                REFUSED(1, "deduct-now", "insufficient-stock", 2, "") A(2, ":on-hand 10"));
+}
+
+static void test_dated_release(void **state)
+{
+    (void)state;
+#define RELEASED(words) NET_OF_PAID DONE("release", 5, ":order 'o'" words)
+    valid(RELEASED(", :at-ms 200") A(5, ":on-hand 5"));
+    invalid("add up to 5", RELEASED(", :at-ms 200") A(5, ":on-hand 8"));
+    valid(RELEASED("") A(5, ":on-hand 8"));
+    invalid("add up to 8", RELEASED("") A(5, ":on-hand 5"));
+}
+
+#define UNDO_WITH(index, words, correction)                                                        \
+    ASK("undo-import", index, ":import 'i'" words)                                                 \
+    OK(1, "undo-import", index, ", :correction " #correction)
+#define UNDO(index, correction)    UNDO_WITH(index, "", correction)
+#define DRY_RUN(index, correction) UNDO_WITH(index, ", :dry-run true", correction)
+
 /* The first attempt of request `id`, whose outcome is unknown. */
 #define LOST_ANSWER(act, id, words)                                                                \
     "{:type :invoke, :process 2, :f :" act ", :value {" words ", :request-id 'r" #id               \
@@ -143,20 +178,66 @@ static void test_net_observations(void **state)
 static void test_undo(void **state)
 {
     (void)state;
-#define IMPORTED     TEN DONE("set-stock", 2, ":stock 'A', :on-hand 50, :import 'i', :at-ms 300")
-#define UNDO(index)  DONE("undo-import", index, ":import 'i'")
+#define IMPORTED TEN DONE("set-stock", 2, ":stock 'A', :on-hand 50, :import 'i', :at-ms 300")
+
 #define MAYBE_UNDONE IMPORTED A(2, ":on-hand 50") LOST_ANSWER("undo-import", 9, ":import 'i'")
 #define STALE(index)                                                                               \
     ASK("set-stock", index, ":stock 'A', :on-hand 5, :at-ms 200")                                  \
     REFUSED(1, "set-stock", "count-stale", index, "")
-    valid(IMPORTED MOVED(3, -2, 200) A(3, ":on-hand 50") UNDO(4) A(4, ":on-hand 8"));
-    invalid("add up to 10", IMPORTED UNDO(3) A(3, ":on-hand 50"));
-    invalid("add up to 8", IMPORTED MOVED(3, -2, 200) UNDO(4) A(4, ":on-hand 10"));
-    invalid("add up to 7", IMPORTED OBSERVED(3, 7, 400) UNDO(4) A(4, ":on-hand 10"));
-    valid(IMPORTED UNDO(3) OBSERVED(4, 7, 200) A(4, ":on-hand 7"));
-    invalid("no newer observation", IMPORTED UNDO(3) STALE(4) A(4, ":on-hand 10"));
+    valid(IMPORTED MOVED(3, -2, 200) A(3, ":on-hand 50") UNDO(4, -42) A(4, ":on-hand 8"));
+    invalid("add up to 10", IMPORTED UNDO(3, -40) A(3, ":on-hand 50"));
+    invalid("add up to 8", IMPORTED MOVED(3, -2, 200) UNDO(4, -42) A(4, ":on-hand 10"));
+    invalid("add up to 7", IMPORTED OBSERVED(3, 7, 400) UNDO(4, 0) A(4, ":on-hand 10"));
+    valid(IMPORTED UNDO(3, -40) OBSERVED(4, 7, 200) A(4, ":on-hand 7"));
+    invalid("no newer observation", IMPORTED UNDO(3, -40) STALE(4) A(4, ":on-hand 10"));
     valid(MAYBE_UNDONE STALE(4) A(4, ":on-hand 50"));
     valid(MAYBE_UNDONE A(4, ":on-hand 10"));
+}
+
+static void test_dry_run(void **state)
+{
+    (void)state;
+    valid(IMPORTED DRY_RUN(3, -40) A(3, ":on-hand 50") UNDO(4, -40) A(4, ":on-hand 10"));
+    invalid("add up to 50", IMPORTED DRY_RUN(3, -40) A(3, ":on-hand 10"));
+    invalid("the undo makes one of -42",
+            IMPORTED MOVED(3, -2, 200) DRY_RUN(4, -40) A(4, ":on-hand 50"));
+    invalid("the undo makes one of -40", IMPORTED UNDO(3, 0) A(3, ":on-hand 10"));
+}
+
+static void test_complete_feed(void **state)
+{
+    (void)state;
+#define COMPLETE    TEN DONE("complete-import", 2, ":import 'i', :stock ['A' 2], :at-ms 300")
+#define LEVEL_2(at) ":stock ['A' 2], :on-hand 9, :at-ms " #at
+#define OLDER_SALE  DONE("adjust-stock", 3, ":stock ['A' 2], :change -2, :force true, :at-ms 200")
+    valid(COMPLETE ASK("set-stock", 3, LEVEL_2(200)) REFUSED(1, "set-stock", "count-stale", 3, "")
+              A2(3, ":on-hand 0"));
+    invalid("add up to 0", COMPLETE DONE("set-stock", 3, LEVEL_2(200)) A2(3, ":on-hand 9"));
+    valid(COMPLETE DONE("set-stock", 3, LEVEL_2(300)) A2(3, ":on-hand 9"));
+    valid(COMPLETE UNDO(3, 0) DONE("set-stock", 4, LEVEL_2(200)) A2(4, ":on-hand 9"));
+    valid(COMPLETE OLDER_SALE A2(3, ":on-hand 0") UNDO(4, 0) A2(4, ":on-hand 0, :shortfall 2"));
+    invalid("has 2 shortfall", COMPLETE OLDER_SALE A2(3, ":on-hand 0, :shortfall 2"));
+}
+
+/* The checkers of history rows allow for late reports, but still add the rows up. */
+static void test_history_rows(void **state)
+{
+    (void)state;
+#define ROWS(rows)                                                                                 \
+    "{:type :invoke, :process 0, :f :read-history, :value {:stock 'A'}}\n"                         \
+    "{:type :ok, :process 0, :f :read-history, :value {:verdict :ok, :log-index 9, "               \
+    ":rows [{:log-index 1, :sub 0, :op :set, :on-hand 10} " rows "]}}\n"
+#define OFFSET_SALE                                                                                \
+    "{:log-index 2, :sub 0, :op :correction, :on-hand 2} {:log-index 2, :sub 1, :op :adjust, "     \
+    ":on-hand -2}"
+#define HELD(index) "{:log-index " #index ", :sub 0, :op :reserve, :held 3, :order 'o'} "
+    expect(check_record, CHECK_VALID, NULL,
+           TEN MOVED(2, -2, 50) A(2, ":on-hand 10") ROWS(OFFSET_SALE));
+    expect(check_record, CHECK_INVALID, "its history makes 10",
+           TEN MOVED(2, -2, 50) A(2, ":on-hand 8") ROWS(OFFSET_SALE));
+    expect(check_set, CHECK_VALID, NULL,
+           PAID DONE("deduct", 5, ":order 'o', :force true, :at-ms 200") ROWS(HELD(2) HELD(5)));
+    expect(check_set, CHECK_INVALID, "there twice", SOLD ROWS(HELD(2) HELD(4)));
 }
 
 static void test_items(void **state)
@@ -188,7 +269,12 @@ int main(void)
         cmocka_unit_test(test_unknown_outcome),
         cmocka_unit_test(test_split_lines),
         cmocka_unit_test(test_net_observations),
+        cmocka_unit_test(test_signed_quantity),
+        cmocka_unit_test(test_dated_release),
         cmocka_unit_test(test_undo),
+        cmocka_unit_test(test_dry_run),
+        cmocka_unit_test(test_complete_feed),
+        cmocka_unit_test(test_history_rows),
         cmocka_unit_test(test_items),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
