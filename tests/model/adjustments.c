@@ -63,56 +63,145 @@ static struct adjustment_record *find(struct model *model, uint64_t number)
     return NULL;
 }
 
-enum ledger_verdict adjustments_wait(struct model *model, const struct ledger_command *command,
-                                     int64_t change)
+uint64_t model_pending_adjustment(const struct model *model, uint32_t newer_ones)
 {
-    uint32_t warehouse = ledger_warehouse(command->warehouse);
-    const struct stock *stock = state_stock(model, command->sku, warehouse);
-    bool can_wait = !model->in_batch && command->actor.len != 0 && count_pending(model) < 1000;
-    if (!can_wait) {
-        return LEDGER_LIMIT_EXCEEDED;
+    for (uint32_t i = model->adjustments.count; i > 0; i--) {
+        const struct adjustment *adjustment = &model->adjustments.items[i - 1];
+        if (!adjustment->record.is_superseded && newer_ones-- == 0) {
+            return adjustment->number;
+        }
     }
+    return 0;
+}
+
+static int64_t time_of(const struct adjustment_record *record)
+{
+    return record->given_ms == 0 || record->given_ms > record->asked_ms ? record->asked_ms
+                                                                        : record->given_ms;
+}
+
+/* Is it pending, for this stock level, and of version 4 or later? To look at such a one is work. */
+static bool looks_at(struct model *model, const struct adjustment_record *record, struct bytes sku,
+                     uint32_t warehouse)
+{
+    bool is_listed = record->from.index != 0 && !record->is_superseded &&
+                     record->warehouse == warehouse && bytes_equal(record->sku, sku);
+    model->worked_lines += is_listed;
+    return is_listed;
+}
+
+static int64_t newest_pending_observation(struct model *model, struct bytes sku, uint32_t warehouse)
+{
+    int64_t newest_ms = 0;
+    for (uint32_t i = 0; i < model->adjustments.count; i++) {
+        const struct adjustment_record *record = &model->adjustments.items[i].record;
+        if (looks_at(model, record, sku, warehouse) && record->is_set) {
+            newest_ms = greater(newest_ms, time_of(record));
+        }
+    }
+    return newest_ms;
+}
+
+static void supersede(struct model *model, struct adjustment *adjustment, struct bytes actor);
+
+static void replace_observations(struct model *model, const struct ledger_command *command,
+                                 uint32_t warehouse)
+{
+    for (uint32_t i = 0; i < model->adjustments.count; i++) {
+        struct adjustment *adjustment = &model->adjustments.items[i];
+        if (looks_at(model, &adjustment->record, command->sku, warehouse) &&
+            adjustment->record.is_set) {
+            sightings_note_stale(model, command->sku, warehouse, time_of(&adjustment->record));
+            supersede(model, adjustment, command->actor);
+        }
+    }
+}
+
+/* From version 5 on, the whole command is kept. */
+static struct bytes kept_command(struct model *model, const struct ledger_command *command)
+{
+    struct buffer encoded = {0};
+    if (model_version(model) >= 5) {
+        ledger_command_encode(&encoded, command);
+    }
+    struct bytes kept = state_text(model, buffer_bytes(&encoded));
+    buffer_free(&encoded);
+    return kept;
+}
+
+static void add_pending(struct model *model, const struct ledger_command *command, struct bytes sku,
+                        uint32_t warehouse, int64_t change)
+{
+    const struct stock_record now = state_record(model, sku, warehouse);
     *array_add(&model->adjustments) = (struct adjustment){
         .number = ++model->last_adjustment,
         .record = {.is_set = command->kind == LEDGER_SET_STOCK,
                    .force = command->force,
-                   .sku = state_text(model, command->sku),
+                   .sku = state_text(model, sku),
                    .warehouse = warehouse,
-                   .change = change,
-                   .on_hand = stock != NULL ? state_stock_now(stock)->on_hand : 0,
-                   .version = stock != NULL ? state_stock_now(stock)->version : 0,
+                   .change = within_limit(change),
+                   .on_hand = now.on_hand,
+                   .version = now.version,
                    .asked_ms = model->time_ms,
                    .purge_ms = model->retention_ms + week_ms,
                    .request_id = state_text(model, command->request_id),
                    .actor = state_text(model, command->actor),
                    .reason = state_text(model, command->reason),
                    .remark = state_text(model, command->remark),
-                   .trace_id = state_text(model, command->trace_id)},
+                   .trace_id = state_text(model, command->trace_id),
+                   .command = kept_command(model, command)},
     };
     if (model_version(model) >= 4) {
         struct adjustment_record *record = find(model, model->last_adjustment);
         record->from = observations_here(model);
         record->given_ms = command->as_of_ms + command->occurred_at_ms; /* it has only one */
-        record->quantity = record->is_set ? command->quantity : 0;
-        record->net_of = command->net_of_confirmed + 2 * command->net_of_unsellable;
+        record->quantity = record->is_set ? greater(command->quantity, 0) : 0;
+        record->net_of = observations_net_of(command);
         record->import_id = state_text(model, command->import_id);
     }
     if (model->retention_ms + week_ms < model->no_trimming_before_ms) {
         model->no_trimming_before_ms = model->retention_ms + week_ms;
     }
+}
+
+enum ledger_verdict adjustments_wait(struct model *model, const struct ledger_command *command,
+                                     struct bytes sku, uint32_t warehouse, int64_t change)
+{
+    bool replaces = model_version(model) >= 5 && command->kind == LEDGER_SET_STOCK;
+    int64_t pending_ms = replaces ? newest_pending_observation(model, sku, warehouse) : 0;
+    if (model->in_batch || command->actor.len == 0) {
+        return LEDGER_LIMIT_EXCEEDED;
+    }
+    if (pending_ms > model->time_ms || (command->as_of_ms != 0 && pending_ms > command->as_of_ms)) {
+        return LEDGER_COUNT_STALE;
+    }
+    if ((pending_ms == 0 && count_pending(model) >= 1000) ||
+        kept_command(model, command).len > LIMIT_WAITING_COMMAND_BYTES) {
+        return LEDGER_LIMIT_EXCEEDED;
+    }
+    if (replaces) {
+        replace_observations(model, command, warehouse);
+        imports_note_pending(model, command);
+    }
+    add_pending(model, command, sku, warehouse, change);
     return LEDGER_AWAITS_APPROVAL;
 }
 
-/* The reply to the request that asked for it, which says `verdict` so far. */
-static struct request_record *reply_of(struct model *model, const struct adjustment *adjustment,
-                                       enum ledger_verdict verdict)
+/* Gives the request that asked for it its final verdict. */
+static struct request_record *decide(struct model *model, const struct adjustment *adjustment,
+                                     enum ledger_verdict verdict)
 {
     struct request *request = model->requests.items;
     while (request->reply.adjustment != adjustment->number ||
            !bytes_equal(request->asked->request_id, adjustment->record.request_id) ||
-           request->reply.verdict != verdict) {
+           request->reply.verdict != LEDGER_AWAITS_APPROVAL) {
         request++;
     }
+    if (model->has_savepoint) {
+        *array_add(&model->deeds) =
+            (struct deed){DEED_REPLY, (uint32_t)(request - model->requests.items), 0};
+    }
+    request->reply.verdict = verdict;
     return &request->reply;
 }
 
@@ -124,8 +213,7 @@ static void forget(struct model *model, uint64_t number, struct request_record a
         waiting++;
     }
     if (!waiting->record.is_superseded) {
-        struct request_record *reply = reply_of(model, waiting, LEDGER_AWAITS_APPROVAL);
-        reply->verdict = answer.verdict;
+        struct request_record *reply = decide(model, waiting, answer.verdict);
         reply->rejected_by = state_text(model, answer.rejected_by);
         reply->rejected_why = state_text(model, answer.rejected_why);
         if (answer.has_stock) {
@@ -143,12 +231,6 @@ void adjustments_end(struct model *model, uint64_t number)
     forget(model, number, (struct request_record){.verdict = LEDGER_NOT_APPROVED});
 }
 
-static int64_t time_of(const struct adjustment_record *record)
-{
-    return record->given_ms == 0 || record->given_ms > record->asked_ms ? record->asked_ms
-                                                                        : record->given_ms;
-}
-
 /* What it found then, held against what is now known of that time. Before version 4: what would
  * have been set is still so much more or less than what is there. */
 static enum ledger_verdict set_later(struct model *model, const struct adjustment_record *record,
@@ -157,28 +239,30 @@ static enum ledger_verdict set_later(struct model *model, const struct adjustmen
     const struct stock *stock = state_stock(model, record->sku, record->warehouse);
     const struct stock_record none = {0};
     const struct stock_record *now = stock != NULL ? state_stock_now(stock) : &none;
+    if (record->from.index != 0 && model_version(model) >= 5) { /* it is measured again */
+        *sighting = (struct sighting){.time_ms = time_of(record), .from = record->from};
+        return LEDGER_OK;
+    }
     if (record->from.index != 0) {
         sighting->time_ms = time_of(record);
         sighting->difference =
             record->quantity -
             observations_expected(stock, sighting->time_ms, record->from, record->net_of);
-        for (uint32_t i = 0; i < model->adjustments.count; i++) {
-            const struct adjustment *pending = &model->adjustments.items[i];
-            sighting->difference +=
-                pending->number == model->sent->adjustment ? pending->blurred : 0;
-        }
         return observations_look_back(stock, record->from, &model->worked_lines)
                    ? LEDGER_OK
                    : LEDGER_TIME_OUT_OF_RANGE;
     }
     bool is_new_since = record->version == 0 && stock != NULL;
     sighting->time_ms = model->time_ms;
+    sighting->from = observations_here(model);
+    sighting->has_difference = true;
     sighting->difference = now->on_hand + record->change < 0 ? -now->on_hand : record->change;
     return is_new_since || now->counted_version > record->version ? LEDGER_COUNT_STALE : LEDGER_OK;
 }
 
-static void approve(struct model *model, const struct ledger_command *command,
-                    const struct adjustment_record *record, struct ledger_result *result)
+/* Its lines are in `room`. */
+static struct ledger_command asked_command(const struct adjustment_record *record,
+                                           struct ledger_command_lines *room)
 {
     struct ledger_command asked = {
         .kind = record->is_set ? LEDGER_SET_STOCK : LEDGER_ADJUST_STOCK,
@@ -189,28 +273,50 @@ static void approve(struct model *model, const struct ledger_command *command,
         .trace_id = record->trace_id,
         .sku = record->sku,
         .warehouse = record->warehouse,
-        .quantity = record->change,
+        .quantity = record->is_set ? record->quantity : record->change,
         .force = record->force,
-        .approved_by = command->actor,
+        .net_of_confirmed = record->net_of % 2 == 1,
+        .net_of_unsellable = record->net_of >= 2,
+        .import_id = record->import_id,
     };
-    struct sighting sighting = {0};
-    if (record->from.index != 0) {
-        asked.adjustment = command->adjustment;
-        asked.as_of_ms = record->is_set ? record->given_ms : 0;
-        asked.quantity = record->is_set ? record->quantity : record->change;
-        asked.net_of_confirmed = record->net_of % 2 == 1;
-        asked.net_of_unsellable = record->net_of >= 2;
-        asked.import_id = record->import_id;
-        asked.pending_since_ms = record->is_set ? 0 : time_of(record);
-        asked.occurred_at_ms =
-            asked.pending_since_ms != record->asked_ms ? asked.pending_since_ms : 0;
+    struct error damage;
+    if (record->command.len != 0 &&
+        !ledger_command_decode(record->command, &asked, room, &damage)) {
+        abort(); /* the model has encoded it */
     }
-    result->verdict = record->is_set ? set_later(model, record, &sighting) : LEDGER_OK;
-    if (result->verdict == LEDGER_OK) {
+    return asked;
+}
+
+static void approve(struct model *model, const struct ledger_command *command,
+                    const struct adjustment_record record, struct ledger_result *result)
+{
+    struct ledger_command_lines room = {0};
+    struct ledger_command asked = asked_command(&record, &room);
+    struct sighting sighting = {0};
+    asked.approved_by = command->actor;
+    asked.asked_ms = record.asked_ms;
+    asked.has_expected_version = false;
+    if (record.from.index != 0) {
+        bool moves = !record.is_set && asked.kind != LEDGER_UNDO_IMPORT;
+        asked.adjustment = command->adjustment;
+        asked.as_of_ms = record.is_set ? record.given_ms : 0;
+        asked.pending_since_ms = moves ? time_of(&record) : 0;
+        asked.occurred_at_ms =
+            asked.pending_since_ms != record.asked_ms ? asked.pending_since_ms : 0;
+    }
+    const struct ledger_command *sent = model->sent;
+    model->sent = &asked;
+    model->is_forced = asked.force;
+    wants_take(&model->wants, asked.lines, asked.line_count);
+    if (!record.is_set) {
+        judge_by_kind(model, &asked, result);
+    } else if ((result->verdict = set_later(model, &record, &sighting)) == LEDGER_OK) {
         rules_approved(model, &asked, &sighting, result);
     } else {
         rules_show_stock(model, &asked, result);
     }
+    model->sent = sent;
+    ledger_command_lines_free(&room);
 }
 
 /* Who has turned down whose change, for the stock's history if it has one. */
@@ -219,45 +325,91 @@ static void tell_rejected(struct model *model, const struct ledger_command *comm
 {
     const struct stock *stock = state_stock(model, record->sku, record->warehouse);
     if (stock != NULL) {
-        state_change_stock(model, record->sku, record->warehouse, HISTORY_REJECTED, 0, 0,
-                           (struct bytes){0}, command);
+        /* It raises no alarm, even between two rows of another command. */
+        state_write_row(model, record->sku, record->warehouse, HISTORY_REJECTED,
+                        (struct moved){.more_follows = true}, (struct bytes){0}, command);
         struct history_record *row = &stock->changes.items[stock->changes.count - 1].row;
         row->requested = record->change;
         row->asked_by = record->actor;
     }
 }
 
+static void supersede(struct model *model, struct adjustment *adjustment, struct bytes actor)
+{
+    const struct ledger_command observer = {.actor = actor, .reason = BYTES_LITERAL("COUNT_STALE")};
+    tell_rejected(model, &observer, &adjustment->record);
+    decide(model, adjustment, LEDGER_COUNT_STALE);
+    adjustment->record.is_superseded = true;
+}
+
+/* What changes more than a quantity stays pending, unless it may not have happened yet. */
+static bool outlasts_observations(const struct adjustment_record *record)
+{
+    struct ledger_command_lines room = {0};
+    enum ledger_command_kind kind = asked_command(record, &room).kind;
+    ledger_command_lines_free(&room);
+    return kind == LEDGER_MARK_STOCK ? record->given_ms != 0
+                                     : kind != LEDGER_SET_STOCK && kind != LEDGER_ADJUST_STOCK;
+}
+
 void adjustments_supersede(struct model *model, struct bytes sku, uint32_t warehouse,
                            int64_t time_ms, bool only_feed_rows,
                            const struct ledger_command *command)
 {
-    const struct ledger_command observer = {.actor = command->actor,
-                                            .reason = BYTES_LITERAL("COUNT_STALE")};
     for (uint32_t i = 0; i < model->adjustments.count; i++) {
         struct adjustment *adjustment = &model->adjustments.items[i];
-        struct adjustment_record *record = &adjustment->record;
-        if (record->from.index == 0 || record->is_superseded || record->warehouse != warehouse ||
-            !bytes_equal(record->sku, sku)) {
-            continue;
-        }
-        model->worked_lines++;
+        const struct adjustment_record *record = &adjustment->record;
         bool wins_tie = command->adjustment != 0 && adjustment->number >= command->adjustment;
         bool is_feed_row = record->given_ms != 0 && record->import_id.len != 0;
-        if (time_of(record) + wins_tie <= time_ms && (is_feed_row || !only_feed_rows)) {
-            tell_rejected(model, &observer, record);
-            reply_of(model, adjustment, LEDGER_AWAITS_APPROVAL)->verdict = LEDGER_COUNT_STALE;
-            record->is_superseded = true;
+        if (looks_at(model, record, sku, warehouse) && time_of(record) + wins_tie <= time_ms &&
+            (is_feed_row || !only_feed_rows) && !outlasts_observations(record)) {
+            if (state_record(model, sku, warehouse).observed.import != 0) {
+                sightings_note_stale(model, sku, warehouse, time_of(record));
+            }
+            supersede(model, adjustment, command->actor);
         }
     }
 }
 
-void adjustments_put_back(struct model *model, const struct adjustment *before)
+static bool is_of_import(const struct adjustment_record *record, struct bytes import_id)
+{
+    return record->is_set && !record->is_superseded && bytes_equal(record->import_id, import_id);
+}
+
+/* The import's first pending observation, by stock level and then by number. */
+static const struct adjustment *first_of_import(const struct model *model, struct bytes import_id)
+{
+    const struct adjustment *first = NULL;
+    for (uint32_t i = 0; i < model->adjustments.count; i++) {
+        const struct adjustment_record *record = &model->adjustments.items[i].record;
+        if (is_of_import(record, import_id) &&
+            (first == NULL || state_compare_keys(record->sku, record->warehouse, first->record.sku,
+                                                 first->record.warehouse) < 0)) {
+            first = &model->adjustments.items[i];
+        }
+    }
+    return first;
+}
+
+bool adjustments_has_import(struct model *model, struct bytes import_id)
 {
     for (uint32_t i = 0; i < model->adjustments.count; i++) {
-        if (model->adjustments.items[i].record.is_superseded != before[i].record.is_superseded) {
-            reply_of(model, &before[i], LEDGER_COUNT_STALE)->verdict = LEDGER_AWAITS_APPROVAL;
-            model->adjustments.items[i] = before[i];
-        }
+        const struct adjustment_record *record = &model->adjustments.items[i].record;
+        looks_at(model, record, record->sku, record->warehouse);
+    }
+    return first_of_import(model, import_id) != NULL;
+}
+
+void adjustments_withdraw(struct model *model, struct bytes import_id)
+{
+    const struct ledger_command undo = {.reason = BYTES_LITERAL("IMPORT_UNDONE"),
+                                        .import_id = import_id};
+    if (!adjustments_has_import(model, import_id)) {
+        return;
+    }
+    for (const struct adjustment *next; (next = first_of_import(model, import_id)) != NULL;) {
+        tell_rejected(model, &undo, &next->record);
+        forget(model, next->number, (struct request_record){.verdict = LEDGER_IMPORT_UNDONE});
     }
 }
 
@@ -283,11 +435,12 @@ void adjustments_judge(struct model *model, const struct ledger_command *command
     } else if (adjustments_same_person(model, command, record->actor)) {
         result->verdict = LEDGER_NOT_APPROVED;
     } else {
-        approve(model, command, record, result);
+        approve(model, command, *record, result);
         if (result->verdict == LEDGER_OK) {
             forget(model, command->adjustment,
-                   (struct request_record){
-                       .verdict = LEDGER_OK, .has_stock = true, .stock = result->stock});
+                   (struct request_record){.verdict = LEDGER_OK,
+                                           .has_stock = result->has_stock,
+                                           .stock = result->stock});
         }
     }
 }

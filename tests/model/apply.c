@@ -43,14 +43,9 @@ static void rules_raise_version(struct model *model, const struct ledger_command
     }
 }
 
-static void judge_converted(struct model *model, const struct ledger_command *command,
-                            struct ledger_result *result)
+void judge_by_kind(struct model *model, const struct ledger_command *command,
+                   struct ledger_result *result)
 {
-    if (command->as_of_ms > model->time_ms + 10000 ||
-        command->occurred_at_ms > model->time_ms + 10000) {
-        result->verdict = LEDGER_TIME_OUT_OF_RANGE;
-        return;
-    }
     const struct order *order = state_order(model, command->order_id);
     const struct order_record *now = order != NULL ? state_order_now(order) : NULL;
     model->worked_lines += now != NULL ? now->line_count : 0;
@@ -83,6 +78,8 @@ static void judge_converted(struct model *model, const struct ledger_command *co
         items_put(model, command, result);
         return;
     case LEDGER_COMPLETE_IMPORT:
+        cutoffs_complete(model, command, result);
+        return;
     case LEDGER_UNDO_IMPORT:
         imports_undo(model, command, result);
         return;
@@ -136,7 +133,13 @@ static void judge_kind(struct model *model, const struct ledger_command *command
 {
     const struct ledger_command converted = times_converted(model, command);
     model->sent = command;
-    judge_converted(model, &converted, result);
+    if (converted.as_of_ms > model->time_ms + 10000 ||
+        converted.occurred_at_ms > model->time_ms + 10000) {
+        result->verdict = LEDGER_TIME_OUT_OF_RANGE;
+        return;
+    }
+    model->occurred_at_ms = converted.occurred_at_ms;
+    limits_judge(model, &converted, result);
 }
 
 static bool is_of_version_2(const struct ledger_command *command)
@@ -154,13 +157,13 @@ static bool is_of_version_3(const struct ledger_command *command)
            command->has_read_only;
 }
 
-static bool grants_backup(const struct ledger_command *command)
+static bool grants_role(const struct ledger_command *command, enum ledger_role role)
 {
     struct ledger_grant each[LIMIT_GRANTS];
     bool found = false;
     if (command->kind == LEDGER_SET_USER && ledger_grants_read(&command->grants, each)) {
         for (uint32_t i = 0; i < command->grants.count; i++) {
-            found |= each[i].role == LEDGER_ROLE_BACKUP;
+            found |= each[i].role == role;
         }
     }
     return found;
@@ -170,7 +173,17 @@ static bool is_of_version_4(const struct ledger_command *command)
 {
     return command->authenticated || command->kind == LEDGER_PUT_ITEM ||
            command->kind == LEDGER_CONFIRM || command->confirm || command->split_lines ||
-           conditions_are_used(command) || observations_are_used(command) || grants_backup(command);
+           conditions_are_used(command) || observations_are_used(command) ||
+           grants_role(command, LEDGER_ROLE_BACKUP);
+}
+
+static bool is_of_version_5(const struct ledger_command *command)
+{
+    bool is_mark = command->kind == LEDGER_MARK_STOCK;
+    return (command->force && !is_mark && command->kind != LEDGER_SET_STOCK) ||
+           (command->from_condition != 0 && !is_mark) || command->lacks_stock_role ||
+           command->has_keep_missing_marks || command->has_larger_deliveries_wait ||
+           observations_need_version_5(command) || grants_role(command, LEDGER_ROLE_RECORD);
 }
 
 /* A batch is as new as its newest member. */
@@ -202,8 +215,9 @@ static bool judge_form(struct model *model, const struct ledger_command *command
     model->replaced = command->replaces;
     model->confirmed_ms = 0;
     model->keeps_waiting = model_version(model) >= 4 && !command->allow_backorder;
-    model->occurred_at_ms = command->occurred_at_ms;
-    bool is_early = (model_version(model) < 4 && is_or_has(command, is_of_version_4)) ||
+    model->is_forced = command->force;
+    bool is_early = (model_version(model) < 5 && is_or_has(command, is_of_version_5)) ||
+                    (model_version(model) < 4 && is_or_has(command, is_of_version_4)) ||
                     (model_version(model) < 2 && is_of_version_2(command)) ||
                     (model_version(model) < 3 && is_or_has(command, is_of_version_3));
     if (is_early || !form_is_good(command)) {
@@ -257,6 +271,9 @@ static void judge(struct model *model, const struct ledger_command *command,
     }
     if (result->verdict == LEDGER_IDEMPOTENCY_MISMATCH) {
         return; /* whoever uses the id of the request that made an order must not take its place */
+    }
+    if (command->dry_run) {
+        return;
     }
     bool is_far_ahead = result->verdict == LEDGER_OK && times_outlasts_order(model, command);
     if (command->as_of_ms != 0 && command->import_id.len != 0 && result->verdict == LEDGER_OK &&

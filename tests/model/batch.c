@@ -2,8 +2,6 @@
  * batch.c - commands that are all done, or none: each is judged as if it were alone, and after the
  * first refusal everything is taken back.
  */
-#include <stdlib.h>
-
 #include "ledger/results.h"
 #include "state.h"
 
@@ -57,67 +55,18 @@ static void keep_skus(struct model *model, struct results *results)
 static void judge_batch(struct model *model, const struct ledger_command *command,
                         struct results *results, struct ledger_result *whole)
 {
-    uint32_t sub = model->sub;
-    int64_t no_expiry_before_hold_ms = model->no_expiry_before_hold_ms;
-    int64_t no_trimming_before_ms = model->no_trimming_before_ms;
-    struct shipments shipments = shipments_copy(model);
-    struct countings countings = counts_copy(model);
-    uint32_t warehouse_count = model->warehouses.count;
-    struct ledger_settings settings = model->settings;
-    uint32_t eras_of_requests = model->eras_of_requests.count;
-    uint64_t users_changed = model->users_changed;
-    uint32_t item_changes = model->items.count;
-    uint32_t user_count = model->users.count;
-    struct user_record *users = memory_copy(model->users.items, user_count * sizeof *users);
-    uint32_t switches = model->switches.count;
-    uint32_t ordered = model->ordered.count;
-    uint32_t pages = model->pages.count;
-    uint32_t paged = model->paged;
-    struct warehouse *warehouses =
-        memory_copy(model->warehouses.items, warehouse_count * sizeof *warehouses);
-    struct imports_copy imports = imports_copy(model);
-    struct adjustment *adjustments =
-        memory_copy(model->adjustments.items, model->adjustments.count * sizeof *adjustments);
-    model->deeds.count = 0;
+    struct savepoint *savepoint = savepoint_set(model);
     model->in_batch = true;
     struct ledger_command last = judge_members(model, command, results, whole);
     model->in_batch = false;
     model->is_to_be_kept = false;
+    savepoint_end(model, savepoint, whole->verdict != LEDGER_OK);
     if (whole->verdict != LEDGER_OK) {
         whole->refused = (uint32_t)results->count;
-        state_undo(model);
-        adjustments_put_back(model, adjustments);
-        shipments_put_back(model, &shipments);
-        counts_put_back(model, &countings);
-        if (warehouse_count > 0) {
-            memcpy(model->warehouses.items, warehouses, warehouse_count * sizeof *warehouses);
-        }
-        model->warehouses.count = warehouse_count;
-        if (user_count > 0) {
-            memcpy(model->users.items, users, user_count * sizeof *users);
-        }
-        model->items.count = item_changes;
-        model->users.count = user_count;
-        model->users_changed = users_changed;
-        model->settings = settings;
-        model->eras_of_requests.count = eras_of_requests;
-        model->switches.count = switches;
-        model->ordered.count = ordered;
-        model->pages.count = pages;
-        model->paged = paged;
-        model->sub = sub;
-        model->no_expiry_before_hold_ms = no_expiry_before_hold_ms;
-        model->no_trimming_before_ms = no_trimming_before_ms;
         refusals_tell(model, &last, model->failed.items, model->failed.count);
     } else {
         model->failed.count = 0; /* lines of a member that was granted are not the batch's */
-        shipments_forget(&shipments);
-        counts_forget(&countings);
     }
-    imports_settle(model, &imports, whole->verdict != LEDGER_OK);
-    free(adjustments);
-    free(warehouses);
-    free(users);
 }
 
 uint32_t rules_batch(struct model *model, const struct ledger_command *command,

@@ -65,6 +65,33 @@ bool model_stock_record_equal(const struct stock_record *a, const struct stock_r
            same_unsigned("last_index", a->last_index, b->last_index, difference);
 }
 
+/* What a stock level remembers for later commands. A stored reply has none of it. */
+static bool stock_memory_equal(const struct stock_record *a, const struct stock_record *b,
+                               struct error *difference)
+{
+#define SAME(member) same_signed(#member, a->member, b->member, difference)
+    bool same = SAME(observed.net_of) && SAME(observed.import) && SAME(observed.orders_until_ms) &&
+                SAME(observed.stale_ms) && SAME(observed.skipped_ms) && SAME(observed.assumed_ms) &&
+                SAME(observed.restorable_marks) && SAME(allowance.observed) &&
+                SAME(allowance.used) && SAME(allowance.unexplained) &&
+                SAME(allowance.unexplained_ms);
+    for (int i = 0; same && i < MARKS; i++) {
+        same = SAME(observed.marks[i].hidden) && SAME(observed.marks[i].assumed) &&
+               SAME(observed.marks[i].stated_ms);
+    }
+    return same;
+#undef SAME
+}
+
+static bool departure_equal(const struct departure *a, const struct departure *b,
+                            struct error *difference)
+{
+    return same_signed("first departure", a->first_ms, b->first_ms, difference) &&
+           same_signed("last departure", a->last_ms, b->last_ms, difference) &&
+           same_signed("unmatched", a->unmatched, b->unmatched, difference) &&
+           same_signed("owed", a->owed, b->owed, difference);
+}
+
 static bool order_line_equal(const struct order_line *a, const struct order_line *b,
                              struct error *difference)
 {
@@ -77,6 +104,7 @@ static bool order_line_equal(const struct order_line *a, const struct order_line
            same_signed("returned", a->returned, b->returned, difference) &&
            same_signed("released_last", a->released_last, b->released_last, difference) &&
            same_signed("backordered", a->backordered, b->backordered, difference) &&
+           departure_equal(&a->departure, &b->departure, difference) &&
            (a->backordered == 0 ||
             (same_unsigned("waits_index", a->waits_index, b->waits_index, difference) &&
              same_unsigned("waits_sub", a->waits_sub, b->waits_sub, difference)));
@@ -93,6 +121,7 @@ bool model_order_record_equal(const struct order_record *a, const struct order_r
         !same_signed("closed_ms", a->closed_ms, b->closed_ms, difference) ||
         !same_signed("purge_ms", a->purge_ms, b->purge_ms, difference) ||
         !same_signed("confirmed_ms", a->confirmed_ms, b->confirmed_ms, difference) ||
+        !same_signed("released_ms", a->released_ms, b->released_ms, difference) ||
         !same_bytes("replaced_by", a->replaced_by, b->replaced_by, difference) ||
         !same_bytes("actor", a->actor, b->actor, difference) ||
         !same_bytes("reason", a->reason, b->reason, difference) ||
@@ -130,6 +159,8 @@ static bool history_row_equal(const struct history_record *a, const struct histo
            same_signed("inspection_after", a->inspection_after, b->inspection_after, difference) &&
            same_signed("time_ms", a->time_ms, b->time_ms, difference) &&
            same_signed("occurred_ms", a->occurred_ms, b->occurred_ms, difference) &&
+           same_signed("confirmed_ms", a->confirmed_ms, b->confirmed_ms, difference) &&
+           same_signed("forced", a->forced, b->forced, difference) &&
            same_bytes("import_id", a->import_id, b->import_id, difference) &&
            same_bytes("order_id", a->order_id, b->order_id, difference) &&
            same_bytes("request_id", a->request_id, b->request_id, difference) &&
@@ -221,6 +252,7 @@ bool model_result_equal(const struct ledger_result *a, const struct ledger_resul
         !same_unsigned("posted", a->count.posted, b->count.posted, difference) ||
         !same_unsigned("adjustment", a->adjustment, b->adjustment, difference) ||
         !same_signed("correction", a->correction, b->correction, difference) ||
+        !same_signed("removed_marks", a->removed_marks, b->removed_marks, difference) ||
         !same_signed("has_undo", a->has_undo, b->has_undo, difference) ||
         !same_unsigned("restored", a->undo.restored, b->undo.restored, difference) ||
         !same_unsigned("skipped", a->undo.skipped, b->undo.skipped, difference) ||
@@ -260,6 +292,7 @@ bool model_compare_stock(const struct model *model, struct ledger *ledger, struc
     }
     bool same = same_signed("found", stock != NULL, found, error) &&
                 (!found || (model_stock_record_equal(state_stock_now(stock), &record, error) &&
+                            stock_memory_equal(state_stock_now(stock), &record, error) &&
                             same_signed("disabled", is_disabled(model, ledger_warehouse(warehouse)),
                                         record.disabled, error)));
     return same || wrap_stock(error, "stock", sku, ledger_warehouse(warehouse));
@@ -417,6 +450,7 @@ static bool compare_shipment(const struct shipment *shipment, struct ledger *led
         !same_signed("created_ms", a->created_ms, b.created_ms, error) ||
         !same_signed("closed_ms", a->closed_ms, b.closed_ms, error) ||
         !same_signed("expected_ms", a->expected_ms, b.expected_ms, error) ||
+        !same_signed("condition", a->condition, b.condition, error) ||
         !same_bytes("actor", a->actor, b.actor, error) ||
         !same_bytes("reason", a->reason, b.reason, error)) {
         return false;
@@ -427,6 +461,7 @@ static bool compare_shipment(const struct shipment *shipment, struct ledger *led
             !same_unsigned("warehouse", line->warehouse, b.lines[at].warehouse, error) ||
             !same_signed("shipped", line->shipped, b.lines[at].shipped, error) ||
             !same_signed("received", line->received, b.lines[at].received, error) ||
+            !departure_equal(&line->departure, &b.lines[at].departure, error) ||
             !same_signed("lost", line->lost, b.lines[at].lost, error) ||
             !same_signed("quantity", line->quantity, b.lines[at].quantity, error)) {
             return error_wrap(error, "line %" PRIu32, at);
@@ -523,6 +558,7 @@ static bool walk_stock(void *context, struct bytes sku, uint32_t warehouse,
         error_set(walk->error, "the ledger has it, the model does not");
         walk->same = wrap_stock(walk->error, "stock", sku, warehouse);
     } else if (!model_stock_record_equal(state_stock_now(stock), record, walk->error) ||
+               !stock_memory_equal(state_stock_now(stock), record, walk->error) ||
                !same_signed("disabled", is_disabled(walk->model, warehouse), record->disabled,
                             walk->error)) {
         walk->same = wrap_stock(walk->error, "stock", sku, warehouse);

@@ -19,6 +19,9 @@ bool conditions_form_is_good(const struct ledger_command *command)
     if (from > LEDGER_INSPECTION || to > LEDGER_INSPECTION || (command->discard && to != 0)) {
         return false;
     }
+    if (command->from_outside && from != 0) {
+        return false;
+    }
     if (command->kind != LEDGER_MARK_STOCK) {
         return command->hold_again.len == 0 ||
                !(is_marked || command->discard || command->has_destination);
@@ -32,7 +35,7 @@ bool conditions_same(const struct ledger_command *a, const struct ledger_command
     return a->from_condition == b->from_condition && a->condition == b->condition &&
            a->discard == b->discard && a->lost == b->lost &&
            a->has_destination == b->has_destination && a->destination == b->destination &&
-           (a->kind != LEDGER_MARK_STOCK || (a->quantity == b->quantity && a->force == b->force));
+           (a->kind != LEDGER_MARK_STOCK || a->quantity == b->quantity);
 }
 
 int64_t conditions_sellable(const struct stock_record *now)
@@ -45,32 +48,54 @@ uint32_t conditions_destination(const struct ledger_command *command, uint32_t o
     return command->has_destination ? ledger_warehouse(command->destination) : otherwise;
 }
 
-void conditions_receive(struct model *model, const struct ledger_command *command, struct bytes sku,
-                        uint32_t warehouse, enum history_op op, int64_t units, struct bytes id)
+void conditions_send(struct model *model, const struct ledger_command *command,
+                     const struct want *want, struct departure *departure)
 {
-    struct moved by = {
-        .on_hand = units,
-        .damaged = command->condition == LEDGER_DAMAGED || command->discard ? units : 0,
-        .inspection = command->condition == LEDGER_INSPECTION ? units : 0,
+    const struct moved by = {
+        .on_hand = -want->quantity,
+        .damaged = command->from_condition == LEDGER_DAMAGED ? -want->quantity : 0,
+        .inspection = command->from_condition == LEDGER_INSPECTION ? -want->quantity : 0,
     };
-    state_move(model, sku, warehouse, op, by, id, command);
+    arrivals_depart(model,
+                    (struct booking){want->sku, want->warehouse, HISTORY_TRANSFER_OUT, by,
+                                     command->transfer_id, command},
+                    departure, 0, want->quantity);
+}
+
+static void write_mark(struct model *model, const struct ledger_command *command, struct moved by)
+{
+    uint32_t warehouse = ledger_warehouse(command->warehouse);
+    struct stock_record now = state_record(model, command->sku, warehouse);
     if (command->discard) {
-        by = (struct moved){.on_hand = -units, .damaged = -units};
-        state_move(model, sku, warehouse, HISTORY_WRITE_OFF, by, id, command);
+        limits_count_size(model, command, command->sku, warehouse, by.on_hand);
     }
+    if (command->discard && now.observed.restorable_marks != 0) {
+        now.observed.restorable_marks = 0;
+        state_note_quietly(model, state_stock(model, command->sku, warehouse), &now);
+    }
+    state_move(model, command->sku, warehouse, command->discard ? HISTORY_WRITE_OFF : HISTORY_MARK,
+               by, (struct bytes){0}, command);
 }
 
 static enum ledger_verdict mark(struct model *model, const struct ledger_command *command)
 {
     uint32_t warehouse = ledger_warehouse(command->warehouse);
-    const struct stock *stock = state_stock(model, command->sku, warehouse);
-    if (stock == NULL) {
+    const struct stock_record record = state_record(model, command->sku, warehouse);
+    const struct stock_record *now = &record;
+    /* The units may have arrived with a delivery that is not reported yet. */
+    bool needs_no_units =
+        model_version(model) >= 5 && command->force && command->occurred_at_ms != 0;
+    if (now->version == 0 && !needs_no_units) {
         return LEDGER_SKU_NOT_FOUND;
     }
-    if (command->discard && adjustments_is_too_large(model, command->quantity)) {
+    if (command->discard && adjustments_is_too_large(model, command->quantity) &&
+        !limits_need_approval(model) && command->approved_by.len == 0) {
         return LEDGER_LIMIT_EXCEEDED;
     }
-    const struct stock_record *now = state_stock_now(stock);
+    if (needs_no_units && command->discard &&
+        now->observed.shortfall + command->quantity > LIMIT_QUANTITY) {
+        return LEDGER_OVERFLOW;
+    }
     /* By condition; the first pile is the waste bin. */
     int64_t piles[] = {0, conditions_sellable(now), now->damaged, now->inspection};
     enum ledger_condition from =
@@ -80,7 +105,7 @@ static enum ledger_verdict mark(struct model *model, const struct ledger_command
     bool is_gone =
         command->discard && from == LEDGER_SELLABLE &&
         observations_saw_leave(model, command, command->sku, warehouse, command->quantity);
-    if (piles[from] < 0 && !is_gone) {
+    if (piles[from] < 0 && !is_gone && !needs_no_units) {
         return LEDGER_INSUFFICIENT_STOCK;
     }
     if (from == LEDGER_SELLABLE && piles[from] < now->reserved && !command->force && !is_gone) {
@@ -89,8 +114,7 @@ static enum ledger_verdict mark(struct model *model, const struct ledger_command
     struct moved by = {.on_hand = -piles[0],
                        .damaged = piles[LEDGER_DAMAGED] - now->damaged,
                        .inspection = piles[LEDGER_INSPECTION] - now->inspection};
-    state_move(model, command->sku, warehouse, command->discard ? HISTORY_WRITE_OFF : HISTORY_MARK,
-               by, (struct bytes){0}, command);
+    write_mark(model, command, by);
     return LEDGER_OK;
 }
 

@@ -81,7 +81,6 @@ enum ledger_verdict confirm_judge(const struct model *model, const struct want *
         return LEDGER_OK;
     }
     *available = most;
-    *lacking = 0;
     return LEDGER_INSUFFICIENT_STOCK;
 }
 
@@ -125,6 +124,7 @@ static void hold_anew(struct model *model, const struct order_record *order,
     confirm_order(model, command, version, model->time_ms); /* it holds nothing yet */
     version->record.state = ORDER_ACTIVE;
     version->record.closed_ms = 0;
+    version->record.released_ms = 0;
     version->record.purge_ms = 0;
     version->record.expires_ms = 0;
     for (uint32_t i = 0; i < version->record.line_count; i++) {

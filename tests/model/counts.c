@@ -4,6 +4,7 @@
  */
 #include <stdlib.h>
 
+#include "base/codec.h"
 #include "base/limits.h"
 #include "state.h"
 
@@ -188,6 +189,26 @@ bool counts_review(const struct model *model, const struct counting *counting, s
     return !observations_late_between(stock, line->from, line->counted_ms, line->until_ms);
 }
 
+/* Nobody who has added to a line may approve it, so their names are kept. False: too many. */
+static bool keep_contributors(struct model *model, const struct count_line *other,
+                              struct count_line *line)
+{
+    struct buffer names = {0};
+    uint32_t people = 1;
+    bool is_known = bytes_equal(other->actor, line->actor);
+    for (struct reader in = reader_of(other->contributors); reader_left(&in) > 0; people++) {
+        struct bytes name = read_bytes16(&in);
+        is_known = is_known || bytes_equal(name, other->actor);
+        write_bytes16(&names, name);
+    }
+    if (!is_known) {
+        write_bytes16(&names, other->actor);
+    }
+    line->contributors = state_text(model, buffer_bytes(&names));
+    buffer_free(&names);
+    return is_known || people < LIMIT_COUNT_CONTRIBUTORS;
+}
+
 /* From version 4 on. `other` is the shelf that it is added to, or NULL. False: it is refused. */
 static bool observe_want(struct model *model, const struct counting *counting,
                          const struct want *want, const struct count_line *other,
@@ -211,13 +232,20 @@ static bool observe_want(struct model *model, const struct counting *counting,
     }
     line->expected = observations_expected(stock, line->counted_ms, line->from, 0);
     line->version *= !counting->record.strict || line->expected == state_stock_now(stock)->on_hand;
-    return observations_know_since(model, stock, line->counted_ms);
+    return observations_know_since(model, stock, line->counted_ms) &&
+           (other == NULL || model_version(model) < 5 || keep_contributors(model, other, line));
 }
 
 static const struct count_line *other_shelf(const struct ledger_command *command,
                                             const struct counted_sku *known)
 {
     return command->add && known != NULL && known->line.is_counted ? &known->line : NULL;
+}
+
+/* Before version 5, a time within the minute before the opening counted as the opening. */
+static int64_t earliest_moment(const struct model *model, const struct counting *counting)
+{
+    return counting->record.observes && model_version(model) >= 5 ? 0 : counting->record.opened_ms;
 }
 
 static struct count_line count_want(const struct model *model, const struct counting *counting,
@@ -227,9 +255,7 @@ static struct count_line count_want(const struct model *model, const struct coun
     const struct stock_record *now = state_stock_now(stock);
     bool is_past = command->counted_at_ms != 0 && command->counted_at_ms < model->time_ms;
     int64_t moment_ms = is_past ? command->counted_at_ms : model->time_ms;
-    if (moment_ms < counting->record.opened_ms) {
-        moment_ms = counting->record.opened_ms; /* within the same minute */
-    }
+    moment_ms = greater(moment_ms, earliest_moment(model, counting));
     struct count_line line = {
         .is_counted = true,
         .counted = want->quantity,
@@ -254,9 +280,7 @@ static void submit(struct model *model, const struct ledger_command *command,
         result->verdict = LEDGER_COUNT_STALE;
         return;
     }
-    int64_t seen_ms = command->counted_at_ms > counting->record.opened_ms
-                          ? command->counted_at_ms
-                          : counting->record.opened_ms;
+    int64_t seen_ms = greater(command->counted_at_ms, earliest_moment(model, counting));
     if (command->counted_at_ms != 0 && seen_ms < model->gone_until_ms) {
         result->verdict = LEDGER_COUNT_STALE; /* nobody knows any more what was there */
         return;
@@ -327,14 +351,46 @@ static int64_t on_hand_after(const struct count_line *line, const struct stock_r
     return now->on_hand + difference < 0 ? 0 : now->on_hand + difference;
 }
 
-/* One person has counted it and would post it, and what it changes needs two. */
-static bool is_alone(const struct model *model, const struct ledger_command *command,
-                     const struct count_line *line)
+static bool is_other_person(const struct model *model, const struct ledger_command *command,
+                            struct bytes actor)
 {
-    bool are_two = command->actor.len != 0 && line->actor.len != 0 &&
-                   !adjustments_same_person(model, command, line->actor);
+    return command->actor.len != 0 && actor.len != 0 &&
+           !adjustments_same_person(model, command, actor);
+}
+
+/* Who would post it has counted it, and what it changes needs a second person. */
+static bool is_alone(const struct model *model, const struct ledger_command *command,
+                     const struct count_line *line, const struct stock_record *now)
+{
+    int64_t shortfall = model_version(model) >= 5 ? now->observed.shortfall : 0;
+    bool are_two = is_other_person(model, command, line->actor);
+    for (struct reader in = reader_of(line->contributors); reader_left(&in) > 0;) {
+        are_two &= is_other_person(model, command, read_bytes16(&in));
+    }
     return model->settings.larger_adjustments_wait != 0 && !are_two &&
-           adjustments_is_too_large(model, line->counted - line->expected);
+           adjustments_is_too_large(model, line->counted - line->expected + shortfall);
+}
+
+static struct sighting sighting_of(const struct model *model, const struct counting *counting,
+                                   const struct count_line *line, const struct stock_record *now)
+{
+    if (!counting->record.observes) {
+        return (struct sighting){.time_ms = model->time_ms,
+                                 .from = observations_here(model),
+                                 .found = on_hand_after(line, now),
+                                 .difference = on_hand_after(line, now) - now->on_hand};
+    }
+    return (struct sighting){.time_ms = line->counted_ms,
+                             .from = line->from,
+                             .found = line->counted,
+                             .difference = line->counted - line->expected};
+}
+
+static bool splits_returns(struct model *model, const struct counting *counting,
+                           const struct count_line *line, const struct stock *stock)
+{
+    const struct sighting sighting = sighting_of(model, counting, line, state_stock_now(stock));
+    return sightings_splits_returns(model, stock, &sighting);
 }
 
 static void judge_posting(struct model *model, const struct ledger_command *command,
@@ -357,7 +413,9 @@ static void judge_posting(struct model *model, const struct ledger_command *comm
         } else if (on_hand_after(&counted, now) > LIMIT_QUANTITY ||
                    counted.expected - counted.counted > LIMIT_QUANTITY) {
             rules_fail_line(model, result, want, now->on_hand, LEDGER_OVERFLOW);
-        } else if (is_alone(model, command, &counted)) {
+        } else if (splits_returns(model, counting, &counted, stock)) {
+            rules_fail_line(model, result, want, now->on_hand, LEDGER_COUNT_STALE);
+        } else if (is_alone(model, command, &counted, now)) {
             rules_fail_line(model, result, want, now->on_hand, LEDGER_NOT_APPROVED);
         }
     }
@@ -365,18 +423,20 @@ static void judge_posting(struct model *model, const struct ledger_command *comm
 
 static void post_want(struct model *model, const struct ledger_command *command,
                       const struct counting *counting, const struct want *want,
-                      struct count_line *line)
+                      struct count_line *line, struct ledger_result *result)
 {
     const struct stock *stock = state_stock(model, want->sku, want->warehouse);
     const struct stock_record *now = state_stock_now(stock);
-    struct sighting sighting = {.time_ms = model->time_ms,
-                                .difference = on_hand_after(line, now) - now->on_hand};
     if (counting->record.observes) {
         counts_review(model, counting, want->sku, line, &model->worked_lines);
-        sighting = (struct sighting){.time_ms = line->counted_ms,
-                                     .difference = line->counted - line->expected};
     }
-    observations_book(model, want->sku, want->warehouse, &sighting, command);
+    const struct sighting sighting = sighting_of(model, counting, line, now);
+    if (model_version(model) >= 5) {
+        result->removed_marks = within_limit(result->removed_marks +
+                                             sightings_post_count(model, command, want, &sighting));
+    } else {
+        observations_book(model, want->sku, want->warehouse, &sighting, command);
+    }
     line->is_posted = true;
     line->version = counting->record.observes ? state_stock_now(stock)->version : line->version;
 }
@@ -397,7 +457,7 @@ static void post(struct model *model, const struct ledger_command *command,
     for (uint32_t i = 0; i < model->wants.count; i++) {
         struct counted_sku *line = line_of(counting, model->wants.items[i].sku);
         if (!line->line.is_posted) {
-            post_want(model, command, counting, &model->wants.items[i], &line->line);
+            post_want(model, command, counting, &model->wants.items[i], &line->line, result);
         }
     }
     for (uint32_t i = 0; i < model->wants.count; i++) {

@@ -56,7 +56,7 @@ static bool good_members(const struct ledger_command *batch)
         good = command.kind != LEDGER_BATCH && command.kind < LEDGER_REGISTER_NODE &&
                command.kind != LEDGER_APPROVE_ADJUSTMENT &&
                command.kind != LEDGER_REJECT_ADJUSTMENT && command.request_id.len == 0 &&
-               command.requested_at_ms == 0 && !command.resent;
+               command.requested_at_ms == 0 && !command.resent && !command.dry_run;
         command.request_id = batch->request_id;
         good = good && form_is_good(&command);
         lines += command.line_count > 0 ? command.line_count : 1;
@@ -78,11 +78,14 @@ bool form_is_good(const struct ledger_command *command)
     }
     switch (command->kind) {
     case LEDGER_COMPLETE_IMPORT:
+        return command->request_id.len > 0 && good_id(command->import_id) &&
+               command->as_of_ms != 0 && good_text(command->sku_prefix);
     case LEDGER_UNDO_IMPORT:
-        return command->request_id.len > 0 && good_id(command->import_id);
+        return command->request_id.len > 0 && good_id(command->import_id) &&
+               good_text(command->sku) &&
+               (command->dry_run || (command->sku.len == 0 && command->warehouse == 0));
     case LEDGER_SET_STOCK:
-        return command->request_id.len > 0 && good_id(command->sku) && command->quantity >= 0 &&
-               command->quantity <= LIMIT_QUANTITY;
+        return command->request_id.len > 0 && good_id(command->sku);
     case LEDGER_ADJUST_STOCK:
         return command->request_id.len > 0 && good_id(command->sku) && command->quantity != 0 &&
                command->quantity >= -LIMIT_QUANTITY && command->quantity <= LIMIT_QUANTITY &&
@@ -115,7 +118,7 @@ bool form_is_good(const struct ledger_command *command)
     case LEDGER_RESERVE:
         return good_id(command->order_id) && command->line_count > 0 &&
                form_lines_are_good(command) && (!command->has_ttl || command->ttl_ms >= 1) &&
-               good_places(command) &&
+               good_places(command) && (command->confirm || !command->force) &&
                (command->mode != LEDGER_RESERVE_SET_LINES || command->request_id.len > 0);
     case LEDGER_DEDUCT_NOW:
         return good_id(command->order_id) && command->line_count > 0 &&
@@ -134,7 +137,8 @@ bool form_is_good(const struct ledger_command *command)
     case LEDGER_RETURN_ORDER:
         return command->request_id.len > 0 && good_id(command->order_id) &&
                form_lines_are_good(command) &&
-               (command->hold_again.len == 0 ? !command->confirm : good_id(command->hold_again));
+               (command->hold_again.len == 0 ? !command->confirm && !command->force
+                                             : good_id(command->hold_again));
     case LEDGER_BATCH:
         return command->request_id.len > 0 && good_members(command);
     case LEDGER_REGISTER_NODE:
@@ -155,6 +159,7 @@ bool form_needs_request_id(const struct ledger_command *command)
            command->kind == LEDGER_SET_STOCK || command->kind == LEDGER_ADJUST_STOCK ||
            command->kind == LEDGER_RETURN_ORDER || command->kind == LEDGER_CANCEL ||
            command->kind == LEDGER_EXTEND || command->kind == LEDGER_UNDO_IMPORT ||
+           command->kind == LEDGER_COMPLETE_IMPORT ||
            (command->kind == LEDGER_CONFIRM && command->reacquire) ||
            (command->kind == LEDGER_RESERVE && command->mode == LEDGER_RESERVE_SET_LINES) ||
            ((command->kind == LEDGER_DEDUCT || command->kind == LEDGER_RELEASE) &&

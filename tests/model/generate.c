@@ -202,6 +202,7 @@ void generate_sequence(struct sequence *sequence, struct command_pool *pool, uin
 {
     struct generator g = {
         .random = {seed},
+        .late_random = {~seed},
         .settings = ledger_settings_default(),
         .pool = pool,
         .unit = 1,
@@ -219,7 +220,7 @@ void generate_sequence(struct sequence *sequence, struct command_pool *pool, uin
         generator_make_second(&g, sequence, commands);
         return;
     }
-    if (seed % 10 == 6) {
+    if (seed % 10 == 6 || seed % 20 == 12) {
         generator_make_late(&g, sequence, commands);
         return;
     }
@@ -232,6 +233,7 @@ void generate_sequence(struct sequence *sequence, struct command_pool *pool, uin
     }
     raise_version(&g, generator_next_entry(&g, sequence));
     g.has_wrong_clocks = g.authenticates && seed % 4 == 1;
+    g.shape.late_chance = seed % 2 == 0 ? 0 : g.authenticates ? 500 : 30;
     stock_up(&g, generator_next_entry(&g, sequence));
     uint64_t made = sequence->entries[1].count;
     while (made < commands) {

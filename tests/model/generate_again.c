@@ -38,6 +38,9 @@ static void change_field(struct generator *g, struct ledger_command *command)
         break;
     case 6:
         command->reacquire ^= command->kind == LEDGER_DEDUCT;
+        command->force ^= command->kind == LEDGER_DEDUCT_NOW;
+        command->damaged += command->has_damaged;
+        command->dry_run ^= command->kind == LEDGER_UNDO_IMPORT;
         break;
     default:
         if (command->line_count > 0) {

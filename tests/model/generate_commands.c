@@ -526,4 +526,5 @@ void generator_fresh_command(struct generator *g, struct ledger_command *command
         command->requested_at_ms = generator_requested_at(g);
     }
     generator_dress(g, command);
+    generator_report_late(g, command);
 }

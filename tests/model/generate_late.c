@@ -2,8 +2,13 @@
  * generate_late.c - a shop whose reports arrive late: feeds, backdated movements, counts of several
  * shelves, approvals and undone imports, all on a few stock levels and within a few seconds, so
  * that they often overtake each other and often have the same time.
+ *
+ * Chance seldom finds the number of a pending adjustment, so the shop asks a model of its own.
  */
 #include "generator.h"
+
+#include "base/limits.h"
+#include "model.h"
 
 enum { SKUS = 3, STEP_MS = 1000 };
 
@@ -11,7 +16,8 @@ struct shop {
     struct generator *g;
     struct sequence_entry *entry;
     uint32_t round;
-    uint32_t pending; /* about how many adjustments were requested */
+    struct model *books;    /* has applied all entries but the last */
+    unsigned signed_chance; /* a command gets the options of version 5 */
 };
 
 static int64_t recently(struct shop *shop)
@@ -19,6 +25,19 @@ static int64_t recently(struct shop *shop)
     struct generator *g = shop->g;
     int64_t steps = chance(g, 20) ? -(int64_t)below(g, 20) : below(g, chance(g, 100) ? 40 : 6);
     return chance(g, 250) ? 0 : g->ledger_ms - steps * STEP_MS;
+}
+
+/* Mostly a few units, and sometimes more than largest_adjustment. */
+static int64_t some_units(struct generator *g)
+{
+    uint32_t most = chance(g, 200) ? 14 : 3;
+    return generator_units(g, 1 + below(g, most));
+}
+
+/* Warehouse 3 is a new one again and again, so that there are stock levels without a past. */
+static uint32_t warehouse_of(const struct shop *shop, uint32_t number)
+{
+    return number < 3 ? number : 3 + (shop->round / 60);
 }
 
 /* The ids of the last few rounds come up again and again. */
@@ -31,31 +50,35 @@ static void observe(struct shop *shop, struct ledger_command *command)
 {
     struct generator *g = shop->g;
     command->kind = LEDGER_SET_STOCK;
-    command->quantity = chance(g, 500) ? below(g, 4) : below(g, 16);
+    command->quantity = generator_units(g, chance(g, 500) ? below(g, 4) : below(g, 16));
     command->as_of_ms = recently(shop);
     command->net_of_confirmed = chance(g, 150);
     command->net_of_unsellable = chance(g, 150);
-    command->import_id = chance(g, 650) ? recent_id(shop, "import", 12) : bytes_of(NULL, 0);
-    shop->pending += command->quantity > 10;
+    command->import_id = chance(g, 650) ? recent_id(shop, "import", 20) : bytes_of(NULL, 0);
+    struct stock_record stock;
+    if (chance(g, 300) &&
+        model_stock_at(shop->books, command->sku, command->warehouse, UINT64_MAX, &stock)) {
+        command->quantity = stock.on_hand; /* most rows of a real feed change nothing */
+    }
 }
 
 static void keep_stock(struct shop *shop, struct ledger_command *command, uint32_t what)
 {
     struct generator *g = shop->g;
     command->sku = generator_sku(below(g, SKUS));
-    command->warehouse = chance(g, 100) ? 2 : 1;
-    if (what < 24) {
+    command->warehouse = warehouse_of(shop, chance(g, 250) ? 2 + below(g, 2) : 1);
+    if (what < 22) {
         observe(shop, command);
-    } else if (what < 36) {
+    } else if (what < 31) {
         command->kind = LEDGER_ADJUST_STOCK;
-        command->quantity =
-            (int64_t)(1 + below(g, chance(g, 200) ? 14 : 3)) * (chance(g, 500) ? 1 : -1);
+        command->quantity = some_units(g);
+        command->quantity *= chance(g, 500) ? 1 : -1;
         command->occurred_at_ms = recently(shop);
-        shop->pending += command->quantity > 8;
+
     } else if (what < 41) {
         command->kind = LEDGER_MARK_STOCK;
-        command->quantity = 1 + below(g, 2);
-        command->from_condition = (enum ledger_condition)one_of(g, 0, 0, LEDGER_DAMAGED);
+        command->quantity = some_units(g);
+        command->from_condition = (enum ledger_condition)(chance(g, 500) ? 0 : 1 + below(g, 3));
         command->discard = chance(g, 300);
         command->condition = command->discard ? 0 : (enum ledger_condition)(1 + below(g, 3));
         command->occurred_at_ms = recently(shop);
@@ -63,44 +86,104 @@ static void keep_stock(struct shop *shop, struct ledger_command *command, uint32
         command->kind = LEDGER_SET_POLICY;
         command->has_safety_stock = chance(g, 700);
         command->safety_stock = command->has_safety_stock ? below(g, 3) : 0;
+        command->has_backorder_limit = chance(g, 400);
+        command->backorder_limit =
+            command->has_backorder_limit ? generator_units(g, below(g, 16)) : 0;
         command->has_low_stock_threshold = chance(g, 400);
         command->low_stock_threshold = command->has_low_stock_threshold ? below(g, 4) : 0;
-        command->import_id = chance(g, 750) ? recent_id(shop, "import", 12) : bytes_of(NULL, 0);
+        command->import_id = chance(g, 750) ? recent_id(shop, "import", 20) : bytes_of(NULL, 0);
     } else {
         command->kind = LEDGER_RETIRE_SKU;
+    }
+}
+
+static void give_line(struct shop *shop, struct ledger_command *command, uint32_t warehouse)
+{
+    struct generator *g = shop->g;
+    command->line_count = chance(g, 200) ? 2 : 1;
+    for (uint32_t i = 0; i < command->line_count; i++) {
+        g->lines[i] = (struct ledger_line){generator_sku(below(g, SKUS)), warehouse, 0};
+        g->lines[i].quantity = some_units(g);
+    }
+}
+
+static void give_destination(struct shop *shop, struct ledger_command *command)
+{
+    struct generator *g = shop->g;
+    command->discard = chance(g, 150);
+    command->condition = command->discard ? 0 : (enum ledger_condition)below(g, 4);
+    command->has_destination = chance(g, 200);
+    command->destination = command->has_destination ? warehouse_of(shop, 1 + below(g, 3)) : 0;
+}
+
+static void place_order(struct shop *shop, struct ledger_command *command)
+{
+    struct generator *g = shop->g;
+    give_line(shop, command, chance(g, 100) ? warehouse_of(shop, 3) : 0);
+    if (chance(g, 300)) {
+        struct bytes cart = recent_id(shop, "o", 12);
+        command->replaces = bytes_equal(cart, command->order_id) ? bytes_of(NULL, 0) : cart;
+    }
+    if (command->kind == LEDGER_RESERVE) {
+        command->confirm = chance(g, 700);
+        command->allow_backorder = chance(g, 400);
+        command->mode = chance(g, 250) ? LEDGER_RESERVE_SET_LINES : LEDGER_RESERVE_WHOLE;
     }
 }
 
 static void trade(struct shop *shop, struct ledger_command *command)
 {
     static const enum ledger_command_kind kinds[] = {
-        LEDGER_RESERVE,    LEDGER_RESERVE,       LEDGER_DEDUCT,           LEDGER_DEDUCT,
-        LEDGER_DEDUCT_NOW, LEDGER_DEDUCT_NOW,    LEDGER_RETURN_ORDER,     LEDGER_CANCEL,
-        LEDGER_TRANSFER,   LEDGER_SHIP_TRANSFER, LEDGER_RECEIVE_TRANSFER, LEDGER_CANCEL_TRANSFER};
+        LEDGER_RESERVE, LEDGER_RESERVE, LEDGER_RESERVE,      LEDGER_CONFIRM,
+        LEDGER_DEDUCT,  LEDGER_DEDUCT,  LEDGER_DEDUCT_NOW,   LEDGER_DEDUCT_NOW,
+        LEDGER_RELEASE, LEDGER_CANCEL,  LEDGER_RETURN_ORDER, LEDGER_RETURN_ORDER};
     struct generator *g = shop->g;
-    uint32_t which = below(g, sizeof kinds / sizeof kinds[0]);
-    enum ledger_command_kind kind = kinds[which];
+    enum ledger_command_kind kind = kinds[below(g, sizeof kinds / sizeof kinds[0])];
+    bool has_time = kind != LEDGER_RESERVE && kind != LEDGER_CONFIRM &&
+                    (kind != LEDGER_RELEASE || chance(g, shop->signed_chance));
     command->kind = kind;
-    command->occurred_at_ms = kind != LEDGER_RESERVE ? recently(shop) : 0;
-    command->confirm = kind == LEDGER_RESERVE && chance(g, 500);
-    command->reacquire = kind == LEDGER_DEDUCT && chance(g, 500);
-    if (which < 8) {
-        command->order_id = recent_id(shop, "o", 8);
-    } else if (kind != LEDGER_TRANSFER) {
-        command->transfer_id = recent_id(shop, "t", 60);
+    command->order_id = recent_id(shop, "o", 12);
+    command->occurred_at_ms = has_time ? recently(shop) : 0;
+    command->reacquire = (kind == LEDGER_DEDUCT || kind == LEDGER_CONFIRM) && chance(g, 500);
+    command->final = kind == LEDGER_DEDUCT && chance(g, 200);
+    if (kind == LEDGER_RESERVE || kind == LEDGER_DEDUCT_NOW) {
+        place_order(shop, command);
+    } else if (kind != LEDGER_CANCEL && kind != LEDGER_CONFIRM && chance(g, 250)) {
+        g->lines[0] = (struct ledger_line){generator_sku(below(g, SKUS)), 0, g->unit};
+        command->line_count = 1;
     }
-    if (kind == LEDGER_DEDUCT_NOW && shop->round % 2 == 0) {
-        struct bytes cart = generator_text(g, "o", shop->round / 8 + shop->round / 2 % 2);
-        command->replaces = bytes_equal(cart, command->order_id) ? bytes_of(NULL, 0) : cart;
+    if (kind == LEDGER_RETURN_ORDER && chance(g, 250)) {
+        command->hold_again = generator_text(g, "again", shop->round);
+        command->occurred_at_ms *= chance(g, 300);
+    } else if (kind == LEDGER_RETURN_ORDER) {
+        give_destination(shop, command);
     }
-    if (kind == LEDGER_RETURN_ORDER || kind == LEDGER_RECEIVE_TRANSFER) {
-        command->discard = chance(g, 150);
-        command->condition = command->discard ? 0 : (enum ledger_condition)below(g, 4);
+}
+
+static void transfer(struct shop *shop, struct ledger_command *command)
+{
+    static const enum ledger_command_kind kinds[] = {
+        LEDGER_TRANSFER,         LEDGER_SHIP_TRANSFER,    LEDGER_SHIP_TRANSFER,
+        LEDGER_RECEIVE_TRANSFER, LEDGER_RECEIVE_TRANSFER, LEDGER_CANCEL_TRANSFER};
+    struct generator *g = shop->g;
+    command->kind = kinds[below(g, sizeof kinds / sizeof kinds[0])];
+    command->occurred_at_ms = recently(shop);
+    if (command->kind != LEDGER_TRANSFER) {
+        command->transfer_id = generator_text(g, "t", below(g, 3));
     }
-    command->to_warehouse = kind == LEDGER_TRANSFER || kind == LEDGER_SHIP_TRANSFER ? 2 : 0;
-    command->line_count =
-        kind == LEDGER_RESERVE || kind == LEDGER_DEDUCT_NOW || command->to_warehouse != 0;
-    g->lines[0] = (struct ledger_line){generator_sku(below(g, SKUS)), 0, 1 + below(g, 3)};
+    if (command->kind == LEDGER_CANCEL_TRANSFER) {
+        command->lost = chance(g, 400);
+    } else if (command->kind == LEDGER_RECEIVE_TRANSFER) {
+        give_destination(shop, command);
+        g->lines[0] = (struct ledger_line){generator_sku(below(g, SKUS)), 0, g->unit};
+        command->line_count = chance(g, 250);
+    } else {
+        command->from_outside = command->kind == LEDGER_SHIP_TRANSFER && chance(g, 200);
+        bool is_outbound = !command->from_outside && chance(g, 700);
+        uint32_t other = warehouse_of(shop, 2 + below(g, 2));
+        command->to_warehouse = is_outbound ? other : 1;
+        give_line(shop, command, is_outbound || command->from_outside ? 0 : other);
+    }
 }
 
 static void count(struct shop *shop, struct ledger_command *command)
@@ -115,7 +198,7 @@ static void count(struct shop *shop, struct ledger_command *command)
     command->line_count = command->kind != LEDGER_OPEN_COUNT;
     g->lines[0] = (struct ledger_line){generator_sku(below(g, SKUS)), 0, 0};
     if (command->kind == LEDGER_SUBMIT_COUNT) {
-        g->lines[0].quantity = below(g, 10);
+        g->lines[0].quantity = generator_units(g, below(g, 10));
         command->counted_at_ms = recently(shop);
         command->add = chance(g, 400);
     }
@@ -129,20 +212,31 @@ static struct ledger_command some_command(struct shop *shop)
                                      .actor = bytes_of_string(people[below(g, 4)]),
                                      .reason = BYTES_LITERAL("because"),
                                      .lines = g->lines};
-    uint32_t what = below(g, 100);
+    uint32_t what = below(g, 130);
     if (what < 48) {
         keep_stock(shop, &command, what);
-    } else if (what < 72) {
+    } else if (what < 84) {
         trade(shop, &command);
-    } else if (what < 89) {
+    } else if (what < 99) {
+        transfer(shop, &command);
+    } else if (what < 114) {
         count(shop, &command);
-    } else if (what < 96) {
+    } else if (what < 123) {
         command.kind = chance(g, 900) ? LEDGER_APPROVE_ADJUSTMENT : LEDGER_REJECT_ADJUSTMENT;
-        command.adjustment = 1 + shop->pending * (500 + below(g, 800)) / 1000;
+        command.adjustment = model_pending_adjustment(shop->books, below(g, 3));
+        command.adjustment += command.adjustment == 0 || chance(g, 100);
+    } else if (what < 126 && chance(g, shop->signed_chance)) {
+        generator_complete_import(g, &command);
+        command.warehouse = warehouse_of(shop, command.warehouse < 2 ? 3 : command.warehouse);
+        command.import_id = recent_id(shop, "import", 20);
+        command.as_of_ms = recently(shop);
     } else {
         command.kind = LEDGER_UNDO_IMPORT;
-        command.import_id =
-            generator_text(g, "import", shop->round / 12 + 1 - below(g, shop->round < 24 ? 2 : 4));
+        command.import_id = generator_text(
+            g, "import", (shop->round / 20) + 1 - below(g, shop->round < 40 ? 2 : 4));
+    }
+    if (chance(g, shop->signed_chance)) {
+        generator_add_signed_options(g, &command);
     }
     return command;
 }
@@ -172,34 +266,73 @@ static void add_batch(struct shop *shop)
     buffer_free(&encoded);
 }
 
+static void next_entry(struct shop *shop, struct sequence *sequence)
+{
+    if (shop->entry != NULL) {
+        struct buffer encoded = {0};
+        sequence_entry_encode(shop->entry, &encoded);
+        model_apply(shop->books, shop->entry->index, buffer_bytes(&encoded), NULL, NULL);
+        buffer_free(&encoded);
+    }
+    shop->entry = sequence_add(sequence, sequence->count + 1, shop->g->ledger_ms, 0);
+}
+
+static void raise_version(struct shop *shop, struct sequence *sequence, uint16_t version)
+{
+    next_entry(shop, sequence);
+    add(shop, (struct ledger_command){.kind = LEDGER_RAISE_VERSION, .version = version});
+    shop->signed_chance = version >= 5 ? 700 : 30;
+}
+
+/* Approvals are on, or the limit refuses, or there is none. */
+static void change_settings(struct shop *shop)
+{
+    struct generator *g = shop->g;
+    struct ledger_command command = {.kind = LEDGER_CHANGE_SETTINGS,
+                                     .request_id = generator_text(g, "settings", shop->round),
+                                     .has_largest_adjustment = true,
+                                     .has_larger_adjustments_wait = true,
+                                     .has_history_retention = true,
+                                     .settings.history_retention = 86400000};
+    command.settings.larger_adjustments_wait = shop->round == 0 || chance(g, 550);
+    if (command.settings.larger_adjustments_wait != 0 || chance(g, 200)) {
+        command.settings.largest_adjustment = generator_units(g, one_of(g, 2, 8, 8));
+    }
+    if (shop->round != 0 && chance(g, shop->signed_chance)) {
+        generator_add_signed_options(g, &command);
+    }
+    add(shop, command);
+}
+
 void generator_make_late(struct generator *g, struct sequence *sequence, uint32_t commands)
 {
-    struct shop shop = {.g = g};
+    /* With 40 units, a few lines exceed the smallest allowance. With the last, levels overflow. */
+    static const int64_t units[] = {1, 1, 40, 40, 40, LIMIT_QUANTITY / 16};
+    struct shop shop = {.g = g, .books = model_new()};
     const struct ledger_command *earlier = NULL;
-    uint32_t raised_at =
-        chance(g, 500) ? 0 : 200; /* so that counts and adjustments span the raise */
-    shop.entry = sequence_add(sequence, 1, g->time_ms, 0);
-    add(&shop, (struct ledger_command){.kind = LEDGER_RAISE_VERSION, .version = 3});
-    add(&shop, (struct ledger_command){.kind = LEDGER_CHANGE_SETTINGS,
-                                       .request_id = BYTES_LITERAL("settings"),
-                                       .has_largest_adjustment = true,
-                                       .has_larger_adjustments_wait = true,
-                                       .has_history_retention = true,
-                                       .settings = {.largest_adjustment = 8,
-                                                    .larger_adjustments_wait = 1,
-                                                    .history_retention = 86400000}});
-    sequence->entry_lines = chance(g, 500) ? 12 : sequence->entry_lines;
-    for (g->ledger_ms = g->time_ms; shop.round < commands; shop.round++) {
+    /* Counts, adjustments, shortfalls and imports span the raises. */
+    uint32_t version_4_at = chance(g, 500) ? 1 : 100;
+    uint32_t version_5_at = version_4_at + one_of(g, 1, 200, 600);
+    g->unit = units[below(g, sizeof units / sizeof units[0])];
+    g->shape.step_ms = STEP_MS;
+    g->ledger_ms = g->time_ms;
+    if (chance(g, 500)) {
+        sequence->entry_lines = 12;
+        model_bound_entries(shop.books, sequence->entry_lines);
+    }
+    raise_version(&shop, sequence, 3);
+    for (; shop.round < commands; shop.round++) {
         if (chance(g, 600)) {
             g->ledger_ms += chance(g, 3) ? (1 + below(g, 8)) * INT64_C(86400000)
                                          : (int64_t)below(g, 3) * STEP_MS;
-            shop.entry = sequence_add(sequence, sequence->count + 1, g->ledger_ms, 0);
+            g->time_ms = g->ledger_ms;
+            next_entry(&shop, sequence);
             shop.entry->reopen = chance(g, 20);
         }
-        if (shop.round == raised_at) {
-            shop.entry = sequence_add(sequence, sequence->count + 1, g->ledger_ms, 0);
-            add(&shop,
-                (struct ledger_command){.kind = LEDGER_RAISE_VERSION, .version = LEDGER_VERSION});
+        if (shop.round == version_4_at || shop.round == version_5_at) {
+            raise_version(&shop, sequence, shop.round == version_4_at ? 4 : LEDGER_VERSION);
+        } else if (shop.round % 170 == 0) {
+            change_settings(&shop);
         } else if (earlier != NULL && chance(g, 50)) {
             sequence_entry_add(shop.entry, earlier);
         } else if (chance(g, 40)) {
@@ -209,4 +342,5 @@ void generator_make_late(struct generator *g, struct sequence *sequence, uint32_
             earlier = chance(g, 200) ? added : earlier;
         }
     }
+    model_free(shop.books);
 }

@@ -36,6 +36,7 @@ struct shape {
     unsigned settings_chance;
     unsigned users_chance;
     unsigned backorder_chance;
+    unsigned late_chance; /* a command gets a time and the options of version 5 */
     bool is_presale;
     int64_t step_ms;
     int64_t ttl_ms; /* most, where one is given */
@@ -49,6 +50,7 @@ struct moment {
 struct generator {
     bool authenticates; /* the ledger is of the newest version, so actors may be authenticated */
     struct random random;
+    struct random late_random; /* separate, so that late_chance changes nothing else */
     struct shape shape;
     struct ledger_settings settings; /* as they were asked for last */
     struct command_pool *pool;
@@ -129,6 +131,14 @@ void generator_make_wide(struct generator *g, struct sequence *sequence);
 
 /* Observations and movements that are reported late. */
 void generator_make_late(struct generator *g, struct sequence *sequence, uint32_t commands);
+
+/* ---- generate_signed.c ---- */
+
+void generator_add_signed_options(struct generator *g, struct ledger_command *command);
+/* Makes it a CompleteImport, except for its import and time. */
+void generator_complete_import(struct generator *g, struct ledger_command *command);
+/* May add a time, an import and those options to a fresh command, by shape.late_chance. */
+void generator_report_late(struct generator *g, struct ledger_command *command);
 
 /* ---- generate_second.c ---- */
 

@@ -12,7 +12,7 @@ int64_t imports_tag(const struct ledger_command *command)
     return command->import_id.len != 0 ? (int64_t)(hash128_of(command->import_id).low / 2 | 1) : 0;
 }
 
-static struct import *find_import(const struct model *model, int64_t tag)
+struct import *imports_find(const struct model *model, int64_t tag)
 {
     for (uint32_t i = 0; i < model->imports.count; i++) {
         if (model->imports.items[i].tag == tag) {
@@ -24,7 +24,7 @@ static struct import *find_import(const struct model *model, int64_t tag)
 
 static bool is_undone(const struct model *model, int64_t tag)
 {
-    const struct import *import = find_import(model, tag);
+    const struct import *import = imports_find(model, tag);
     return import != NULL && import->is_undone;
 }
 
@@ -33,8 +33,8 @@ bool imports_is_undone(const struct model *model, const struct ledger_command *c
     return is_undone(model, imports_tag(command));
 }
 
-static struct imported *find_level(const struct model *model, int64_t tag, struct bytes sku,
-                                   uint32_t warehouse)
+struct imported *imports_find_level(const struct model *model, int64_t tag, struct bytes sku,
+                                    uint32_t warehouse)
 {
     for (uint32_t i = 0; i < model->imported.count; i++) {
         struct imported *level = &model->imported.items[i];
@@ -45,19 +45,24 @@ static struct imported *find_level(const struct model *model, int64_t tag, struc
     return NULL;
 }
 
-/* They are kept in the order of SKU and warehouse. */
-static struct imported_level *make_level(struct model *model, const struct ledger_command *command)
+struct import *imports_begin(struct model *model, int64_t tag)
 {
-    const struct imported level = {.tag = imports_tag(command),
-                                   .sku = state_text(model, command->sku),
-                                   .warehouse = ledger_warehouse(command->warehouse)};
-    struct imported *at = find_level(model, level.tag, level.sku, level.warehouse);
-    if (find_import(model, level.tag) == NULL) {
+    if (imports_find(model, tag) == NULL) {
         int64_t purge_ms = model->retention_ms + model->settings.order_retention;
-        *array_add(&model->imports) = (struct import){.tag = level.tag, .purge_ms = purge_ms};
-        model->no_trimming_before_ms =
-            purge_ms < model->no_trimming_before_ms ? purge_ms : model->no_trimming_before_ms;
+        *array_add(&model->imports) = (struct import){.tag = tag, .purge_ms = purge_ms};
+        model->no_trimming_before_ms = lesser(purge_ms, model->no_trimming_before_ms);
     }
+    return imports_find(model, tag);
+}
+
+/* They are kept in the order of SKU and warehouse. */
+struct imported_level *imports_make_level(struct model *model, int64_t tag, struct bytes sku,
+                                          uint32_t warehouse)
+{
+    const struct imported level = {
+        .tag = tag, .sku = state_text(model, sku), .warehouse = warehouse};
+    struct imported *at = imports_find_level(model, tag, sku, warehouse);
+    imports_begin(model, tag);
     if (at == NULL) {
         for (at = array_add(&model->imported);
              at != model->imported.items &&
@@ -68,6 +73,12 @@ static struct imported_level *make_level(struct model *model, const struct ledge
         *at = level;
     }
     return &at->did;
+}
+
+static struct imported_level *make_level(struct model *model, const struct ledger_command *command)
+{
+    return imports_make_level(model, imports_tag(command), command->sku,
+                              ledger_warehouse(command->warehouse));
 }
 
 static void remove_level(struct model *model, struct imported *level)
@@ -89,7 +100,7 @@ uint64_t imports_bytes(const struct model *model, int64_t tag)
 
 void imports_purge(struct model *model, int64_t tag)
 {
-    struct import *import = find_import(model, tag);
+    struct import *import = imports_find(model, tag);
     *import = model->imports.items[--model->imports.count];
     for (uint32_t i = model->imported.count; i > 0; i--) {
         if (model->imported.items[i - 1].tag == tag) {
@@ -102,39 +113,86 @@ void imports_purge(struct model *model, int64_t tag)
 
 bool imports_has_row(const struct model *model, const struct ledger_command *command)
 {
-    const struct imported *level =
-        find_level(model, imports_tag(command), command->sku, ledger_warehouse(command->warehouse));
+    const struct imported *level = imports_find_level(model, imports_tag(command), command->sku,
+                                                      ledger_warehouse(command->warehouse));
     return level != NULL && level->did.as_of_ms == model->sent->as_of_ms &&
            level->did.quantity == command->quantity;
 }
 
+/* The record after a forgotten feed row keeps the state before the first of a run of them. */
+static void inherit(struct imported_level *did, const struct imported_level *forgotten)
+{
+    const struct stock_observed *before = &forgotten->before;
+    did->flags |= IMPORTED_REPLACED_RECORD;
+    if ((forgotten->flags & IMPORTED_REPLACED_RECORD) != 0) {
+        did->replaced = forgotten->replaced;
+        did->replaced.before.skipped_ms = before->basis_ms > before->time_ms ? before->basis_ms : 0;
+    } else {
+        did->replaced.from = forgotten->from;
+        did->replaced.before = *before;
+    }
+}
+
+static bool is_unchanged_feed_row(const struct imported_level *did)
+{
+    return (did->flags | IMPORTED_REPLACED_RECORD) == (IMPORTED_STOCK | IMPORTED_REPLACED_RECORD);
+}
+
 void imports_note_stock(struct model *model, const struct ledger_command *command,
-                        const struct sighting *sighting, int64_t change)
+                        const struct sighting *sighting, bool changes)
 {
     const struct stock *stock =
         state_stock(model, command->sku, ledger_warehouse(command->warehouse));
     const struct stock_record now =
         stock != NULL ? *state_stock_now(stock)
                       : (struct stock_record){.observed.time_ms = NEVER_OBSERVED_MS};
-    struct imported *previous =
-        find_level(model, now.observed.import, command->sku, ledger_warehouse(command->warehouse));
+    struct imported *previous = imports_find_level(model, now.observed.import, command->sku,
+                                                   ledger_warehouse(command->warehouse));
+    struct imported_level forgotten = {0};
     if (previous != NULL && previous->tag != sighting->import &&
-        previous->did.flags == IMPORTED_STOCK && stock_basis_ms(&now) > stock_observed_ms(&now) &&
+        is_unchanged_feed_row(&previous->did) && stock_basis_ms(&now) > stock_observed_ms(&now) &&
         sighting->time_ms > stock_newest_observed_ms(&now)) {
-        remove_level(model, previous); /* an unchanged feed row is forgotten */
+        forgotten = previous->did;
+        remove_level(model, previous);
     }
     struct imported_level *did = make_level(model, command);
     if ((did->flags & IMPORTED_STOCK) == 0 || now.observed.import != sighting->import) {
-        did->flags &= ~IMPORTED_REVIVAL;
+        did->flags &= ~(IMPORTED_REVIVAL | IMPORTED_REPLACED_RECORD);
         did->from = observations_here(model);
         did->before = now.observed;
         did->before.time_ms = stock_observed_ms(&now);
     }
+    if (forgotten.flags != 0 && model_version(model) >= 5) {
+        inherit(did, &forgotten);
+    }
     did->flags |= IMPORTED_STOCK |
-                  (change != 0 || stock == NULL || !sighting->is_feed ? IMPORTED_CHANGE : 0) |
+                  (changes || stock == NULL || !sighting->is_feed ? IMPORTED_CHANGE : 0) |
                   (now.retired && !sighting->is_feed ? IMPORTED_REVIVAL : 0);
     did->as_of_ms = model->sent->as_of_ms;
     did->quantity = command->quantity;
+}
+
+void imports_note_size(struct model *model, const struct ledger_command *command, int64_t change)
+{
+    struct import *import = imports_find(model, imports_tag(command));
+    int64_t size = within_limit(llabs(change));
+    if (size > import->largest.quantity) {
+        import->largest = (struct want){state_text(model, command->sku),
+                                        ledger_warehouse(command->warehouse), size, 0};
+    }
+}
+
+void imports_note_pending(struct model *model, const struct ledger_command *command)
+{
+    if (command->import_id.len == 0) {
+        return;
+    }
+    imports_begin(model, imports_tag(command));
+    if (state_stock(model, command->sku, ledger_warehouse(command->warehouse)) != NULL) {
+        struct imported_level *did = make_level(model, command);
+        did->flags |= IMPORTED_CHANGE;
+        did->quantity = (did->flags & IMPORTED_STOCK) != 0 ? did->quantity : command->quantity;
+    }
 }
 
 void imports_note_policies(struct model *model, const struct ledger_command *command,
@@ -145,7 +203,7 @@ void imports_note_policies(struct model *model, const struct ledger_command *com
     int64_t tag = imports_tag(command);
     for (int i = 0; i < STOCK_POLICIES; i++) {
         const struct imported *level =
-            find_level(model, tag, command->sku, ledger_warehouse(command->warehouse));
+            imports_find_level(model, tag, command->sku, ledger_warehouse(command->warehouse));
         bool is_own = level != NULL && before.policy_import[i] == tag &&
                       (level->did.flags & IMPORTED_POLICY << i) != 0;
         if (!is_named[i] || is_own) {
@@ -167,7 +225,7 @@ void imports_note_policies(struct model *model, const struct ledger_command *com
 static const struct imported_level *
 undone_below(const struct model *model, const struct stock *stock, int64_t tag, int64_t flag)
 {
-    const struct imported *level = find_level(model, tag, stock->sku, stock->warehouse);
+    const struct imported *level = imports_find_level(model, tag, stock->sku, stock->warehouse);
     return level != NULL && is_undone(model, tag) && (level->did.flags & flag) != 0 ? &level->did
                                                                                     : NULL;
 }
@@ -205,6 +263,7 @@ static struct moved replay(const struct stock *stock, const struct imported_leve
     return level;
 }
 
+/* The rule of version 4. undo.c has the later one. */
 static enum ledger_verdict withdraw(struct model *model, const struct stock *stock,
                                     const struct imported *level, struct stock_record *wanted,
                                     struct moved *by)
@@ -254,8 +313,8 @@ static void restore_policies(const struct model *model, const struct stock *stoc
 {
     for (int i = 0; i < STOCK_POLICIES; i++) {
         const struct imported_level *did =
-            wanted->policy_import[i] == level->tag
-                ? undone_below(model, stock, level->tag, IMPORTED_POLICY << i)
+            wanted->policy_import[i] == level->tag && (level->did.flags & IMPORTED_POLICY << i) != 0
+                ? &level->did
                 : NULL;
         for (int depth = 0; did != NULL && depth <= 16; depth++) {
             *stock_policy(wanted, i) = did->policies[i];
@@ -265,17 +324,62 @@ static void restore_policies(const struct model *model, const struct stock *stoc
     }
 }
 
+static struct withdrawn withdraw_level(struct model *model, const struct ledger_command *command,
+                                       const struct imported *level)
+{
+    const struct stock *stock = state_stock(model, level->sku, level->warehouse);
+    struct withdrawn withdrawn = {.verdict = LEDGER_OK, .stock = *state_stock_now(stock)};
+    if ((level->did.flags & IMPORTED_STOCK) == 0) { /* it may have replaced a pending one */
+        withdrawn.is_incomplete =
+            (level->did.flags & IMPORTED_CHANGE) != 0 &&
+            withdrawn.stock.observed.stale_ms >= stock_observed_ms(&withdrawn.stock);
+    } else if (model_version(model) < 5) {
+        withdrawn.verdict = withdraw(model, stock, level, &withdrawn.stock, &withdrawn.by);
+    } else {
+        withdrawn = undo_plan(model, level);
+        limits_count_size(model, command, level->sku, level->warehouse, withdrawn.signed_change);
+        undo_restore_feed_row(model, level, &withdrawn.oldest);
+    }
+    return withdrawn;
+}
+
+static void report_level(struct model *model, const struct imported *level,
+                         const struct withdrawn *withdrawn, struct undo_totals *totals)
+{
+    const struct stock_record now = state_record(model, level->sku, level->warehouse);
+    bool corrects = balance_has_units(withdrawn->by);
+    bool has_failed = withdrawn->verdict != LEDGER_OK && (level->did.flags & IMPORTED_CHANGE) != 0;
+    if (has_failed || withdrawn->is_incomplete) {
+        *array_add(&model->failed) = (struct ledger_failed_line){
+            level->sku, level->warehouse, greater(level->did.quantity, 0), now.on_hand,
+            has_failed ? withdrawn->verdict : LEDGER_COUNT_STALE};
+        totals->skipped++;
+    } else {
+        totals->restored += corrects || !is_unchanged_feed_row(&level->did);
+    }
+    if (model_version(model) < 5) {
+        return;
+    }
+    if (corrects && !withdrawn->is_incomplete && conditions_sellable(&now) < now.reserved) {
+        *array_add(&model->failed) =
+            (struct ledger_failed_line){level->sku, level->warehouse, now.reserved,
+                                        conditions_sellable(&now), LEDGER_INSUFFICIENT_STOCK};
+    }
+    if (withdrawn->by.on_hand != 0) {
+        *array_add(&model->placed) =
+            (struct ledger_line){level->sku, level->warehouse, withdrawn->by.on_hand};
+    }
+}
+
 static void undo_level(struct model *model, const struct ledger_command *command,
-                       struct import *import, const struct imported *level,
-                       struct ledger_result *result)
+                       const struct imported *level, struct undo_totals *totals)
 {
     struct stock *stock = state_stock(model, level->sku, level->warehouse);
     const struct stock_record before = *state_stock_now(stock);
-    struct stock_record wanted = before;
-    struct moved by = {.occurred_ms = model->time_ms};
-    enum ledger_verdict verdict = (level->did.flags & IMPORTED_STOCK) != 0
-                                      ? withdraw(model, stock, level, &wanted, &by)
-                                      : LEDGER_OK;
+    const struct withdrawn withdrawn = withdraw_level(model, command, level);
+    struct stock_record wanted = withdrawn.stock;
+    struct moved by = withdrawn.by;
+    by.occurred_ms = model->time_ms;
     bool corrects = by.on_hand != 0 || by.damaged != 0 || by.inspection != 0;
     bool retires = wanted.retired != before.retired;
     model->worked_lines += 2;
@@ -302,19 +406,13 @@ static void undo_level(struct model *model, const struct ledger_command *command
     } else {
         state_tell_alarm(model, stock, (struct bytes){0}, command);
     }
-    if (verdict != LEDGER_OK && (level->did.flags & IMPORTED_CHANGE) != 0) {
-        const struct want want = {level->sku, level->warehouse, level->did.quantity, 0};
-        rules_fail_line(model, result, &want, before.on_hand, verdict);
-        import->undo.skipped++;
-    } else {
-        import->undo.restored += corrects || level->did.flags != IMPORTED_STOCK;
-    }
+    report_level(model, level, &withdrawn, totals);
 }
 
 void imports_show(const struct model *model, const struct ledger_command *command,
                   struct ledger_result *result)
 {
-    const struct import *import = find_import(model, imports_tag(command));
+    const struct import *import = imports_find(model, imports_tag(command));
     if (command->kind == LEDGER_UNDO_IMPORT) {
         result->has_undo = result->verdict == LEDGER_OK;
         result->undo = import != NULL ? import->undo : (struct undo_totals){0};
@@ -323,43 +421,51 @@ void imports_show(const struct model *model, const struct ledger_command *comman
     }
 }
 
-/* The generator's imports are small enough for one command; the unit tests have larger ones. */
+/* What the first command of an undo does before it turns to the stock levels. */
+static void begin_undo(struct model *model, const struct ledger_command *command,
+                       const struct import *import)
+{
+    const struct imported *level =
+        imports_find_level(model, import->tag, import->largest.sku, import->largest.warehouse);
+    if (limits_need_approval(model) && level != NULL && (level->did.flags & IMPORTED_STOCK) != 0) {
+        limits_count_size(model, command, level->sku, level->warehouse,
+                          undo_plan(model, level).signed_change);
+    }
+    adjustments_withdraw(model, command->import_id);
+}
+
+/* The generator's imports are small enough for one command; the unit tests have larger ones. A dry
+ * run does the same, and limits_judge takes it back. */
 void imports_undo(struct model *model, const struct ledger_command *command,
                   struct ledger_result *result)
 {
-    struct import *import = find_import(model, imports_tag(command));
+    struct import *import = imports_find(model, imports_tag(command));
+    bool has_version_5 = model_version(model) >= 5;
+    if (import == NULL && has_version_5 && adjustments_has_import(model, command->import_id)) {
+        import = imports_begin(model, imports_tag(command));
+    }
+    model->placed.count = 0;
     if (import != NULL && !import->is_undone) {
-        import->is_undone = true;
-        for (uint32_t i = 0; i < model->imported.count; i++) {
-            if (model->imported.items[i].tag == import->tag) {
-                undo_level(model, command, import, &model->imported.items[i], result);
+        if (has_version_5 && command->sku.len == 0) {
+            begin_undo(model, command, import);
+        }
+        uint32_t count = model->imported.count;
+        struct imported *levels = memory_copy(model->imported.items, count * sizeof *levels);
+        for (uint32_t i = 0; i < count; i++) {
+            if (levels[i].tag == import->tag &&
+                state_compare_keys(levels[i].sku, levels[i].warehouse, command->sku,
+                                   ledger_warehouse(command->warehouse)) >= 0) {
+                undo_level(model, command, &levels[i], &import->undo);
             }
         }
+        free(levels);
+        import->is_undone = true;
         import->undo.done = true;
+    } else if (import != NULL && command->dry_run) {
+        import->undo = (struct undo_totals){.done = true};
     }
     result->verdict = import != NULL ? LEDGER_OK : LEDGER_IMPORT_NOT_FOUND;
+    result->placed_lines = model->placed.items;
+    result->placed_line_count = model->placed.count;
     imports_show(model, command, result);
-}
-
-/* ---- batches ---- */
-
-struct imports_copy imports_copy(const struct model *model)
-{
-    return (struct imports_copy){
-        memory_copy(model->imports.items, model->imports.count * sizeof *model->imports.items),
-        model->imports.count,
-        memory_copy(model->imported.items, model->imported.count * sizeof *model->imported.items),
-        model->imported.count};
-}
-
-void imports_settle(struct model *model, struct imports_copy *copy, bool put_back)
-{
-    free(put_back ? model->imports.items : copy->imports);
-    free(put_back ? model->imported.items : copy->levels);
-    if (put_back) {
-        model->imports.items = copy->imports;
-        model->imports.count = model->imports.capacity = copy->import_count;
-        model->imported.items = copy->levels;
-        model->imported.count = model->imported.capacity = copy->level_count;
-    }
 }

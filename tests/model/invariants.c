@@ -26,8 +26,9 @@ static int64_t most_overcommitted(const struct stock *stock)
         const struct history_record *row = &stock->changes.items[i - 1].row;
         int64_t missing =
             row->reserved_after - conditions_sellable(&stock->changes.items[i - 1].after);
-        bool was_said =
-            observations_corrects(row) || row->op == HISTORY_MARK || row->op == HISTORY_WRITE_OFF;
+        bool was_said = observations_corrects(row) || row->op == HISTORY_MARK ||
+                        row->op == HISTORY_WRITE_OFF || row->forced ||
+                        (row->op == HISTORY_RESERVE && row->occurred_ms != 0);
         most = (was_said || row->index != last) && missing > most ? missing : most;
         if (row->index != last) {
             break;

@@ -68,13 +68,17 @@ struct model_counts {
     uint64_t adjustments; /* that wait */
     uint64_t imports;
     uint64_t imported_levels;
-    uint64_t counted_lines; /* of all counts */
+    uint64_t cutoff_warehouses; /* that have had a complete feed */
+    uint64_t counted_lines;     /* of all counts */
     uint64_t users;
     uint64_t tokens; /* of all users */
     uint64_t waiting_lines;
     uint64_t stocks_to_cover; /* that have units for these */
 };
 struct model_counts model_count(const struct model *model);
+
+/* The number of a pending adjustment, counting back from the newest; 0 if there are fewer. */
+uint64_t model_pending_adjustment(const struct model *model, uint32_t newer_ones);
 
 /* What a request record must hold, but for the hash of its fields. False: there is none. */
 bool model_request(const struct model *model, struct bytes request_id,

@@ -24,18 +24,59 @@ bool observations_are_used(const struct ledger_command *command)
            command->kind == LEDGER_UNDO_IMPORT;
 }
 
+bool observations_need_version_5(const struct ledger_command *command)
+{
+    bool has_cursor = command->sku.len != 0 || command->warehouse != 0;
+    return command->kind == LEDGER_COMPLETE_IMPORT || command->orders_until_ms != 0 ||
+           command->net_of_backordered || command->has_damaged || command->has_inspection ||
+           (command->kind == LEDGER_SET_STOCK && command->quantity < 0) ||
+           (command->kind == LEDGER_RELEASE && command->occurred_at_ms != 0) ||
+           (command->kind == LEDGER_UNDO_IMPORT && (command->dry_run || has_cursor));
+}
+
+int64_t observations_net_of(const struct ledger_command *command)
+{
+    return (command->net_of_confirmed || command->net_of_backordered) +
+           (2 * command->net_of_unsellable) + (4 * command->net_of_backordered);
+}
+
+static bool is_within(int64_t value, int64_t minimum, int64_t maximum)
+{
+    return value >= minimum && value <= maximum;
+}
+
+static bool is_good_figure(const struct ledger_command *command)
+{
+    int64_t net_of = observations_net_of(command);
+    bool is_net_of_orders = net_of % 2 == 1;
+    return is_within(command->quantity, is_net_of_orders ? -LIMIT_QUANTITY : 0, LIMIT_QUANTITY) &&
+           is_within(command->orders_until_ms, 0, is_net_of_orders ? LIMIT_TIME_MS : 0) &&
+           is_within(command->damaged, 0, LIMIT_QUANTITY) &&
+           is_within(command->inspection, 0, LIMIT_QUANTITY) &&
+           (net_of != 0 || command->damaged + command->inspection <= command->quantity);
+}
+
 bool observations_form_is_good(const struct ledger_command *command)
 {
-    return command->as_of_ms >= 0 && command->as_of_ms <= LIMIT_TIME_MS &&
-           command->occurred_at_ms >= 0 && command->occurred_at_ms <= LIMIT_TIME_MS &&
-           (command->occurred_at_ms == 0 || command->hold_again.len == 0);
+    return is_within(command->as_of_ms, 0, LIMIT_TIME_MS) &&
+           is_within(command->occurred_at_ms, 0, LIMIT_TIME_MS) &&
+           (command->occurred_at_ms == 0 || command->hold_again.len == 0 || command->force) &&
+           (command->kind != LEDGER_SET_STOCK || is_good_figure(command));
 }
 
 bool observations_same(const struct ledger_command *a, const struct ledger_command *b)
 {
+    bool is_of_import = a->kind == LEDGER_UNDO_IMPORT || a->kind == LEDGER_COMPLETE_IMPORT;
     return a->as_of_ms == b->as_of_ms && a->occurred_at_ms == b->occurred_at_ms &&
            a->net_of_confirmed == b->net_of_confirmed &&
-           a->net_of_unsellable == b->net_of_unsellable && bytes_equal(a->import_id, b->import_id);
+           a->net_of_unsellable == b->net_of_unsellable &&
+           a->net_of_backordered == b->net_of_backordered &&
+           a->orders_until_ms == b->orders_until_ms && a->has_damaged == b->has_damaged &&
+           a->damaged == b->damaged && a->has_inspection == b->has_inspection &&
+           a->inspection == b->inspection && a->force == b->force && a->dry_run == b->dry_run &&
+           bytes_equal(a->import_id, b->import_id) && bytes_equal(a->sku_prefix, b->sku_prefix) &&
+           (!is_of_import || (bytes_equal(a->sku, b->sku) &&
+                              ledger_warehouse(a->warehouse) == ledger_warehouse(b->warehouse)));
 }
 
 /* ---- reading the past ---- */
@@ -46,13 +87,18 @@ static int64_t seen(int64_t net_of, struct moved units)
            (net_of >> 1) * (units.damaged + units.inspection);
 }
 
+struct moved observations_change(const struct history_record *row)
+{
+    return (struct moved){.on_hand = row->on_hand_after - row->on_hand_before,
+                          .backordered = row->backordered_after - row->backordered_before,
+                          .confirmed = row->confirmed_after - row->confirmed_before,
+                          .damaged = row->damaged_after - row->damaged_before,
+                          .inspection = row->inspection_after - row->inspection_before};
+}
+
 int64_t observations_seen_change(const struct history_record *row, int64_t net_of)
 {
-    return seen(net_of,
-                (struct moved){.on_hand = row->on_hand_after - row->on_hand_before,
-                               .confirmed = row->confirmed_after - row->confirmed_before,
-                               .damaged = row->damaged_after - row->damaged_before,
-                               .inspection = row->inspection_after - row->inspection_before});
+    return seen(net_of, observations_change(row));
 }
 
 bool observations_corrects(const struct history_record *row)
@@ -120,14 +166,33 @@ bool observations_know_since(struct model *model, const struct stock *stock, int
            observations_look_back(stock, first, &model->worked_lines);
 }
 
-int64_t observations_expected(const struct stock *stock, int64_t time_ms, struct row_link from,
-                              int64_t net_of)
+bool observations_first_after(struct model *model, const struct stock *stock, int64_t time_ms,
+                              struct row_link from, uint32_t *first)
 {
-    const struct stock_record *now = now_of(stock);
-    int64_t expected = seen(net_of, (struct moved){.on_hand = now->on_hand,
-                                                   .confirmed = now->confirmed,
-                                                   .damaged = now->damaged,
-                                                   .inspection = now->inspection});
+    bool is_known = find_first(model, stock, time_ms, &from);
+    for (*first = 0; stock != NULL && *first < stock->changes.count; ++*first) {
+        const struct change *change = &stock->changes.items[*first];
+        if (change->row.op != 0 && !change->is_gone && observations_is_from(&change->row, from)) {
+            break;
+        }
+    }
+    return is_known;
+}
+
+struct row_link observations_position(const struct model *model, const struct stock *stock,
+                                      uint32_t change)
+{
+    if (stock == NULL || change == stock->changes.count) {
+        return observations_here(model);
+    }
+    const struct history_record *row = &stock->changes.items[change].row;
+    return (struct row_link){(int64_t)row->index, row->sub};
+}
+
+struct moved observations_moved_since(const struct stock *stock, int64_t time_ms,
+                                      struct row_link from)
+{
+    struct moved sum = {0};
     bool has_dates = true; /* none before a plain SetStock matter; only a stale count line asks */
     for (uint32_t i = stock != NULL ? stock->changes.count : 0; i > 0; i--) {
         const struct history_record *row = &stock->changes.items[i - 1].row;
@@ -135,9 +200,21 @@ int64_t observations_expected(const struct stock *stock, int64_t time_ms, struct
         bool is_after = has_dates && row->occurred_ms != 0
                             ? !observations_corrects(row) && row->occurred_ms > time_ms
                             : row->time_ms > time_ms || observations_is_from(row, from);
-        expected -= row->op != 0 && is_after ? observations_seen_change(row, net_of) : 0;
+        if (row->op != 0 && is_after) {
+            int64_t confirmed = sum.confirmed + observations_change(row).confirmed;
+            sum = balance_add(sum, 1, observations_change(row));
+            sum.confirmed = confirmed;
+        }
     }
-    return expected;
+    return sum;
+}
+
+int64_t observations_expected(const struct stock *stock, int64_t time_ms, struct row_link from,
+                              int64_t net_of)
+{
+    struct moved now = balance_visible(now_of(stock));
+    now.confirmed = now_of(stock)->confirmed;
+    return seen(net_of, now) - seen(net_of, observations_moved_since(stock, time_ms, from));
 }
 
 static bool moves(const struct history_record *row)
@@ -253,6 +330,16 @@ bool observations_saw_leave(const struct model *model, const struct ledger_comma
 {
     const struct stock_record *now = now_of(state_stock(model, sku, warehouse));
     return was_seen(model, now, command) && now->on_hand + units <= LIMIT_QUANTITY;
+}
+
+bool observations_omit_order(const struct model *model, const struct want *want,
+                             int64_t confirmed_ms)
+{
+    const struct stock_record *now = now_of(state_stock(model, want->sku, want->warehouse));
+    const struct balance balance = balance_of(now);
+    return confirmed_ms != 0 &&
+           (model_version(model) < 5 ? now->observed.net_of % 2 == 1
+                                     : balance_added_order(&balance, confirmed_ms));
 }
 
 bool observations_move_late(struct model *model, struct bytes sku, uint32_t warehouse,

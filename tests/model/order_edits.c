@@ -35,6 +35,7 @@ static bool could_be_held(struct model *model, const struct order_record *order,
         int64_t lacking = 0;
         enum ledger_verdict reason =
             confirm_judge(model, want, order, may_wait, &available, &lacking);
+        reason = movements_force(model, want, true, reason, &available);
         int64_t gone = line != NULL ? line->deducted + line->released + line->expired : 0;
         if (want->quantity + gone > LIMIT_QUANTITY) {
             reason = LEDGER_OVERFLOW;
@@ -168,9 +169,14 @@ static void sell_now(struct model *model, const struct ledger_command *command)
                                                 .warehouse = want->warehouse,
                                                 .reserved = want->quantity,
                                                 .deducted = want->quantity};
-        const struct moved by = {.on_hand = -want->quantity, .confirmed = -confirmed[i]};
-        state_move(model, want->sku, want->warehouse, HISTORY_DEDUCT, by, command->order_id,
-                   command);
+        struct moved by = {.on_hand = -want->quantity, .confirmed = -confirmed[i]};
+        if (confirmed[i] != 0 && model_version(model) >= 5) {
+            by.confirmed_ms = state_order_now(state_order(model, command->replaces))->confirmed_ms;
+        }
+        arrivals_depart(model,
+                        (struct booking){want->sku, want->warehouse, HISTORY_DEDUCT, by,
+                                         command->order_id, command},
+                        &version->lines[i].departure, 0, want->quantity);
     }
     free(confirmed);
     order->state = ORDER_DEDUCTED;
@@ -248,7 +254,7 @@ void rules_cancel(struct model *model, const struct ledger_command *command,
     rules_bring_back(model, command, version);
     if (version->record.state == ORDER_ACTIVE) {
         rules_give_back(model, version, command->order_id, HISTORY_RELEASE, command);
-        rules_settle(model, version, ORDER_RELEASED);
+        rules_settle_released(model, version, command);
     }
     result->order_state = state_outcome(&version->record, 2);
 }

@@ -76,11 +76,55 @@ void rules_bring_back(struct model *model, const struct ledger_command *command,
         const struct want *want = &model->wants.items[i];
         struct order_line *line =
             state_order_line(&version->record, version->lines, want->sku, want->warehouse);
+        const struct origin origin = {line->warehouse, &line->departure,
+                                      line->deducted - line->returned};
         line->returned += want->quantity;
-        conditions_receive(model, command, line->sku,
-                           conditions_destination(command, line->warehouse), HISTORY_RETURN,
-                           want->quantity, command->order_id);
+        arrivals_arrive(model,
+                        (struct booking){line->sku,
+                                         conditions_destination(command, line->warehouse),
+                                         HISTORY_RETURN,
+                                         {.on_hand = want->quantity},
+                                         command->order_id,
+                                         command},
+                        command->condition, &origin);
     }
+}
+
+static int64_t sellable_of(const struct model *model, const struct want *want)
+{
+    const struct stock_record now = state_record(model, want->sku, want->warehouse);
+    return conditions_sellable(&now);
+}
+
+/* Brings the units back for a new order. False: too few became sellable for it to hold them. */
+static bool bring_back_to_hold(struct model *model, const struct ledger_command *command,
+                               struct order_version *version)
+{
+    int64_t *before = memory_alloc(model->wants.count * sizeof *before);
+    bool can_hold = true;
+    wants_sort_by_key(&model->wants);
+    for (uint32_t i = 0; i < model->wants.count; i++) {
+        before[i] = sellable_of(model, &model->wants.items[i]);
+    }
+    model->holds_wants_next = true;
+    rules_bring_back(model, command, version);
+    model->holds_wants_next = false;
+    for (uint32_t i = 0; i < model->wants.count && model_version(model) >= 5; i++) {
+        const struct want *want = &model->wants.items[i];
+        int64_t reserved = state_record(model, want->sku, want->warehouse).reserved;
+        int64_t most = LIMIT_QUANTITY - reserved;
+        if (!command->force) {
+            most = lesser(most, greater(sellable_of(model, want) - lesser(before[i], reserved), 0));
+        }
+        if (want->quantity > most) {
+            limits_exceed(model,
+                          (struct ledger_failed_line){want->sku, want->warehouse, want->quantity,
+                                                      most, LEDGER_INSUFFICIENT_STOCK});
+            can_hold = false;
+        }
+    }
+    free(before);
+    return can_hold;
 }
 
 void rules_return_order(struct model *model, const struct ledger_command *command,
@@ -109,9 +153,11 @@ void rules_return_order(struct model *model, const struct ledger_command *comman
         return;
     }
     struct order_version *version = state_change_order(model, command->order_id, order->line_count);
-    model->holds_wants_next = holds;
-    rules_bring_back(model, command, version);
-    model->holds_wants_next = false;
+    if (holds) {
+        holds = bring_back_to_hold(model, command, version);
+    } else {
+        rules_bring_back(model, command, version);
+    }
     result->verdict = LEDGER_OK;
     result->order_state = state_outcome(&version->record, model_version(model));
     if (holds) {

@@ -39,7 +39,8 @@ static enum ledger_verdict judge_size(struct model *model, const struct ledger_c
 {
     return command->approved_by.len != 0 || !adjustments_is_too_large(model, change)
                ? LEDGER_OK
-               : adjustments_wait(model, command, change);
+               : adjustments_wait(model, command, command->sku,
+                                  ledger_warehouse(command->warehouse), change);
 }
 
 /* All that can speak against it, but for its size. */
@@ -75,12 +76,15 @@ static enum ledger_verdict set_stock(struct model *model, const struct ledger_co
     uint32_t warehouse = ledger_warehouse(command->warehouse);
     struct stock *stock = state_stock(model, command->sku, warehouse);
     struct stock_record now = stock != NULL ? *state_stock_now(stock) : (struct stock_record){0};
-    sighting.net_of = command->net_of_confirmed + 2 * command->net_of_unsellable;
+    sighting.net_of = observations_net_of(command);
     sighting.import = imports_tag(command);
     sighting.is_feed = sighting.import != 0 && command->as_of_ms != 0;
     result->existed = sighting.import != 0 && stock != NULL;
     if (imports_is_undone(model, command)) {
         return LEDGER_IMPORT_UNDONE;
+    }
+    if (model_version(model) >= 5) {
+        return sightings_set_stock(model, command, sighting, result);
     }
     result->replayed =
         sighting.is_feed && command->approved_by.len == 0 && imports_has_row(model, command);
@@ -98,10 +102,10 @@ static enum ledger_verdict set_stock(struct model *model, const struct ledger_co
         return LEDGER_BELOW_RESERVED;
     }
     if (command->approved_by.len == 0 && adjustments_is_too_large(model, change)) {
-        return adjustments_wait(model, command, sighting.difference);
+        return adjustments_wait(model, command, command->sku, warehouse, sighting.difference);
     }
     if (sighting.import != 0) {
-        imports_note_stock(model, command, &sighting, change);
+        imports_note_stock(model, command, &sighting, change != 0);
     }
     if (now.retired && !sighting.is_feed) {
         now.retired = false;
@@ -118,21 +122,23 @@ static enum ledger_verdict set_stock(struct model *model, const struct ledger_co
 static enum ledger_verdict adjust_stock(struct model *model, const struct ledger_command *command)
 {
     uint32_t warehouse = ledger_warehouse(command->warehouse);
-    const struct stock *stock = state_stock(model, command->sku, warehouse);
-    if (stock == NULL) {
+    const struct stock_record record = state_record(model, command->sku, warehouse);
+    const struct stock_record *now = &record;
+    if (now->version == 0 && !command->force) {
         return LEDGER_SKU_NOT_FOUND;
     }
-    const struct stock_record *now = state_stock_now(stock);
     if (command->has_expected_version && command->expected_version != now->version) {
         return LEDGER_VERSION_MISMATCH;
     }
     if (is_refused_for_size(model, command, command->quantity)) {
         return LEDGER_LIMIT_EXCEEDED;
     }
-    if (command->quantity > LIMIT_QUANTITY - now->on_hand) {
+    if (command->quantity > LIMIT_QUANTITY - now->on_hand ||
+        (command->force && -command->quantity > LIMIT_QUANTITY - now->observed.shortfall)) {
         return LEDGER_OVERFLOW;
     }
-    if (command->quantity < 0 && conditions_sellable(now) + command->quantity < now->reserved &&
+    if (command->quantity < 0 && !command->force &&
+        conditions_sellable(now) + command->quantity < now->reserved &&
         !observations_saw_leave(model, command, command->sku, warehouse, -command->quantity)) {
         return LEDGER_INSUFFICIENT_STOCK;
     }
@@ -149,7 +155,8 @@ void rules_stock(struct model *model, const struct ledger_command *command,
                  struct ledger_result *result)
 {
     bool is_past = command->as_of_ms != 0 && command->as_of_ms < model->time_ms;
-    const struct sighting sighting = {.time_ms = is_past ? command->as_of_ms : model->time_ms};
+    const struct sighting sighting = {.time_ms = is_past ? command->as_of_ms : model->time_ms,
+                                      .from = observations_here(model)};
     rules_approved(model, command, &sighting, result);
 }
 
@@ -204,7 +211,7 @@ void rules_count_held(struct model *model, const struct order_line *line, int64_
 {
     struct stock *stock = state_stock(model, line->sku, line->warehouse);
     stock->held += change;
-    if (model->in_batch) {
+    if (model->has_savepoint) {
         *array_add(&model->deeds) =
             (struct deed){DEED_HELD, (uint32_t)(stock - model->stocks.items), change};
     }
@@ -279,6 +286,17 @@ void rules_settle(struct model *model, struct order_version *version, enum order
                                        : times_order_purge_ms(model, order->created_ms);
     if (order->purge_ms < model->no_trimming_before_ms) {
         model->no_trimming_before_ms = order->purge_ms;
+    }
+}
+
+void rules_settle_released(struct model *model, struct order_version *version,
+                           const struct ledger_command *command)
+{
+    struct order_record *order = &version->record;
+    rules_settle(model, version, ORDER_RELEASED);
+    if (model_version(model) >= 5 && order->state != ORDER_ACTIVE && order->confirmed_ms != 0 &&
+        movements_is_backdated(model, command)) {
+        order->released_ms = command->occurred_at_ms;
     }
 }
 
@@ -418,7 +436,9 @@ static bool has_left(const struct model *model, const struct want *want, enum le
     if (confirmed > 0) { /* an observation that is net of them has not seen them leave */
         const struct stock_record *now =
             state_stock_now(state_stock(model, want->sku, want->warehouse));
-        if (now->observed.net_of % 2 == 1 && confirmed > conditions_sellable(now)) {
+        int64_t confirmed_ms = state_order_now(state_order(model, model->replaced))->confirmed_ms;
+        if (observations_omit_order(model, want, confirmed_ms) &&
+            confirmed > conditions_sellable(now)) {
             return false;
         }
     }
@@ -443,7 +463,10 @@ bool rules_all_available(struct model *model, bool to_be_sold, bool may_wait,
             reason = LEDGER_INSUFFICIENT_STOCK; /* promised, and not there */
             available = confirm_shippable(model, want, is_paid);
         }
-        if (reason != LEDGER_OK && !has_left(model, want, reason)) {
+        reason = has_left(model, want, reason)
+                     ? LEDGER_OK
+                     : movements_force(model, want, !to_be_sold, reason, &available);
+        if (reason != LEDGER_OK) {
             rules_fail_line(model, result, want, available, reason);
         }
         waiting_note(model, want, none, lacking);
@@ -496,9 +519,9 @@ void rules_hold(struct model *model, const struct ledger_command *command,
         const struct promise *promise = waiting_promise_of(model, line);
         int64_t held = line->reserved - (promise != NULL ? promise->units : 0);
         if (held > 0) {
-            rules_count_held(model, line, held);
             state_change_stock(model, line->sku, line->warehouse, HISTORY_RESERVE, 0, held,
                                command->order_id, command);
+            rules_count_held(model, line, held);
         }
     }
     for (uint32_t i = had; i < order->line_count; i++) {
@@ -608,7 +631,7 @@ void rules_reserve(struct model *model, const struct ledger_command *command,
     confirm_look(model, command);
     if (order != NULL && order->state == ORDER_ACTIVE &&
         order->confirmed_ms != model->confirmed_ms && command->mode != LEDGER_RESERVE_SET_LINES &&
-        !confirm_is_all_there(model, order, result)) {
+        !command->force && !confirm_is_all_there(model, order, result)) {
         rules_show_hold(model, command, result);
         return;
     }
@@ -673,9 +696,46 @@ void rules_want_everything(struct model *model, const struct order_record *order
     }
 }
 
-/* Does the order have what the command names? And does the stock: if the hold is gone, what is free
- * must suffice, else what is there, for orders may hold more. What is only promised can't be
- * sold. */
+/* If the shipment left before its confirmed order was released, the time of that release, which is
+ * to be taken back; else 0. */
+static int64_t mistaken_release(const struct model *model, const struct order_record *order,
+                                const struct want *want)
+{
+    const struct stock_record now = state_record(model, want->sku, want->warehouse);
+    int64_t left_ms = model->occurred_at_ms;
+    int64_t released_ms = order->released_ms != 0
+                              ? order->released_ms
+                              : movements_after_observation(&now, order->closed_ms);
+    bool is_mistaken = model_version(model) >= 5 && order->confirmed_ms != 0 && left_ms != 0 &&
+                       left_ms < model->time_ms && left_ms < released_ms;
+    return is_mistaken && now.reserved + want->quantity <= LIMIT_QUANTITY ? released_ms : 0;
+}
+
+/* If the hold is gone, what is free must suffice, else what is there, for orders may hold more.
+ * What is only promised can't be sold. */
+static enum ledger_verdict judge_sale(const struct model *model, const struct order_record *order,
+                                      const struct order_line *line, const struct want *want,
+                                      int64_t *available)
+{
+    const struct stock_record now = state_record(model, want->sku, want->warehouse);
+    bool could_be_seen = !observations_omit_order(model, want, order->confirmed_ms);
+    enum ledger_verdict reason;
+    if (order->state != ORDER_ACTIVE) {
+        reason = stocks_judge_hold(model, want, (struct part){0}, available);
+        could_be_seen =
+            could_be_seen || mistaken_release(model, order, want) <= stock_basis_ms(&now);
+    } else {
+        int64_t held = waiting_part(line).held;
+        *available = lesser(confirm_shippable(model, want, order->confirmed_ms != 0), held);
+        reason = want->quantity > *available ? LEDGER_INSUFFICIENT_STOCK : LEDGER_OK;
+        could_be_seen = could_be_seen && want->quantity <= held;
+    }
+    return could_be_seen && has_left(model, want, reason)
+               ? LEDGER_OK
+               : movements_force(model, want, false, reason, available);
+}
+
+/* Does the order have what the command names? And does the stock, if it is to be sold? */
 static bool all_deductible(struct model *model, const struct order_record *order, bool reacquire,
                            bool to_be_sold, struct ledger_result *result)
 {
@@ -684,48 +744,66 @@ static bool all_deductible(struct model *model, const struct order_record *order
         const struct want *want = &model->wants.items[i];
         const struct order_line *line =
             state_order_line(order, (struct order_line *)order->lines, want->sku, want->warehouse);
-        int64_t most = line != NULL ? deductible(line, reacquire) : 0;
-        int64_t available;
-        enum ledger_verdict reason = stocks_judge_hold(model, want, (struct part){0}, &available);
-        if (want->quantity > most) {
-            rules_fail_line(model, result, want, most, LEDGER_QUANTITY_EXCEEDS_OPEN);
-        } else if (reacquire && reason != LEDGER_OK && !has_left(model, want, reason)) {
+        int64_t available = line != NULL ? deductible(line, reacquire) : 0;
+        enum ledger_verdict reason = want->quantity > available ? LEDGER_QUANTITY_EXCEEDS_OPEN
+                                     : to_be_sold ? judge_sale(model, order, line, want, &available)
+                                                  : LEDGER_OK;
+        if (reason != LEDGER_OK) {
             rules_fail_line(model, result, want, available, reason);
-        } else if (to_be_sold && !reacquire) {
-            int64_t there = confirm_shippable(model, want, order->confirmed_ms != 0);
-            there = there < most - line->backordered ? there : most - line->backordered;
-            const struct stock_record *now =
-                state_stock_now(state_stock(model, want->sku, want->warehouse));
-            bool was_not_seen = order->confirmed_ms != 0 && now->observed.net_of % 2 == 1;
-            if (want->quantity > there &&
-                (want->quantity > most - line->backordered || was_not_seen ||
-                 !has_left(model, want, LEDGER_INSUFFICIENT_STOCK))) {
-                rules_fail_line(model, result, want, there, LEDGER_INSUFFICIENT_STOCK);
-            }
         }
     }
     return model->failed.count == 0;
 }
 
+/* Opens the units of a closed order again. Returns how many of them are held now. */
+static int64_t take_again(struct model *model, const struct order_record *order,
+                          struct order_line *line, const struct want *want,
+                          const struct ledger_command *command)
+{
+    if (line->expired > 0) {
+        line->expired -= want->quantity;
+    } else {
+        line->released -= want->quantity;
+        line->released_last -= want->quantity;
+    }
+    const struct moved by = {.reserved = want->quantity,
+                             .occurred_ms = mistaken_release(model, order, want),
+                             .more_follows = true,
+                             .departure = &line->departure};
+    if (by.occurred_ms == 0) {
+        return 0;
+    }
+    rules_count_held(model, line, want->quantity);
+    state_move(model, line->sku, line->warehouse, HISTORY_RESERVE, by, command->order_id, command);
+    return want->quantity;
+}
+
 static void take(struct model *model, struct order_version *version, bool reacquire,
                  const struct ledger_command *command)
 {
+    struct order_record *order = &version->record;
     wants_sort_by_key(&model->wants);
     for (uint32_t i = 0; i < model->wants.count; i++) {
         const struct want *want = &model->wants.items[i];
         struct order_line *line =
-            state_order_line(&version->record, version->lines, want->sku, want->warehouse);
+            state_order_line(order, version->lines, want->sku, want->warehouse);
+        int64_t held = reacquire ? take_again(model, order, line, want, command)
+                                 : lesser(waiting_part(line).held, want->quantity);
+        const struct moved by = {.on_hand = -want->quantity,
+                                 .reserved = -held,
+                                 .backordered = reacquire ? 0 : held - want->quantity};
+        line->backordered += by.backordered;
         line->deducted += want->quantity;
-        if (reacquire && line->expired > 0) {
-            line->expired -= want->quantity;
-        } else if (reacquire) {
-            line->released -= want->quantity;
-            line->released_last -= want->quantity;
-        } else {
-            rules_count_held(model, line, -want->quantity);
-        }
-        state_change_stock(model, line->sku, line->warehouse, HISTORY_DEDUCT, -want->quantity,
-                           reacquire ? 0 : -want->quantity, command->order_id, command);
+        rules_count_held(model, line, -held);
+        arrivals_depart(model,
+                        (struct booking){line->sku, line->warehouse, HISTORY_DEDUCT, by,
+                                         command->order_id, command},
+                        &line->departure, line->deducted - want->quantity,
+                        line->deducted - line->returned);
+    }
+    if (reacquire && model_version(model) >= 5 && order->confirmed_ms != 0 &&
+        order->released_ms == 0) {
+        order->released_ms = order->closed_ms;
     }
 }
 
@@ -737,13 +815,14 @@ bool rules_may_go_on(const struct model *model, const struct order_record *order
      * part was paid is still to be had. Version 1 took any whole Deduct for a repetition. */
     struct rest rest = rest_of(order);
     bool has_rest = rest.expired || rest.released;
+    bool reacquires = command->reacquire || command->force;
     if (is_repeated && order->state == ORDER_DEDUCTED && (!has_rest || model_version(model) < 2)) {
         result->verdict = LEDGER_OK;
         result->replayed = true;
-    } else if (command->reacquire && model_version(model) >= 4 &&
+    } else if (reacquires && model_version(model) >= 4 &&
                (order->replaced_by.len != 0 || state_outcome(order, 4) == ORDER_RETURNED)) {
         result->verdict = rules_closed_verdict(order);
-    } else if (order->state != ORDER_ACTIVE && !(has_rest && command->reacquire)) {
+    } else if (order->state != ORDER_ACTIVE && !(has_rest && reacquires)) {
         result->verdict = rest.expired && model_version(model) >= 2 ? LEDGER_ORDER_EXPIRED
                           : rest.released                           ? LEDGER_ORDER_RELEASED
                                                                     : rules_closed_verdict(order);
@@ -859,7 +938,7 @@ void rules_release(struct model *model, const struct ledger_command *command,
     } else {
         release_lines(model, command, version);
     }
-    rules_settle(model, version, ORDER_RELEASED);
+    rules_settle_released(model, version, command);
     result->verdict = LEDGER_OK;
     result->order_state = state_outcome(&version->record, model_version(model));
 }

@@ -84,8 +84,25 @@ static void put_observation_options(struct buffer *out, const struct ledger_comm
     }
     buffer_printf(out, "%s%s", command->net_of_confirmed ? " net-confirmed" : "",
                   command->net_of_unsellable ? " net-unsellable" : "");
-    if (command->kind != LEDGER_UNDO_IMPORT) {
+    if (command->orders_until_ms != 0) {
+        buffer_printf(out, " orders-until=%" PRId64 "ms", command->orders_until_ms - now_ms);
+    }
+    if (command->has_damaged) {
+        buffer_printf(out, " damaged=%" PRId64, command->damaged);
+    }
+    if (command->has_inspection) {
+        buffer_printf(out, " inspection=%" PRId64, command->inspection);
+    }
+    buffer_printf(out, "%s%s%s", command->net_of_backordered ? " net-backordered" : "",
+                  command->dry_run ? " dry-run" : "", command->lacks_stock_role ? " till" : "");
+    if (command->kind != LEDGER_UNDO_IMPORT && command->kind != LEDGER_COMPLETE_IMPORT) {
         put_option(out, "import", command->import_id);
+        return;
+    }
+    put_option(out, "prefix", command->sku_prefix);
+    put_option(out, "continue", command->sku);
+    if (command->warehouse != 0) {
+        buffer_printf(out, " in=%" PRIu32, command->warehouse);
     }
 }
 
@@ -205,7 +222,7 @@ static void put_options(struct buffer *out, const struct ledger_command *command
 
 static void put_user(struct buffer *out, const struct ledger_command *command)
 {
-    static const char *const roles[] = {"?", "read", "sell", "stock", "admin", "backup"};
+    static const char *const roles[] = {"?", "read", "sell", "stock", "admin", "backup", "record"};
     struct ledger_grant grants[LIMIT_GRANTS];
     struct ledger_limit limits[LIMIT_CALL_LIMITS];
     put_text(out, command->user);
@@ -215,7 +232,7 @@ static void put_user(struct buffer *out, const struct ledger_command *command)
     }
     bool good = ledger_grants_read(&command->grants, grants);
     for (uint32_t i = 0; good && i < command->grants.count; i++) {
-        buffer_printf(out, " grant=%s", roles[grants[i].role <= 5 ? grants[i].role : 0]);
+        buffer_printf(out, " grant=%s", roles[grants[i].role <= 6 ? grants[i].role : 0]);
         if (grants[i].sku_prefix.len != 0) {
             buffer_printf(out, ":");
             put_text(out, grants[i].sku_prefix);
@@ -265,6 +282,7 @@ static void put_command(struct buffer *out, const struct ledger_command *command
         [LEDGER_APPROVE_ADJUSTMENT] = "approve",
         [LEDGER_REJECT_ADJUSTMENT] = "reject",
         [LEDGER_UNDO_IMPORT] = "undo",
+        [LEDGER_COMPLETE_IMPORT] = "complete",
         [LEDGER_CHANGE_SETTINGS] = "settings",
         [LEDGER_SET_USER] = "user",
         [LEDGER_REMOVE_USER] = "drop-user",
@@ -425,7 +443,7 @@ static void put_answer(struct buffer *out, const struct ledger_result *result)
         buffer_printf(out, " %" PRId64 ">%" PRId64 " %s", line->requested, line->available,
                       ledger_verdict_name(line->reason));
     }
-    for (uint32_t i = 0; i < result->placed_line_count; i++) {
+    for (uint32_t i = 0; !result->has_undo && i < result->placed_line_count; i++) {
         const struct ledger_line *line = &result->placed_lines[i];
         buffer_printf(out, i == 0 ? " placed " : " ");
         put_answer_sku(out, line->sku, line->warehouse);
@@ -452,7 +470,8 @@ bool script_can_say(const struct ledger_command *command)
                is_plain(command->sku) && is_plain(command->order_id) &&
                is_plain(command->hold_again) && is_plain(command->replaces) &&
                is_plain(command->name) && is_plain(command->transfer_id) &&
-               is_plain(command->count_id) && is_plain(command->address) &&
+               is_plain(command->count_id) && is_plain(command->import_id) &&
+               is_plain(command->sku_prefix) && is_plain(command->address) &&
                is_plain(command->contact) && is_plain(command->barcode) &&
                is_plain(command->warehouse_kind) && command->trace_id.len == 0 &&
                !command->has_history_exported && /* an index: others have other ones */

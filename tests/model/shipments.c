@@ -79,6 +79,8 @@ static void ship(struct model *model, const struct ledger_command *command,
         .from_outside = command->from_outside,
         .created_ms = model->time_ms,
         .expected_ms = command->expected_at_ms,
+        .condition =
+            command->from_condition > LEDGER_SELLABLE ? (uint8_t)command->from_condition : 0,
         .actor = state_text(model, command->actor),
         .reason = state_text(model, command->reason),
     };
@@ -90,8 +92,7 @@ static void ship(struct model *model, const struct ledger_command *command,
                                                               .quantity = want->quantity,
                                                               .shipped = want->quantity};
         if (!command->from_outside) {
-            state_change_stock(model, want->sku, want->warehouse, HISTORY_TRANSFER_OUT,
-                               -want->quantity, 0, command->transfer_id, command);
+            conditions_send(model, command, want, &shipment->lines.items[i].departure);
         }
         count_incoming(model, command, want->sku, to, want->quantity);
     }
@@ -217,6 +218,29 @@ static void close_if_over(struct model *model, struct shipment *shipment)
     }
 }
 
+static struct origin origin_of(const struct shipment *shipment, const struct want *want)
+{
+    struct transfer_line *line = line_of(shipment, want);
+    return (struct origin){line->warehouse, &line->departure, line->quantity};
+}
+
+/* The units keep the condition in which they were sent, unless the command names one. */
+static void arrive(struct model *model, const struct ledger_command *command,
+                   const struct shipment *shipment, const struct want *want, uint32_t warehouse)
+{
+    const struct origin origin = origin_of(shipment, want);
+    arrivals_arrive(model,
+                    (struct booking){want->sku,
+                                     warehouse,
+                                     HISTORY_TRANSFER_IN,
+                                     {.on_hand = want->quantity},
+                                     command->transfer_id,
+                                     command},
+                    command->condition != 0 ? command->condition
+                                            : (enum ledger_condition)shipment->record.condition,
+                    shipment->record.from_outside ? NULL : &origin);
+}
+
 static void receive(struct model *model, const struct ledger_command *command,
                     struct shipment *shipment, struct ledger_result *result)
 {
@@ -243,11 +267,10 @@ static void receive(struct model *model, const struct ledger_command *command,
     wants_sort_by_key(wants);
     for (uint32_t i = 0; i < wants->count; i++) {
         const struct want *want = &wants->items[i];
+        count_incoming(model, command, want->sku, shipment->record.to_warehouse, -want->quantity);
+        arrive(model, command, shipment, want, to);
         line_of(shipment, want)->quantity -= want->quantity;
         line_of(shipment, want)->received += want->quantity;
-        count_incoming(model, command, want->sku, shipment->record.to_warehouse, -want->quantity);
-        conditions_receive(model, command, want->sku, to, HISTORY_TRANSFER_IN, want->quantity,
-                           command->transfer_id);
     }
     close_if_over(model, shipment);
     result->verdict = LEDGER_OK;
@@ -282,9 +305,12 @@ static void cancel(struct model *model, const struct ledger_command *command,
         if (command->lost) {
             lose(model, command, outside ? shipment->record.to_warehouse : want->warehouse, want);
             line_of(shipment, want)->lost = want->quantity;
+        }
+        if (!outside && command->lost) {
+            const struct origin origin = origin_of(shipment, want);
+            arrivals_destroy(model, command, want->sku, &origin, want->quantity);
         } else if (!outside) {
-            state_change_stock(model, want->sku, want->warehouse, HISTORY_TRANSFER_IN,
-                               want->quantity, 0, command->transfer_id, command);
+            arrive(model, command, shipment, want, want->warehouse);
         }
         count_incoming(model, command, want->sku, shipment->record.to_warehouse, -want->quantity);
         line_of(shipment, want)->quantity = 0;
@@ -304,7 +330,8 @@ void shipments_judge(struct model *model, const struct ledger_command *command,
         } else {
             ship(model, command, result);
         }
-    } else if (shipment == NULL) {
+    } else if (shipment == NULL ||
+               (command->asked_ms != 0 && command->asked_ms < shipment->record.created_ms)) {
         result->verdict = LEDGER_TRANSFER_STATE;
     } else if (command->kind == LEDGER_RECEIVE_TRANSFER) {
         receive(model, command, shipment, result);

@@ -21,7 +21,7 @@ struct pair {
     const struct sequence_entry *entry;
     /* The model's results, until the ledger has given its own. */
     struct ledger_result *expected;
-    void **lines; /* of each: failed ones, or placed and backordered ones */
+    void **lines; /* of each: the failed ones, then the placed and backordered ones */
     uint32_t expected_count;
     uint32_t compared;
     struct error *difference;
@@ -51,15 +51,15 @@ static void keep_expected(void *context, uint32_t position, const struct ledger_
     uint32_t at = pair->expected_count;
     struct ledger_result *kept = &pair->expected[at];
     *kept = *result;
-    /* Who is granted something has no failed lines. */
-    if (result->failed_line_count != 0) {
-        pair->lines[at] = memory_copy(result->failed_lines,
-                                      result->failed_line_count * sizeof *result->failed_lines);
-        kept->failed_lines = pair->lines[at];
-    } else if (result->placed_line_count + result->backordered_line_count != 0) {
-        struct ledger_line *lines = memory_alloc(
-            (result->placed_line_count + result->backordered_line_count) * sizeof *lines);
-        pair->lines[at] = lines;
+    size_t failed_bytes = result->failed_line_count * sizeof *result->failed_lines;
+    size_t line_count = result->placed_line_count + result->backordered_line_count;
+    uint8_t *room = memory_alloc(failed_bytes + line_count * sizeof *result->placed_lines);
+    pair->lines[at] = room;
+    if (failed_bytes != 0) {
+        kept->failed_lines = memcpy(room, result->failed_lines, failed_bytes);
+    }
+    if (line_count != 0) {
+        struct ledger_line *lines = (void *)(room + failed_bytes);
         kept->placed_lines = lines;
         for (uint32_t i = 0; i < result->placed_line_count; i++) {
             *lines++ = result->placed_lines[i];
@@ -238,6 +238,7 @@ static bool compare_store(struct pair *pair)
            same_count(pair, LEDGER_KIND_COUNT, counts.counts + counts.counted_lines) &&
            same_count(pair, LEDGER_KIND_ADJUSTMENT, counts.adjustments) &&
            same_count(pair, LEDGER_KIND_IMPORT, counts.imports + counts.imported_levels) &&
+           same_count(pair, LEDGER_KIND_CUTOFF, counts.cutoff_warehouses) &&
            same_count(pair, LEDGER_KIND_USER, counts.users) &&
            same_count(pair, LEDGER_KIND_TOKEN, counts.tokens) &&
            same_count(pair, LEDGER_KIND_BACKORDER, counts.waiting_lines) &&

@@ -137,6 +137,7 @@ void model_free(struct model *model)
     free(model->adjustments.items);
     free(model->imports.items);
     free(model->imported.items);
+    free(model->cutoffs.items);
     shipments_free(model);
     counts_forget(&model->countings);
     free(model->touched_stocks.items);
@@ -172,6 +173,12 @@ struct stock *state_stock(const struct model *model, struct bytes sku, uint32_t 
 const struct stock_record *state_stock_now(const struct stock *stock)
 {
     return &stock->changes.items[stock->changes.count - 1].after;
+}
+
+struct stock_record state_record(const struct model *model, struct bytes sku, uint32_t warehouse)
+{
+    const struct stock *stock = state_stock(model, sku, warehouse);
+    return stock != NULL ? *state_stock_now(stock) : (struct stock_record){0};
 }
 
 static struct stock *make_stock(struct model *model, struct bytes sku, uint32_t warehouse)
@@ -230,6 +237,7 @@ static struct history_record make_row(struct model *model, enum history_op op,
         .trace_id = state_text(model, who->trace_id),
         .approved_by = state_text(model, who->approved_by),
         .import_id = state_text(model, who->import_id),
+        .forced = who->force && model_version(model) >= 5,
     };
 }
 
@@ -242,7 +250,7 @@ static struct change *add_change(struct model *model, struct stock *stock)
     change->told_low = before.told_low;
     change->told_missing = before.told_missing;
     change->was_in_stock = before.was_in_stock;
-    if (model->in_batch) {
+    if (model->has_savepoint) {
         *array_add(&model->deeds) =
             (struct deed){DEED_CHANGE, (uint32_t)(stock - model->stocks.items), 0};
     }
@@ -338,9 +346,22 @@ void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum 
     if (by.reserved != 0 && confirm_is_confirmed(model, order_id)) {
         by.confirmed = by.reserved + by.stays_confirmed;
     }
-    if (observations_move_late(model, sku, warehouse, op, by, order_id, command)) {
-        return;
+    bool has_signed_stock = model_version(model) >= 5;
+    if (has_signed_stock && by.confirmed_ms == 0 && (by.confirmed != 0 || by.backordered != 0)) {
+        by.confirmed_ms = state_order_now(state_order(model, order_id))->confirmed_ms;
     }
+    bool is_booked =
+        has_signed_stock
+            ? movements_book(model, &(struct booking){sku, warehouse, op, by, order_id, command})
+            : observations_move_late(model, sku, warehouse, op, by, order_id, command);
+    if (!is_booked) {
+        state_write_row(model, sku, warehouse, op, by, order_id, command);
+    }
+}
+
+void state_write_row(struct model *model, struct bytes sku, uint32_t warehouse, enum history_op op,
+                     struct moved by, struct bytes order_id, const struct ledger_command *command)
+{
     struct stock *stock = make_stock(model, sku, warehouse);
     struct stock_record now = stock->changes.count != 0
                                   ? *state_stock_now(stock)
@@ -349,6 +370,9 @@ void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum 
         now.observed = *by.observed;
     } else if (stock->changes.count == 0 && model_version(model) >= 4) {
         now.observed.time_ms = NEVER_OBSERVED_MS;
+    }
+    if (by.allowance != NULL) {
+        now.allowance = *by.allowance;
     }
     int64_t missing = -(conditions_sellable(&now) + by.on_hand - by.damaged - by.inspection);
     if (missing > 0 && (op == HISTORY_SET || op == HISTORY_COUNT ||
@@ -360,6 +384,7 @@ void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum 
     struct change *change = add_change(model, stock);
     change->row = make_row(model, op, &now, order_id, command);
     change->row.occurred_ms = by.occurred_ms;
+    change->row.confirmed_ms = by.confirmed_ms;
     change->row.on_hand_after += by.on_hand;
     change->row.reserved_after += by.reserved;
     change->row.backordered_after += by.backordered;
@@ -495,10 +520,10 @@ struct order_version *state_change_order(struct model *model, struct bytes order
     struct order_version *version =
         order->versions.count != 0 ? &order->versions.items[order->versions.count - 1] : NULL;
     const struct wish *first = version != NULL && version->present ? version->first : NULL;
-    if (model->in_batch) { /* what it was may come back */
+    if (model->has_savepoint) { /* what it was may come back */
         *array_add(&model->deeds) = (struct deed){DEED_ORDER, name->order, 0};
     }
-    if (version == NULL || version->index != model->last_index || model->in_batch) {
+    if (version == NULL || version->index != model->last_index || model->has_savepoint) {
         version = array_add(&order->versions);
     } else {
         free(version->lines);
@@ -562,6 +587,8 @@ void state_undo(struct model *model)
         if (deed->kind == DEED_ORDER) {
             struct order *order = &model->orders.items[deed->position];
             free(order->versions.items[--order->versions.count].lines);
+        } else if (deed->kind == DEED_REPLY) {
+            model->requests.items[deed->position].reply.verdict = LEDGER_AWAITS_APPROVAL;
         } else if (deed->kind == DEED_HELD) {
             model->stocks.items[deed->position].held -= deed->held;
         } else {
@@ -755,6 +782,7 @@ struct model_counts model_count(const struct model *model)
     counts.history_rows += model->switches.count;
     counts.imports = model->imports.count;
     counts.imported_levels = model->imported.count;
+    counts.cutoff_warehouses = cutoffs_count_warehouses(model);
     counts.history_rows -= model->gone_rows;
     waiting_count(model, &counts);
     for (uint32_t i = 0; i < model->warehouses.count; i++) {

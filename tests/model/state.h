@@ -11,6 +11,7 @@
 #ifndef TESTS_MODEL_STATE_H
 #define TESTS_MODEL_STATE_H
 
+#include "base/limits.h"
 #include "ledger/item.h"
 #include "ledger/settings.h"
 #include "model.h"
@@ -30,6 +31,21 @@
 void *array_room(void *items, uint32_t *capacity, uint32_t count, size_t size);
 
 #define NONE UINT32_MAX /* a position: nowhere */
+
+static inline int64_t lesser(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
+static inline int64_t greater(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
+
+static inline int64_t within_limit(int64_t units)
+{
+    return greater(lesser(units, LIMIT_QUANTITY), -LIMIT_QUANTITY);
+}
 
 /* A text, and where the things that are called so stand. */
 struct name {
@@ -172,7 +188,6 @@ struct countings {
 struct adjustment {
     uint64_t number;
     struct adjustment_record record;
-    int64_t blurred; /* as in struct counted_sku */
 };
 
 /* An observation that is about to be booked. */
@@ -182,6 +197,11 @@ struct sighting {
     int64_t difference; /* what was found, less what should have been there */
     int64_t import;
     bool is_feed;
+    /* From version 5 on: */
+    int64_t orders_until_ms;
+    struct row_link from; /* where the history stood when it was reported */
+    int64_t found;        /* with the units that a net figure leaves out */
+    bool has_difference;  /* it waited since before version 4, and is not measured again */
 };
 
 struct import {
@@ -189,6 +209,12 @@ struct import {
     int64_t purge_ms;
     bool is_undone;
     struct undo_totals undo;
+    struct want largest; /* its largest correction */
+};
+
+struct complete_feed {
+    uint32_t warehouse;
+    struct cutoff cutoff;
 };
 
 struct imported {
@@ -213,10 +239,9 @@ struct request {
     struct ledger_failed_line *failed_lines;
 };
 
-/* What a command of a batch has done, so that it can be undone: to a stock or an order, by its
- * position. */
+/* What was done since the savepoint: to a stock, an order or a request, by its position. */
 struct deed {
-    enum { DEED_CHANGE, DEED_HELD, DEED_ORDER } kind;
+    enum { DEED_CHANGE, DEED_HELD, DEED_ORDER, DEED_REPLY } kind;
     uint32_t position;
     int64_t held;
 };
@@ -323,6 +348,7 @@ struct model {
     ARRAY_OF(struct item) items; /* every change, oldest first */
     ARRAY_OF(struct import) imports;
     ARRAY_OF(struct imported) imported;
+    ARRAY_OF(struct complete_feed) cutoffs;
     ARRAY_OF(struct user_record) users; /* in no order */
     uint64_t users_changed;             /* by this entry */
     ARRAY_OF(struct era) eras;          /* never empty */
@@ -345,7 +371,11 @@ struct model {
     ARRAY_OF(struct ledger_line) placed;
     ARRAY_OF(struct promise) promises;
     ARRAY_OF(struct ledger_line) backordered;
+    bool is_forced;
+    /* The largest change beyond a limit, with its sign, and the change that is allowed. */
+    struct ledger_failed_line excess;
     bool in_batch;
+    bool has_savepoint;
     ARRAY_OF(struct deed) deeds;
     struct wants wants;
     ARRAY_OF(struct ledger_failed_line) failed;
@@ -359,6 +389,8 @@ struct bytes state_text(struct model *model, struct bytes text); /* kept for goo
 struct stock *state_stock(const struct model *model, struct bytes sku, uint32_t warehouse);
 /* The stock as it is now; the stock must be there. */
 const struct stock_record *state_stock_now(const struct stock *stock);
+/* A copy of the same, or zeros if there is no such stock level. */
+struct stock_record state_record(const struct model *model, struct bytes sku, uint32_t warehouse);
 /* Appends a change of the stock, which comes into being with its first one. `command` may be NULL:
  * nobody did it. */
 void state_change_stock(struct model *model, struct bytes sku, uint32_t warehouse,
@@ -375,11 +407,18 @@ struct moved {
     int64_t inspection;
     int64_t occurred_ms;
     bool more_follows;
-    const struct stock_observed *observed; /* if that changes too */
-    int64_t stays_confirmed;               /* of the reserved units that are given back */
+    const struct stock_observed *observed;   /* if that changes too */
+    int64_t stays_confirmed;                 /* of the reserved units that are given back */
+    const struct stock_allowance *allowance; /* if that changes too */
+    int64_t confirmed_ms;                    /* of the order, from version 5 on */
+    struct departure *departure;             /* receives the unmatched units */
 };
 void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum history_op op,
                 struct moved by, struct bytes order_id, const struct ledger_command *command);
+
+/* Writes exactly this row, whatever its time. */
+void state_write_row(struct model *model, struct bytes sku, uint32_t warehouse, enum history_op op,
+                     struct moved by, struct bytes order_id, const struct ledger_command *command);
 
 /* A stock that is there becomes this, and no unit moves: without a row. */
 void state_note_stock(struct model *model, struct stock *stock, const struct stock_record *record);
@@ -475,6 +514,9 @@ void rules_extend(struct model *model, const struct ledger_command *command,
 /* SET_LINES, on an order that is open. */
 void rules_set_lines(struct model *model, const struct order_record *order,
                      const struct ledger_command *command, struct ledger_result *result);
+/* Applies the rules of the command's kind, to a command that is well-formed and in ledger time. */
+void judge_by_kind(struct model *model, const struct ledger_command *command,
+                   struct ledger_result *result);
 /* Judges a command as if it were alone, whatever its request id. */
 void judge_alone(struct model *model, const struct ledger_command *command,
                  struct ledger_result *result);
@@ -493,6 +535,9 @@ enum ledger_verdict rules_closed_verdict(const struct order_record *order);
 /* Takes everything that is open from the order's lines, as `op` (RELEASE or EXPIRE). */
 void rules_give_back(struct model *model, struct order_version *version, struct bytes order_id,
                      enum history_op op, const struct ledger_command *command);
+/* The same as rules_settle for a Release or Cancel, which may have occurred earlier. */
+void rules_settle_released(struct model *model, struct order_version *version,
+                           const struct ledger_command *command);
 /* Closes the order with this state if nothing of it is open any more. */
 void rules_settle(struct model *model, struct order_version *version, enum order_state act);
 /* What a Reserve tells of the order as it is now, if it is there. */
@@ -641,9 +686,9 @@ bool conditions_form_is_good(const struct ledger_command *command);
 bool conditions_same(const struct ledger_command *a, const struct ledger_command *b);
 int64_t conditions_sellable(const struct stock_record *now);
 uint32_t conditions_destination(const struct ledger_command *command, uint32_t otherwise);
-/* Units of a return or a receipt arrive, in the condition that the command names. */
-void conditions_receive(struct model *model, const struct ledger_command *command, struct bytes sku,
-                        uint32_t warehouse, enum history_op op, int64_t units, struct bytes id);
+/* The units of one line of a transfer leave their source. */
+void conditions_send(struct model *model, const struct ledger_command *command,
+                     const struct want *want, struct departure *departure);
 void conditions_mark(struct model *model, const struct ledger_command *command,
                      struct ledger_result *result);
 
@@ -652,7 +697,7 @@ void conditions_mark(struct model *model, const struct ledger_command *command,
 bool adjustments_is_too_large(const struct model *model, int64_t change);
 /* What one person may not do alone: it waits, or is refused. */
 enum ledger_verdict adjustments_wait(struct model *model, const struct ledger_command *command,
-                                     int64_t change);
+                                     struct bytes sku, uint32_t warehouse, int64_t change);
 void adjustments_judge(struct model *model, const struct ledger_command *command,
                        struct ledger_result *result);
 bool adjustments_same_person(const struct model *model, const struct ledger_command *command,
@@ -661,8 +706,9 @@ bool adjustments_same_person(const struct model *model, const struct ledger_comm
 void adjustments_supersede(struct model *model, struct bytes sku, uint32_t warehouse,
                            int64_t time_ms, bool only_feed_rows,
                            const struct ledger_command *command);
-/* A batch was refused: what it superseded is pending again. */
-void adjustments_put_back(struct model *model, const struct adjustment *before);
+/* Has the import pending observations? The second function ends them. Both count the work. */
+bool adjustments_has_import(struct model *model, struct bytes import_id);
+void adjustments_withdraw(struct model *model, struct bytes import_id);
 /* Nobody has agreed in time. */
 void adjustments_end(struct model *model, uint64_t number);
 bool adjustments_compare(const struct model *model, struct ledger *ledger, struct error *error);
@@ -677,9 +723,12 @@ bool compare_items(const struct model *model, struct ledger *ledger, struct erro
 /* ---- observations.c ---- */
 
 bool observations_are_used(const struct ledger_command *command);
+bool observations_need_version_5(const struct ledger_command *command);
+int64_t observations_net_of(const struct ledger_command *command);
 bool observations_form_is_good(const struct ledger_command *command);
 bool observations_same(const struct ledger_command *a, const struct ledger_command *b);
 bool observations_corrects(const struct history_record *row);
+struct moved observations_change(const struct history_record *row);
 /* By how much the row changes what an observation with these NET_OF flags finds. */
 int64_t observations_seen_change(const struct history_record *row, int64_t net_of);
 struct row_link observations_here(const struct model *model);
@@ -688,6 +737,15 @@ bool observations_is_from(const struct history_record *row, struct row_link from
  * Both count the work. `stock` may be NULL, here and in the next function. */
 bool observations_look_back(const struct stock *stock, struct row_link from, uint32_t *work);
 bool observations_know_since(struct model *model, const struct stock *stock, int64_t time_ms);
+/* Finds the first change after that time, or at that position if it is earlier; the number of
+ * changes if there is none. Counts the work, and returns false if the history no longer tells. */
+bool observations_first_after(struct model *model, const struct stock *stock, int64_t time_ms,
+                              struct row_link from, uint32_t *first);
+struct row_link observations_position(const struct model *model, const struct stock *stock,
+                                      uint32_t change);
+/* The sum of the movements after that time, for an observation reported at that position. */
+struct moved observations_moved_since(const struct stock *stock, int64_t time_ms,
+                                      struct row_link from);
 /* What was there at that time, as reported at that position. */
 int64_t observations_expected(const struct stock *stock, int64_t time_ms, struct row_link from,
                               int64_t net_of);
@@ -702,6 +760,9 @@ void observations_book(struct model *model, struct bytes sku, uint32_t warehouse
 /* Were these units already missing from the newest observation? */
 bool observations_saw_leave(const struct model *model, const struct ledger_command *command,
                             struct bytes sku, uint32_t warehouse, int64_t units);
+/* Did the newest observation leave out the units of an order that was confirmed then? */
+bool observations_omit_order(const struct model *model, const struct want *want,
+                             int64_t confirmed_ms);
 /* True: it is a movement that occurred earlier, and has been booked. */
 bool observations_move_late(struct model *model, struct bytes sku, uint32_t warehouse,
                             enum history_op op, struct moved by, struct bytes id,
@@ -710,10 +771,20 @@ bool observations_move_late(struct model *model, struct bytes sku, uint32_t ware
 /* ---- imports.c ---- */
 
 int64_t imports_tag(const struct ledger_command *command);
+struct import *imports_find(const struct model *model, int64_t tag);
+struct imported *imports_find_level(const struct model *model, int64_t tag, struct bytes sku,
+                                    uint32_t warehouse);
+/* These two add what does not exist yet. */
+struct import *imports_begin(struct model *model, int64_t tag);
+struct imported_level *imports_make_level(struct model *model, int64_t tag, struct bytes sku,
+                                          uint32_t warehouse);
 bool imports_is_undone(const struct model *model, const struct ledger_command *command);
 bool imports_has_row(const struct model *model, const struct ledger_command *command);
 void imports_note_stock(struct model *model, const struct ledger_command *command,
-                        const struct sighting *sighting, int64_t change);
+                        const struct sighting *sighting, bool changes);
+void imports_note_size(struct model *model, const struct ledger_command *command, int64_t change);
+/* The command, a SetStock, waits for approval. */
+void imports_note_pending(struct model *model, const struct ledger_command *command);
 void imports_note_policies(struct model *model, const struct ledger_command *command,
                            struct stock_record before, struct stock_record *wanted);
 void imports_undo(struct model *model, const struct ledger_command *command,
@@ -723,15 +794,153 @@ void imports_show(const struct model *model, const struct ledger_command *comman
                   struct ledger_result *result);
 uint64_t imports_bytes(const struct model *model, int64_t tag);
 void imports_purge(struct model *model, int64_t tag);
-struct imports_copy {
-    struct import *imports;
-    uint32_t import_count;
-    struct imported *levels;
-    uint32_t level_count;
+
+/* ---- savepoint.c ---- */
+
+/* Savepoints do not nest. */
+struct savepoint *savepoint_set(struct model *model);
+void savepoint_end(struct model *model, struct savepoint *savepoint, bool is_taken_back);
+
+/* ---- balance.c ---- */
+
+enum { DAMAGED, INSPECTION, MARKS };
+
+struct balance {
+    int64_t quantity;
+    int64_t marks[MARKS];
+    struct stock_observed observed;
 };
-struct imports_copy imports_copy(const struct model *model);
-/* Puts the copy back, or drops it. */
-void imports_settle(struct model *model, struct imports_copy *copy, bool put_back);
+
+struct effect {
+    bool was_seen; /* by an observation */
+    int64_t quantity;
+    int64_t marked;
+    bool feed_corrects; /* an unchanged feed row has made a correction after all */
+};
+
+struct balance balance_of(const struct stock_record *now);
+bool balance_added_order(const struct balance *balance, int64_t confirmed_ms);
+/* by->occurred_ms is 0 unless the movement is late. */
+struct effect balance_move(struct balance *balance, const struct moved *by, bool is_approved);
+/* Returns what readers see, and keeps the rest in balance->observed. */
+struct moved balance_show(struct balance *balance, int64_t least_shortfall, int64_t now_ms);
+/* The next four use only on_hand and the marks. */
+struct moved balance_visible(const struct stock_record *now);
+struct moved balance_add(struct moved a, int64_t times, struct moved b);
+bool balance_has_units(struct moved units);
+int64_t balance_sellable(struct moved units);
+
+/* ---- movements.c ---- */
+
+/* The arguments of state_move. */
+struct booking {
+    struct bytes sku;
+    uint32_t warehouse;
+    enum history_op op;
+    struct moved by;
+    struct bytes id;
+    const struct ledger_command *command;
+};
+
+/* What a movement will make of its stock level. */
+struct outcome {
+    int64_t time_ms;
+    struct effect effect;
+    int64_t shortfall_before;
+    struct moved shown;
+    struct stock_observed observed;
+    struct stock_allowance allowance;
+};
+
+bool movements_is_backdated(const struct model *model, const struct ledger_command *command);
+/* A step that is booked in the millisecond of an observation counts as later than it. */
+int64_t movements_after_observation(const struct stock_record *now, int64_t booked_ms);
+int64_t movements_time(const struct model *model, const struct ledger_command *command,
+                       struct bytes sku, uint32_t warehouse);
+/* Books nothing but the row of a complete feed that left the stock level out. */
+struct outcome movements_foresee(struct model *model, const struct booking *booking);
+void movements_write(struct model *model, const struct booking *booking,
+                     const struct outcome *outcome);
+/* Returns false, and books nothing, if it is neither a movement nor a late change of a hold. */
+bool movements_book(struct model *model, const struct booking *booking);
+/* Returns what remains of a line's refusal reason if the command has `force`. */
+enum ledger_verdict movements_force(const struct model *model, const struct want *want,
+                                    bool is_hold, enum ledger_verdict reason, int64_t *available);
+
+/* ---- arrivals.c ---- */
+
+struct origin {
+    uint32_t warehouse;
+    struct departure *departure;
+    int64_t away; /* the units that have left and not arrived, including the arriving ones */
+};
+
+/* left_before units of the line have left earlier, and `away` are away afterwards. */
+void arrivals_depart(struct model *model, struct booking booking, struct departure *departure,
+                     int64_t left_before, int64_t away);
+/* booking.by.on_hand units arrive. `origin` is NULL for a delivery from outside. */
+void arrivals_arrive(struct model *model, struct booking booking, enum ledger_condition condition,
+                     const struct origin *origin);
+void arrivals_destroy(struct model *model, const struct ledger_command *command, struct bytes sku,
+                      const struct origin *origin, int64_t units);
+
+/* ---- allowances.c ---- */
+
+bool limits_need_approval(const struct model *model);
+/* Applies the command, and takes it back if it exceeds a limit or is a dry run. */
+void limits_judge(struct model *model, const struct ledger_command *command,
+                  struct ledger_result *result);
+void limits_exceed(struct model *model, struct ledger_failed_line excess);
+void limits_count_size(struct model *model, const struct ledger_command *command, struct bytes sku,
+                       uint32_t warehouse, int64_t change);
+/* INT64_MAX if the caller's unmatched units are not limited. */
+int64_t limits_left(const struct model *model, const struct ledger_command *command,
+                    const struct stock_allowance *allowance);
+void limits_spend(struct model *model, const struct ledger_command *command, struct bytes sku,
+                  uint32_t warehouse, struct stock_allowance *allowance, int64_t change);
+/* Uses up and returns the part of an offset change that explains an observation's difference. */
+int64_t limits_explain(struct stock_allowance *allowance, int64_t not_booked, int64_t time_ms);
+
+/* ---- sightings.c, net_figures.c ---- */
+
+enum ledger_verdict sightings_set_stock(struct model *model, const struct ledger_command *command,
+                                        struct sighting sighting, struct ledger_result *result);
+/* Returns the marks that the count line removed. */
+int64_t sightings_post_count(struct model *model, const struct ledger_command *command,
+                             const struct want *want, const struct sighting *sighting);
+/* Is the observation refused, because it falls between too many sales and their returns? */
+bool sightings_splits_returns(struct model *model, const struct stock *stock,
+                              const struct sighting *sighting);
+/* A report of that time was dropped because of a newer one. */
+void sightings_note_stale(struct model *model, struct bytes sku, uint32_t warehouse,
+                          int64_t time_ms);
+/* Returns false if the history no longer tells the units. `stock` may be NULL. */
+bool net_figures_orders(struct model *model, const struct stock *stock,
+                        const struct sighting *sighting, int64_t *units);
+
+/* ---- cutoffs.c ---- */
+
+void cutoffs_complete(struct model *model, const struct ledger_command *command,
+                      struct ledger_result *result);
+/* Books the row of the newest complete feed, of time_ms or later, that left the level out. */
+void cutoffs_apply(struct model *model, struct bytes sku, uint32_t warehouse, int64_t time_ms);
+uint64_t cutoffs_count_warehouses(const struct model *model);
+
+/* ---- undo.c ---- */
+
+struct withdrawn {
+    enum ledger_verdict verdict;
+    struct stock_record stock; /* afterwards, except for its quantities */
+    struct moved by;
+    int64_t signed_change;
+    bool is_incomplete;
+    struct imported_level oldest;
+};
+
+struct withdrawn undo_plan(struct model *model, const struct imported *level);
+/* The restored observation may be a feed row whose record was removed. It gets one again. */
+void undo_restore_feed_row(struct model *model, const struct imported *level,
+                           const struct imported_level *oldest);
 
 /* ---- users.c ---- */
 

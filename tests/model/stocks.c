@@ -94,6 +94,7 @@ struct ledger_command stocks_note(struct model *model, const struct ledger_comma
     noted.sku = state_text(model, command->sku);
     noted.transfer_id = state_text(model, command->transfer_id);
     noted.import_id = state_text(model, command->import_id);
+    noted.sku_prefix = state_text(model, command->sku_prefix);
     noted.count_id = state_text(model, command->count_id);
     noted.name = state_text(model, command->name);
     noted.barcode = state_text(model, command->barcode);
@@ -188,6 +189,25 @@ enum ledger_verdict stocks_judge_hold(const struct model *model, const struct wa
     return want->quantity > *available ? LEDGER_INSUFFICIENT_STOCK : LEDGER_OK;
 }
 
+static enum ledger_verdict judge_source(const struct model *model,
+                                        const struct ledger_command *command,
+                                        const struct want *line, int64_t *available)
+{
+    const struct stock *stock = state_stock(model, line->sku, line->warehouse);
+    bool is_unsellable = command->from_condition > LEDGER_SELLABLE;
+    *available = 0;
+    if (is_unsellable ? stock == NULL : !is_sold(stock)) {
+        return LEDGER_SKU_NOT_FOUND;
+    }
+    const struct stock_record *now = state_stock_now(stock);
+    *available = !is_unsellable                              ? free_of(now, (struct part){0})
+                 : command->from_condition == LEDGER_DAMAGED ? now->damaged
+                                                             : now->inspection;
+    bool has_left = !is_unsellable && observations_saw_leave(model, command, line->sku,
+                                                             line->warehouse, line->quantity);
+    return line->quantity > *available && !has_left ? LEDGER_INSUFFICIENT_STOCK : LEDGER_OK;
+}
+
 /* Why the units can't go. Lines of one SKU fill the target one after the other, in the order of
  * where they come from: `lines` are in that order. */
 static enum ledger_verdict judge_move(const struct model *model,
@@ -201,22 +221,18 @@ static enum ledger_verdict judge_move(const struct model *model,
     const struct stock_record *there = target != NULL ? state_stock_now(target) : &none;
     int64_t room = LIMIT_QUANTITY - there->on_hand - there->incoming;
     for (const struct want *line = lines;; line++) {
-        const struct stock *stock = state_stock(model, line->sku, line->warehouse);
         enum ledger_verdict reason = LEDGER_OK;
         if (!bytes_equal(line->sku, want->sku)) {
             continue;
         }
-        *available = is_sold(stock) ? free_of(state_stock_now(stock), (struct part){0}) : 0;
-        if (!command->from_outside && !is_sold(stock)) {
-            reason = LEDGER_SKU_NOT_FOUND;
-        } else if (!command->from_outside && line->quantity > *available &&
-                   !observations_saw_leave(model, command, line->sku, line->warehouse,
-                                           line->quantity)) {
-            reason = LEDGER_INSUFFICIENT_STOCK;
-        } else if (line->quantity > room) {
+        if (!command->from_outside) {
+            reason = movements_force(model, line, false,
+                                     judge_source(model, command, line, available), available);
+        }
+        if (reason == LEDGER_OK && line->quantity > room) {
             reason = LEDGER_OVERFLOW;
             *available = room > 0 ? room : 0;
-        } else {
+        } else if (reason == LEDGER_OK) {
             room -= line->quantity;
         }
         if (line->first == want->first) {
@@ -254,11 +270,16 @@ static void transfer(struct model *model, const struct ledger_command *command,
     wants_sort_by_key(&model->wants);
     for (uint32_t i = 0; i < model->wants.count; i++) {
         const struct want *want = &model->wants.items[i];
-        struct bytes nobody = {0};
-        state_change_stock(model, want->sku, want->warehouse, HISTORY_TRANSFER_OUT, -want->quantity,
-                           0, nobody, command);
-        state_change_stock(model, want->sku, ledger_warehouse(command->to_warehouse),
-                           HISTORY_TRANSFER_IN, want->quantity, 0, nobody, command);
+        struct departure departure = {0};
+        conditions_send(model, command, want, &departure);
+        arrivals_arrive(model,
+                        (struct booking){.sku = want->sku,
+                                         .warehouse = ledger_warehouse(command->to_warehouse),
+                                         .op = HISTORY_TRANSFER_IN,
+                                         .by.on_hand = want->quantity,
+                                         .command = command},
+                        command->from_condition,
+                        &(struct origin){want->warehouse, &departure, want->quantity});
     }
     result->verdict = LEDGER_OK;
 }

@@ -194,6 +194,7 @@ struct ledger_command times_converted(const struct model *model,
 {
     struct ledger_command copy = *command;
     copy.as_of_ms = converted(model, command, command->as_of_ms, false);
+    copy.orders_until_ms = converted(model, command, command->orders_until_ms, false);
     copy.counted_at_ms = converted(model, command, command->counted_at_ms, false);
     copy.occurred_at_ms = converted(model, command, command->occurred_at_ms, true);
     return copy;
@@ -214,6 +215,18 @@ static void fix_observed(const struct leap *rewind, struct stock_observed *obser
     fix(rewind, &observed->newest_ms);
     fix(rewind, &observed->basis_ms);
     fix(rewind, &observed->shortfall_ms);
+    fix(rewind, &observed->orders_until_ms);
+    fix(rewind, &observed->stale_ms);
+    fix(rewind, &observed->skipped_ms);
+    fix(rewind, &observed->assumed_ms);
+    fix(rewind, &observed->marks[DAMAGED].stated_ms);
+    fix(rewind, &observed->marks[INSPECTION].stated_ms);
+}
+
+static void fix_departure(const struct leap *rewind, struct departure *departure)
+{
+    fix(rewind, &departure->first_ms);
+    fix(rewind, &departure->last_ms);
 }
 
 static void fix_stock(const struct leap *rewind, struct stock_record *stock)
@@ -221,6 +234,7 @@ static void fix_stock(const struct leap *rewind, struct stock_record *stock)
     fix(rewind, &stock->created_ms);
     fix(rewind, &stock->updated_ms);
     fix(rewind, &stock->counted_ms);
+    fix(rewind, &stock->allowance.unexplained_ms);
     fix_observed(rewind, &stock->observed);
 }
 
@@ -235,6 +249,7 @@ static void fix_change(const struct leap *rewind, struct change *change)
 {
     fix(rewind, &change->row.time_ms);
     fix(rewind, &change->row.occurred_ms);
+    fix(rewind, &change->row.confirmed_ms);
     fix_stock(rewind, &change->after);
 }
 
@@ -253,6 +268,11 @@ static void fix_stocks(struct model *model, const struct leap *rewind)
     }
     for (uint32_t i = 0; i < model->imported.count; i++) {
         fix_observed(rewind, &model->imported.items[i].did.before);
+        fix_observed(rewind, &model->imported.items[i].did.replaced.before);
+    }
+    for (uint32_t i = 0; i < model->cutoffs.count; i++) {
+        fix(rewind, &model->cutoffs.items[i].cutoff.as_of_ms);
+        fix(rewind, &model->cutoffs.items[i].cutoff.booked_ms);
     }
     for (uint32_t i = 0; i < model->adjustments.count; i++) {
         fix(rewind, &model->adjustments.items[i].record.asked_ms);
@@ -273,7 +293,12 @@ static void fix_orders(struct model *model, const struct leap *rewind)
 {
     for (uint32_t i = 0; i < model->orders.count; i++) {
         for (uint32_t k = 0; k < model->orders.items[i].versions.count; k++) {
-            struct order_record *order = &model->orders.items[i].versions.items[k].record;
+            struct order_version *version = &model->orders.items[i].versions.items[k];
+            struct order_record *order = &version->record;
+            for (uint32_t line = 0; line < order->line_count; line++) {
+                fix_departure(rewind, &version->lines[line].departure);
+            }
+            fix(rewind, &order->released_ms);
             fix(rewind, &order->created_ms);
             fix(rewind, &order->closed_ms);
             fix(rewind, &order->confirmed_ms);
@@ -285,6 +310,9 @@ static void fix_orders(struct model *model, const struct leap *rewind)
     for (uint32_t i = 0; i < model->shipments.count; i++) {
         fix(rewind, &model->shipments.items[i].record.created_ms);
         fix(rewind, &model->shipments.items[i].record.closed_ms);
+        for (uint32_t k = 0; k < model->shipments.items[i].lines.count; k++) {
+            fix_departure(rewind, &model->shipments.items[i].lines.items[k].departure);
+        }
     }
 }
 
@@ -303,8 +331,7 @@ static void fix_users(struct model *model, const struct leap *rewind)
 }
 
 /* What was there at that time, by the rows before that position. */
-static int64_t expected_before(const struct stock *stock, int64_t time_ms, struct row_link from,
-                               int64_t net_of)
+static int64_t expected_before(const struct stock *stock, int64_t time_ms, struct row_link from)
 {
     if (stock == NULL || from.index == 0) {
         return 0;
@@ -317,11 +344,11 @@ static int64_t expected_before(const struct stock *stock, int64_t time_ms, struc
             earlier.changes.count = i + 1;
         }
     }
-    return observations_expected(&earlier, time_ms, from, net_of);
+    return observations_expected(&earlier, time_ms, from, 0);
 }
 
-/* A rewind can move an observation and a later sale to the same millisecond. Count lines and
- * pending adjustments keep what they found, so this sums the change: -1 before, and +1 after. */
+/* A rewind can move an observation and a later sale to the same millisecond. Count lines keep
+ * what they found, so this sums the change: -1 before, and +1 after. */
 static void sum_blur(struct model *model, int64_t sign)
 {
     for (uint32_t i = 0; i < model->countings.count; i++) {
@@ -330,15 +357,8 @@ static void sum_blur(struct model *model, int64_t sign)
             struct counted_sku *known = &counting->lines.items[k];
             const struct stock *stock = state_stock(model, known->sku, counting->record.warehouse);
             known->blurred +=
-                sign * expected_before(stock, known->line.counted_ms, known->line.from, 0);
+                sign * expected_before(stock, known->line.counted_ms, known->line.from);
         }
-    }
-    for (uint32_t i = 0; i < model->adjustments.count; i++) {
-        struct adjustment *pending = &model->adjustments.items[i];
-        const struct adjustment_record *record = &pending->record;
-        const struct stock *stock = state_stock(model, record->sku, record->warehouse);
-        pending->blurred +=
-            sign * expected_before(stock, adjustment_time_ms(record), record->from, record->net_of);
     }
 }
 

@@ -24,9 +24,9 @@ static bool good_grants(const struct ledger_grants *grants)
     bool good = grants->count <= 16 && ledger_grants_read(grants, each);
     for (uint32_t i = 0; good && i < grants->count; i++) {
         bool everywhere = each[i].warehouse == 0 && each[i].sku_prefix.len == 0;
-        good = (int)each[i].role >= 1 && (int)each[i].role <= 5 &&
-               (everywhere || (int)each[i].role < 4) && each[i].sku_prefix.len <= 255 &&
-               bytes_is_text(each[i].sku_prefix);
+        good = (int)each[i].role >= 1 && (int)each[i].role <= 6 &&
+               (everywhere || (int)each[i].role < 4 || (int)each[i].role == 6) &&
+               each[i].sku_prefix.len <= 255 && bytes_is_text(each[i].sku_prefix);
     }
     return good;
 }

@@ -30,8 +30,9 @@ enum ledger_verdict waiting_judge(const struct model *model, const struct want *
     if (reason == LEDGER_INSUFFICIENT_STOCK) {
         const struct stock_record *now =
             state_stock_now(state_stock(model, want->sku, want->warehouse));
-        most +=
-            now->backorder_limit > now->backordered ? now->backorder_limit - now->backordered : 0;
+        int64_t missing =
+            model_version(model) >= 5 ? greater(now->reserved - conditions_sellable(now), 0) : 0;
+        most += greater(now->backorder_limit - now->backordered - missing, 0);
     }
     if (want->quantity > *available + most) {
         *available += most;

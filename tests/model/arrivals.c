@@ -1,0 +1,173 @@
+/*
+ * arrivals.c - the units of an order or a transfer leave and arrive. From ledger version 5 on, the
+ * two steps are compared, to find the units for which only one of them changed the books.
+ */
+#include "state.h"
+
+/* ---- departures ---- */
+
+void arrivals_depart(struct model *model, struct booking booking, struct departure *departure,
+                     int64_t left_before, int64_t away)
+{
+    if (model_version(model) >= 5) {
+        int64_t time_ms = movements_time(model, booking.command, booking.sku, booking.warehouse);
+        departure->first_ms = left_before == 0 ? time_ms : lesser(departure->first_ms, time_ms);
+        departure->last_ms = greater(departure->last_ms, time_ms);
+        booking.by.departure = departure;
+    }
+    state_move(model, booking.sku, booking.warehouse, booking.op, booking.by, booking.id,
+               booking.command);
+    departure->unmatched = lesser(departure->unmatched, away);
+    departure->owed = lesser(departure->owed, departure->unmatched);
+}
+
+/* Takes up to `units` of the unmatched ones, and returns how many it took. */
+static int64_t take_unmatched(struct departure *departure, int64_t units)
+{
+    int64_t taken = lesser(units, departure->unmatched);
+    departure->unmatched -= taken;
+    departure->owed = lesser(departure->owed, departure->unmatched);
+    return taken;
+}
+
+void arrivals_destroy(struct model *model, const struct ledger_command *command, struct bytes sku,
+                      const struct origin *origin, int64_t units)
+{
+    int64_t on_the_books = units - take_unmatched(origin->departure, units);
+    limits_count_size(model, command, sku, origin->warehouse, -on_the_books);
+}
+
+/* ---- arrivals ---- */
+
+static struct moved in_condition(int64_t units, enum ledger_condition condition)
+{
+    return (struct moved){.on_hand = units,
+                          .damaged = condition == LEDGER_DAMAGED ? units : 0,
+                          .inspection = condition == LEDGER_INSPECTION ? units : 0};
+}
+
+static void discard(struct model *model, const struct booking *booking, int64_t units,
+                    bool more_follows)
+{
+    for (int sign = 1; sign >= -1; sign -= 2) {
+        struct moved by = in_condition(sign * units, LEDGER_DAMAGED);
+        by.more_follows = more_follows;
+        state_write_row(model, booking->sku, booking->warehouse,
+                        sign > 0 ? booking->op : HISTORY_WRITE_OFF, by, booking->id,
+                        booking->command);
+    }
+}
+
+/* An arrival, compared with its departure. */
+struct comparison {
+    struct outcome outcome;
+    struct departure departure; /* afterwards */
+    int64_t created;
+    int64_t destroyed;
+    int64_t marked;
+};
+
+static struct comparison compare(struct model *model, const struct booking *booking,
+                                 const struct origin *origin)
+{
+    struct comparison result = {.outcome = movements_foresee(model, booking),
+                                .departure = *origin->departure};
+    struct departure *departure = &result.departure;
+    const struct effect effect = result.outcome.effect;
+    bool is_back = booking->warehouse == origin->warehouse;
+    int64_t units = booking->by.on_hand;
+    int64_t booked = lesser(greater(effect.quantity, 0), units);
+
+    int64_t vanished = units - booked - take_unmatched(departure, units - booked);
+    int64_t seen_ms = greater(result.outcome.time_ms, is_back ? departure->last_ms : 0);
+    result.destroyed = vanished - limits_explain(&result.outcome.allowance, vanished, seen_ms);
+    result.marked = greater(lesser(effect.marked, units - booked) - vanished, 0);
+
+    int64_t repaid =
+        is_back ? lesser(departure->owed, lesser(booked, result.outcome.shortfall_before)) : 0;
+    departure->owed -= repaid;
+    take_unmatched(departure, repaid);
+
+    /* The units that are still away cannot account for more unmatched ones than they are. */
+    result.created =
+        take_unmatched(departure, greater(departure->unmatched - (origin->away - units), 0));
+    return result;
+}
+
+static void spend_allowances(struct model *model, const struct booking *booking,
+                             const struct origin *origin, struct comparison *comparison)
+{
+    const struct ledger_command *command = booking->command;
+    struct stock_allowance *here = &comparison->outcome.allowance;
+    limits_spend(model, command, booking->sku, booking->warehouse, here, comparison->created);
+    limits_spend(model, command, booking->sku, booking->warehouse, here, -comparison->marked);
+    if (origin->warehouse == booking->warehouse) {
+        limits_spend(model, command, booking->sku, origin->warehouse, here, -comparison->destroyed);
+    } else if (comparison->destroyed != 0) {
+        struct stock_record source = state_record(model, booking->sku, origin->warehouse);
+        limits_spend(model, command, booking->sku, origin->warehouse, &source.allowance,
+                     -comparison->destroyed);
+        state_note_quietly(model, state_stock(model, booking->sku, origin->warehouse), &source);
+    }
+}
+
+/* The units of a return that are written off because they exceed the allowance. */
+static int64_t excess_of(const struct model *model, const struct booking *booking,
+                         const struct origin *origin, const struct comparison *comparison)
+{
+    int64_t unmatched = comparison->created + comparison->marked;
+    int64_t left = limits_left(model, booking->command, &comparison->outcome.allowance);
+    return booking->op == HISTORY_RETURN && unmatched > left
+               ? lesser(unmatched - left, origin->departure->unmatched)
+               : 0;
+}
+
+static void arrive_from_source(struct model *model, struct booking booking,
+                               enum ledger_condition condition, struct origin origin)
+{
+    const struct ledger_command *command = booking.command;
+    int64_t units = booking.by.on_hand;
+    bool is_too_early = booking.warehouse == origin.warehouse &&
+                        movements_is_backdated(model, command) && command->occurred_at_ms != 0 &&
+                        command->occurred_at_ms < origin.departure->first_ms;
+    int64_t moved_to_ms = is_too_early ? origin.departure->first_ms : 0;
+    booking.by.occurred_ms = moved_to_ms;
+    struct comparison comparison = compare(model, &booking, &origin);
+    int64_t excess = excess_of(model, &booking, &origin, &comparison);
+    if (excess != 0) {
+        discard(model, &booking, excess, excess < units);
+        origin.away -= take_unmatched(origin.departure, excess);
+        *array_add(&model->failed) = (struct ledger_failed_line){
+            booking.sku, booking.warehouse, units, units - excess, LEDGER_LIMIT_EXCEEDED};
+        if (excess == units) {
+            return;
+        }
+        booking.by = in_condition(units - excess, condition);
+        booking.by.occurred_ms = moved_to_ms;
+        comparison = compare(model, &booking, &origin);
+    }
+    *origin.departure = comparison.departure;
+    spend_allowances(model, &booking, &origin, &comparison);
+    movements_write(model, &booking, &comparison.outcome);
+}
+
+void arrivals_arrive(struct model *model, struct booking booking, enum ledger_condition condition,
+                     const struct origin *origin)
+{
+    int64_t units = booking.by.on_hand;
+    booking.by = in_condition(units, condition);
+    if (booking.command->discard) {
+        if (origin != NULL) {
+            arrivals_destroy(model, booking.command, booking.sku, origin, units);
+        }
+        discard(model, &booking, units, false);
+    } else if (origin != NULL && model_version(model) >= 5) {
+        arrive_from_source(model, booking, condition, *origin);
+    } else {
+        if (origin == NULL && model->settings.larger_deliveries_wait != 0) {
+            limits_count_size(model, booking.command, booking.sku, booking.warehouse, units);
+        }
+        state_move(model, booking.sku, booking.warehouse, booking.op, booking.by, booking.id,
+                   booking.command);
+    }
+}

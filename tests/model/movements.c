@@ -1,0 +1,195 @@
+/*
+ * movements.c - booking a movement from ledger version 5 on. The ledger takes a shortcut for
+ * movements that are on time and fit; the model sends every one through the signed quantity.
+ */
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "state.h"
+
+/* ---- times ---- */
+
+bool movements_is_backdated(const struct model *model, const struct ledger_command *command)
+{
+    if (command == NULL || (command->discard && command->kind != LEDGER_MARK_STOCK)) {
+        return false;
+    }
+    return command->pending_since_ms != 0 ||
+           (command->occurred_at_ms != 0 && command->occurred_at_ms < model->time_ms);
+}
+
+int64_t movements_after_observation(const struct stock_record *now, int64_t booked_ms)
+{
+    return booked_ms + (booked_ms == stock_basis_ms(now));
+}
+
+int64_t movements_time(const struct model *model, const struct ledger_command *command,
+                       struct bytes sku, uint32_t warehouse)
+{
+    const struct stock_record now = state_record(model, sku, warehouse);
+    if (!movements_is_backdated(model, command)) {
+        return movements_after_observation(&now, model->time_ms);
+    }
+    return command->occurred_at_ms != 0
+               ? command->occurred_at_ms
+               : movements_after_observation(&now, command->pending_since_ms);
+}
+
+/* ---- the outcome ---- */
+
+struct outcome movements_foresee(struct model *model, const struct booking *booking)
+{
+    struct moved by = booking->by;
+    int64_t time_ms = by.occurred_ms != 0 ? by.occurred_ms
+                                          : movements_time(model, booking->command, booking->sku,
+                                                           booking->warehouse);
+    by.occurred_ms = time_ms < model->time_ms ? time_ms : 0;
+    if (by.occurred_ms != 0) {
+        cutoffs_apply(model, booking->sku, booking->warehouse, time_ms);
+    }
+    const struct stock_record now = state_record(model, booking->sku, booking->warehouse);
+    struct balance balance = balance_of(&now);
+    struct outcome outcome = {.time_ms = lesser(time_ms, model->time_ms),
+                              .shortfall_before = now.observed.shortfall,
+                              .allowance = now.allowance};
+    outcome.effect = balance_move(&balance, &by, booking->command->approved_by.len != 0);
+    /* Version 4 could leave units on hand beside a shortfall. Only an arrival repays it. */
+    int64_t repaid = lesser(greater(outcome.effect.quantity, 0), now.observed.shortfall);
+    outcome.shown = balance_show(&balance, now.observed.shortfall - repaid, model->time_ms);
+    outcome.observed = balance.observed;
+    if (now.version == 0) {
+        outcome.observed.time_ms = NEVER_OBSERVED_MS;
+    }
+    return outcome;
+}
+
+/* ---- the rows ---- */
+
+static bool is_possible(struct moved units)
+{
+    return units.damaged >= 0 && units.inspection >= 0 && balance_sellable(units) >= 0 &&
+           units.on_hand <= LIMIT_QUANTITY;
+}
+
+static bool can_start_at(struct moved start, struct moved by)
+{
+    return is_possible(start) && is_possible(balance_add(start, 1, by));
+}
+
+/* Adds to `start` what the movement takes and does not find there. */
+static struct moved topped_up(struct moved start, struct moved by)
+{
+    start.damaged = greater(start.damaged, -by.damaged);
+    start.inspection = greater(start.inspection, -by.inspection);
+    int64_t sellable_needed = greater(-balance_sellable(by), 0);
+    start.on_hand = greater(start.on_hand, start.damaged + start.inspection + sellable_needed);
+    return start;
+}
+
+/* The movement's own row shows the whole movement. Returns the quantities at which it begins. */
+static struct moved start_of_row(struct moved before, struct moved by, struct moved after)
+{
+    const struct moved backwards = balance_add(after, -1, by);
+    if (is_possible(backwards) &&
+        (backwards.on_hand > before.on_hand || !can_start_at(before, by))) {
+        return backwards;
+    }
+    return can_start_at(topped_up(before, by), by) ? topped_up(before, by)
+                                                   : topped_up((struct moved){0}, by);
+}
+
+void movements_write(struct model *model, const struct booking *booking,
+                     const struct outcome *outcome)
+{
+    const struct stock_record now = state_record(model, booking->sku, booking->warehouse);
+    const struct moved start = start_of_row(balance_visible(&now), booking->by, outcome->shown);
+    struct moved rows[] = {
+        balance_add(start, -1, balance_visible(&now)),
+        booking->by,
+        balance_add(outcome->shown, -1, balance_add(start, 1, booking->by)),
+    };
+    int last = balance_has_units(rows[2]) ? 2 : 1;
+    for (int i = balance_has_units(rows[0]) ? 0 : 1; i <= last; i++) {
+        bool is_correction = i != 1;
+        rows[i].occurred_ms =
+            is_correction || booking->op == HISTORY_RESERVE || outcome->time_ms < model->time_ms
+                ? outcome->time_ms
+                : 0;
+        rows[i].more_follows = i < last || booking->by.more_follows;
+        rows[i].observed = &outcome->observed;
+        rows[i].allowance = &outcome->allowance;
+        state_write_row(model, booking->sku, booking->warehouse,
+                        is_correction ? HISTORY_CORRECTION : booking->op, rows[i], booking->id,
+                        booking->command);
+    }
+    if (outcome->effect.feed_corrects) {
+        adjustments_supersede(model, booking->sku, booking->warehouse, outcome->observed.time_ms,
+                              false, booking->command);
+    }
+}
+
+/* ---- all movements but arrivals from a source ---- */
+
+/* The units by which a movement that was offset still raises or lowers the stock level. */
+static int64_t side_effect(const struct moved *by, struct effect effect)
+{
+    int64_t sellable = effect.quantity - effect.marked;
+    if (!effect.was_seen || (by->on_hand != 0 && effect.quantity == by->on_hand)) {
+        return 0;
+    }
+    if (by->on_hand != 0) {
+        return -effect.marked;
+    }
+    return llabs(sellable) >= llabs(effect.quantity) ? sellable : effect.quantity;
+}
+
+static void count_unmatched(struct model *model, const struct booking *booking,
+                            struct outcome *outcome)
+{
+    const struct moved *by = &booking->by;
+    int64_t not_booked = by->on_hand - outcome->effect.quantity;
+    int64_t explained = limits_explain(&outcome->allowance, not_booked, outcome->time_ms);
+    if (by->departure != NULL) {
+        int64_t owed = greater(outcome->observed.shortfall - outcome->shortfall_before, 0);
+        by->departure->owed += owed;
+        by->departure->unmatched += owed + greater(-not_booked - explained, 0);
+    }
+    if (by->departure == NULL || by->damaged != 0 || by->inspection != 0) {
+        int64_t change = side_effect(by, outcome->effect);
+        change = change > 0 ? greater(change - explained, 0) : lesser(change + explained, 0);
+        limits_spend(model, booking->command, booking->sku, booking->warehouse, &outcome->allowance,
+                     change);
+    }
+}
+
+bool movements_book(struct model *model, const struct booking *booking)
+{
+    const struct moved *by = &booking->by;
+    bool is_correction = booking->op == HISTORY_SET || booking->op == HISTORY_COUNT ||
+                         booking->op == HISTORY_CORRECTION;
+    bool is_late_release =
+        booking->op == HISTORY_RELEASE && movements_is_backdated(model, booking->command);
+    bool is_late_hold = by->confirmed_ms != 0 && (by->occurred_ms != 0 || is_late_release);
+    if (is_correction || !(balance_has_units(*by) || is_late_hold)) {
+        return false;
+    }
+    struct outcome outcome = movements_foresee(model, booking);
+    count_unmatched(model, booking, &outcome);
+    movements_write(model, booking, &outcome);
+    return true;
+}
+
+/* ---- force ---- */
+
+enum ledger_verdict movements_force(const struct model *model, const struct want *want,
+                                    bool is_hold, enum ledger_verdict reason, int64_t *available)
+{
+    if (!model->is_forced ||
+        (reason != LEDGER_INSUFFICIENT_STOCK && reason != LEDGER_SKU_NOT_FOUND &&
+         reason != LEDGER_WAREHOUSE_DISABLED)) {
+        return reason;
+    }
+    const struct stock_record now = state_record(model, want->sku, want->warehouse);
+    *available = LIMIT_QUANTITY - (is_hold ? now.reserved : now.observed.shortfall);
+    return want->quantity > *available ? LEDGER_OVERFLOW : LEDGER_OK;
+}

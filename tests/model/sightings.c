@@ -1,0 +1,349 @@
+/*
+ * sightings.c - observations from ledger version 5 on: SetStock, count lines and their approvals.
+ * The new quantity is what was found, plus the movements that occurred afterwards.
+ */
+#include "base/limits.h"
+#include "state.h"
+
+/* What an observation will do to its stock level. */
+struct plan {
+    struct balance balance; /* afterwards */
+    struct moved change;
+    int64_t signed_change;
+    int64_t removed_marks;
+    bool changes; /* anything, even what readers do not see */
+};
+
+/* Sums the movements after the observation. Returns false if the history no longer tells them. */
+static bool moved_since(struct model *model, const struct stock *stock,
+                        const struct sighting *sighting, struct moved *sum)
+{
+    uint32_t first;
+    *sum = (struct moved){0};
+    if (!observations_first_after(model, stock, sighting->time_ms, sighting->from, &first)) {
+        return false;
+    }
+    const struct row_link from = observations_position(model, stock, first);
+    if (!observations_look_back(stock, from, &model->worked_lines)) {
+        return false;
+    }
+    *sum = observations_moved_since(stock, sighting->time_ms, from);
+    return true;
+}
+
+static bool measure(struct model *model, const struct ledger_command *command,
+                    const struct stock *stock, struct sighting *sighting)
+{
+    const struct stock_record now =
+        state_record(model, command->sku, ledger_warehouse(command->warehouse));
+    const struct balance balance = balance_of(&now);
+    struct moved since;
+    int64_t of_orders = 0;
+    if (!moved_since(model, stock, sighting, &since) ||
+        ((sighting->net_of & NET_OF_CONFIRMED) != 0 &&
+         !net_figures_orders(model, stock, sighting, &of_orders))) {
+        return false;
+    }
+    sighting->found = command->quantity + of_orders;
+    if (command->net_of_unsellable) {
+        sighting->found +=
+            command->has_damaged ? command->damaged : balance.marks[DAMAGED] - since.damaged;
+        sighting->found += command->has_inspection ? command->inspection
+                                                   : balance.marks[INSPECTION] - since.inspection;
+    }
+    sighting->difference = sighting->found + since.on_hand - now.on_hand;
+    return true;
+}
+
+/* ---- marks ---- */
+
+static void state_marks(const struct ledger_command *command, int64_t time_ms,
+                        struct balance *balance, int64_t then[MARKS])
+{
+    const bool is_stated[MARKS] = {command->has_damaged, command->has_inspection};
+    const int64_t stated[MARKS] = {command->damaged, command->inspection};
+    for (int i = 0; i < MARKS; i++) {
+        struct mark_state *state = &balance->observed.marks[i];
+        if (is_stated[i] && state->stated_ms <= time_ms) {
+            int64_t marked_since = balance->marks[i] - then[i];
+            balance->marks[i] = stated[i] + marked_since;
+            then[i] = stated[i];
+            *state = (struct mark_state){.stated_ms = time_ms};
+        }
+    }
+}
+
+/* `unmarked` is negative if the observation found fewer units than were marked at its time. */
+static void fit_marks(const struct sighting *sighting, const int64_t then[MARKS], int64_t unmarked,
+                      struct plan *plan)
+{
+    struct balance *balance = &plan->balance;
+    struct stock_observed *observed = &balance->observed;
+    for (int i = 0; i < MARKS; i++) {
+        int64_t missing = -unmarked - plan->removed_marks;
+        int64_t removed = lesser(missing, lesser(then[i], balance->marks[i]));
+        if (removed > 0 && observed->marks[i].stated_ms < sighting->time_ms) {
+            balance->marks[i] -= removed;
+            observed->marks[i].assumed -= removed;
+            observed->assumed_ms = greater(observed->assumed_ms, sighting->time_ms);
+            plan->removed_marks += removed;
+        }
+    }
+    int64_t found_again =
+        (sighting->net_of & NET_OF_UNSELLABLE) == 0 ? lesser(unmarked, plan->signed_change) : 0;
+    for (int i = MARKS - 1; i >= 0; i--) {
+        int64_t restored =
+            lesser(lesser(found_again, observed->restorable_marks), -observed->marks[i].assumed);
+        if (restored > 0) {
+            balance->marks[i] += restored;
+            observed->marks[i].assumed += restored;
+            observed->restorable_marks -= restored;
+            found_again -= restored;
+        }
+    }
+}
+
+static void plan_marks(struct model *model, const struct ledger_command *command,
+                       const struct stock *stock, const struct sighting *sighting,
+                       struct plan *plan)
+{
+    struct balance *balance = &plan->balance;
+    bool states_marks = command->has_damaged || command->has_inspection;
+    bool keeps_marks =
+        model->settings.keep_missing_marks != 0 && sighting->is_feed && !states_marks;
+    balance->observed.restorable_marks *= keeps_marks;
+    if (!states_marks && balance->observed.restorable_marks == 0 && balance->marks[DAMAGED] == 0 &&
+        balance->marks[INSPECTION] == 0) {
+        return;
+    }
+    struct moved since;
+    int64_t found =
+        moved_since(model, stock, sighting, &since) ? sighting->found : balance->quantity;
+    int64_t then[MARKS] = {balance->marks[DAMAGED] - since.damaged,
+                           balance->marks[INSPECTION] - since.inspection};
+    state_marks(command, sighting->time_ms, balance, then);
+    fit_marks(sighting, then,
+              greater(found, 0) - greater(then[DAMAGED], 0) - greater(then[INSPECTION], 0), plan);
+    balance->observed.restorable_marks += keeps_marks ? plan->removed_marks : 0;
+}
+
+static struct plan make_plan(struct model *model, const struct ledger_command *command,
+                             struct bytes sku, uint32_t warehouse, const struct sighting *sighting)
+{
+    const struct stock_record now = state_record(model, sku, warehouse);
+    const struct balance before = balance_of(&now);
+    struct plan plan = {.balance = before};
+    plan.balance.quantity = now.on_hand + sighting->difference;
+    plan.signed_change = plan.balance.quantity - before.quantity;
+    plan_marks(model, command, state_stock(model, sku, warehouse), sighting, &plan);
+    plan.change =
+        balance_add(balance_show(&plan.balance, 0, model->time_ms), -1, balance_visible(&now));
+    plan.changes = balance_has_units(plan.change) || plan.signed_change != 0 ||
+                   plan.balance.marks[DAMAGED] != before.marks[DAMAGED] ||
+                   plan.balance.marks[INSPECTION] != before.marks[INSPECTION];
+    return plan;
+}
+
+/* ---- booking ---- */
+
+static struct stock_observed observed_after(const struct sighting *sighting,
+                                            const struct plan *plan, bool is_unchanged_feed_row)
+{
+    struct stock_observed observed = plan->balance.observed;
+    if (plan->change.on_hand != 0 || plan->signed_change != 0 ||
+        sighting->time_ms >= observed.basis_ms) {
+        observed.basis_ms = sighting->time_ms;
+        observed.net_of = sighting->net_of;
+        observed.orders_until_ms = sighting->orders_until_ms;
+    }
+    observed.time_ms = is_unchanged_feed_row ? observed.time_ms : sighting->time_ms;
+    observed.newest_ms = greater(observed.newest_ms, sighting->time_ms);
+    observed.import = sighting->import;
+    observed.stale_ms *= sighting->import != 0;
+    observed.skipped_ms *= sighting->import != 0;
+    return observed;
+}
+
+/* Returns whether the stock level has nothing to remember but the time of its observation. */
+static bool is_plain(const struct stock_observed *observed)
+{
+    const struct stock_observed plain = {.time_ms = observed->time_ms,
+                                         .newest_ms = observed->newest_ms,
+                                         .basis_ms = observed->basis_ms};
+    return memcmp(observed, &plain, sizeof plain) == 0;
+}
+
+static void book(struct model *model, const struct ledger_command *command, struct bytes sku,
+                 uint32_t warehouse, const struct sighting *sighting, const struct plan *plan)
+{
+    struct stock *stock = state_stock(model, sku, warehouse);
+    struct stock_record now = state_record(model, sku, warehouse);
+    bool is_count = command->kind == LEDGER_POST_COUNT;
+    bool has_row = stock == NULL || balance_has_units(plan->change);
+    bool is_unchanged_feed_row = sighting->is_feed && stock != NULL && !plan->changes;
+    now.observed = observed_after(sighting, plan, is_unchanged_feed_row);
+    now.allowance.observed = within_limit(greater(sighting->found, 0));
+    now.allowance.used = 0;
+    if (plan->signed_change != 0) {
+        now.allowance.unexplained = within_limit(plan->signed_change);
+        now.allowance.unexplained_ms = sighting->time_ms;
+    }
+    if (stock != NULL && (has_row || is_count)) {
+        now.counted_ms = model->time_ms;
+        now.counted_version = now.version + (plan->change.on_hand != 0);
+        state_note_stock(model, stock, &now);
+    } else if (stock != NULL) {
+        state_note_quietly(model, stock, &now);
+    }
+    if (has_row) {
+        struct moved by = plan->change;
+        bool needs_time = sighting->time_ms != model->time_ms || command->approved_by.len != 0 ||
+                          !is_plain(&now.observed);
+        by.occurred_ms = needs_time ? sighting->time_ms : 0;
+        by.observed = &now.observed;
+        by.allowance = &now.allowance;
+        state_write_row(model, sku, warehouse, is_count ? HISTORY_COUNT : HISTORY_SET, by,
+                        command->count_id, command);
+    }
+    adjustments_supersede(model, sku, warehouse, sighting->time_ms, is_unchanged_feed_row, command);
+}
+
+int64_t sightings_post_count(struct model *model, const struct ledger_command *command,
+                             const struct want *want, const struct sighting *sighting)
+{
+    const struct plan plan = make_plan(model, command, want->sku, want->warehouse, sighting);
+    book(model, command, want->sku, want->warehouse, sighting, &plan);
+    return plan.removed_marks;
+}
+
+void sightings_note_stale(struct model *model, struct bytes sku, uint32_t warehouse,
+                          int64_t time_ms)
+{
+    struct stock *stock = state_stock(model, sku, warehouse);
+    if (stock != NULL && model_version(model) >= 5) {
+        struct stock_record now = *state_stock_now(stock);
+        now.observed.stale_ms = greater(now.observed.stale_ms, time_ms);
+        state_note_quietly(model, stock, &now);
+    }
+}
+
+/* ---- checks ---- */
+
+bool sightings_splits_returns(struct model *model, const struct stock *stock,
+                              const struct sighting *sighting)
+{
+    if (stock == NULL || model_version(model) < 5 || limits_need_approval(model)) {
+        return false;
+    }
+    const struct stock_record *now = state_stock_now(stock);
+    int64_t allowance = greater(sighting->found, 100);
+    int64_t arrived_since = now->on_hand + sighting->difference - sighting->found;
+    int64_t quantity_then = now->on_hand - now->observed.shortfall - arrived_since;
+    if (quantity_then >= -allowance || arrived_since <= allowance) {
+        return false;
+    }
+    uint32_t first;
+    int64_t returned = 0;
+    if (!observations_first_after(model, stock, sighting->time_ms, sighting->from, &first)) {
+        return true;
+    }
+    for (uint32_t i = first; i < stock->changes.count; i++) {
+        const struct history_record *row = &stock->changes.items[i].row;
+        model->worked_lines += row->op != 0;
+        if (row->op == HISTORY_RETURN &&
+            (row->occurred_ms == 0 || row->occurred_ms > sighting->time_ms)) {
+            returned += balance_sellable(observations_change(row));
+        }
+    }
+    return returned > allowance;
+}
+
+/* Returns OK if the planned SetStock is to be booked now. */
+static enum ledger_verdict judge_plan(struct model *model, const struct ledger_command *command,
+                                      const struct sighting *sighting, const struct plan *plan)
+{
+    uint32_t warehouse = ledger_warehouse(command->warehouse);
+    const struct stock_record now = state_record(model, command->sku, warehouse);
+    bool is_approved = command->approved_by.len != 0;
+    int64_t size = limits_need_approval(model) ? plan->signed_change : plan->change.on_hand;
+    bool is_too_large = !is_approved && adjustments_is_too_large(model, size);
+    int64_t more_sellable = balance_sellable(plan->change);
+    if ((!is_approved &&
+         sightings_splits_returns(model, state_stock(model, command->sku, warehouse), sighting)) ||
+        (is_too_large && !limits_need_approval(model))) {
+        return LEDGER_LIMIT_EXCEEDED;
+    }
+    if ((plan->change.on_hand != 0 || more_sellable < 0) && !command->force &&
+        command->as_of_ms == 0 && conditions_sellable(&now) + more_sellable < now.reserved) {
+        return LEDGER_BELOW_RESERVED;
+    }
+    return is_too_large ? adjustments_wait(model, command, command->sku, warehouse, size)
+                        : LEDGER_OK;
+}
+
+static enum ledger_verdict judge_and_book(struct model *model, const struct ledger_command *command,
+                                          struct sighting *sighting, struct ledger_result *result)
+{
+    uint32_t warehouse = ledger_warehouse(command->warehouse);
+    struct stock *stock = state_stock(model, command->sku, warehouse);
+    struct stock_record now = state_record(model, command->sku, warehouse);
+    if (sighting->has_difference) {
+        sighting->found = now.on_hand + sighting->difference;
+    } else if (!measure(model, command, stock, sighting)) {
+        return LEDGER_TIME_OUT_OF_RANGE;
+    }
+    if (now.on_hand + sighting->difference > LIMIT_QUANTITY ||
+        sighting->difference < -LIMIT_QUANTITY) {
+        return LEDGER_OVERFLOW;
+    }
+    const struct plan plan = make_plan(model, command, command->sku, warehouse, sighting);
+    enum ledger_verdict verdict = judge_plan(model, command, sighting, &plan);
+    if (verdict == LEDGER_COUNT_STALE) { /* a newer observation is pending */
+        sightings_note_stale(model, command->sku, warehouse, sighting->time_ms);
+    }
+    if (verdict != LEDGER_OK) {
+        return verdict;
+    }
+    if (sighting->import != 0) {
+        imports_note_stock(model, command, sighting, plan.changes);
+        imports_note_size(model, command, plan.signed_change);
+    }
+    if (now.retired && !sighting->is_feed) {
+        now.retired = false;
+        state_edit_stock(model, stock, &now, command, balance_has_units(plan.change));
+        if (!balance_has_units(plan.change)) {
+            state_tell_alarm(model, stock, command->order_id, command);
+        }
+    }
+    book(model, command, command->sku, warehouse, sighting, &plan);
+    result->correction = plan.change.on_hand;
+    result->removed_marks = plan.removed_marks;
+    return LEDGER_OK;
+}
+
+enum ledger_verdict sightings_set_stock(struct model *model, const struct ledger_command *command,
+                                        struct sighting sighting, struct ledger_result *result)
+{
+    uint32_t warehouse = ledger_warehouse(command->warehouse);
+    sighting.orders_until_ms =
+        command->orders_until_ms < sighting.time_ms ? command->orders_until_ms : 0;
+    if (sighting.time_ms < model->time_ms) {
+        cutoffs_apply(model, command->sku, warehouse, sighting.time_ms + 1);
+    }
+    const struct stock_record now = state_record(model, command->sku, warehouse);
+    if (sighting.is_feed && command->approved_by.len == 0 && imports_has_row(model, command)) {
+        result->replayed = true;
+        return LEDGER_OK;
+    }
+    if (command->has_expected_version && command->expected_version != now.version) {
+        return command->expected_version == 0 ? LEDGER_ALREADY_EXISTS : LEDGER_VERSION_MISMATCH;
+    }
+    if (sighting.time_ms <
+        (sighting.is_feed ? stock_newest_observed_ms(&now) : stock_observed_ms(&now))) {
+        if (now.observed.import != 0) {
+            sightings_note_stale(model, command->sku, warehouse, sighting.time_ms);
+        }
+        return LEDGER_COUNT_STALE;
+    }
+    return judge_and_book(model, command, &sighting, result);
+}

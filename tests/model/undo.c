@@ -1,0 +1,147 @@
+/*
+ * undo.c - withdraws an import's observation of one stock level, from ledger version 5 on. The
+ * model starts where the import began and books the movements again. The ledger starts from today
+ * and subtracts.
+ */
+#include <stdlib.h>
+
+#include "base/limits.h"
+#include "state.h"
+
+/* The observations that are withdrawn together, because their imports are all undone. */
+struct chain {
+    struct imported_level oldest;
+    bool had_revived;
+    int64_t skipped_ms;
+};
+
+static struct imported_level removed_record(const struct imported_level *did)
+{
+    return (struct imported_level){
+        .flags = IMPORTED_STOCK, .from = did->replaced.from, .before = did->replaced.before};
+}
+
+static bool go_further_back(const struct model *model, const struct stock *stock,
+                            struct imported_level *did)
+{
+    const struct import *import = imports_find(model, did->before.import);
+    if (import == NULL || !import->is_undone) {
+        return false;
+    }
+    if ((did->flags & IMPORTED_REPLACED_RECORD) != 0) {
+        *did = removed_record(did);
+        return true;
+    }
+    const struct imported *below =
+        imports_find_level(model, import->tag, stock->sku, stock->warehouse);
+    if (below == NULL || (below->did.flags & IMPORTED_STOCK) == 0 ||
+        below->did.from.index > did->from.index ||
+        (below->did.from.index == did->from.index && below->did.from.sub > did->from.sub)) {
+        return false;
+    }
+    *did = below->did;
+    return true;
+}
+
+static struct chain find_chain(const struct model *model, const struct stock *stock,
+                               const struct imported_level *did)
+{
+    struct chain chain = {.oldest = *did,
+                          .skipped_ms = state_stock_now(stock)->observed.skipped_ms};
+    int depth = 0;
+    do {
+        chain.had_revived = chain.had_revived || (chain.oldest.flags & IMPORTED_REVIVAL) != 0;
+        chain.skipped_ms = greater(chain.skipped_ms, chain.oldest.before.skipped_ms);
+    } while (depth++ < 16 && go_further_back(model, stock, &chain.oldest));
+    return chain;
+}
+
+/* The stock level with only the movements since the import: first those on time, then late ones. */
+static struct balance replay(const struct stock *stock, const struct imported_level *did)
+{
+    struct stock_record then = {0};
+    uint32_t first = 0;
+    for (uint32_t i = 0; i < stock->changes.count; i++) {
+        const struct change *change = &stock->changes.items[i];
+        if (change->row.op != 0 && !observations_is_from(&change->row, did->from)) {
+            then = change->after;
+            first = i + 1;
+        }
+    }
+    then.observed = did->before;
+    struct balance balance = balance_of(&then);
+    for (int is_dated = 0; is_dated <= 1; is_dated++) {
+        for (uint32_t i = first; i < stock->changes.count; i++) {
+            const struct history_record *row = &stock->changes.items[i].row;
+            if (row->op != 0 && !observations_corrects(row) &&
+                (row->occurred_ms != 0) == is_dated) {
+                struct moved by = observations_change(row);
+                by.occurred_ms = row->occurred_ms < row->time_ms ? row->occurred_ms : 0;
+                by.confirmed_ms = row->confirmed_ms;
+                balance_move(&balance, &by, row->approved_by.len != 0);
+            }
+        }
+    }
+    return balance;
+}
+
+/* Returns whether the restored stock level lacks a report that a withdrawn one had displaced, or is
+ * still based on a withdrawn import. */
+static bool is_incomplete(const struct model *model, int64_t tag,
+                          const struct stock_observed *observed, bool changes)
+{
+    const struct import *import = imports_find(model, observed->import);
+    return observed->stale_ms >= observed->time_ms ||
+           (changes && observed->skipped_ms > greater(observed->time_ms, observed->basis_ms)) ||
+           (import != NULL && (import->is_undone || import->tag == tag));
+}
+
+struct withdrawn undo_plan(struct model *model, const struct imported *level)
+{
+    const struct stock *stock = state_stock(model, level->sku, level->warehouse);
+    const struct stock_record now = *state_stock_now(stock);
+    if (now.observed.import != level->tag) {
+        return (struct withdrawn){.verdict = LEDGER_COUNT_STALE, .stock = now};
+    }
+    const struct chain chain = find_chain(model, stock, &level->did);
+    if (!observations_look_back(stock, chain.oldest.from, &model->worked_lines)) {
+        return (struct withdrawn){.verdict = LEDGER_TIME_OUT_OF_RANGE, .stock = now};
+    }
+    struct balance balance = replay(stock, &chain.oldest);
+    if (llabs(balance.quantity) > LIMIT_QUANTITY) {
+        return (struct withdrawn){.verdict = LEDGER_OVERFLOW, .stock = now};
+    }
+    const struct moved shown = balance_show(&balance, 0, model->time_ms);
+    struct withdrawn result = {.verdict = LEDGER_OK,
+                               .stock = now,
+                               .by = balance_add(shown, -1, balance_visible(&now)),
+                               .signed_change = balance.quantity - balance_of(&now).quantity,
+                               .oldest = chain.oldest};
+    result.stock.retired = now.retired || chain.had_revived;
+    result.stock.observed = balance.observed;
+    result.stock.observed.stale_ms = greater(balance.observed.stale_ms, now.observed.stale_ms);
+    result.stock.observed.skipped_ms = chain.skipped_ms;
+    if (result.signed_change != 0) {
+        result.stock.allowance = (struct stock_allowance){
+            .observed = lesser(now.allowance.observed, shown.on_hand), .used = now.allowance.used};
+    }
+    result.is_incomplete = is_incomplete(model, level->tag, &result.stock.observed,
+                                         result.signed_change != 0 || balance_has_units(result.by));
+    return result;
+}
+
+void undo_restore_feed_row(struct model *model, const struct imported *level,
+                           const struct imported_level *oldest)
+{
+    const struct import *import = imports_find(model, oldest->before.import);
+    if ((oldest->flags & IMPORTED_REPLACED_RECORD) == 0 || import == NULL || import->is_undone) {
+        return;
+    }
+    struct imported_level *did =
+        imports_make_level(model, import->tag, level->sku, level->warehouse);
+    if ((did->flags & IMPORTED_STOCK) == 0) {
+        did->flags |= IMPORTED_STOCK;
+        did->from = oldest->replaced.from;
+        did->before = oldest->replaced.before;
+    }
+}
