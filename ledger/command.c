@@ -355,6 +355,10 @@ static bool check_condition(const struct ledger_command *command, struct error *
         return error_set(error, "from_condition cannot be combined with from_outside; set the "
                                 "condition when the units are received");
     }
+    if (command->expected_at_ms != 0 && command->from_condition > LEDGER_SELLABLE) {
+        return error_set(error, "expected_at lets incoming units be promised to customers, so it "
+                                "cannot be set for damaged or inspection units; omit it");
+    }
     if (command->kind != LEDGER_MARK_STOCK) {
         return true;
     }

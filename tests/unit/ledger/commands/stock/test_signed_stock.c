@@ -141,6 +141,7 @@ static const struct fixture_case cases[] = {
      "mark A 3 as=damaged => OK 3/0 v1 damaged=3\n"
      "ship t A=3 to=2 => INSUFFICIENT_STOCK | A 3>0 INSUFFICIENT_STOCK\n"
      "ship t A=4 to=2 from=damaged => INSUFFICIENT_STOCK | A 4>3 INSUFFICIENT_STOCK\n"
+     "ship t A=3 to=2 from=damaged expected=1h => MALFORMED_COMMAND\n"
      "ship t A=3 to=2 from=damaged => OK\n"
      "stock A => 0/0 v2\n"
      "receive t A=1 => OK\n"
