@@ -83,8 +83,6 @@ static bool rank_row(enum report_kind kind, const struct report_figures *figures
     case REPORT_RATES:
         *rank = report_stock_out_rate(figures);
         return figures->sold_out_ms > 0 || figures->expired_units > 0;
-    case REPORT_STOCK:
-        break;
     }
     return false;
 }
