@@ -348,7 +348,8 @@ bool ledger_should_store_request(const struct ledger *ledger, const struct ledge
     if (result->verdict == LEDGER_OK && ledger_request_outlasts_order(ledger, command)) {
         return true;
     }
-    if (ledger_is_feed_row(command) && result->verdict == LEDGER_OK && result->correction == 0) {
+    bool is_feed_row = command->kind == LEDGER_SET_STOCK && ledger_is_feed_row(command);
+    if (is_feed_row && result->verdict == LEDGER_OK && result->correction == 0) {
         /* Most rows of a stock feed correct nothing. They need no request record, because the
          * import's record detects their retries. */
         return false;

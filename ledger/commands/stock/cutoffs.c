@@ -72,7 +72,10 @@ void ledger_observe_cutoff(struct ledger *ledger, struct stock_slot *level, int6
                                                .import_id = cutoff->import_id};
             /* If the row is refused, the stock level stays as if no feed had left it out. */
             struct ledger_result unreported = {0};
+            const struct ledger_command *sent = ledger->sent; /* the row has a time of its own */
+            ledger->sent = NULL;
             ledger_set_stock(ledger, &row, NULL, &unreported);
+            ledger->sent = sent;
             return;
         }
     }

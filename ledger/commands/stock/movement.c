@@ -150,7 +150,10 @@ void ledger_write_movement(struct ledger *ledger, const struct posting *posting,
     row.more_follows = true;
     write_correction(ledger, row, quantities_subtract(start, before), time_ms);
     row.more_follows = posting->more_follows || !quantities_are_zero(rest);
-    row.occurred_ms = plan->movement.is_late ? time_ms : 0;
+    /* A release that is taken back is always dated, because the audit lets only such a hold
+     * overcommit. */
+    bool is_taken_back = posting->op == HISTORY_RESERVE;
+    row.occurred_ms = plan->movement.is_late || is_taken_back ? time_ms : 0;
     ledger_apply_posting(ledger, &row);
     write_correction(ledger, *posting, rest, time_ms);
 

@@ -43,10 +43,18 @@ static int64_t change_of(const struct order_units *sum, const struct history_rec
     return change.confirmed + (sum->has_backorders ? change.backordered : 0);
 }
 
+/* A plain SetStock may have cut such a row from the chain of dated rows, so add_later_row counts
+ * it. */
+static bool is_before_observation(const struct order_units *sum, const struct history_record *row)
+{
+    return row->time_ms <= sum->time_ms && sum->until_ms < sum->time_ms;
+}
+
 static bool add_dated_row(void *context, const struct history_record *row)
 {
     struct order_units *sum = context;
-    if (is_of_known_order(sum, row) && row->occurred_ms <= sum->time_ms) {
+    if (is_of_known_order(sum, row) && row->occurred_ms <= sum->time_ms &&
+        !is_before_observation(sum, row)) {
         sum->units += change_of(sum, row);
     }
     return is_within_expected(sum->units);
@@ -66,9 +74,8 @@ static bool add_later_row(void *context, const struct history_record *row)
         sum->released = 0;
     }
     int64_t change = change_of(sum, row);
-    bool is_before_observation = row->time_ms <= sum->time_ms && sum->until_ms < sum->time_ms;
-    if (row->occurred_ms == 0 && is_before_observation) {
-        if (row->op != HISTORY_COVER) {
+    if (is_before_observation(sum, row)) {
+        if (row->occurred_ms == 0 && row->op != HISTORY_COVER) {
             change = smaller(change, sum->released);
             sum->released -= row->op == HISTORY_DEDUCT ? 0 : change;
         }

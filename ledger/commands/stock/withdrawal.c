@@ -167,8 +167,11 @@ static void plan(struct ledger *ledger, const struct stock_slot *level, int64_t 
     /* The lost feed rows agreed with the quantity, so they matter only once it changes. */
     bool changes = withdrawal->signed_change != 0 || !quantities_are_zero(withdrawal->change);
     bool passes_lost_rows = changes && skipped_ms > larger(observed->time_ms, observed->basis_ms);
-    withdrawal->is_incomplete = observed->stale_ms >= observed->time_ms || passes_lost_rows ||
-                                is_undone(ledger, observed->import);
+    /* This import may have observed the stock level twice, with another import in between. */
+    bool is_still_imported =
+        observed->import == record->observed.import || is_undone(ledger, observed->import);
+    withdrawal->is_incomplete =
+        observed->stale_ms >= observed->time_ms || passes_lost_rows || is_still_imported;
 }
 
 /* The rule of ledger version 4, before FEATURE_COMPLETE_UNDO. */

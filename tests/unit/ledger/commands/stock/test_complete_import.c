@@ -38,6 +38,12 @@ static const struct fixture_case cases[] = {
                                       "wait 400d\n"
                                       "tick\n"
                                       "set N 9 as-of=-401d import=old => OK 9/0 v1\n"},
+    {"a retry does not book the cutoff again", "complete new as-of=-10m id=r => OK\n"
+                                               "complete new as-of=-10m id=r => OK replayed\n"},
+    {"the cutoff also applies while the clocks are wrong",
+     "complete new as-of=-10m => OK\n"
+     "clocks 1h\n"
+     "adjust M +5 force occurred=-20m => OK 0/0 v3\n"},
 };
 
 int main(void)

@@ -104,6 +104,22 @@ static const struct fixture_case cases[] = {
      "wait 1m\n"
      "deduct o force occurred=-5m => OK DEDUCTED\n"
      "set A 7 as-of=-3m import=f net-confirmed => OK existed 7/0 v2\n"},
+    {"a release is taken back in its own millisecond",
+     "reserve o A=3 confirm force => OK ACTIVE\n"
+     "wait 6m\n"
+     "cancel o => OK RELEASED existed\n"
+     "set A 1 as-of=-4s => OK 1/0 v2\n"
+     "deduct o reacquire occurred=-5s => OK DEDUCTED\n"
+     "stock A => 1/0 v4\n"},
+    {"orders_until reaches back past a plain SetStock",
+     "set A 10 => OK 10/0 v1\n"
+     "reserve o A=4 confirm => OK ACTIVE\n"
+     "wait 10s\n"
+     "deduct o occurred=-1s => OK DEDUCTED\n"
+     "wait 1s\n"
+     "set A 5 => OK 5/0 v3\n"
+     "wait 1s\n"
+     "set A 5 net-confirmed orders-until=-8s => OK 5/0 v3\n"},
 };
 
 int main(void)

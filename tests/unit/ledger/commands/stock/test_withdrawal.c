@@ -104,6 +104,12 @@ static const struct fixture_case cases[] = {
      "set C 1 import=f => OK 1/0 v1\n"
      "undo f id=r => OK restored=3 skipped=0 | B 50>10 INSUFFICIENT_STOCK\n"
      "undo f dry-run => OK restored=0 skipped=0\n"},
+    {"an earlier observation of the same import that remains is named",
+     "set B 5 as-of=-3s import=a => OK 5/0 v1\n"
+     "set B 7 as-of=-2s import=b => OK existed 7/0 v2\n"
+     "set B 9 as-of=-1s import=a => OK existed 9/0 v3\n"
+     "undo b => OK restored=0 skipped=1 | B 7>9 COUNT_STALE\n"
+     "undo a => OK restored=0 skipped=1 | B 9>5 COUNT_STALE\n"},
 };
 
 static void check_corrections(void *context, uint32_t position, const struct ledger_result *result)
