@@ -16,7 +16,7 @@ import harness  # first: it finds grpcio and the stubs
 from command import DONE, REFUSED, USAGE, CommandCase
 
 # A zone in which it is about noon, so that "1h" is always today, and no test runs across midnight.
-HOURS_WEST = datetime.datetime.now(datetime.timezone.utc).hour - 12
+HOURS_WEST = datetime.datetime.now(datetime.UTC).hour - 12
 ZONE = datetime.timezone(datetime.timedelta(hours=-HOURS_WEST))
 ENVIRONMENT = {"TZ": f"NOON{HOURS_WEST:+d}", "HOLDFAST_ACTOR": "tom"}
 BERLIN = "CET-1CEST,M3.5.0,M10.5.0/3"
