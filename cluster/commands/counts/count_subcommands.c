@@ -96,7 +96,8 @@ static bool check_none_moved(struct cli *cli, const hf_line *lines, size_t count
     if (!none) {
         cli_fail(cli, EXIT_CODE_REFUSED,
                  "sold or moved in the same minute as --counted-at: %.*s; nothing was submitted. "
-                 "Recount these SKUs, or include seconds, such as 14:05:30",
+                 "Recount these SKUs, or include seconds, such as 14:05:30. Seconds do not help if "
+                 "a SKU moved between that time and the opening of the count",
                  (int)names.len, (const char *)names.data);
     }
     buffer_free(&names);
