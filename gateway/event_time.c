@@ -30,6 +30,7 @@ bool event_time_set(hf_request *request, int64_t time_ms)
 {
     switch ((int)request->command.kind) {
     case HF_SET_STOCK:
+    case HF_COMPLETE_IMPORT:
         request->as_of_ms = time_ms;
         return true;
     case HF_ADJUST_STOCK:
@@ -38,6 +39,7 @@ bool event_time_set(hf_request *request, int64_t time_ms)
     case HF_DEDUCT_NOW:
     case HF_RETURN_ORDER:
     case HF_CANCEL:
+    case HF_RELEASE:
         request->occurred_at_ms = time_ms;
         return true;
     default:

@@ -80,6 +80,10 @@ void job_set_request_id(struct job *job, hf_command *command, const char *operat
  * the job and returns false if the header is invalid or does not apply to the command. */
 bool job_apply_occurred_at(struct job *job, hf_request *request);
 
+/* Logs the lines of successful returns and cancellations that were not restocked in full, because
+ * the shops' APIs have no field for a warning. job_send does this itself. */
+void job_log_warnings(const struct job *job, const hf_results *results);
+
 /* ---- completing the job ---- */
 
 /* Replies with `message`, a protobuf-c message of the method's output type. The message is encoded

@@ -17,6 +17,7 @@
 #include "base/error.h"
 #include "base/hash.h"
 #include "base/limits.h"
+#include "daemon/log.h"
 #include "event_time.h"
 #include "message_strings.h"
 #include "traces.h"
@@ -238,9 +239,25 @@ void job_fail(struct job *job, enum rpc_status status, const char *format, ...)
 
 /* ---- calling the ledger ---- */
 
+void job_log_warnings(const struct job *job, const hf_results *results)
+{
+    for (size_t i = 0; i < results->count; i++) {
+        const hf_result *result = &results->items[i];
+        for (size_t k = 0; result->verdict == HF_OK && k < result->failed_line_count; k++) {
+            const hf_failed_line *line = &result->failed_lines[k];
+            log_warning("returned units were not restocked",
+                        LOG_TEXT("method", job->method->method->name), LOG_TEXT("sku", line->sku),
+                        LOG_NUMBER("warehouse", line->warehouse),
+                        LOG_NUMBER("returned", (uint64_t)line->requested),
+                        LOG_NUMBER("restocked", (uint64_t)line->available));
+        }
+    }
+}
+
 static void on_results(void *user, hf_results *results)
 {
     struct job *job = user;
+    job_log_warnings(job, results);
     job->answer(job, results);
     hf_free(results);
 }
@@ -279,7 +296,7 @@ bool job_apply_occurred_at(struct job *job, hf_request *request)
             return true;
         }
         error_set(&error, "the header occurred-at applies only to calls that set, add, remove, "
-                          "sell or return stock");
+                          "sell, release or return stock");
     }
     job_fail(job, RPC_INVALID_ARGUMENT, "%s", error.text);
     return false;

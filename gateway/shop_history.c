@@ -34,6 +34,11 @@ enum shop_change shop_change_of(const hf_history_row *row, int64_t *units)
     return locked > 0 ? SHOP_LOCK : SHOP_UNLOCK;
 }
 
+const char *shop_change_remark(const hf_history_row *row)
+{
+    return row->op == HF_OP_CORRECTION && *row->remark == '\0' ? "correction" : row->remark;
+}
+
 int64_t shop_change_id(const hf_history_row *row)
 {
     return (int64_t)row->log_index * IDS_PER_LOG_ENTRY + row->sub;

@@ -29,6 +29,9 @@ struct shop_history {
  * its quantity in *units, which is positive if the change leaves more units to sell. */
 enum shop_change { SHOP_ADD, SHOP_REDUCE, SHOP_LOCK, SHOP_UNLOCK };
 enum shop_change shop_change_of(const hf_history_row *row, int64_t *units);
+/* Returns the row's remark. A CORRECTION without one gets "correction", because it would otherwise
+ * look like a delivery or a sale. */
+const char *shop_change_remark(const hf_history_row *row);
 /* Returns a numeric id for the row. Later changes have greater ids. */
 int64_t shop_change_id(const hf_history_row *row);
 

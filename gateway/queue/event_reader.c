@@ -192,6 +192,14 @@ static bool parse_lines(struct event *event, const json_t *data, struct error *e
 
 /* ---- times and conditions ---- */
 
+/* Finds a field in the event, or else in its envelope. */
+static const json_t *find_in_message(const struct event *event, const json_t *root,
+                                     enum event_field which)
+{
+    const json_t *value = find_field(event, unwrap_envelope(root), which);
+    return value != NULL ? value : find_field(event, root, which);
+}
+
 /* Reads the time from the event, or else from its envelope, and applies it to the request. Sets
  * *time_ms to 0 if the event has no time or its action does not use one. */
 static bool parse_time(struct event *event, const json_t *root, int64_t *time_ms,
@@ -199,10 +207,7 @@ static bool parse_time(struct event *event, const json_t *root, int64_t *time_ms
 {
     enum event_time time_rule =
         event->row->fields[EVENT_TIME] != NULL ? TIME_REQUIRED : event->row->action->time;
-    const json_t *value = find_field(event, unwrap_envelope(root), EVENT_TIME);
-    if (value == NULL) {
-        value = find_field(event, root, EVENT_TIME);
-    }
+    const json_t *value = find_in_message(event, root, EVENT_TIME);
     *time_ms = 0;
     if (time_rule == TIME_IF_MAPPED || value == NULL) {
         return time_rule != TIME_REQUIRED ||
@@ -243,6 +248,58 @@ static bool parse_condition(struct event *event, const json_t *data, struct erro
     return parse_warehouse(event, EVENT_DESTINATION, value, &request->destination, error);
 }
 
+/* ---- observations ---- */
+
+static bool parse_stated_mark(const struct event *event, const json_t *data, enum event_field which,
+                              bool *is_stated, int64_t *units, struct error *error)
+{
+    *is_stated = event->row->fields[which] != NULL;
+    return !*is_stated || (parse_integer(find_field(event, data, which), units) && *units >= 0) ||
+           error_set(error, "%s is missing, negative or not an integer", name_of(event, which));
+}
+
+static bool parse_orders_until(struct event *event, const json_t *root, struct error *error)
+{
+    const char *key = event->row->fields[EVENT_ORDERS_UNTIL];
+    if (key == NULL) {
+        return true;
+    }
+    const json_t *value = find_in_message(event, root, EVENT_ORDERS_UNTIL);
+    if (value == NULL) {
+        return error_set(error, "the event has no %s", key);
+    }
+    return event_time_parse(key, id_text(event, value), &event->request.orders_until_ms, error);
+}
+
+/* Reads what a `set` event states beside its quantity. */
+static bool parse_observation(struct event *event, const json_t *root, struct error *error)
+{
+    const json_t *data = unwrap_envelope(root);
+    hf_request *request = &event->request;
+    /* A cluster below ledger version 5 would keep such an event, and all behind it, waiting. */
+    if (event->lines->quantity < 0 && !event->row->net_of_backordered) {
+        return error_set(error,
+                         "%s is negative. If it leaves out backorders, set net-of=backordered",
+                         name_of(event, EVENT_QUANTITY));
+    }
+    request->net_of_confirmed = event->row->net_of_confirmed;
+    request->net_of_backordered = event->row->net_of_backordered;
+    request->net_of_unsellable = event->row->net_of_unsellable;
+    return parse_orders_until(event, root, error) &&
+           parse_stated_mark(event, data, EVENT_DAMAGED, &request->has_damaged, &request->damaged,
+                             error) &&
+           parse_stated_mark(event, data, EVENT_INSPECTION, &request->has_inspection,
+                             &request->inspection, error);
+}
+
+/* Events with the same name and time form one import. */
+static void set_import_id(struct event *event, const char *name, int64_t time_ms)
+{
+    json_t *import_id = json_sprintf("%s:%" PRId64, name, time_ms);
+    json_array_append_new(event->owned_json, import_id);
+    event->request.import_id = json_string_value(import_id);
+}
+
 /* ---- request ids ---- */
 
 static struct hash128 hash_lines(const struct event *event)
@@ -262,6 +319,7 @@ static struct hash128 hash_lines(const struct event *event)
  * that is too long is replaced by its hash. */
 static void set_request_id(struct event *event, const char *event_id, int64_t time_ms)
 {
+    const hf_request *request = &event->request;
     struct buffer id = {0};
     buffer_printf(&id, "%s:%s", event->row->name, event->subject);
     if (event->row->action->may_repeat && *event_id != '\0') {
@@ -271,6 +329,10 @@ static void set_request_id(struct event *event, const char *event_id, int64_t ti
         buffer_printf(&id, ":%016" PRIx64 "%016" PRIx64, lines.high, lines.low);
         if (time_ms != 0) {
             buffer_printf(&id, ":%" PRId64, time_ms);
+        }
+        if (request->has_damaged || request->has_inspection || request->orders_until_ms != 0) {
+            buffer_printf(&id, ":%" PRId64 ":%" PRId64 ":%" PRId64, request->damaged,
+                          request->inspection, request->orders_until_ms);
         }
     }
     if (id.len > LIMIT_ID_BYTES) {
@@ -302,14 +364,28 @@ static bool build_stock_command(struct event *event, const json_t *data, int64_t
     request->command.reason = event->row->name;
     request->command.lines = NULL;
     request->command.line_count = 0;
-    /* Events with the same name and time form one import. */
     if (request->command.kind == HF_SET_STOCK) {
-        json_t *import_id = json_sprintf("%s:%" PRId64, event->row->name, time_ms);
-        json_array_append_new(event->owned_json, import_id);
-        request->import_id = json_string_value(import_id);
-        request->net_of_confirmed = event->row->net_of_confirmed;
-        request->net_of_unsellable = event->row->net_of_unsellable;
+        set_import_id(event, event->row->name, time_ms);
     }
+    return true;
+}
+
+/* Builds a CompleteImport. Its feed's time and its warehouse identify it. */
+static bool build_completion(struct event *event, const json_t *root, struct error *error)
+{
+    hf_request *request = &event->request;
+    const json_t *warehouse = find_field(event, unwrap_envelope(root), EVENT_WAREHOUSE);
+    int64_t time_ms;
+    char number[16];
+    if (!parse_time(event, root, &time_ms, error) ||
+        !parse_warehouse(event, EVENT_WAREHOUSE, warehouse, &request->command.warehouse, error)) {
+        return false;
+    }
+    set_import_id(event, event->row->feed, time_ms);
+    request->sku_prefix = event->row->sku_prefix;
+    event->subject = request->import_id;
+    snprintf(number, sizeof number, "%u", request->command.warehouse);
+    set_request_id(event, number, time_ms);
     return true;
 }
 
@@ -356,9 +432,15 @@ static bool build_request(struct event *event, const struct event_source *source
     int64_t time_ms;
     event->request = (hf_request)HF_REQUEST(action->kind);
     event->request.command.add_lines = action->kind == HF_RESERVE && !action->confirms;
+    event->request.command.actor = event->row->actor;
     event->request.confirm = action->confirms;
+    event->request.force = event->row->force;
+    if (action->kind == HF_COMPLETE_IMPORT) {
+        return build_completion(event, root, error);
+    }
     if (!parse_subject(event, data, error) || !parse_time(event, root, &time_ms, error) ||
-        (has_condition && !parse_condition(event, data, error))) {
+        (has_condition && !parse_condition(event, data, error)) ||
+        (action->kind == HF_SET_STOCK && !parse_observation(event, root, error))) {
         return false;
     }
     const char *id = find_event_id(event, source, root, data);

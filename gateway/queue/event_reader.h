@@ -22,7 +22,7 @@ struct event_source {
 struct event {
     const struct event_row *row;
     hf_request request;  /* not set if the event's action is "ignore" */
-    const char *subject; /* the order id, or the SKU if the event has no order */
+    const char *subject; /* the order id, the SKU of a stock event, or the import id */
     json_t *owned_json;  /* private: owns the strings that `request` points to */
     hf_line *lines;
     char *request_id;

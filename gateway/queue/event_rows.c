@@ -39,6 +39,8 @@ static const struct event_action actions[] = {
      .is_on_stock = true},
     {"mark", HF_MARK_STOCK, true, true, "StockMarked", "StockMarkFailed", TIME_OPTIONAL,
      .is_on_stock = true},
+    {"complete", HF_COMPLETE_IMPORT, false, true, "ImportCompleted", "ImportCompleteFailed",
+     .time = TIME_REQUIRED},
     {.name = "ignore"},
 };
 #define ACTION_COUNT (sizeof actions / sizeof *actions)
@@ -51,8 +53,8 @@ static const char defaults[][2][20] = {
 };
 
 static const char *const field_names[EVENT_FIELDS] = {
-    "order", "lines", "sku",       "quantity", "warehouse",
-    "id",    "time",  "condition", "from",     "destination",
+    "order",     "lines", "sku",         "quantity",     "warehouse", "id",         "time",
+    "condition", "from",  "destination", "orders-until", "damaged",   "inspection",
 };
 
 /* ---- names ---- */
@@ -126,6 +128,9 @@ static void clear_row(struct event_row *row)
     free(row->key);
     free(row->queue);
     free(row->as);
+    free(row->actor);
+    free(row->feed);
+    free(row->sku_prefix);
     for (size_t i = 0; i < EVENT_FIELDS; i++) {
         free(row->fields[i]);
     }
@@ -182,15 +187,56 @@ static bool parse_net_of(struct event_row *row, const char *value, struct error 
     bool *flag = NULL;
     if (strcmp(value, "confirmed") == 0) {
         flag = &row->net_of_confirmed;
+    } else if (strcmp(value, "backordered") == 0) {
+        flag = &row->net_of_backordered;
     } else if (strcmp(value, "unsellable") == 0) {
         flag = &row->net_of_unsellable;
     }
     if (flag == NULL || row->action->kind != HF_SET_STOCK) {
-        return error_set(
-            error, "net-of applies only to the action set, and takes confirmed or unsellable");
+        return error_set(error, "net-of applies only to the action set, and takes confirmed, "
+                                "backordered or unsellable");
     }
     *flag = true;
     return true;
+}
+
+static bool parse_force(struct event_row *row, const char *value, struct error *error)
+{
+    hf_command_kind kind = row->action->kind;
+    if (kind != HF_DEDUCT_NOW && kind != HF_DEDUCT && kind != HF_ADJUST_STOCK &&
+        kind != HF_MARK_STOCK && !row->action->confirms) {
+        return error_set(error, "force applies only to the actions sell, deduct, hold-paid, adjust "
+                                "and mark");
+    }
+    row->force = strcmp(value, "yes") == 0;
+    return row->force || strcmp(value, "no") == 0 ||
+           error_set(error, "invalid value '%s' for force. Use yes or no", value);
+}
+
+/* Checks the options that describe a feed, which only the actions set and complete take. */
+static bool check_feed_options(const struct event_rows *rows, const struct event_row *row,
+                               struct error *error)
+{
+    for (size_t i = EVENT_ORDERS_UNTIL; i < EVENT_FIELDS; i++) {
+        if (row->fields[i] != NULL && row->action->kind != HF_SET_STOCK) {
+            return error_set(error, "the action %s does not take %s=", row->action->name,
+                             field_names[i]);
+        }
+    }
+    if (row->fields[EVENT_ORDERS_UNTIL] != NULL && !row->net_of_confirmed &&
+        !row->net_of_backordered) {
+        return error_set(error, "orders-until= requires net-of=confirmed or net-of=backordered");
+    }
+    if (row->action->kind != HF_COMPLETE_IMPORT) {
+        return (row->feed == NULL && row->sku_prefix == NULL) ||
+               error_set(error, "feed= and sku-prefix= apply only to the action complete");
+    }
+    /* The name must be exact, because it is a part of the import id. */
+    const struct event_row *feed = row->feed != NULL ? find_name(rows, row->feed) : NULL;
+    return (feed != NULL && feed->action->kind == HF_SET_STOCK &&
+            strcmp(feed->name, row->feed) == 0) ||
+           error_set(error, "the action complete requires feed=EVENT, with the exact name of an "
+                            "event that an earlier line maps to set");
 }
 
 /* Rejects any option that the row's action would ignore, and an invalid `as` condition. */
@@ -232,6 +278,15 @@ static char **find_option_slot(struct event_row *row, const char *name)
     if (strcmp(name, "as") == 0) {
         return &row->as;
     }
+    if (strcmp(name, "actor") == 0) {
+        return &row->actor;
+    }
+    if (strcmp(name, "feed") == 0) {
+        return &row->feed;
+    }
+    if (strcmp(name, "sku-prefix") == 0) {
+        return &row->sku_prefix;
+    }
     for (size_t i = 0; i < EVENT_FIELDS; i++) {
         if (strcmp(name, field_names[i]) == 0) {
             return &row->fields[i];
@@ -250,14 +305,19 @@ static bool parse_option(struct event_row *row, char *word, struct error *error)
         if (strcmp(word, "net-of") == 0) {
             return parse_net_of(row, value, error);
         }
+        if (strcmp(word, "force") == 0) {
+            return parse_force(row, value, error);
+        }
         option_slot = find_option_slot(row, word);
     }
     if (option_slot == NULL || *value == '\0' || strlen(value) > LIMIT_ID_BYTES) {
         return error_set(
             error,
-            "invalid option '%s'. The action may be followed by key=, queue=, as=, net-of=, or a "
-            "field mapping: order=, lines=, sku=, quantity=, warehouse=, id=, time=, condition=, "
-            "from=, destination=",
+            "invalid option '%s'. The action may be followed by key=, queue=, as=, net-of=, "
+            "force=, "
+            "actor=, feed=, sku-prefix=, or a field mapping: order=, lines=, sku=, quantity=, "
+            "warehouse=, id=, time=, condition=, from=, destination=, orders-until=, damaged=, "
+            "inspection=",
             word);
     }
     free(*option_slot);
@@ -293,7 +353,7 @@ static bool parse_row(struct event_rows *rows, const char *name, char *value, st
             return false;
         }
     }
-    if (!check_options(row, error)) {
+    if (!check_options(row, error) || !check_feed_options(rows, row, error)) {
         return false;
     }
     return (rows->count <= LIMIT_EVENT_ROWS && strlen(name) <= LIMIT_ID_BYTES) ||

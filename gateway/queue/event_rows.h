@@ -39,6 +39,10 @@ enum event_field {
     EVENT_CONDITION,
     EVENT_FROM,
     EVENT_DESTINATION,
+    /* These have no default keys. They are read only if the row maps them, and then required. */
+    EVENT_ORDERS_UNTIL,
+    EVENT_DAMAGED,
+    EVENT_INSPECTION,
     EVENT_FIELDS
 };
 
@@ -49,7 +53,12 @@ struct event_row {
     char *queue;                /* the shop's queue to consume from; NULL to bind to the exchange */
     char *fields[EVENT_FIELDS]; /* JSON key of each field; NULL for the default keys */
     char *as;                   /* default condition for events that have none, or NULL */
+    char *actor;                /* the actor of the commands, or NULL */
+    char *feed;                 /* complete: the name of the events that are the feed's rows */
+    char *sku_prefix;           /* complete: the prefix of the SKUs that the feed covers, or NULL */
+    bool force;
     bool net_of_confirmed;
+    bool net_of_backordered;
     bool net_of_unsellable;
     bool is_configured; /* the row comes from the --events file */
 };

@@ -196,7 +196,7 @@ static bool publish_results(struct intake *intake, size_t first, const hf_result
 {
     const struct queue_options *options = intake->worker->options;
     for (size_t i = 0; i < results->count; i++) {
-        if (outgoing_from_result(&intake->outgoing, &intake->events[first + i], &results->items[i],
+        if (outgoing_from_result(&intake->outgoing, &intake->events[first + i], results, i,
                                  options->cloud_events)) {
             const struct broker_outgoing_message post =
                 outgoing_post(&intake->outgoing, options->exchange);

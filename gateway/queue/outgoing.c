@@ -107,9 +107,32 @@ static json_t *failed_lines(const hf_result *result)
     return lines;
 }
 
-bool outgoing_from_result(struct outgoing *outgoing, const struct event *event,
-                          const hf_result *result, bool cloud_events)
+/* Returns the fields that say what the result is about. */
+static json_t *subject_fields(const struct event *event)
 {
+    const hf_command *command = &event->request.command;
+    json_t *data = json_object();
+    if (command->order_id != NULL) {
+        json_object_set_new(data, "order_id", json_string(command->order_id));
+    } else if (command->sku != NULL) {
+        json_object_set_new(data, "sku", json_string(command->sku));
+    }
+    json_object_set_new(data, "cause", json_string(event->row->name));
+    if (command->order_id == NULL) {
+        json_object_set_new(data, "warehouse",
+                            json_integer(command->warehouse != 0 ? command->warehouse : 1));
+    }
+    if (event->request.import_id != NULL) {
+        json_object_set_new(data, "import_id", json_string(event->request.import_id));
+    }
+    return data;
+}
+
+bool outgoing_from_result(struct outgoing *outgoing, const struct event *event,
+                          const hf_results *results, size_t at, bool cloud_events)
+{
+    const hf_result *result = &results->items[at];
+    const hf_v1_command_result *details = hf_result_message_at(results, at);
     const struct event_action *action = event->row->action;
     const hf_command *command = &event->request.command;
     bool succeeded = result->verdict == HF_OK;
@@ -117,15 +140,7 @@ bool outgoing_from_result(struct outgoing *outgoing, const struct event *event,
     if (outgoing->type == NULL) {
         return false;
     }
-    json_t *data = json_pack("{s:s, s:s}", action->is_on_stock ? "sku" : "order_id", event->subject,
-                             "cause", event->row->name);
-    if (action->is_on_stock) {
-        json_object_set_new(data, "warehouse",
-                            json_integer(command->warehouse != 0 ? command->warehouse : 1));
-    }
-    if (event->request.import_id != NULL) {
-        json_object_set_new(data, "import_id", json_string(event->request.import_id));
-    }
+    json_t *data = subject_fields(event);
     if (!succeeded) {
         json_object_set_new(data, "reason", json_string(hf_verdict_name(result->verdict)));
         json_object_set_new(data, "message", json_string(result->message));
@@ -133,6 +148,15 @@ bool outgoing_from_result(struct outgoing *outgoing, const struct event *event,
     if (command->line_count > 0 || !succeeded) {
         json_object_set_new(data, "lines",
                             succeeded ? requested_lines(command) : failed_lines(result));
+    }
+    if (succeeded && result->failed_line_count > 0) {
+        json_object_set_new(data, "warnings", failed_lines(result));
+    }
+    if (details != NULL && details->adjustment != 0) {
+        json_object_set_new(data, "adjustment", json_integer((json_int_t)details->adjustment));
+    }
+    if (details != NULL && details->removed_marks != 0) {
+        json_object_set_new(data, "removed_marks", json_integer(details->removed_marks));
     }
     outgoing->stream = BROKER_ANSWERS;
     set_text(&outgoing->key, outgoing->type);
@@ -282,6 +306,9 @@ void outgoing_from_change(struct outgoing *outgoing, const hf_event *event, bool
     put_number(data, "reserved_after", row->reserved_after);
     put_details(data, row->op, &event->details);
     put_version4_fields(data, hf_event_message(event)->change);
+    if (hf_event_message(event)->change->forced) {
+        json_object_set_new(data, "forced", json_true());
+    }
     put_text(data, "order_id", row->order_id);
     put_text(data, "actor", row->actor);
     put_text(data, "approved_by", event->details.approved_by);

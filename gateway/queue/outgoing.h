@@ -23,10 +23,10 @@ struct outgoing {
     const char *content_type;
 };
 
-/* Builds the message for an event's result. Returns false if the action publishes nothing for this
- * result. */
+/* Builds the message for an event's result, which is results->items[at]. Returns false if the
+ * action publishes nothing for this result. */
 bool outgoing_from_result(struct outgoing *outgoing, const struct event *event,
-                          const hf_result *result, bool cloud_events);
+                          const hf_results *results, size_t at, bool cloud_events);
 /* Returns true if the watch event is a change to a stock level or a warehouse. Only such events may
  * be passed to outgoing_from_change. */
 bool outgoing_is_change(const hf_event *event);

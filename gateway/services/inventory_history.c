@@ -32,7 +32,7 @@ static void reply_history(struct job *job, int64_t product_id, const struct shop
         row->stock_before = shop_int32(from->on_hand_before);
         row->stock_after = shop_int32(from->on_hand_after);
         row->operator_ = job_text(job, "%s", from->actor);
-        row->remark = job_text(job, "%s", from->remark);
+        row->remark = job_text(job, "%s", shop_change_remark(from));
         row->created_at = shop_time(&rows[i].created_at, from->time_ms);
         out.history[i] = row;
     }

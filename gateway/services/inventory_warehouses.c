@@ -6,7 +6,12 @@
  * warehouse also creates an empty placeholder stock level in the warehouse. Creating the
  * placeholder succeeds for only one of the calls. The same batch retires the placeholder, so users
  * never see it.
+ *
+ * With an idempotency key, the batch's request id consists of the key and the number. A retry does
+ * not know the number, so it first sends the batch for each warehouse of the same name that has a
+ * placeholder. The ledger replays the batch that created one of them, and refuses the others.
  */
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/limits.h"
@@ -95,15 +100,27 @@ static bool visit_warehouses(struct job *job,
 
 /* ---- create ---- */
 
-static void record_last_number(void *context, const hf_warehouse *warehouse)
+struct existing_warehouses {
+    const char *name;
+    uint32_t last_number;
+    uint32_t *namesakes; /* the numbers of those that have `name`, in ascending order */
+    size_t namesake_count;
+};
+
+static void note_existing(void *context, const hf_warehouse *warehouse)
 {
-    *(uint32_t *)context = warehouse->warehouse;
+    struct existing_warehouses *existing = context;
+    existing->last_number = warehouse->warehouse;
+    if (strcmp(warehouse->name, existing->name) == 0) {
+        existing->namesakes = memory_realloc(existing->namesakes, (existing->namesake_count + 1) *
+                                                                      sizeof *existing->namesakes);
+        existing->namesakes[existing->namesake_count++] = warehouse->warehouse;
+    }
 }
 
-/* Creates a warehouse with the given number. Returns HF_ALREADY_EXISTS if another call has just
- * taken that number. */
-static hf_verdict try_create(struct job *job, const Inventory__WarehouseInfo *in, uint32_t number,
-                             hf_results **results)
+/* Creates a warehouse with the given number. Returns HF_ALREADY_EXISTS if another call has taken
+ * that number. After any other error, fails the job. */
+static hf_verdict try_create(struct job *job, const Inventory__WarehouseInfo *in, uint32_t number)
 {
     hf_request create_placeholder = HF_REQUEST(HF_SET_STOCK);
     hf_request retire_placeholder = HF_REQUEST(HF_RETIRE_SKU);
@@ -113,31 +130,61 @@ static hf_verdict try_create(struct job *job, const Inventory__WarehouseInfo *in
     create_placeholder.command.has_expected_version = true;
     const hf_request requests[] = {create_placeholder, retire_placeholder,
                                    make_put_request(job, in, number, true)};
-    return hf_execute_atomic(job_client(job), requests, 3, NULL, 0, job_options(job), results);
+    const char *key = job_key(job);
+    const char *request_id = key != NULL ? job_text(job, "%s %u", key, number) : NULL;
+    hf_results *results;
+    hf_verdict verdict =
+        hf_execute_atomic(job_client(job), requests, 3, request_id, key != NULL ? HF_UNDATED : 0,
+                          job_options(job), &results);
+    if (verdict != HF_OK && verdict != HF_ALREADY_EXISTS) {
+        job_refuse(job, verdict, results->items[0].message);
+    }
+    hf_free(results);
+    return verdict;
+}
+
+/* Like try_create, for a warehouse that exists. Returns HF_OK if an earlier call with the same key
+ * created it. Without a placeholder, the batch would overwrite the warehouse, so it is not sent. */
+static hf_verdict try_replay(struct job *job, const Inventory__WarehouseInfo *in, uint32_t number)
+{
+    const hf_stock_key placeholder = {PLACEHOLDER_SKU, number};
+    hf_stock_list *found;
+    hf_verdict verdict = hf_get_stocks(job_client(job), &placeholder, 1, job_options(job), &found);
+    if (verdict != HF_OK) {
+        job_refuse(job, verdict, found->message);
+    } else {
+        verdict =
+            found->items[0].verdict == HF_OK ? try_create(job, in, number) : HF_ALREADY_EXISTS;
+    }
+    hf_free(found);
+    return verdict;
 }
 
 void inventory_create_warehouse(struct job *job, const void *input)
 {
     Inventory__WarehouseInfo out = *(const Inventory__WarehouseInfo *)input;
+    struct existing_warehouses existing = {.name = out.name};
     uint32_t number = 0;
-    hf_results *results = NULL;
     hf_verdict verdict = HF_ALREADY_EXISTS;
-    if (!check_phone(job, &out) || !visit_warehouses(job, record_last_number, &number)) {
+    if (!check_phone(job, &out) || !visit_warehouses(job, note_existing, &existing)) {
+        free(existing.namesakes);
         return;
     }
+    size_t candidates = job_key(job) != NULL ? existing.namesake_count : 0;
+    while (verdict == HF_ALREADY_EXISTS && candidates > 0) {
+        number = existing.namesakes[--candidates];
+        verdict = try_replay(job, &out, number);
+    }
+    free(existing.namesakes);
     while (verdict == HF_ALREADY_EXISTS) {
-        hf_free(results);
-        number++;
-        verdict = try_create(job, &out, number, &results);
+        number = ++existing.last_number;
+        verdict = try_create(job, &out, number);
     }
     if (verdict == HF_OK) {
         out.id = shop_int32(number);
         out.status = 1; /* enabled */
         job_reply(job, &out);
-    } else {
-        job_refuse(job, verdict, results->items[0].message);
     }
-    hf_free(results);
 }
 
 /* ---- update ---- */

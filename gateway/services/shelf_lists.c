@@ -134,6 +134,9 @@ static const char *operation_of(const hf_history_row *row, int64_t *quantity)
     case HF_OP_DEDUCT:
         *quantity = -row->on_hand_change;
         return "deduct";
+    case HF_OP_CORRECTION: /* it has the reason of its command, but is never a delivery */
+        *quantity = row->on_hand_change;
+        return "adjust";
     default:
         *quantity = row->on_hand_change;
         return strcmp(row->reason, "RECEIVE") == 0 ? "restock" : "adjust";
@@ -145,7 +148,8 @@ static const char *reason_of(const hf_history_row *row)
     if (row->op == HF_OP_EXPIRE) {
         return "expired";
     }
-    return row->remark[0] != '\0' ? row->remark : row->reason;
+    const char *remark = shop_change_remark(row);
+    return *remark != '\0' ? remark : row->reason;
 }
 
 struct shelf_log {

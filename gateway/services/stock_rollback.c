@@ -157,6 +157,7 @@ static bool return_lines(struct rollback *rollback, const hf_line *lines, const 
     }
     hf_verdict verdict =
         hf_execute_requests(job_client(job), requests, count, job_options(job), &results);
+    job_log_warnings(job, results);
     /* A positive verdict comes from the ledger, and a negative one is a client error. */
     for (size_t i = 0; i < results->count && verdict > 0; i++) {
         hf_verdict line_verdict = results->items[i].verdict;

@@ -19,7 +19,8 @@ list_calls = executable('list-calls', 'list_calls.c', dependencies: [gateway_dep
 # These install and start a real broker. They run only in the full suite, one at a time.
 real_brokers = ['kafka', 'queues', 'rabbitmq4', 'rocketmq']
 # The gate runs these. All others are in the suite 'full'.
-gateway_gate = ['broker_options', 'goods_service', 'inventory_service', 'json_calls', 'product_service', 'shelf_service', 'stock_service']
+gateway_gate = ['broker_options', 'goods_service', 'inventory_service', 'json_calls', 'product_service', 'shelf_service', 'stock_service',
+  'warehouse_events']
 
 # name, seconds
 foreach each : [
@@ -43,6 +44,7 @@ foreach each : [
     ['shop_traces', 30],
     ['stock_service', 30],
     ['tls', 60],
+    ['warehouse_events', 60],
   ]
   if 'gateway_' + each[0] in not_sanitized
     continue

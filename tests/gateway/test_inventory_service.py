@@ -272,6 +272,18 @@ class Warehouses(InventoryCase):
         self.assertRefused("INVALID_ARGUMENT", self.service.CreateWarehouse, shop.WarehouseInfo(phone="1, 2"), "phone '1, 2'")
         self.assertEqual(self.find().total, total)
 
+    def test_a_retry_with_a_key_creates_no_second_warehouse(self):
+        def create(key):
+            return self.service.CreateWarehouse(shop.WarehouseInfo(name="annex"), metadata=[("idempotency-key", key)]).id
+
+        first, second = create("first"), create("second")
+        self.assertEqual((create("first"), create("second"), second), (first, second, first + 1))
+
+        # A warehouse of the same name that the gateway did not create is not taken for an earlier attempt.
+        self.ledger.PutWarehouse(ledger_pb2.PutWarehouseRequest(warehouse=second + 1, name="annex", enabled=False, request_id=self.order))
+        self.assertEqual(create("third"), second + 2)
+        self.assertEqual([each.status for each in self.find(pageSize=100).data if each.name == "annex"], [1, 1, 0, 1])
+
     def test_made_at_once_they_have_numbers_of_their_own(self):
         numbers = []
 

@@ -72,6 +72,24 @@ class Shelf(paths.TestCase):
         self.assertFailed(self.call("POST", "/inventory/restock", {"product_id": product, "quantity": 5}, Occurred_At="noon"), 400, "invalid_argument", "RFC 3339")
         self.assertFailed(self.call("POST", "/inventory/reserve", self.line(product), Occurred_At=shipped), 400, "invalid_argument", "occurred-at")
 
+    def test_a_late_release_takes_back_what_a_net_figure_added(self):
+        product = self.new_stock(10)
+        self.assertDone(self.post("reserve", self.line(product)))
+        self.assertDone(self.post("paid", {"order_id": self.order}))
+        released = harness.instant()
+        self.ledger.SetStock(ledger_pb2.SetStockRequest(sku=product, on_hand=10, net_of_confirmed=True, request_id=self.order))
+        self.assertEqual(self.stock_of(product), (12, 2))
+        self.assertDone(self.call("POST", "/inventory/release", {"order_id": self.order}, Occurred_At=released))
+        self.assertEqual(self.stock_of(product), (10, 0))
+
+    def test_logs_show_corrections_around_a_forced_sale_and_its_repayment(self):
+        product = self.new_stock(1)
+        self.ledger.DeductNow(ledger_pb2.DeductNowRequest(order_id=self.order, lines=[ledger_pb2.Line(sku=product, quantity=3)], force=True))
+        self.assertDone(self.post("restock", {"product_id": product, "quantity": 5}), total_stock=3)
+        logs = self.call("GET", f"/inventory/logs/{product}")[1]["logs"]
+        rows = [(log["operation"], log["quantity"], log["reason"]) for log in reversed(logs[:-1])]
+        self.assertEqual(rows, [("adjust", 2, "correction"), ("deduct", 3, ""), ("restock", 5, "RECEIVE"), ("adjust", -2, "correction")])
+
     def test_checks(self):
         a, b = self.new_stock(5), self.new_stock(0)
         self.assertDone(self.call("GET", f"/inventory/check/{a}"), product_id=a, available=True, available_stock=5)

@@ -127,6 +127,13 @@ static void options_that_an_action_would_ignore_are_refused(void **state)
     assert_file_refused("E = mark destination=to\n", "does not take destination=");
     assert_file_refused("E = adjust net-of=confirmed\n", "net-of");
     assert_file_refused("E = set net-of=reserved\n", "net-of");
+    assert_file_refused("E = hold force=yes\n", "force applies only");
+    assert_file_refused("E = sell force=1\n", "yes or no");
+    assert_file_refused("E = adjust damaged=blocked\n", "does not take damaged=");
+    assert_file_refused("E = set orders-until=synced\n", "requires net-of");
+    assert_file_refused("E = set sku-prefix=A\n", "only to the action complete");
+    assert_file_refused("E = complete\n", "requires feed=");
+    assert_file_refused("F = adjust\nE = complete feed=F\n", "requires feed=");
     assert_file_refused("E = mark as=broken\n", "unknown condition");
 }
 
@@ -209,6 +216,34 @@ static void an_event_overrides_the_default_condition(void **state)
         "its own"));
 }
 
+static void marks_and_force_apply_only_on_request(void **state)
+{
+    (void)state;
+    const char *level = "\"num\": 9, \"as_of\": 1795169100, \"damaged\": 0, \"force\": true";
+    hf_request request;
+    assert_string_equal(read_as("set", level, &request), "");
+    assert_false(request.has_damaged);
+    assert_string_equal(read_as("set damaged=damaged", level, &request), "");
+    assert_true(request.has_damaged && request.damaged == 0 && !request.has_inspection);
+    assert_string_equal(read_as("sell", level, &request), "");
+    assert_false(request.force);
+    assert_string_equal(read_as("sell force=yes", level, &request), "");
+    assert_true(request.force);
+}
+
+static void an_incomplete_observation_is_unreadable(void **state)
+{
+    (void)state;
+    const char *level = "\"num\": 9, \"as_of\": 1795169100";
+    const char *negative = "\"num\": -1, \"as_of\": 1795169100";
+    hf_request request;
+    assert_non_null(strstr(read_as("set inspection=qa", level, &request), "qa is missing"));
+    assert_string_equal(read_as("set net-of=confirmed orders-until=synced", level, &request),
+                        "the event has no synced");
+    assert_non_null(strstr(read_as("set net-of=confirmed", negative, &request), "is negative"));
+    assert_string_equal(read_as("set net-of=backordered", negative, &request), "");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -223,6 +258,8 @@ int main(void)
         cmocka_unit_test(a_sale_is_dated_only_on_request),
         cmocka_unit_test(a_stock_event_needs_an_identity),
         cmocka_unit_test(an_event_overrides_the_default_condition),
+        cmocka_unit_test(marks_and_force_apply_only_on_request),
+        cmocka_unit_test(an_incomplete_observation_is_unreadable),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
