@@ -13,6 +13,7 @@ const READ_TIMEOUT_MS = 10000;
 const ATTEMPT_TIMEOUT_MS = 10000;
 /** How long a command is sent again before somebody is asked. */
 const COMMAND_PATIENCE_MS = 20000;
+const MAX_KEPT_WARNINGS = 1000;
 
 /** No verdict came. `code` is Connect's, or 'unreachable': no node has answered. */
 export class CallError extends Error {
@@ -156,6 +157,8 @@ export function status(signal) {
  * @property {boolean} sent from now on each attempt says `resent`
  * @property {boolean} inDoubt an attempt may have been executed
  * @property {boolean} [isPartial] it continues work that the ledger does in parts, and earlier parts were applied
+ * @property {Step} [rest] the UndoImport that continues an approved undo
+ * @property {CommandResult['failedLines']} [warnings] of the earlier parts
  */
 
 /** The result of a call. A batch also has the result of each step. @typedef {CommandResult & {results?: CommandResult[]}} Outcome */
@@ -241,8 +244,8 @@ async function sendPart(command, onWait) {
 }
 
 /** The ledger undoes an import and posts a count in parts. @param {Command} command @param {Outcome} outcome */
-function isUnfinished({ method }, { verdict, undo, count }) {
-  const hasRest = method === 'UndoImport' ? !undo?.done : method === 'PostCount' && count !== undefined && count.posted < count.counted;
+function isUnfinished({ method, rest }, { verdict, undo, count }) {
+  const hasRest = (rest?.method ?? method) === 'UndoImport' ? !undo?.done : method === 'PostCount' && count !== undefined && count.posted < count.counted;
   return verdict === 'OK' && hasRest;
 }
 
@@ -255,10 +258,13 @@ export async function send(command, onWait) {
   let outcome = await sendPart(command, onWait);
   while (isUnfinished(command, outcome)) {
     const id = newId();
-    Object.assign(command, { id, request: { ...command.request, requestId: id }, sent: false, inDoubt: false, isPartial: true });
+    const { method, request } = command.rest ?? command;
+    const next = { ...request, requestId: id, requestedAt: command.request.requestedAt };
+    const warnings = [...(command.warnings ?? []), ...outcome.failedLines].slice(0, MAX_KEPT_WARNINGS);
+    Object.assign(command, { id, method, request: next, warnings, sent: false, inDoubt: false, isPartial: true });
     outcome = await sendPart(command, onWait);
   }
-  return outcome;
+  return outcome.verdict === 'OK' ? { ...outcome, failedLines: [...(command.warnings ?? []), ...outcome.failedLines] } : outcome;
 }
 
 /* ---- commands without an answer, kept while this tab lives: over a reload of the page, too ---- */

@@ -44,7 +44,7 @@ function told(row) {
     case 'LOST':
       return `${number(row.requested)} lost in transit`;
     case 'CORRECTION':
-      return row.importId ? `undo of import ${row.importId}` : 'already included in a later observation';
+      return row.importId ? `undo of import ${row.importId}` : 'offsets a shortfall, or a movement that an observation includes';
     default: {
       // What has come, and is reserved now, is seen there.
       const waits = row.backorderedChange;
@@ -70,7 +70,7 @@ const columns = [
     csv: 'What',
     main: true,
     value: (row) => word(row.op),
-    show: (row) => el('span', { class: alarms.has(row.op) ? 'mark warn' : 'words' }, word(row.op)),
+    show: (row) => el('span', { class: alarms.has(row.op) || row.forced ? 'mark warn' : 'words' }, word(row.op)),
   },
   { head: 'On hand', kind: 'number', quiet: true, value: (row) => row.onHandChange, show: (row) => change(row.onHandChange) },
   { head: 'After', csv: 'On hand after', kind: 'number', joined: true, value: (row) => row.onHandAfter, still: (row) => row.onHandChange === 0 },
@@ -86,7 +86,7 @@ const columns = [
     // These rows follow an order or a transfer, and do not say which.
     show: (row) => (row.op === 'WRITE_OFF' || row.op === 'CORRECTION' ? name(row.orderId) : el('a', { href: href([pageOf(row), row.orderId]) }, name(row.orderId))),
   },
-  { head: 'Reason', csv: 'Why', quiet: true, value: (row) => [told(row), conditionText(row), row.reason, row.remark].filter(Boolean).join(', ') },
+  { head: 'Reason', csv: 'Why', quiet: true, value: (row) => [row.forced && 'forced', told(row), conditionText(row), row.reason, row.remark].filter(Boolean).join(', ') },
   { head: 'Import', csv: null, quiet: true, value: (row) => row.importId, show: (row) => name(row.importId) },
   actorColumn,
   { head: 'Approved by', quiet: true, value: (row) => row.approvedBy, show: (row) => name(row.approvedBy) },

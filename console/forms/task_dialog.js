@@ -9,8 +9,10 @@ import { el, fill } from "../dom.js";
 import { ledgerNow } from "../live.js";
 import { tell, warn } from "../notices.js";
 import { userName } from "../session.js";
+import { noteOf, warningsOf } from "../warnings.js";
 import { counted, nameText, word } from "../words.js";
 import { field, fieldRow, Slip, textOf, wordField } from "./fields.js";
+import { canForce, forceFields, Shortage } from "./force.js";
 
 /** @typedef {import('../calls.js').Command} Command */
 /** @typedef {import('../calls.js').Outcome} Outcome */
@@ -22,6 +24,7 @@ import { field, fieldRow, Slip, textOf, wordField } from "./fields.js";
  * @typedef {object} Plan
  * @property {import('../calls.js').Step[]} steps applied atomically
  * @property {boolean} [independent] each step succeeds or is refused by itself instead
+ * @property {import('../calls.js').Step} [rest] continues an approved undo
  * @property {string} [basis] what the preview depends on, for a command that the ledger cannot make conditional. The
  *   task is planned again just before it is sent, and gets a new preview if this differs.
  * @property {string} words the label of the button: "Set to 12"
@@ -41,6 +44,7 @@ import { field, fieldRow, Slip, textOf, wordField } from "./fields.js";
  * @property {string[]} reasons suggestions
  * @property {string} [reason] the default; without one, the user must enter a reason
  * @property {boolean} [wide]
+ * @property {boolean} [canForce] after a shortage, the form offers the fields that `forcing` reads
  * @property {(data: FormData) => Promise<Plan>} plan reads the current values; throws a Slip for invalid input
  */
 
@@ -100,10 +104,20 @@ function refusalText({ message, failedLines }) {
 /** Completes a task whose command has succeeded. @param {Outcome} outcome @param {Plan} plan @param {Command} command */
 function finish(outcome, plan, command) {
   const isRetry = outcome.replayed && command.inDoubt;
-  tell(
+  const warnings = warningsOf(outcome);
+  const note = outcome.results === undefined && noteOf(outcome);
+  (warnings.length > 0 ? warn : tell)(
     ...plan.done(outcome),
+    note && ` ${note}`,
+    ...warnings,
     isRetry && " An earlier attempt had already succeeded, so the change was applied only once.",
   );
+}
+
+/** @param {Command} command */
+function tellPending(command) {
+  const link = el("a", { href: href(["approvals"]) }, "another person must approve it");
+  warn(el("strong", {}, command.words), " is pending: ", link, ". Nothing has changed yet. Do not enter it again.");
 }
 
 /** Offers to retry a command that got no reply. @param {Command} command @param {Plan} [plan] lost in a reload */
@@ -120,8 +134,12 @@ export function offerAgain(command, plan) {
       close();
       if (plan && outcome.verdict === "OK") {
         finish(outcome, plan, command);
+      } else if (outcome.verdict === "AWAITS_APPROVAL") {
+        tellPending(command);
       } else {
-        (isComplete ? tell : warn)(el("strong", {}, command.words), `: ${outcome.message}.`);
+        const warnings = warningsOf(outcome);
+        const notify = isComplete && warnings.length === 0 ? tell : warn;
+        notify(el("strong", {}, command.words), `: ${outcome.message}.`, ...warnings);
       }
       onChanged();
     } catch (error) {
@@ -174,11 +192,13 @@ class TaskDialog {
       autocomplete: "name",
     });
     actor.hidden = userName() !== ""; // the history records the authenticated user
+    this.force = task.canForce && canForce() ? forceFields() : undefined;
     this.form = el(
       "form",
       { onsubmit: (event) => this.#plan(event) },
       remoteHint(),
       task.fields,
+      this.force,
       fieldRow(wordField("Reason", "reason", task.reasons, { required: true, value: task.reason }), actor),
       field("Remark", "remark", { placeholder: "Optional" }),
       el(
@@ -246,10 +266,19 @@ class TaskDialog {
     }
   }
 
+  #offerForce() {
+    if (this.force) {
+      this.force.hidden = false;
+    }
+  }
+
   /** @param {unknown} error */
   #complainOfPlan(error) {
     if (!(error instanceof Slip || error instanceof CallError)) {
       throw error;
+    }
+    if (error instanceof Shortage) {
+      this.#offerForce();
     }
     this.#complain(error instanceof Slip ? error.message : `Could not load the current values: ${error.message}.`);
   }
@@ -276,6 +305,7 @@ class TaskDialog {
     const steps = plan.steps.map(({ method, request }) => ({ method, request: { ...request, ...audit } }));
     const words = `${this.task.about ?? this.task.title}: ${plan.words}`;
     const command = newCommand(steps, plan.independent ?? false, words, ledgerNow());
+    command.rest = plan.rest && { method: plan.rest.method, request: { ...plan.rest.request, ...audit } };
     if (steps.length > MAX_STEPS || new Blob([JSON.stringify(command.request)]).size > MAX_REQUEST_BYTES) {
       throw new Slip(
         `${counted(steps.length, "change")} do not fit into one request. Apply them in parts, or use the holdfast command.`,
@@ -360,10 +390,12 @@ class TaskDialog {
       finish(outcome, plan, command);
     } else if (outcome.verdict === "AWAITS_APPROVAL") {
       this.dialog.close();
-      const link = el("a", { href: href(["approvals"]) }, "another person must approve it");
-      tell(el("strong", {}, command.words), " is pending: ", link, ". Nothing has changed yet.");
+      tellPending(command);
     } else {
       this.#back();
+      if (outcome.verdict === "INSUFFICIENT_STOCK") {
+        this.#offerForce();
+      }
       this.#fail(plan.refused?.(outcome) || refusalText(outcome), command);
     }
   }

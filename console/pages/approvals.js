@@ -4,7 +4,7 @@ import { el } from '../dom.js';
 import { List } from '../list.js';
 import { heading, panel } from '../page.js';
 import { Table } from '../table.js';
-import { approveAdjustment, rejectAdjustment } from '../tasks/stock.js';
+import { approveAdjustment, commandLabel, commandText, rejectAdjustment } from '../tasks/approvals.js';
 import { change, left, name } from '../words.js';
 
 /** @typedef {import('../messages.d.ts').WaitingAdjustment} WaitingAdjustment */
@@ -13,6 +13,7 @@ import { change, left, name } from '../words.js';
 const columns = [
   itemColumn,
   warehouseColumn,
+  { head: 'Command', csvLast: true, whole: true, value: commandText, show: commandLabel },
   { head: 'On hand at request', csv: 'On hand then', kind: 'number', value: (row) => row.onHand },
   { head: 'Change', kind: 'number', main: true, value: (row) => row.change, show: (row) => el('strong', {}, change(row.change)) },
   { head: 'Requested by', csv: 'Who asks', value: (row) => row.actor, show: (row) => name(row.actor) },

@@ -47,6 +47,7 @@ const actions = [
   ['Confirm', 'c', tasks.confirmOrder, tasks.canConfirm],
   ['Extend', 'e', tasks.extendOrder, (order) => order.state === 'ACTIVE' && !order.confirmedAt],
   ['Ship', 's', tasks.shipOrder, (order) => tasks.shippableLines(order).length > 0],
+  ['Record shipment', 'd', tasks.recordShipment, tasks.canRecordShipment],
   ['Take return', 't', tasks.returnOrder, (order) => tasks.returnableLines(order).length > 0],
   ['Release', 'r', tasks.releaseOrder, (order) => tasks.heldLines(order).length > 0],
   ['Cancel order', 'x', tasks.cancelOrder, (order) => tasks.heldLines(order).length + tasks.returnableLines(order).length > 0],

@@ -51,6 +51,7 @@ function factsOf(stock, item) {
   return facts([
     ['Barcode', item?.barcode],
     ['Confirmed (part of reserved)', stock.confirmed > 0 && number(stock.confirmed)],
+    ['Shortfall (arrivals repay it first)', stock.shortfall > 0 && number(stock.shortfall)],
     ['Incoming', stock.incoming > 0 && el('a', { href: href(['transfers'], { sku: stock.sku, warehouse: stock.warehouse }) }, number(stock.incoming))],
     ['Low-stock threshold', stock.lowStockThreshold > 0 && number(stock.lowStockThreshold)],
     ['Backorder limit', stock.backorderLimit > 0 && number(stock.backorderLimit)],

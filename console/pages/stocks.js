@@ -35,6 +35,9 @@ function marksOf(stock) {
   if (marks.length === 0 && stock.available <= stock.lowStockThreshold) {
     marks.push(stock.available === 0 ? ['sold out', 'bad'] : ['low', 'warn']);
   }
+  if (stock.shortfall > 0) {
+    marks.push([`shortfall of ${number(stock.shortfall)}`, 'bad']);
+  }
   return marks;
 }
 

@@ -195,6 +195,10 @@ function factsOf(transfer) {
     ["Status", mark(...stateOf(transfer))],
     ["From", sourceText(transfer)],
     ["To", warehouseName(transfer.toWarehouse)],
+    [
+      "Condition",
+      transfer.condition === "DAMAGED" ? "Damaged" : transfer.condition === "INSPECTION" && "In inspection",
+    ],
     ["Expected", transfer.expectedAt && time(transfer.expectedAt, dayText(transfer.expectedAt))],
     ["Created", time(transfer.createdAt)],
     ["Created by", transfer.actor],

@@ -68,11 +68,16 @@ function levelCautions(pairs, asOf) {
   const set = pairs.filter(({ row, stock }) => row.onHand !== undefined && row.onHand !== stock?.onHand);
   const created = set.filter(({ stock }) => stock === undefined).length;
   const short = set.filter(({ row, stock }) => sellableWith(stock, row.onHand ?? 0) < (stock?.reserved ?? 0)).length;
+  const backorderable = set.filter(
+    ({ row, stock }) => row.onHand === 0 && (row.policy.backorderLimit ?? stock?.backorderLimit ?? 0) > 0,
+  ).length;
   const revived = asOf ? 0 : set.filter(({ stock }) => stock?.retired).length;
   return [
     created > 0 &&
       `${counted(created, "stock level is", "stock levels are")} new. If you did not expect that, check the SKUs and the warehouse.`,
     short > 0 && `${counted(short, "stock level")} will have fewer units than orders have reserved.`,
+    backorderable > 0 &&
+      `${counted(backorderable, "stock level is", "stock levels are")} set to 0, but can still be backordered.`,
     revived > 0 && `${counted(revived, "retired stock level")} will be on sale again.`,
     asOf !== undefined && `Sales and other movements since ${timeText(asOf)} are added to these quantities.`,
   ];

@@ -3,6 +3,7 @@ import { stockHref } from "../address.js";
 import { readNow, unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
 import { itemLabel, loadItems } from "../items.js";
+import { hasLedgerVersion } from "../live.js";
 import { chunks } from "../paging.js";
 import { inWarehouse } from "../warehouse_names.js";
 import { change, name, number } from "../words.js";
@@ -43,6 +44,24 @@ export function shift(label, before, by) {
   return [label, number(before), by === 0 ? number(before) : `${number(before + by)} (${change(by)})`];
 }
 
+/** The quantity, which is negative in a shortfall. @param {Stock | undefined} stock */
+const signedQuantity = (stock) => (stock?.onHand ?? 0) - (hasLedgerVersion(5) ? (stock?.shortfall ?? 0) : 0);
+
+/** Arrivals repay a shortfall first. @param {Stock | undefined} stock @param {number} by */
+export const onHandAfter = (stock, by) => Math.max(0, signedQuantity(stock) + by);
+
+/**
+ * The rows for a movement: the quantity on hand, and the shortfall if that changes.
+ * @param {(what: string) => Child | Child[]} label @param {Stock | undefined} stock @param {number} by
+ * @returns {Change[]}
+ */
+export function movementRows(label, stock, by) {
+  const onHand = stock?.onHand ?? 0;
+  const moved = onHandAfter(stock, by) - onHand;
+  const shortfall = moved === by ? [] : [shift(label("Shortfall"), stock?.shortfall ?? 0, moved - by)];
+  return [shift(label("On hand"), onHand, moved), ...shortfall];
+}
+
 /** @param {{quantity: number}[]} lines */
 export function unitsOf(lines) {
   return lines.reduce((sum, { quantity }) => sum + quantity, 0);
@@ -70,9 +89,12 @@ export async function shifts(lines, part, sign) {
   const labels = { onHand: "On hand", incoming: "Incoming", damaged: "Damaged", inspection: "In inspection" };
   const sums = byLevel(lines);
   const levels = await unlessDenied(levelsNow(sums));
-  return sums.map((line, i) => {
+  return sums.flatMap((line, i) => {
     const [label, by] = [subject(line, labels[part]), sign * line.quantity];
-    return levels ? shift(label, levels[i]?.[part] ?? 0, by) : /** @type {Change} */ ([label, "", change(by)]);
+    if (levels && part === "onHand") {
+      return movementRows((what) => subject(line, what), levels[i], by);
+    }
+    return [levels ? shift(label, levels[i]?.[part] ?? 0, by) : /** @type {Change} */ ([label, "", change(by)])];
   });
 }
 
@@ -84,6 +106,7 @@ export function levelNotice({ stock }) {
   return [
     el("a", { href: stockHref(stock.sku, stock.warehouse) }, name(stock.sku)),
     `${inWarehouse(stock.warehouse)}: ${number(stock.onHand)} on hand now, ${number(stock.available)} available.`,
+    stock.shortfall > 0 && ` The shortfall is ${number(stock.shortfall)}.`,
   ];
 }
 

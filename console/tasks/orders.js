@@ -1,22 +1,27 @@
 // Tasks on an order: confirm, extend, ship, release, cancel, and take a return.
 import { href } from "../address.js";
-import { readNow } from "../calls.js";
+import { readNow, unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
-import { fieldRow, positiveQuantityOf, quantityField, selectField, Slip, textOf } from "../forms/fields.js";
+import { checkField, fieldRow, positiveQuantityOf, quantityField, selectField, Slip, textOf } from "../forms/fields.js";
+import { canForce, forcing, occurredField } from "../forms/force.js";
 import { quantityGrid } from "../forms/lines.js";
 import { openTask } from "../forms/task_dialog.js";
 import { usualWarehouses } from "../forms/warehouse_field.js";
 import { loadItems } from "../items.js";
-import { ledgerNow } from "../live.js";
+import { hasLedgerVersion, ledgerNow } from "../live.js";
+import { readAll } from "../paging.js";
 import { isImplied, warehouseName } from "../warehouse_names.js";
 import { counted, name, nameText, number, timeText, word } from "../words.js";
-import { keyText, shift, shifts, subject, unitsOf } from "./levels.js";
+import { keyText, levelsNow, shift, shifts, subject, unitsOf } from "./levels.js";
 import { conditionFields, conditions } from "./stock.js";
 
 /** @typedef {import('../forms/task_dialog.js').Plan} Plan */
 /** @typedef {import('../messages.d.ts').Line} Line */
 /** @typedef {import('../messages.d.ts').Order} Order */
 /** @typedef {(order: Order) => Line[]} Part */
+
+const MAX_HISTORY_ROWS = 10000;
+const MAX_SKUS_NAMED = 5;
 
 /** @param {(line: import('../messages.d.ts').OrderLine) => number} units @returns {Part} */
 const part = (units) => (order) =>
@@ -27,6 +32,17 @@ const part = (units) => (order) =>
 export const heldLines = part((line) => line.open);
 export const shippableLines = part((line) => line.open - line.backordered);
 export const returnableLines = part((line) => line.deducted - line.returned);
+const endedLines = part((line) => line.released + line.expired);
+
+/** The units that a forced shipment can take. @type {Part} */
+const unshippedLines = (order) => (order.state === "ACTIVE" ? heldLines(order) : endedLines(order));
+
+/** Units can have left although they are backordered, or although their hold has ended. @param {Order} order */
+export function canRecordShipment(order) {
+  const hasUnheldUnits =
+    order.state === "ACTIVE" ? order.lines.some((line) => line.backordered > 0) : canConfirm(order);
+  return canForce() && hasUnheldUnits;
+}
 
 /** A late payment can revive a hold that has expired or was released. @param {Order} order */
 export function canConfirm({ state, confirmedAt, replacedBy, lines }) {
@@ -154,32 +170,64 @@ export function releaseOrder(shown) {
   );
 }
 
+/** The sold lines whose stock level was set or counted after they had left. @param {Order} order @param {Line[]} sold */
+async function countedSinceSale({ orderId, createdAt }, sold) {
+  const history = await unlessDenied(readAll("ListHistory", "rows", { orderId }, MAX_HISTORY_ROWS));
+  /** @type {import('../messages.d.ts').HistoryRow[]} */
+  const sales = (history?.rows ?? []).filter(({ op }) => op === "DEDUCT");
+  const soldAt = new Map(sales.map((row) => [keyText(row), row.occurredAt ?? row.time]));
+  const levels = await levelsNow(sold);
+  return sold.filter(
+    (line, i) => Date.parse(levels[i]?.observedAt ?? "") > Date.parse(soldAt.get(keyText(line)) ?? createdAt ?? ""),
+  );
+}
+
+/** @param {Order} order @param {FormData} data @returns {Promise<Plan>} */
+async function planCancellation(order, data) {
+  const { orderId } = order;
+  const [held, sold] = [heldLines(order), returnableLines(order)];
+  if (held.length + sold.length === 0) {
+    throw new Slip("This order has no reserved or sold units, so there is nothing to cancel.");
+  }
+  if (sold.length === 0) {
+    // Cancel would also restock units that ship after the preview. Release cannot.
+    return {
+      steps: [{ method: "Release", request: { orderId } }],
+      words: "Cancel order",
+      changes: releases(held),
+      cautions: ["The units go back on sale immediately."],
+      done: notice(orderId, "was cancelled"),
+    };
+  }
+  const isMistake = data.has("mistake");
+  const recounted = await countedSinceSale(order, sold);
+  const arriving = sold.map((line) => (isMistake && recounted.includes(line) ? { ...line, quantity: 0 } : line));
+  const skus = recounted.slice(0, MAX_SKUS_NAMED).map(({ sku }) => nameText(sku));
+  const named = `${skus.join(", ")}${recounted.length > skus.length ? ", …" : ""}`;
+  const units = counted(unitsOf(sold), "sold unit");
+  return {
+    // The ledger moves a time that precedes the sale to the time of the sale.
+    steps: [{ method: "Cancel", request: { orderId, occurredAt: isMistake ? order.createdAt : undefined } }],
+    basis: JSON.stringify(sold),
+    words: "Cancel order",
+    changes: [...releases(held), ...(await shifts(arriving, "onHand", 1))],
+    cautions: [
+      "Sold units go back on sale immediately. If they have left the warehouse, take a return when they are back instead.",
+      held.length > 0 && `This also restocks ${units}. To give up only the units that have not shipped, use Release.`,
+      recounted.length > 0 &&
+        !isMistake &&
+        `Set or counted since the sale: ${named}. If the units never left, that figure includes them, and this adds them again.${hasLedgerVersion(5) ? " In that case, go back and mark the sale as a mistake." : ""}`,
+    ],
+    done: notice(orderId, `was cancelled, including ${units}`),
+  };
+}
+
 /** @param {Order} shown */
 export function cancelOrder(shown) {
-  openOrderTask(
-    shown,
-    "Cancel",
-    { fields: [], reasons: ["CUSTOMER_CANCELLED", "NOT_PAID", "FRAUD", "MISTAKE"] },
-    async (order) => {
-      const [held, sold] = [heldLines(order), returnableLines(order)];
-      if (held.length + sold.length === 0) {
-        throw new Slip("This order has no reserved or sold units, so there is nothing to cancel.");
-      }
-      // Cancel would also restock units that ship after the preview. Release cannot.
-      return {
-        steps: [{ method: sold.length > 0 ? "Cancel" : "Release", request: { orderId: order.orderId } }],
-        basis: sold.length > 0 ? JSON.stringify(sold) : undefined,
-        words: "Cancel order",
-        changes: [...releases(held), ...(await shifts(sold, "onHand", 1))],
-        cautions: [
-          sold.length > 0
-            ? "Sold units go back on sale immediately. If they have left the warehouse, take a return when they are back instead."
-            : "The units go back on sale immediately.",
-        ],
-        done: notice(order.orderId, "was cancelled"),
-      };
-    },
-  );
+  const canBackdate = hasLedgerVersion(5) && returnableLines(shown).length > 0;
+  const fields = [canBackdate && checkField("The sale was a mistake: the units never left", "mistake")];
+  const reasons = ["CUSTOMER_CANCELLED", "NOT_PAID", "FRAUD", "MISTAKE"];
+  openOrderTask(shown, "Cancel", { fields, reasons }, planCancellation);
 }
 
 /**
@@ -211,25 +259,36 @@ function partGrid(shown, partOf, limitHead, head, isFull) {
   };
 }
 
+/** @param {Order} order @param {Line[]} lines @param {ReturnType<typeof forcing>} force @returns {Promise<Plan>} */
+async function planShipment(order, lines, force) {
+  const rest = unitsOf(heldLines(order)) - unitsOf(lines);
+  const units = counted(unitsOf(lines), "unit");
+  return {
+    steps: [{ method: "Deduct", request: { orderId: order.orderId, lines, ...force.request } }],
+    words: `Ship ${units}${force.suffix}`,
+    changes: await shifts(lines, "onHand", -1),
+    cautions: [rest > 0 && `${counted(rest, "unit stays", "units stay")} held for this order.`, ...force.cautions],
+    done: notice(order.orderId, `has shipped ${units}`),
+  };
+}
+
+const SHIPMENT_FORM = { wide: true, reasons: ["SHIPPED", "PICKED_UP"], reason: "SHIPPED" };
+
 /** @param {Order} shown */
 export function shipOrder(shown) {
   const grid = partGrid(shown, shippableLines, "Reserved", "Ship", true);
-  openOrderTask(
-    shown,
-    "Ship",
-    { wide: true, fields: [grid.node], reasons: ["SHIPPED", "PICKED_UP"], reason: "SHIPPED" },
-    async (order, data) => {
-      const lines = grid.read(order, data);
-      const rest = unitsOf(heldLines(order)) - unitsOf(lines);
-      const units = counted(unitsOf(lines), "unit");
-      return {
-        steps: [{ method: "Deduct", request: { orderId: order.orderId, lines } }],
-        words: `Ship ${units}`,
-        changes: await shifts(lines, "onHand", -1),
-        cautions: [rest > 0 && `${counted(rest, "unit stays", "units stay")} held for this order.`],
-        done: notice(order.orderId, `has shipped ${units}`),
-      };
-    },
+  openOrderTask(shown, "Ship", { ...SHIPMENT_FORM, fields: [grid.node], canForce: true }, (order, data) =>
+    planShipment(order, grid.read(order, data), forcing(data)),
+  );
+}
+
+/** @param {Order} shown */
+export function recordShipment(shown) {
+  const grid = partGrid(shown, unshippedLines, "Not shipped", "Shipped", true);
+  const about = el("p", {}, "Use this only for units that have already left, although the order does not hold them.");
+  const form = { ...SHIPMENT_FORM, fields: [about, grid.node, occurredField()] };
+  openOrderTask(shown, "Record a shipment of", form, (order, data) =>
+    planShipment(order, grid.read(order, data), forcing(data, true)),
   );
 }
 

@@ -1,4 +1,4 @@
-// Tasks on the quantity of one stock level: add, set, adjust, mark, and approve or reject a pending adjustment.
+// Tasks on the quantity of one stock level: add, set, adjust and mark.
 import { href, stockHref } from "../address.js";
 import { readNow } from "../calls.js";
 import { el } from "../dom.js";
@@ -13,22 +13,22 @@ import {
   Slip,
   textOf,
 } from "../forms/fields.js";
+import { forcing, Shortage } from "../forms/force.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { inWarehouse } from "../warehouse_names.js";
-import { change, counted, name, nameText, number } from "../words.js";
-import { levelNotice, levelNow, shift } from "./levels.js";
+import { counted, nameText, number } from "../words.js";
+import { levelNotice, levelNow, movementRows, onHandAfter, shift } from "./levels.js";
 
 /** @typedef {import('../forms/task_dialog.js').Plan} Plan */
 /** @typedef {import('../messages.d.ts').Stock} Stock */
-/** @typedef {import('../messages.d.ts').WaitingAdjustment} WaitingAdjustment */
 /** @typedef {import('./levels.js').Key} Key */
 
 /** @param {Stock | undefined} stock @param {number} onHand */
 export const sellableWith = (stock, onHand) => Math.max(0, onHand - (stock?.damaged ?? 0) - (stock?.inspection ?? 0));
 
 /** The ledger's `available` for another sellable quantity. @param {Key} key @param {Stock | undefined} stock @param {number} sellable */
-async function availableWith({ warehouse }, stock, sellable) {
+export async function availableWith({ warehouse }, stock, sellable) {
   /** @type {import('../messages.d.ts').GetWarehouseResponse} */
   const response = await readNow("GetWarehouse", { warehouse });
   const taken = stock ? stock.reserved + stock.safetyStock + stock.backordered : 0;
@@ -58,11 +58,27 @@ function overcommitCaution(stock, missing) {
   );
 }
 
+/** @param {Stock | undefined} stock */
+const markedUnits = (stock) => (stock?.damaged ?? 0) + (stock?.inspection ?? 0);
+
 /* ---- set ---- */
+
+/** @param {Stock | undefined} stock @param {number} onHand */
+function setCautions(stock, onHand) {
+  const unmarked = markedUnits(stock) - onHand;
+  const backorders = stock ? stock.backorderLimit - stock.backordered : 0;
+  return [
+    unmarked > 0 &&
+      `On hand includes damaged and inspection units. ${counted(unmarked, "unit")} will no longer be marked.`,
+    onHand === 0 &&
+      backorders > 0 &&
+      `${counted(backorders, "unit")} can still be backordered. To stop all sales, set the backorder limit to 0 under Policy.`,
+  ];
+}
 
 /** @param {Key} key @param {Stock | undefined} stock @param {number} onHand @returns {Promise<Plan>} */
 async function planSet(key, stock, onHand) {
-  if (stock?.onHand === onHand && !stock.retired) {
+  if (stock?.onHand === onHand && !stock.retired && stock.shortfall === 0) {
     throw new Slip(`The quantity on hand is already ${number(onHand)}.`);
   }
   const sellable = sellableWith(stock, onHand);
@@ -75,9 +91,10 @@ async function planSet(key, stock, onHand) {
     words: `Set to ${number(onHand)}${missing > 0 ? " anyway" : ""}`,
     changes: [
       ["On hand", stock ? number(stock.onHand) : "not stocked", number(onHand)],
+      ...(stock?.shortfall ? [shift("Shortfall", stock.shortfall, -stock.shortfall)] : []),
       ["Available", stock ? number(stock.available) : "", number(await availableWith(key, stock, sellable))],
     ],
-    cautions: [overcommitCaution(stock, missing)],
+    cautions: [overcommitCaution(stock, missing), ...setCautions(stock, onHand)],
     done: levelNotice,
     refused: ({ verdict, stock: now }) =>
       verdict === "VERSION_MISMATCH" || verdict === "ALREADY_EXISTS"
@@ -143,17 +160,24 @@ async function planAdjust(key, data) {
   const units = positiveQuantityOf(data, "units", "Quantity");
   const by = textOf(data, "way") === "take" ? -units : units;
   const stock = await existingLevel(key);
-  if (stock.onHand + by < 0) {
-    throw new Slip(`Only ${number(stock.onHand)} on hand.`);
+  const force = forcing(data, by < 0 && data.has("force"));
+  if (stock.onHand + by < 0 && !force.isForced) {
+    throw new Shortage(`Only ${number(stock.onHand)} on hand.`);
   }
-  const available = stock.retired ? 0 : await availableWith(key, stock, sellableWith(stock, stock.onHand + by));
+  const available = stock.retired ? 0 : await availableWith(key, stock, sellableWith(stock, onHandAfter(stock, by)));
   const mayDouble = by > 0 && stock.incoming > 0;
   // No expected version: the movement is true regardless of the sales since the preview.
   return {
-    steps: [{ method: "AdjustStock", request: { ...key, change: by } }],
-    words: `${by > 0 ? "Add" : "Remove"} ${number(units)}${mayDouble ? " anyway" : ""}`,
-    changes: [shift("On hand", stock.onHand, by), ["Available", number(stock.available), number(available)]],
-    cautions: [mayDouble && incomingText(stock)],
+    steps: [{ method: "AdjustStock", request: { ...key, change: by, ...force.request } }],
+    words: `${by > 0 ? "Add" : "Remove"} ${number(units)}${mayDouble ? " anyway" : force.suffix}`,
+    changes: [...movementRows((what) => what, stock, by), ["Available", number(stock.available), number(available)]],
+    cautions: [
+      mayDouble && incomingText(stock),
+      by < 0 &&
+        markedUnits(stock) > 0 &&
+        `This removes sellable units, and leaves the ${number(markedUnits(stock))} that are damaged or in inspection. To write those off, use Condition.`,
+      ...force.cautions,
+    ],
     done: levelNotice,
     refused: ({ verdict, stock: now }) =>
       verdict === "INSUFFICIENT_STOCK" &&
@@ -178,6 +202,7 @@ export function adjustStock(stock) {
       quantityField("Quantity", "units", { autofocus: true }),
     ],
     reasons: ["RECEIVE", "RETURN", "FOUND", "DAMAGE", "LOST", "ADJUST"],
+    canForce: true,
     plan: (data) => planAdjust(key, data),
   });
 }
@@ -240,65 +265,5 @@ export function markStock(key) {
     ],
     reasons: ["DAMAGE", "INSPECTED", "REPAIRED", "EXPIRED"],
     plan: (data) => planMark(key, data),
-  });
-}
-
-/* ---- pending adjustments ---- */
-
-/** @param {WaitingAdjustment} waiting @returns {Promise<Plan>} */
-async function planApproval(waiting) {
-  const stock = await levelNow(waiting);
-  const onHand = Math.max(0, (stock?.onHand ?? 0) + waiting.change);
-  return {
-    steps: [{ method: "ApproveAdjustment", request: { adjustment: waiting.adjustment } }],
-    words: `Approve ${change(waiting.change)}`,
-    changes: [
-      ["On hand", stock ? number(stock.onHand) : "not stocked", number(onHand)],
-      [
-        "Available",
-        stock ? number(stock.available) : "",
-        number(await availableWith(waiting, stock, sellableWith(stock, onHand))),
-      ],
-    ],
-    // The reply to a retry has no stock level.
-    done: (outcome) => [`Approved ${change(waiting.change)}. `, ...(outcome.stock ? levelNotice(outcome) : [])],
-    refused: ({ verdict }) =>
-      verdict === "NOT_APPROVED"
-        ? `${waiting.actor} requested this adjustment, so another person must approve it.`
-        : verdict === "ADJUSTMENT_NOT_FOUND" &&
-          "This adjustment is no longer pending. It was approved or rejected, or it expired.",
-  };
-}
-
-/** @param {WaitingAdjustment} waiting */
-function requestText({ actor, change: by, reason, remark }) {
-  return el("p", {}, name(actor), ` requested ${change(by)}: ${[reason, remark].filter(Boolean).join(", ")}`);
-}
-
-/** @param {WaitingAdjustment} waiting */
-export function approveAdjustment(waiting) {
-  openTask({
-    ...titleOf(waiting, "Approve adjustment for"),
-    fields: [requestText(waiting)],
-    reasons: ["CHECKED", "COUNTED AGAIN"],
-    plan: () => planApproval(waiting),
-  });
-}
-
-/** @param {WaitingAdjustment} waiting */
-export function rejectAdjustment(waiting) {
-  openTask({
-    ...titleOf(waiting, "Reject adjustment for"),
-    fields: [requestText(waiting)],
-    reasons: ["MISCOUNTED", "MISTAKE", "DONE OTHERWISE"],
-    plan: async () => ({
-      steps: [{ method: "RejectAdjustment", request: { adjustment: waiting.adjustment } }],
-      words: `Reject ${change(waiting.change)}`,
-      changes: [["Status", "pending", "rejected"]],
-      done: () => [
-        el("a", { href: stockHref(waiting.sku, waiting.warehouse) }, name(waiting.sku)),
-        ": adjustment rejected.",
-      ],
-    }),
   });
 }

@@ -1,14 +1,17 @@
 // Tasks on goods in motion: expect a delivery, move or ship stock, receive a transfer, and cancel the rest of it.
 import { href } from "../address.js";
-import { readNow } from "../calls.js";
+import { readNow, unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
-import { field, fieldRow, radioField, Slip, textOf, timeOf } from "../forms/fields.js";
+import { field, fieldRow, radioField, selectField, Slip, textOf, timeOf } from "../forms/fields.js";
+import { forcing, Shortage } from "../forms/force.js";
 import { LineEditor, quantityGrid } from "../forms/lines.js";
 import { openTask } from "../forms/task_dialog.js";
 import { usualWarehouses, warehouseField, warehouseOf } from "../forms/warehouse_field.js";
+import { hasLedgerVersion } from "../live.js";
 import { inWarehouse, warehouseName } from "../warehouse_names.js";
-import { counted, name, nameText, number } from "../words.js";
+import { counted, name, nameText, number, timeText } from "../words.js";
 import { keyText, levelsNow, shift, shifts, subject, suggestId, unitsOf } from "./levels.js";
+import { conditions } from "./stock.js";
 
 /** @typedef {import('../forms/task_dialog.js').Plan} Plan */
 /** @typedef {import('../messages.d.ts').Line} Line */
@@ -41,6 +44,29 @@ const duplicateId = (transferId) => ({
     verdict === "ALREADY_EXISTS" && `${nameText(transferId)} is already in transit. Choose another reference.`,
 });
 
+/** The ledger lets a closed transfer's id be used again, so it does not notice a double entry. @param {string} transferId */
+async function reusedIdCaution(transferId) {
+  /** @type {import('../messages.d.ts').GetTransferResponse | undefined} */
+  const closed = hasLedgerVersion(4)
+    ? await unlessDenied(readNow("GetTransfer", { transferId, closed: true }))
+    : undefined;
+  const received = closed?.transfer?.total?.received ?? 0;
+  return (
+    received > 0 &&
+    `${nameText(transferId)} was already received (${counted(received, "unit")}, ${timeText(closed?.transfer?.closedAt ?? "")}). If these are the same goods, they will be booked twice.`
+  );
+}
+
+/** The quantity of a stock level that counts units in this condition. @param {string | undefined} condition */
+const markOf = (condition) =>
+  condition === "DAMAGED" ? "damaged" : condition === "INSPECTION" ? "inspection" : undefined;
+
+/** Rows for the marks that move with the units. @param {Line[]} lines @param {string | undefined} condition @param {1 | -1} sign */
+async function markShifts(lines, condition, sign) {
+  const mark = markOf(condition);
+  return mark ? shifts(lines, mark, sign) : [];
+}
+
 /* ---- expect ---- */
 
 /** @param {LineEditor} editor @param {FormData} data @returns {Promise<Plan>} */
@@ -64,6 +90,7 @@ async function planDelivery(editor, data) {
     cautions: [
       unknown.length > 0 &&
         `Not yet stocked${inWarehouse(toWarehouse)}, and added by this delivery: ${unknown.join(", ")}.`,
+      await reusedIdCaution(transferId),
     ],
     done: () => ["Delivery ", transferLink(transferId), " is expected."],
     ...duplicateId(transferId),
@@ -100,34 +127,41 @@ async function planMove(editor, data) {
   }
   const lines = await linesOf(editor, from);
   const levels = await levelsNow(lines);
+  const force = forcing(data);
+  const condition = textOf(data, "condition");
+  const mark = markOf(condition);
   lines.forEach(({ sku, quantity }, i) => {
-    const available = levels[i]?.availableIfEnabled ?? 0;
-    if (available < quantity) {
-      throw new Slip(`${nameText(sku)}: only ${number(available)} available in ${warehouseName(from)}.`);
+    const available = levels[i]?.[mark ?? "availableIfEnabled"] ?? 0;
+    if (available < quantity && !force.isForced) {
+      const what = mark === "inspection" ? "in inspection" : (mark ?? "available");
+      throw new Shortage(`${nameText(sku)}: only ${number(available)} ${what} in ${warehouseName(from)}.`);
     }
   });
   const isShipped = textOf(data, "way") === "ship";
-  const arrivals = await shifts(at(lines, toWarehouse), isShipped ? "incoming" : "onHand", 1);
-  const changes = lines.flatMap((line, i) => [
-    shift(subject(line, "On hand"), levels[i]?.onHand ?? 0, -line.quantity),
-    arrivals[i],
-  ]);
+  const arriving = at(lines, toWarehouse);
+  const changes = [
+    ...(await shifts(lines, "onHand", -1)),
+    ...(force.isForced ? [] : await markShifts(lines, condition, -1)),
+    ...(await shifts(arriving, isShipped ? "incoming" : "onHand", 1)),
+    ...(isShipped ? [] : await markShifts(arriving, condition, 1)),
+  ];
+  const request = { lines, toWarehouse, fromCondition: mark && condition, ...force.request };
   const units = counted(unitsOf(lines), "unit");
   if (!isShipped) {
     return {
-      steps: [{ method: "Transfer", request: { lines, toWarehouse } }],
-      words: `Move ${units}`,
+      steps: [{ method: "Transfer", request }],
+      words: `Move ${units}${force.suffix}`,
       changes,
+      cautions: force.cautions,
       done: () => [`Moved ${units} to ${warehouseName(toWarehouse)}.`],
     };
   }
   const transferId = textOf(data, "id") || suggestId("transfer");
   return {
-    steps: [
-      { method: "ShipTransfer", request: { transferId, lines, toWarehouse, expectedAt: timeOf(data, "expected") } },
-    ],
-    words: `Ship ${units}`,
+    steps: [{ method: "ShipTransfer", request: { ...request, transferId, expectedAt: timeOf(data, "expected") } }],
+    words: `Ship ${units}${force.suffix}`,
     changes,
+    cautions: [await reusedIdCaution(transferId), ...force.cautions],
     done: () => ["Transfer ", transferLink(transferId), ` is in transit to ${warehouseName(toWarehouse)}.`],
     ...duplicateId(transferId),
   };
@@ -158,10 +192,12 @@ export function moveStock(key) {
       way,
       fieldRow(warehouseField("From", "from", from), warehouseField("To", "to", to)),
       shipment,
+      hasLedgerVersion(5) && selectField("Condition of the units", "condition", conditions.slice(0, 3)),
       editor.node,
     ],
     reasons: ["REPLENISH", "REBALANCE"],
     reason: "REPLENISH",
+    canForce: true,
     plan: (data) => planMove(editor, data),
   });
 }
@@ -206,7 +242,9 @@ async function planReceipt(transferId, entered) {
   if (arrived.length === 0) {
     throw new Slip("Enter the quantity that arrived for at least one SKU.");
   }
-  const receipts = [{ lines: part(([all, bad]) => all - bad) }, { lines: damaged, condition: "DAMAGED" }];
+  const unchanged = part(([all, bad]) => all - bad); // these keep the condition in which they were shipped
+  const receipts = [{ lines: unchanged }, { lines: damaged, condition: "DAMAGED" }];
+  const isAllDamaged = transfer.condition === "DAMAGED";
   const rest = unitsOf(transfer.lines) - unitsOf(arrived);
   const units = counted(unitsOf(arrived), "unit");
   return {
@@ -216,11 +254,18 @@ async function planReceipt(transferId, entered) {
     words: `Receive ${units}`,
     changes: [
       ...(await shifts(at(arrived, transfer.toWarehouse), "onHand", 1)),
-      ...(await shifts(at(damaged, transfer.toWarehouse), "damaged", 1)),
+      ...(await shifts(at(isAllDamaged ? arrived : damaged, transfer.toWarehouse), "damaged", 1)),
+      ...(isAllDamaged ? [] : await markShifts(at(unchanged, transfer.toWarehouse), transfer.condition, 1)),
     ],
     cautions: [
       rest > 0 && `${counted(rest, "unit stays", "units stay")} in transit. Receive or cancel the rest later.`,
+      await reusedIdCaution(transferId),
     ],
+    refused: ({ verdict, message }) =>
+      verdict === "LIMIT_EXCEEDED" &&
+      unchanged.length > 0 &&
+      damaged.length > 0 &&
+      `Refused: ${message}. Receive the damaged units and the others in two steps.`,
     done: () => [
       `Received ${units} of `,
       transferLink(transferId),
@@ -265,7 +310,7 @@ export function cancelTransfer({ transferId, fromOutside }) {
     ],
     reasons: ["SHORT_SHIPPED", "CANCELLED", "LOST"],
     async plan(data) {
-      const { lines, toWarehouse } = await transferNow(transferId);
+      const { lines, toWarehouse, condition } = await transferNow(transferId);
       const lost = textOf(data, "fate") === "lost";
       return {
         steps: [{ method: "CancelTransfer", request: { transferId, lost } }],
@@ -273,6 +318,7 @@ export function cancelTransfer({ transferId, fromOutside }) {
         changes: [
           ...(await shifts(at(lines, toWarehouse), "incoming", -1)),
           ...(await shifts(lost || fromOutside ? [] : lines, "onHand", 1)),
+          ...(await markShifts(lost || fromOutside ? [] : lines, condition, 1)),
         ],
         done: () => [transferLink(transferId), " is closed."],
       };

@@ -1,14 +1,17 @@
 // Undoing an import. The ledger does not list imports, so the browser remembers those that it has made.
-import { newId } from "../calls.js";
-import { field, textOf } from "../forms/fields.js";
+import { newId, readNow } from "../calls.js";
+import { field, Slip, textOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
-import { ledgerNow } from "../live.js";
+import { hasLedgerVersion, ledgerNow } from "../live.js";
 import { readAll } from "../paging.js";
+import { noteOf, warningText } from "../warnings.js";
 import { counted, nameText, number } from "../words.js";
 import { levelsNow, shift, subject } from "./levels.js";
 import { policyParts } from "./policies.js";
 
 /** @typedef {import('../forms/task_dialog.js').Change} Change */
+/** @typedef {import('../forms/task_dialog.js').Plan} Plan */
+/** @typedef {import('../messages.d.ts').CommandResult} CommandResult */
 /** @typedef {import('../messages.d.ts').HistoryRow} HistoryRow */
 /** @typedef {import('../messages.d.ts').Stock} Stock */
 /** @typedef {{importId: string, title: string, changes: number, at: number, undone: boolean}} Import */
@@ -18,6 +21,11 @@ const MAX_REMEMBERED = 50;
 /** The browser's estimate of the ledger's time may be this far ahead. */
 const CLOCK_MARGIN_MS = 10000;
 const MAX_HISTORY_PAGES = 30;
+const MAX_DRY_RUN_PAGES = 100;
+const NOT_FOUND =
+  "This import cannot be undone. Its id is unknown, it changed nothing, or it is older than the order retention.";
+const KEEPS_MOVEMENTS =
+  "Sales and other movements since the import are kept. Stock levels that were set or counted since keep their quantity.";
 
 export const newImportId = () => newId().slice(-16);
 
@@ -71,28 +79,73 @@ function reversal(row, stock) {
     .map(({ part, label }) => [subject(row, label), number(stock[part]), number(row[`${part}Before`])]);
 }
 
-/** @param {string} importId @returns {Promise<import('../forms/task_dialog.js').Plan>} */
-async function planUndo(importId) {
+/** Asks the ledger what the undo would do. @param {string} importId */
+async function dryRun(importId) {
+  /** @type {CommandResult[]} */
+  const pages = [];
+  let cursor = {};
+  while (pages.length < MAX_DRY_RUN_PAGES && !pages.at(-1)?.undo?.done) {
+    /** @type {CommandResult} */
+    const page = await readNow("UndoImport", { importId, dryRun: true, requestId: newId(), ...cursor });
+    if (page.verdict !== "OK") {
+      throw new Slip(page.verdict === "IMPORT_NOT_FOUND" ? NOT_FOUND : `Refused: ${page.message}.`);
+    }
+    pages.push(page);
+    cursor = { sku: page.nextSku, warehouse: page.nextWarehouse };
+  }
+  return pages;
+}
+
+/** The changes that the history suggests, if this browser made the import. @param {string} importId @param {string[]} ops */
+async function reversals(importId, ops) {
   const made = rememberedImports().find((each) => each.importId === importId);
-  const rows = made && !made.undone ? await rowsOf(made) : [];
+  const rows = (made && !made.undone ? await rowsOf(made) : []).filter(({ op }) => ops.includes(op));
   const levels = await levelsNow(rows);
+  return rows.flatMap((row, i) => (levels[i] ? reversal(row, levels[i]) : []));
+}
+
+/** The stock levels that need attention come first. @param {string} importId @returns {Promise<Pick<Plan, 'changes' | 'cautions'>>} */
+export async function previewUndo(importId) {
+  if (!hasLedgerVersion(5)) {
+    const changes = await reversals(importId, ["SET", "POLICY"]);
+    const unlisted = changes.length === 0 && `The changes of import ${nameText(importId)} cannot be listed here.`;
+    return { changes, cautions: [unlisted, KEEPS_MOVEMENTS] };
+  }
+  const pages = await dryRun(importId);
+  const corrected = pages.flatMap(({ correctedLines }) => correctedLines);
+  const attention = pages.flatMap(({ failedLines }) => failedLines);
+  const levels = await levelsNow(corrected);
+  return {
+    changes: [
+      ...attention.map((line) => /** @type {Change} */ ([subject(line, "Needs attention"), "", warningText(line)])),
+      ...corrected.map((line, i) => shift(subject(line, "On hand"), levels[i]?.onHand ?? 0, line.quantity)),
+      ...(await reversals(importId, ["POLICY"])), // a dry run lists no policies
+    ],
+    cautions: [
+      attention.length > 0 && `${counted(attention.length, "stock level")} will need attention after the undo.`,
+      corrected.length === 0 && "The undo changes no quantity on hand.",
+      !pages.at(-1)?.undo?.done && "This preview covers only a part of the import. The undo covers all of it.",
+      ...new Set(pages.map(noteOf)),
+      KEEPS_MOVEMENTS,
+    ],
+  };
+}
+
+/** Returns the notification. @param {string} importId @param {CommandResult} result */
+export function markUndone(importId, { undo }) {
+  store(rememberedImports().map((each) => (each.importId === importId ? { ...each, undone: true } : each)));
+  const skipped = Number(undo?.skipped) > 0 && ` ${number(undo?.skipped ?? 0)} could not be restored.`;
+  return [`The import was undone: ${counted(undo?.restored ?? 0, "stock level")} restored.`, skipped];
+}
+
+/** @param {string} importId @returns {Promise<Plan>} */
+async function planUndo(importId) {
   return {
     steps: [{ method: "UndoImport", request: { importId } }],
     words: "Undo import",
-    changes: rows.flatMap((row, i) => (levels[i] ? reversal(row, levels[i]) : [])),
-    cautions: [
-      rows.length === 0 && `The changes of import ${nameText(importId)} cannot be listed here.`,
-      "Sales and other movements since the import are kept. Stock levels that were set or counted since keep their quantity.",
-    ],
-    done({ undo }) {
-      store(rememberedImports().map((each) => (each.importId === importId ? { ...each, undone: true } : each)));
-      const skipped =
-        Number(undo?.skipped) > 0 && ` ${number(undo?.skipped ?? 0)} could not be restored, and kept their quantity.`;
-      return [`The import was undone: ${counted(undo?.restored ?? 0, "stock level")} restored.`, skipped];
-    },
-    refused: ({ verdict }) =>
-      verdict === "IMPORT_NOT_FOUND" &&
-      "This import cannot be undone. Its id is unknown, it changed nothing, or it is older than the order retention.",
+    ...(await previewUndo(importId)),
+    done: (outcome) => markUndone(importId, outcome),
+    refused: ({ verdict }) => verdict === "IMPORT_NOT_FOUND" && NOT_FOUND,
   };
 }
 

@@ -246,9 +246,28 @@ class Desktop(Case):
         self.user.visit(f"#/order/{self.tag}", "Cancel order")
         self.user.press("Cancel order")
         self.user.fill(reason="CUSTOMER_CANCELLED")
-        self.preview("Held by this order in Hamburg 3 0", "On hand in Hamburg 18 20")
+        self.preview("Held by this order in Hamburg 3 0", "On hand in Hamburg 18 20", "also restocks 2 sold units")
         self.apply("Cancel order", "was cancelled")
         self.assertEqual(level(self.pot, "onHand", "reserved"), [20, 0])
+
+    def test_a_loss_that_has_happened_is_recorded_anyway(self) -> None:
+        user = self.user
+        user.visit(f"#/stock/{self.pot}", "Adjust")
+        user.press("Adjust")
+        user.choose("Remove")
+        user.fill(units=23, reason="LOST")
+        self.assertNotIn("Record this anyway", self.page.text("dialog"))
+        self.refused("Only 20 on hand")
+        user.tick("dialog [name=force]")
+        self.preview("On hand 20 0", "Shortfall 0 3 (+3)", "recorded as forced")
+        self.apply("Remove 23 anyway", "The shortfall is 3")
+        user.sees("shortfall of 3")
+        user.sees("forced, LOST")
+
+        user.press("Adjust")
+        user.fill(units=5, reason="FOUND")
+        self.preview("On hand 0 2 (+2)", "Shortfall 3 0")
+        self.apply("Add 5", "2 on hand now")
 
     def test_a_count_is_opened_scanned_reviewed_and_posted(self) -> None:
         user = self.user
@@ -664,6 +683,147 @@ class Guards(Case):
         self.preview(f"Low-stock threshold in Hamburg 0 {suggested} ")
 
 
+class Rules(Case):
+    """Forced movements, commands that wait, warnings, and results that surprise."""
+
+    def check_accessibility(self) -> None:
+        """The tasks check these dialogs."""
+
+    def start(self, address: str, button: str, **fields: object) -> None:
+        self.close_dialog()
+        self.user.visit(address, button)
+        self.user.press(button)
+        self.user.fill(**fields)
+
+    def require_approvals(self) -> None:
+        command("ChangeSettings", largestAdjustment=10, largerAdjustmentsWait=True)
+        self.addCleanup(command, "ChangeSettings", largestAdjustment=0, largerAdjustmentsWait=False)
+
+    def approve(self, text: str, *preview: str) -> None:
+        self.user.visit("#/approvals", text)
+        self.user.press("Approve", "main tbody")
+        self.user.fill(reason="CHECKED")
+        self.preview(*preview)
+
+    def test_a_refused_shipment_is_recorded_anyway(self) -> None:
+        command("Reserve", orderId=self.tag, lines=lines((self.pot, 5)))
+        command("SetStock", sku=self.pot, onHand=2, force=True)
+        self.start(f"#/order/{self.tag}", "Ship")
+        self.preview()
+        self.user.press("Ship 5 units", "dialog")
+        self.user.sees("Refused", "dialog .told")
+        self.user.tick("dialog [name=force]")
+        self.preview("Shortfall in Hamburg 0 3")
+        self.apply("Ship 5 units anyway", "has shipped 5 units")
+        self.assertEqual(level(self.pot, "onHand", "shortfall"), [0, 3])
+
+    def test_the_shipment_of_a_released_order_is_recorded(self) -> None:
+        command("Reserve", orderId=self.tag, lines=lines((self.pot, 5)))
+        command("Release", orderId=self.tag)
+        command("Reserve", orderId=f"{self.tag}-cart", lines=lines((self.pot, 20)))
+        self.start(f"#/order/{self.tag}", "Record shipment")
+        self.preview("On hand in Hamburg 20 15", "recorded as forced")
+        self.apply("Ship 5 units anyway", "has shipped 5 units")
+        self.assertEqual(level(self.pot, "onHand", "overcommitted"), [15, 5])
+
+    def test_a_move_that_has_happened_is_recorded_anyway(self) -> None:
+        self.start(f"#/stock/{self.pot}", "Move")
+        self.user.type(f"[aria-label='Quantity of {self.pot}']", 21)
+        self.refused("only 20 available")
+        self.user.tick("dialog [name=force]")
+        self.preview("Shortfall in Hamburg 0 1", "On hand in Munich 0 21")
+        self.apply("Move 21 units anyway", "Moved 21 units")
+        self.assertEqual(level(self.pot, "shortfall") + level(self.pot, warehouse=MUNICH), [1, 21])
+
+    def test_damaged_units_are_shipped_and_received_as_damaged(self) -> None:
+        command("MarkStock", sku=self.pot, quantity=3, condition="DAMAGED")
+        self.start(f"#/stock/{self.pot}", "Move")
+        self.user.choose("Ship")
+        self.user.fill(id=self.tag)
+        self.user.select("condition", "Damaged")
+        self.preview("Damaged in Hamburg 3 2")
+        self.apply("Ship 1 unit", "in transit to Munich")
+        self.start(f"#/transfer/{self.tag}", "Receive")
+        self.user.sees("Condition Damaged")
+        self.preview("Damaged in Munich 0 1")
+        self.apply("Receive 1 unit", "It is complete")
+        self.assertEqual(level(self.pot, "damaged") + level(self.pot, "damaged", warehouse=MUNICH), [2, 1])
+
+    def test_a_lost_transfer_waits_and_is_approved(self) -> None:
+        command("ShipTransfer", transferId=self.tag, toWarehouse=MUNICH, lines=lines((self.pot, 15)))
+        self.require_approvals()
+        self.start(f"#/transfer/{self.tag}", "Cancel the rest", reason="LOST", actor="Tom")
+        self.user.choose("Lost in transit")
+        self.preview()
+        self.apply("Write off 15 units", "is pending")
+        self.assertEqual(level(self.pot, "incoming", warehouse=MUNICH), [15])
+        self.page.run("localStorage.setItem('holdfast.actor', 'Ann')")
+        self.approve(f"Cancellation of {self.tag}", "Units removed")
+        self.apply("Approve \u221215", "Approved")
+        self.assertEqual(level(self.pot) + level(self.pot, "incoming", warehouse=MUNICH), [5, 0])
+
+    def test_an_approved_undo_is_continued_and_names_what_needs_attention(self) -> None:
+        skus = [f"{self.tag}-{number:04d}" for number in range(1001)]  # two parts
+        rows = [{"setStock": {"sku": sku, "onHand": 70, "importId": self.tag, "requestId": sku}} for sku in skus]
+        call("Execute", commands=rows)
+        command("Reserve", orderId=self.tag, lines=lines((skus[0], 2)))
+        self.require_approvals()
+        command("UndoImport", "AWAITS_APPROVAL", importId=self.tag, actor="Tom")
+        self.approve(f"Undo of import {self.tag}", f"{skus[0]} Needs attention in Hamburg overcommitted", "70 0")
+        self.assertEqual(level(skus[0]), [70])
+        self.apply("Approve undo", f"1,001 stock levels restored. {skus[0]} in Hamburg: overcommitted")
+        self.assertEqual(level(skus[0]) + level(skus[-1]), [0, 0])
+
+    def test_an_undo_names_a_level_that_it_cannot_restore(self) -> None:
+        command("SetStock", sku=self.pot, onHand=700, importId=self.tag)
+        command("SetStock", sku=self.pot, onHand=690)
+        self.start("#/import", "Undo by id", id=f"{self.tag}-unknown")
+        self.refused("This import cannot be undone")
+        self.user.fill(id=self.tag)
+        self.preview("Needs attention in Hamburg not restored", "changes no quantity")
+        self.apply("Undo import", f"{self.pot} in Hamburg: not restored")
+
+    def test_a_return_says_which_units_were_not_restocked(self) -> None:
+        sold = harness.instant()
+        command("SetStock", sku=self.pot, onHand=20)
+        self.require_approvals()
+        command("DeductNow", orderId=self.tag, lines=lines((self.pot, 500)), occurredAt=sold)
+        self.start(f"#/order/{self.tag}", "Take return")
+        self.preview()
+        self.apply("Return 500 units", "only 10 of 500 units restocked")
+        self.assertEqual(level(self.pot), [30])
+
+    def test_a_mistaken_sale_is_cancelled_after_a_recount(self) -> None:
+        command("DeductNow", orderId=self.tag, lines=lines((self.pot, 3), (self.mug, 1)))
+        harness.instant()
+        command("SetStock", sku=self.pot, onHand=20)
+        self.start(f"#/order/{self.tag}", "Cancel order", reason="MISTAKE")
+        self.preview("20 23", f"Set or counted since the sale: {self.pot}. ")
+        self.user.press("Back", "dialog")
+        self.user.tick("dialog [name=mistake]")
+        self.preview("20 20", "49 50")
+        self.apply("Cancel order", "was cancelled")
+        self.assertEqual(level(self.pot) + level(self.mug), [20, 50])
+
+    def test_previews_point_out_results_that_surprise(self) -> None:
+        command("MarkStock", sku=self.pot, quantity=3, condition="DAMAGED")
+        command("SetPolicy", sku=self.pot, backorderLimit=8)
+        self.start(f"#/stock/{self.pot}", "Adjust", units=3, reason="DAMAGE")
+        self.user.choose("Remove")
+        self.preview("leaves the 3 that are damaged or in inspection")
+        self.start(f"#/stock/{self.pot}", "Set", onHand=0, reason="COUNT")
+        self.preview("8 units can still be backordered", "3 units will no longer be marked")
+
+        command("ShipTransfer", transferId=self.tag, fromOutside=True, toWarehouse=HAMBURG, lines=lines((self.mug, 4)))
+        command("ReceiveTransfer", transferId=self.tag)
+        self.start(f"#/stock/{self.mug}", "Expect delivery", id=self.tag)
+        self.preview("was already received (4 units")
+
+    def test_the_settings_of_version_5_are_listed(self) -> None:
+        self.user.visit("#/settings", "keep missing marks")
+        self.user.sees("larger deliveries wait")
+
+
 class Failures(Case):
     """Replies that arrive late or never. Each case reloads the tab, which also leaves its notifications in place."""
 
@@ -735,7 +895,7 @@ class Failures(Case):
         user.visit("#/import", "Undo by id")
         user.press("Undo by id")
         user.fill(id=self.tag)
-        self.preview("cannot be listed here")
+        self.preview("Show all 2,001 changes")
         self.intercept(
             "UndoImport", f"request.requestId === (window.first ??= request.requestId) ? send() : {self.REFUSAL}"
         )

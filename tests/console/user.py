@@ -44,6 +44,8 @@ class User:
         """From now on the node executes each command, but its reply arrives only when the console retries."""
 
         def is_lost(request: dict[str, Any]) -> bool:
+            if request.get("dryRun"):
+                return False
             self.sent.append(request)
             return not request.get("resent")
 

@@ -1,0 +1,119 @@
+// Approving and rejecting a pending adjustment, which can be any of the commands that wait.
+import { href, stockHref } from "../address.js";
+import { el } from "../dom.js";
+import { openTask } from "../forms/task_dialog.js";
+import { change, name, nameText, number, word } from "../words.js";
+import { levelNotice, levelNow, onHandAfter, subject } from "./levels.js";
+import { availableWith, sellableWith, titleOf } from "./stock.js";
+import { markUndone, previewUndo } from "./undo.js";
+
+/** @typedef {import('../forms/task_dialog.js').Plan} Plan */
+/** @typedef {import('../messages.d.ts').WaitingAdjustment} WaitingAdjustment */
+
+/** @type {Record<string, string>} */
+const commandNames = {
+  set_stock: "Set",
+  adjust_stock: "Adjustment",
+  mark_stock: "Write-off or change of condition",
+  transfer: "Move",
+  ship_transfer: "Shipment",
+  receive_transfer: "Receipt",
+  cancel_transfer: "Cancellation",
+  undo_import: "Undo",
+};
+
+/** @param {WaitingAdjustment} waiting */
+const commandName = ({ command }) => commandNames[command] ?? (word(command) || "Adjustment");
+
+/** Such as "Receipt of PO-17". @param {WaitingAdjustment} waiting */
+export function commandText(waiting) {
+  const { transferId, importId, command } = waiting;
+  const ofImport = importId && ` ${command === "undo_import" ? "of" : "by"} import ${nameText(importId)}`;
+  return `${commandName(waiting)}${transferId ? ` of ${nameText(transferId)}` : ofImport}`;
+}
+
+/** The same, with a link to its transfer. A transfer that awaits its shipment has no page. @param {WaitingAdjustment} waiting */
+export function commandLabel(waiting) {
+  return waiting.transferId && waiting.command !== "ship_transfer"
+    ? el("a", { href: href(["transfer", waiting.transferId]) }, commandText(waiting))
+    : commandText(waiting);
+}
+
+/** @param {WaitingAdjustment} waiting @returns {Promise<Pick<Plan, 'changes' | 'cautions'>>} */
+async function previewOf(waiting) {
+  if (waiting.command === "undo_import") {
+    return previewUndo(waiting.importId);
+  }
+  const stock = await levelNow(waiting);
+  if (!["", "set_stock", "adjust_stock"].includes(waiting.command)) {
+    return {
+      changes: [[subject(waiting, waiting.change > 0 ? "Units added" : "Units removed"), "", change(waiting.change)]],
+      cautions: [waiting.command !== "mark_stock" && "This is its largest change. Approving applies all of its lines."],
+    };
+  }
+  const onHand = onHandAfter(stock, waiting.change);
+  const available = await availableWith(waiting, stock, sellableWith(stock, onHand));
+  return {
+    changes: [
+      ["On hand", stock ? number(stock.onHand) : "not stocked", number(onHand)],
+      ["Available", stock ? number(stock.available) : "", number(available)],
+    ],
+  };
+}
+
+/** @param {WaitingAdjustment} waiting @returns {Promise<Plan>} */
+async function planApproval(waiting) {
+  const isUndo = waiting.command === "undo_import";
+  return {
+    steps: [{ method: "ApproveAdjustment", request: { adjustment: waiting.adjustment } }],
+    rest: isUndo ? { method: "UndoImport", request: { importId: waiting.importId } } : undefined,
+    words: `Approve ${isUndo ? "undo" : change(waiting.change)}`,
+    ...(await previewOf(waiting)),
+    // The reply to a retry has no stock level.
+    done: (outcome) =>
+      isUndo
+        ? markUndone(waiting.importId, outcome)
+        : [`Approved ${change(waiting.change)}. `, ...(outcome.stock ? levelNotice(outcome) : [])],
+    refused: ({ verdict }) =>
+      verdict === "NOT_APPROVED"
+        ? `${waiting.actor} requested this adjustment, so another person must approve it.`
+        : verdict === "ADJUSTMENT_NOT_FOUND" &&
+          "This adjustment is no longer pending. It was approved, rejected or withdrawn, or it expired.",
+  };
+}
+
+/** @param {WaitingAdjustment} waiting */
+function requestText(waiting) {
+  const { actor, change: by, reason, remark } = waiting;
+  const why = [reason, remark].filter(Boolean).join(", ");
+  return el("p", {}, `${commandText(waiting)}. `, name(actor), ` requested ${change(by)}${why && `: ${why}`}`);
+}
+
+/** @param {WaitingAdjustment} waiting */
+export function approveAdjustment(waiting) {
+  openTask({
+    ...titleOf(waiting, "Approve adjustment for"),
+    wide: waiting.command === "undo_import",
+    fields: [requestText(waiting)],
+    reasons: ["CHECKED", "COUNTED AGAIN"],
+    plan: () => planApproval(waiting),
+  });
+}
+
+/** @param {WaitingAdjustment} waiting */
+export function rejectAdjustment(waiting) {
+  openTask({
+    ...titleOf(waiting, "Reject adjustment for"),
+    fields: [requestText(waiting)],
+    reasons: ["MISCOUNTED", "MISTAKE", "DONE OTHERWISE"],
+    plan: async () => ({
+      steps: [{ method: "RejectAdjustment", request: { adjustment: waiting.adjustment } }],
+      words: `Reject ${change(waiting.change)}`,
+      changes: [["Status", "pending", "rejected"]],
+      done: () => [
+        el("a", { href: stockHref(waiting.sku, waiting.warehouse) }, name(waiting.sku)),
+        ": adjustment rejected.",
+      ],
+    }),
+  });
+}
