@@ -1,4 +1,4 @@
-"""The methods, fields and events of ledger version 4, used through a driver on a real node. The packages have no code for any of them.
+"""The methods, fields and events of ledger versions 4 and 5, used through a driver on a real node. The packages have no code for any of them.
 
 Every command is sent twice under one request id, as after a crash, and must take effect once.
 """
@@ -95,6 +95,25 @@ class Shelf:
         self.test.assertEqual((total["received"], total["lost"]), ("1", "2"))
         self.expect("BOX", onHand=2)
 
+    def forced_sale(self):
+        self.send("SetStock", sku="TILL", onHand="1")
+        self.send("DeductNow", orderId="till", lines=lines("TILL", 3), force=True)
+        self.expect("TILL", onHand=0, shortfall=2)
+        rows = self.read("ListHistory", orderId="till")["rows"]
+        self.test.assertEqual([row["forced"] for row in rows if row["op"] == "DEDUCT"], [True])
+
+    def complete_feed(self):
+        older, newer = instant(), instant()
+        self.send("CompleteImport", importId="full", skuPrefix="FEED-", asOf=newer)
+        self.send("SetStock", "COUNT_STALE", sku="FEED-OLD", onHand="9", asOf=older, importId="older")
+        self.send("SetStock", sku="FEED-NEW", onHand="10", damaged="4", asOf=newer, importId="full")
+        dry_run = self.send("UndoImport", importId="full", dryRun=True)
+        corrected = [(line["sku"], line["quantity"]) for line in dry_run["correctedLines"]]
+        self.test.assertEqual(corrected, [("FEED-NEW", "-10")])
+        self.expect("FEED-NEW", onHand=10, damaged=4)
+        self.send("SetStock", sku="FEED-NEW", onHand="10", damaged="0")  # 0 is stated, and not omitted
+        self.expect("FEED-NEW", available=10)
+
     def events(self):
         self.send("SetStock", sku="LAST", warehouse=2, onHand="1")
         self.send("DeductNow", orderId="last", lines=lines("LAST", 1, warehouse=2))
@@ -120,6 +139,8 @@ def run(test, *command):
         shelf.undo,
         shelf.conditions,
         shelf.lost_goods,
+        shelf.forced_sale,
+        shelf.complete_feed,
         shelf.events,
     ):
         with test.subTest(case.__name__):
