@@ -8,7 +8,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integratio
 
 import browser
 import harness
-from cluster import history_of, ledger_pb2, set_stock
+from cluster import history_of, ledger_pb2, reserve, set_stock
 from test_access import AccessCase
 from user import User
 
@@ -39,19 +39,41 @@ class Login(AccessCase):
         page.go(f"http://{self.cluster.nodes[0].client_address}/#/stocks")
         page.wait_text("Log in", "h1")
 
+    def log_in(self, name):
+        chromium = browser.Browser()
+        self.addCleanup(chromium.close)
+        user = User(chromium.open(f"http://{self.cluster.leader().client_address}/"), has_pointer=True)
+        user.page.wait("document.querySelector('#login') && document.readyState === 'complete'")
+        user.type("input[name=token]", self.add_token(name))
+        user.page.press("Enter")
+        user.page.wait("document.querySelector('nav') && document.querySelector('main h1')")
+        return user
+
+    def test_recording_a_shipment_needs_the_role_record(self):
+        ledger, limit = self.cluster.leader().stubs.ledger, harness.seconds(10)
+        ledger.SetStock(set_stock("JUG", 1), timeout=limit)
+        ledger.Reserve(reserve("parcel", ("JUG", 1)), timeout=limit)
+        ledger.Release(ledger_pb2.ReleaseRequest(order_id="parcel"), timeout=limit)
+        self.set_user("sam", ledger_pb2.Grant(role=ledger_pb2.Grant.SELL))
+        user = self.log_in("sam")
+        user.visit("#/order/parcel", "Record shipment")
+        user.press("Record shipment")
+        user.press("Continue", "dialog")
+        user.press("Ship 1 unit anyway", "dialog")
+        user.sees("Nothing was changed", "dialog .told")
+        user.sees("record", "dialog .told")
+        self.set_user("sam", ledger_pb2.Grant(role=ledger_pb2.Grant.RECORD))
+        user.press("Ship 1 unit anyway", "dialog")
+        user.sees("has shipped 1 unit", "#notices")
+
     def test_the_keeper_of_one_warehouse_works_under_their_own_name(self):
         node = self.cluster.leader()
         self.set_user("kim", ledger_pb2.Grant(role=ledger_pb2.Grant.STOCK, warehouse=2))
         node.stubs.ledger.SetStock(set_stock("TEAPOT", 0, warehouse=2), timeout=harness.seconds(10))
-        chromium = browser.Browser()
-        self.addCleanup(chromium.close)
-        user = User(chromium.open(f"http://{node.client_address}/"), has_pointer=True)
-        user.page.wait("document.querySelector('#login') && document.readyState === 'complete'")
-        user.type("input[name=token]", self.add_token("kim"))
-        user.page.press("Enter")
+        user = self.log_in("kim")
         user.sees("Choose a warehouse that your role covers")
         user.visit("#/overview?warehouse=2", "Sold out 1")
-        user.sees("Open deliveries View all Not available")
+        user.sees("Open deliveries")
         user.visit("#/stock/TEAPOT?warehouse=2", "Adjust")
         user.press("Adjust")
         user.fill(units=5, reason="FOUND")
@@ -67,8 +89,17 @@ class Login(AccessCase):
         user.sees("Incoming +1", "dialog .preview")  # kim may not read the destination
         user.press("Ship 1 unit", "dialog")
         user.sees("On hand 4")
-        user.visit("#/orders", "Not available: ")
-        user.page.wait("document.querySelector('#health.good')")  # although kim may not watch all warehouses
+
+        # Lists show what is within the scope.
+        node.stubs.ledger.SetStock(set_stock("ELSEWHERE", 1), timeout=harness.seconds(10))
+        for order, sku, warehouse in (("here", "TEAPOT", 2), ("away", "ELSEWHERE", 1)):
+            line = ledger_pb2.Line(sku=sku, warehouse=warehouse, quantity=1)
+            node.stubs.ledger.Reserve(ledger_pb2.ReserveRequest(order_id=f"order-{order}", lines=[line]), timeout=harness.seconds(10))
+        lists = {"orders": "order-here", "stocks": "TEAPOT", "changes": "TEAPOT", "transfers": "transfer-", "counts": "No counts", "approvals": "No pending"}
+        for page, text in lists.items():
+            user.visit(f"#/{page}", text)
+            self.assertNotRegex(user.page.text("main"), "ELSEWHERE|order-away|Not available")
+        user.page.wait("document.querySelector('#health.good')")
 
 
 if __name__ == "__main__":
