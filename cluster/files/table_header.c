@@ -97,7 +97,9 @@ static void list_missing_columns(const struct layout_match *match,
     const struct table_column *columns = match->layout->columns;
     for (size_t i = 0; columns[i].name != NULL; i++) {
         struct bytes name;
-        bool is_mapped = column_is_mapped(choices, columns[i].name, &name);
+        bool is_mapped =
+            column_is_mapped(choices, columns[i].name, &name) ||
+            (columns[i].map_name != NULL && column_is_mapped(choices, columns[i].map_name, &name));
         if (match->places.at[i] != TABLE_NO_CELL || (columns[i].optional && !is_mapped)) {
             continue;
         }
@@ -118,6 +120,9 @@ static bool check_trial(const struct trial *trial, const struct column_choices *
     const struct layout_match *match = &trial->header.match;
     if (match->places.lacking == 0) {
         return !trial->is_ambiguous || error_set(error, "%s", trial->why.text);
+    }
+    if (match->places.lacking == SIZE_MAX && choices->map != NULL) { /* no layout was a candidate */
+        return error_set(error, "--map: these columns do not occur together in this kind of file");
     }
     struct buffer names = {0};
     struct buffer advice = {0};

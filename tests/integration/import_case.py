@@ -21,7 +21,8 @@ class ImportCase(harness.TestCase):
     environment: dict[str, str] | None = None  # of the commands
 
     def setUp(self) -> None:
-        self.endpoints = self.open_cluster(1).endpoints
+        self.cluster = self.open_cluster(1)
+        self.endpoints = self.cluster.endpoints
         self.directory = WORK.new("import")
 
     def holdfast(self, *arguments: object, status: int = DONE) -> subprocess.CompletedProcess[str]:

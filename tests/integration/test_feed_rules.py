@@ -8,7 +8,8 @@ import secrets
 import subprocess
 from typing import Any
 
-import harness
+import harness  # first: it finds grpcio and the stubs
+from holdfast.v1 import ledger_pb2
 from import_case import DONE, REFUSED, USAGE, FeedCase, text_of
 
 DENIED = 3
@@ -74,7 +75,19 @@ class NetFigures(FeedCase):
             "Ref,Free,Committed\nA,7,4\n", {"A": 11}, "--as-of", "now", "--map", "sku=Ref,available=Free"
         )
         self.assert_stops(feed, "two columns held", "--map", "sku=Ref,available=Free,committed=Sold,held=Free")
-        self.assert_stops(feed, "", "--map", "sku=Ref,on_hand=Free,committed=Sold")
+        self.assert_stops(feed, "do not occur together", "--map", "sku=Ref,on_hand=Free,committed=Sold")
+        self.assert_stops(feed, "has no column Paid", "--map", "sku=Ref,available=Free,committed=Paid")
+
+
+class Times(FeedCase):
+    def test_a_date_without_a_time_warns(self) -> None:
+        self.assertIn("read as the start of that day", self.load(text_of({"A": 1}), "--as-of", "yesterday"))
+        self.assertNotIn("warning", self.load(text_of({"A": 1}), "--as-of", "now"))
+
+    def test_a_local_time_that_occurs_twice_is_refused(self) -> None:
+        time, zone = "2025-10-26 02:30", ("--zone", "Europe/Berlin")
+        self.assert_stops(text_of({"A": 1}), "twice", "--as-of", time, *zone)
+        self.assert_stops(f"sku,on_hand,as_of\nA,1,{time}\n", "twice", *zone)
 
 
 class Marks(FeedCase):
@@ -208,6 +221,21 @@ class Complete(FeedCase):
         self.assert_stops(feed, "--sku-prefix requires", "--as-of", "now", "--sku-prefix", "X-")
         self.assert_stops(feed, "--force requires", "--as-of", "now", "--force")
         self.load(feed, "--complete", status=USAGE)
+
+
+class Exports(FeedCase):
+    def test_a_backorder_is_restored_in_an_overcommitted_level(self) -> None:
+        self.load("sku,on_hand,backorder_limit\nA,5,3\n")
+        self.holdfast("order", "reserve", "o", "A=5")
+        self.holdfast("order", "reserve", "p", "A=3", "--allow-backorder")
+        self.stock("set", "A", 2, "--force")
+        stock, orders = (self.holdfast("export", kind).stdout for kind in ("stock", "orders"))
+        self.endpoints = self.open_cluster(1).endpoints
+        self.load(stock)
+        self.load("".join(line for line in orders.splitlines(keepends=True) if not line.startswith("p,")))
+        self.load(orders)
+        level = self.level("A")
+        self.assertEqual([level[name] for name in ("overcommitted", "backordered", "backorder_limit")], [3, 3, 3])
 
 
 class Scopes(FeedCase):
@@ -349,7 +377,10 @@ class Approvals(UndoCase):
         (number,) = self.pending()
         self.assertEqual(reports, [[{"restored": 0, "skipped": 0, "import_id": import_id, "adjustment": number}]] * 2)
         self.assertEqual(self.levels(), levels)
-        self.approve(number)
+        # Unlike `stock approve`, the API call undoes only the first page.
+        request = ledger_pb2.ApproveAdjustmentRequest(adjustment=number, actor="mia", request_id="approval")
+        result = self.cluster.nodes[0].stubs.ledger.ApproveAdjustment(request, timeout=harness.seconds(10))
+        self.assertEqual((result.undo.restored, result.undo.done), (1000, False))
         self.assertEqual(self.json_lines("undo", import_id)[0]["restored"], len(levels))
         self.assertEqual((self.levels(), self.pending()), (dict.fromkeys(levels, 0), []))
 

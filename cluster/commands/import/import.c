@@ -121,6 +121,14 @@ static bool take_as_of(struct cli *cli)
     if (good && import.as_of_ms > now_ms + IMPORT_AHEAD_MS) {
         good = error_set(&error, "is in the future; check the time zone (--zone)");
     }
+    int64_t start_ms;
+    int64_t end_ms;
+    if (good && moment_parse_day(as_of, now_ms, &start_ms, &end_ms)) {
+        cli_note(cli,
+                 "warning: --as-of %s is read as the start of that day, so the day's sales and "
+                 "deliveries count twice if the file includes them; give the time of the export",
+                 as_of);
+    }
     return good || cli_fail(cli, EXIT_CODE_USAGE, "--as-of \"%s\" %s", as_of, error.text);
 }
 

@@ -129,12 +129,12 @@ static void run_undo(struct cli *cli)
                     report->totals.skipped == 0 && undo.message.text[0] == '\0';
     undo_report_end(&undo.report);
     if (report->adjustment != 0) {
-        cli_fail(cli, EXIT_CODE_REFUSED,
-                 "AWAITS_APPROVAL: the undo exceeds the setting largest_adjustment, and is pending "
-                 "as adjustment %" PRIu64
-                 "; another person must run holdfast stock approve %" PRIu64
-                 ", and then run this command again to finish the undo",
-                 report->adjustment, report->adjustment);
+        cli_fail(
+            cli, EXIT_CODE_REFUSED,
+            "AWAITS_APPROVAL: the undo exceeds the setting largest_adjustment, and is pending as "
+            "adjustment %" PRIu64
+            "; to apply it, another person must run: holdfast stock approve %" PRIu64,
+            report->adjustment, report->adjustment);
     } else if (is_empty) {
         cli_note(cli, "this import changed no stock level; if the quantities are wrong, an "
                       "earlier import may be the one to undo. To find its id, run: holdfast "
@@ -154,8 +154,7 @@ const struct subcommand undo_subcommand = {
         "withdrawn.\n\n"
         "The command lists the corrections, and names each level that is left overcommitted or "
         "cannot be restored. A level that was set or counted since keeps its quantity. The exit "
-        "status is 1 if a level needs a count, or if the undo waits for approval. After the "
-        "approval, run the command again to finish the undo.\n\n"
+        "status is 1 if a level needs a count, or if the undo waits for approval.\n\n"
         "Orders can continue meanwhile. To resume an interrupted undo, run it again. An import can "
         "be undone for the duration of the setting order_retention. An undone import is refused if "
         "it is sent again, unless you give it a new --request-id.",
