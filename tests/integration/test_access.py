@@ -314,7 +314,7 @@ class Changes(AccessCase):
             (stubs.ledger.GetStock, get_stock("B1")),
             (stubs.ledger.Reserve, reserve("other", ("B1", 1))),
             (stubs.ledger.Release, ledger_pb2.ReleaseRequest(order_id="theirs")),
-            (stubs.ledger.ListStock, ledger_pb2.ListStockRequest()),
+            (stubs.ledger.ListStock, ledger_pb2.ListStockRequest(sku_prefix="B")),
         ):
             with self.assertRaises(grpc.RpcError) as refused:
                 call(request, timeout=seconds(10))
@@ -371,9 +371,9 @@ class Changes(AccessCase):
         tea("count", "show", "drinks", status=DENIED)
 
         for kind, rows in (("stock", 1), ("history", 2)):
-            self.assertIn("use --sku-prefix if", tea("export", kind, status=DENIED))
-            exported = tea("export", kind, "--json", "--sku-prefix", "TEA").splitlines()
-            self.assertEqual([json.loads(row)["sku"] for row in exported], ["TEA1"] * rows)
+            for narrowing in ((), ("--sku-prefix", "TEA")):
+                exported = tea("export", kind, "--json", *narrowing).splitlines()
+                self.assertEqual([json.loads(row)["sku"] for row in exported], ["TEA1"] * rows)
         partial = admin("export", "history", WORK.new("export") / "tea.csv", "--done", "--sku-prefix", "TEA", status=2)
         self.assertIn("complete export", partial)
 

@@ -22,6 +22,7 @@ foreach each : [['node', holdfastd, 'node-manual'], ['gateway', gateway, 'gatewa
 endforeach
 
 foreach path : [
+    'access/documents',
     'access/scope',
     'query/query',
     'watch/watch',

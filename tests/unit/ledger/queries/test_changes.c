@@ -243,6 +243,30 @@ static void rows_of_a_transfer_find_each_other(void **state)
     fixture_close(&fixture);
 }
 
+/* Observations offset the late transfers, so both ends also get corrections. */
+static void transfer_rows_find_each_other_past_corrections(void **state)
+{
+    (void)state;
+    struct fixture fixture;
+    struct ends ends;
+    struct buffer text = {0};
+    fixture_open(&fixture);
+    fixture_run(&fixture, "set A 9 => OK 9/0 v1\n"
+                          "set A@2 0 => OK 0/0 v1\n"
+                          "sell o A@2=5 force => OK DEDUCTED\n"
+                          "transfer 2 A=2 => OK\n"
+                          "set A@3 0 => OK 0/0 v1\n"
+                          "transfer 3 A=2 occurred=-1h => OK\n");
+    list_ends(&fixture, &ends);
+    for (uint32_t i = 0; i < ends.count; i++) {
+        buffer_printf(&text, "%" PRIu32 "%c%" PRIu32 " ", ends.items[i].warehouse,
+                      ends.items[i].came ? '<' : '>', other_end(&fixture, &ends.items[i]));
+    }
+    assert_string_equal((const char *)text.data, "1>2 2<1 1>3 3<1 ");
+    buffer_free(&text);
+    fixture_close(&fixture);
+}
+
 /* One transfer of so many lines that its changes stand in some records. Each line has an alarm, but
  * for the first: so the records end at another place each time. */
 static void they_find_each_other_across_records(void **state)
@@ -501,6 +525,7 @@ int main(void)
         cmocka_unit_test(list_begins_anywhere),
         cmocka_unit_test(entry_with_many_changes_has_many_records),
         cmocka_unit_test(rows_of_a_transfer_find_each_other),
+        cmocka_unit_test(transfer_rows_find_each_other_past_corrections),
         cmocka_unit_test(they_find_each_other_across_records),
         cmocka_unit_test(list_begins_with_the_raise_and_then_with_the_first_change),
         cmocka_unit_test(old_changes_get_their_places_step_by_step),

@@ -60,6 +60,12 @@ static const struct fixture_case cases[] = {
      "ship t A=6 to=3 expected=1h => OK\n"
      "sum A by=1h => 4/0 available=4 incoming=6 promise=10 arriving=6 @1 4/0 promise=4 @3 0/0 "
      "promise=6 arriving=6\n"},
+    {"arrivals repay a shortfall before they can be promised",
+     "set A 0 => OK 0/0 v1\n"
+     "sell o A=4 force => OK DEDUCTED\n"
+     "ship t A=10 to=1 outside expected=1h => OK\n"
+     "sum A by=1h => 0/0 available=0 incoming=10 promise=6 arriving=10 @1 0/0 promise=6 "
+     "arriving=10\n"},
     {"what arrives fills up what is kept back first",
      "ship t A=10 to=1 outside expected=1h => OK\n"
      "policy A safety=8 => OK 0/0 v1 safety=8 incoming=10\n"
