@@ -405,7 +405,9 @@ bool ledger_list_transfers(struct ledger *ledger, bool closed, struct bytes curs
 }
 
 struct adjustment_list {
-    const struct ledger *ledger;
+    struct ledger *ledger;
+    uint32_t superseded; /* records that were skipped */
+    uint64_t last;       /* the number of the last record examined */
     ledger_adjustment_visit visit;
     void *context;
     struct cursor cursor;
@@ -427,9 +429,53 @@ static bool list_adjustment_visit(void *context, struct bytes key, struct bytes 
         return false;
     }
     adjustment.purge_ms = ledger_time_of_retention(list->ledger, adjustment.purge_ms);
-    return adjustment.is_superseded ||
-           list->visit(list->context, number, &adjustment,
+    list->last = number;
+    if (adjustment.is_superseded) {
+        return ++list->superseded < LIMIT_WAITING_ADJUSTMENTS;
+    }
+    return list->visit(list->context, number, &adjustment,
                        make_cursor(&list->cursor, ADJUSTMENT_CURSOR, key));
+}
+
+static bool collect_pending_number(void *context, struct bytes key, struct bytes value)
+{
+    uint64_t number = 0;
+    (void)value;
+    (void)ledger_key_read_pending(key, &number);
+    buffer_append(context, &number, sizeof number);
+    return true;
+}
+
+static int compare_numbers(const void *a, const void *b)
+{
+    uint64_t left = *(const uint64_t *)a;
+    uint64_t right = *(const uint64_t *)b;
+    return (left > right) - (left < right);
+}
+
+/* Continues a list through the index of pending adjustments, because a frequent feed can leave any
+ * number of superseded records. The index has every adjustment that is newer than such a record. */
+static bool list_indexed_adjustments(struct adjustment_list *list)
+{
+    const struct bytes none = {NULL, 0};
+    struct buffer collected = {0};
+    ledger_scan(list->ledger, LEDGER_KIND_PENDING, none, none, collect_pending_number, &collected);
+    uint64_t *numbers = (void *)collected.data;
+    size_t count = collected.len / sizeof *numbers;
+    if (count > 0) {
+        qsort(numbers, count, sizeof *numbers, compare_numbers);
+    }
+    for (size_t i = 0; i < count; i++) {
+        struct ledger_key key;
+        struct bytes value;
+        if (numbers[i] > list->last &&
+            ledger_get(list->ledger, ledger_key_adjustment(&key, numbers[i]), &value) &&
+            !list_adjustment_visit(list, ledger_key_bytes(&key), value)) {
+            break;
+        }
+    }
+    buffer_free(&collected);
+    return ledger_take_error(list->ledger, list->error) && !list->failed;
 }
 
 bool ledger_list_adjustments(struct ledger *ledger, struct bytes cursor,
@@ -449,7 +495,8 @@ bool ledger_list_adjustments(struct ledger *ledger, struct bytes cursor,
     }
     return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_ADJUSTMENT, from_key,
                                    bytes_of(NULL, 0), list_adjustment_visit, &list, error) &&
-           !list.failed;
+           !list.failed &&
+           (list.superseded < LIMIT_WAITING_ADJUSTMENTS || list_indexed_adjustments(&list));
 }
 
 struct history_list {

@@ -24,7 +24,8 @@ enum claim_subject {
     CLAIM_ORDER,     /* the lines of an order */
     CLAIM_NEW_ORDER, /* the creation of an order */
     CLAIM_TRANSFER,
-    CLAIM_COUNT,
+    CLAIM_COUNT,     /* the SKUs of a count */
+    CLAIM_NEW_COUNT, /* the creation of a count, which fixes its warehouse */
     CLAIM_IMPORT,
 };
 

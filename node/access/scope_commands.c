@@ -78,6 +78,8 @@ static enum scope_answer claim_extension(const struct scope_check *scope_check)
     case LEDGER_SHIP_TRANSFER:
         return claim(scope_check, CLAIM_EXTENDS, CLAIM_TRANSFER, command->transfer_id);
     case LEDGER_OPEN_COUNT:
+        return claim(scope_check, CLAIM_EXTENDS, CLAIM_NEW_COUNT, command->count_id);
+    case LEDGER_SUBMIT_COUNT:
         return claim(scope_check, CLAIM_EXTENDS, CLAIM_COUNT, command->count_id);
     default:
         return command->import_id.len == 0 || command->kind == LEDGER_UNDO_IMPORT
@@ -318,7 +320,9 @@ static enum scope_answer authorize_count(const struct scope_check *scope_check)
             scope_count(scope_check->call->caller, scope_check->need, scope_check->call->ledger,
                         command->count_id, sku, true, scope_check->error);
     } while (answer == SCOPE_WITHIN && ++i < command->line_count);
-    return rely_on(scope_check, answer, CLAIM_COUNT, command->count_id);
+    answer = rely_on(scope_check, answer, CLAIM_NEW_COUNT, command->count_id);
+    return command->line_count > 0 ? answer
+                                   : rely_on(scope_check, answer, CLAIM_COUNT, command->count_id);
 }
 
 static enum scope_answer authorize_transfer(const struct scope_check *scope_check)

@@ -36,7 +36,7 @@ struct paused_page {
 };
 
 /* Stopping and continuing a list costs about as much as examining this many records. */
-enum { RECORDS_PER_PAUSE = 20 };
+enum { RECORDS_PER_PAUSE = 100 };
 
 static bool pause_at(struct paused_page *paused, const ProtobufCMessage *row,
                      const char *document_id, struct bytes cursor)

@@ -8,10 +8,11 @@ import harness  # first: it finds grpcio and the stubs
 
 # isort: split
 import grpc
-from cluster import Stubs
 from google.protobuf.timestamp_pb2 import Timestamp
 from holdfast.v1 import ledger_pb2 as api
 from test_access import AccessCase, new_id
+
+from cluster import Stubs
 
 OK, WAITS = api.OK, api.AWAITS_APPROVAL
 
@@ -55,7 +56,8 @@ class Scopes(AccessCase):
         name = new_id()
         scoped = (role.partition("@") for role in roles)
         self.set_user(
-            name, *({"role": role.upper(), "warehouse": int(at or 0), "sku_prefix": sku_prefix} for role, _, at in scoped)
+            name,
+            *({"role": role.upper(), "warehouse": int(at or 0), "sku_prefix": sku_prefix} for role, _, at in scoped),
         )
         stubs = Stubs(self.cluster.leader().client_address, token=self.add_token(name))
         self.addCleanup(stubs.close)
@@ -137,7 +139,9 @@ class Scopes(AccessCase):
         keeper, other = self.user("stock@1"), self.user("stock@1")
         feed = {"import_id": new_id()}
         number = keeper("SetStock", sku=self.sku, on_hand=5000, as_of=ago(0.5), **feed).adjustment
-        self.assertEqual([(row.command, row.import_id) for row in self.waiting(other)], [("set_stock", feed["import_id"])])
+        self.assertEqual(
+            [(row.command, row.import_id) for row in self.waiting(other)], [("set_stock", feed["import_id"])]
+        )
         self.assertEqual(keeper("CompleteImport", as_of=ago(0.5), sku_prefix=self.sku, **feed).verdict, OK)
         self.assert_denied(keeper, "CompleteImport", as_of=ago(0.5), warehouse=2, **feed)
         self.assert_denied(self.user("stock@2"), "UndoImport", dry_run=True, **feed)
@@ -209,7 +213,9 @@ class Scopes(AccessCase):
         self.root("ShipTransfer", lines=self.lines(500), to_warehouse=2, **transfer)
         number = self.user("stock@2")("ReceiveTransfer", discard=True, **transfer).adjustment
         approver = self.user("stock@2")
-        self.assertEqual([(row.adjustment, row.warehouse, row.on_hand) for row in self.waiting(approver)], [(number, 1, 0)])
+        self.assertEqual(
+            [(row.adjustment, row.warehouse, row.on_hand) for row in self.waiting(approver)], [(number, 1, 0)]
+        )
         self.assertEqual(self.waiting(self.user("stock@3")), [])
         self.assertEqual(approver("ApproveAdjustment", adjustment=number).verdict, OK)
 

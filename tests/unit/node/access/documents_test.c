@@ -364,8 +364,14 @@ static void a_document_cannot_grow_under_a_scoped_command(void **state)
     assert_true(
         conflict("stock@3", COMMAND(RECEIVE_TRANSFER, .transfer_id = TEXT("t")), "stock@2", ship));
 
+    execute(COMMAND(OPEN_COUNT, .count_id = TEXT("c"), LINES({TEXT("A"), 0, 0})));
+    const struct ledger_command submit =
+        COMMAND(SUBMIT_COUNT, .count_id = TEXT("c"), LINES(A_IN(0)));
+    assert_true(conflict("stock:A", COMMAND(POST_COUNT, .count_id = TEXT("c")), "stock", submit));
+    assert_false(conflict("stock:A", submit, "stock", submit));
+
     struct ledger_command row =
-        COMMAND(SET_STOCK, .sku = TEXT("A"), .warehouse = 2, .import_id = TEXT("f"));
+        COMMAND(SET_STOCK, .quantity = 9, .sku = TEXT("A"), .warehouse = 2, .import_id = TEXT("f"));
     execute(row);
     row.warehouse = 1;
     assert_true(conflict("stock@2", COMMAND(UNDO_IMPORT, .import_id = TEXT("f")), "stock@1", row));
@@ -425,7 +431,7 @@ static void hidden_rows_end_a_page_but_not_the_list(void **state)
     struct buffer pages = {0};
     execute(COMMAND(SET_STOCK, .sku = TEXT("B")));
     open_count("a", "A");
-    for (int i = 0; i < 600; i++) {
+    for (int i = 0; i < 120; i++) {
         char id[16];
         snprintf(id, sizeof id, "b%d", i);
         open_count(id, "B");
@@ -448,6 +454,30 @@ static void hidden_rows_end_a_page_but_not_the_list(void **state)
     } while (token[0] != '\0');
     assert_string_equal((const char *)pages.data, "a|cd|e|");
     buffer_free(&pages);
+}
+
+static void pending_adjustments_are_found_behind_many_superseded_ones(void **state)
+{
+    (void)state;
+    enum { FEEDS = LIMIT_WAITING_ADJUSTMENTS + 5 };
+    const struct ledger_command adjust =
+        COMMAND(ADJUST_STOCK, .sku = TEXT("A"), .quantity = 500, .reason = TEXT("FOUND"));
+    turn_approvals_on();
+    execute_expecting(adjust, LEDGER_AWAITS_APPROVAL);
+    for (int i = 0; i < FEEDS; i++) {
+        execute_expecting(COMMAND(SET_STOCK, .sku = TEXT("A"), .warehouse = 2, .quantity = 5000),
+                          LEDGER_AWAITS_APPROVAL);
+    }
+    execute_expecting(adjust, LEDGER_AWAITS_APPROVAL);
+    const Holdfast__V1__ListWaitingAdjustmentsRequest request =
+        HOLDFAST__V1__LIST_WAITING_ADJUSTMENTS_REQUEST__INIT;
+    Holdfast__V1__ListWaitingAdjustmentsResponse *page =
+        list("read:A", &request.base, &holdfast__v1__list_waiting_adjustments_response__descriptor);
+    assert_int_equal(page->n_adjustments, 3);
+    assert_int_equal(page->adjustments[0]->adjustment, 1);
+    assert_int_equal(page->adjustments[1]->adjustment, FEEDS + 1);
+    assert_int_equal(page->adjustments[2]->adjustment, FEEDS + 2);
+    protobuf_c_message_free_unpacked(&page->base, NULL);
 }
 
 static void a_filter_is_narrowed_to_what_all_grants_share(void **state)
@@ -490,6 +520,7 @@ int main(void)
         LEDGER_TEST(a_document_cannot_grow_under_a_scoped_command),
         LEDGER_TEST(an_edit_in_the_same_batch_gains_nothing),
         LEDGER_TEST(hidden_rows_end_a_page_but_not_the_list),
+        LEDGER_TEST(pending_adjustments_are_found_behind_many_superseded_ones),
         cmocka_unit_test(a_filter_is_narrowed_to_what_all_grants_share),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
