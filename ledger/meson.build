@@ -118,9 +118,9 @@ ledger_sources = files(
   'reports/occurrence.c',
   'reports/ranking.c',
   'reports/report.c',
+  'reports/scan_arrivals.c',
   'reports/scan_counts.c',
-  'reports/scan_levels.c',
-  'reports/scan_transfers.c')
+  'reports/scan_levels.c')
 ledger_lib = static_library('ledger', ledger_sources, ledger_command_list,
   include_directories: 'include', dependencies: [base_dep, math])
 ledger_dep = declare_dependency(link_with: ledger_lib, sources: ledger_command_list, include_directories: 'include', dependencies: base_dep)

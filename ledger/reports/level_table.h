@@ -1,6 +1,6 @@
 /*
- * level_table.h - numbers that belong to stock levels, for data that is stored by document but
- * needed by stock level. Add all numbers, sort the table once, and then look them up.
+ * level_table.h - numbers that belong to stock levels, collected by one scan for use during
+ * another. Add all numbers, sort the table once, and then look them up.
  *
  * A stock level is represented by a 64-bit hash, so that an entry takes only 16 bytes.
  */

@@ -288,8 +288,8 @@ static bool prepare_scan(struct builder *builder)
         builder->rule = reorder_rule_of(request);
         demand_init(&builder->demand, scan->since_ms, scan->until_ms);
         scan->demand = &builder->demand;
-        return report_scan_transfers(scan, request->now_ms + builder->rule.lead_ms,
-                                     &builder->incoming_due);
+        return report_scan_arrivals(scan, request->now_ms + builder->rule.lead_ms,
+                                    &builder->incoming_due);
     }
     if (request->kind != REPORT_ACCURACY) {
         report->day_count =

@@ -1,6 +1,6 @@
 /*
  * scan.h - the scans that supply the data for reports: of stock levels with their history, of
- * counts, and of transfers. Private to reports/.
+ * counts, and of expected arrivals. Private to reports/.
  */
 #ifndef LEDGER_REPORTS_SCAN_H
 #define LEDGER_REPORTS_SCAN_H
@@ -8,7 +8,7 @@
 #include "ledger/report.h"
 
 /* Maximum changes of one stock level that a report by time of occurrence keeps in memory, at up to
- * 72 bytes each. Also the maximum lines of transfers or of counts, at 16 bytes each. */
+ * 72 bytes each. Also the maximum expected arrivals or lines of counts, at 16 bytes each. */
 #define LIMIT_REPORT_RECORDS 4000000
 
 struct demand;
@@ -56,7 +56,7 @@ bool report_scan_levels(struct report_scan *scan);
 bool report_scan_counts(struct report_scan *scan);
 /* Collects the sellable units in transit that are expected by due_ms, for each destination. Returns
  * false on error. */
-bool report_scan_transfers(struct report_scan *scan, int64_t due_ms, struct level_table *due);
+bool report_scan_arrivals(struct report_scan *scan, int64_t due_ms, struct level_table *due);
 
 /* Adds `value` to *sum. An overflow saturates at plus or minus INT64_MAX, so the sum can be
  * negated. */

@@ -82,9 +82,14 @@ class Incoming(Case):
 
     def test_unsellable_units_in_transit_do_not_count(self) -> None:
         self.book(0, "set A@2 50", "mark A@2 20 as=damaged", "mark A@2 10 as=inspection")
-        self.book(0, "ship d A@2=20 to=1 from=damaged expected=1d", "ship i A@2=10 to=1 from=inspection expected=1d")
+        self.book(0, "ship d A@2=20 to=1 from=damaged", "ship i A@2=10 to=1 from=inspection")
         self.book(0, "ship good A@2=4 to=1 expected=1d", "ship other A@2=7 to=3 expected=1d")
         self.assertEqual(self.advice("orderQuantity", "incomingDue"), [140, 4])
+
+    def test_deliveries_are_found_with_a_prefix_and_a_warehouse(self) -> None:
+        self.book(0, "ship t 0=1 A=2 AB=4 B=8 to=1 outside expected=1d", "ship u A=16 to=2 outside expected=1d")
+        totals = self.report("REORDER", skuPrefix="A", warehouse=1)["totals"]
+        self.assertEqual(totals["reorder"]["incomingDue"], 6)
 
     def test_a_shortfall_is_ordered_too(self) -> None:
         self.book(0, "adjust A -13 force")
