@@ -39,7 +39,7 @@ extern struct report_options {
 
 #define REPORT_BY_OPTION                                                                           \
     CHOICE_OPTION("by", &report_options.time_basis, "BASIS", report_time_bases,                    \
-                  "Count each change when it was booked (default) or when it occurred")
+                  "Count each change when it was booked, or when it occurred")
 
 struct report_view {
     hf_v1_report_kind kind;
