@@ -196,7 +196,7 @@ class Changes(unittest.TestCase):
             result = holdfast("count", "submit", "open", *words.split(), "--counted-at", at(time[3:]), given=given, **sent)
             self.assertEqual(result.returncode, status, (words, time, result.stderr))
             if status == 1:
-                self.assertRegex(result.stderr, rb"sold or moved in the same minute .*: sold; nothing was submitted. Recount these SKUs, or include seconds, such as 14:05:30\n$")
+                self.assertRegex(result.stderr, rb"sold or moved in the same minute .*: sold; nothing was submitted. Recount these SKUs, or include seconds, such as 14:05:30. Seconds do not help .* opening of the count\n$")
         self.assertEqual(holdfast("count", "submit", "closed", "sold=5", "--counted-at", "2020-11-20 07:35Z", **sent).returncode, 0)  # the ledger says so
         for time, status in (("now", 0), ("0:00:01", 0), ("10m", 2), ("today", 2), ("noon", 2)):
             self.assertEqual(holdfast("count", "submit", "open", "sold=5", "--counted-at", time, **sent).returncode, status, time)
