@@ -271,9 +271,25 @@ static void apply(struct count_command *post)
     }
 }
 
+/* Lets an undo name the stock levels whose lines its import has made stale. */
+static void note_stale_lines(struct count_command *post)
+{
+    for (uint32_t i = 0; i < post->lines->count; i++) {
+        const struct summed_line *line = &post->lines->items[i];
+        if (line->reason == LEDGER_COUNT_STALE && line->stock->record.observed.import != 0) {
+            const struct count_line_slot *slot =
+                ledger_load_count_line(post->ledger, &post->count->record, line->sku);
+            ledger_note_stale_report(post->ledger, line->stock, slot->record.counted_ms);
+        }
+    }
+}
+
 void ledger_execute_post_count(struct ledger *ledger, const struct ledger_command *command,
                                struct ledger_result *result)
 {
     struct count_command post = {.ledger = ledger, .command = command, .result = result};
     count_command_run(&post, check, apply);
+    if (result->verdict == LEDGER_COUNT_STALE && post.lines != NULL) {
+        note_stale_lines(&post);
+    }
 }

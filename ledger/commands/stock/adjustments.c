@@ -329,8 +329,7 @@ static bool replaces_pending_observations(const struct ledger *ledger,
     return command->kind == LEDGER_SET_STOCK && ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT);
 }
 
-/* Returns the time of the stock level's newest pending observation, or 0 if it has none. */
-static int64_t newest_pending_observation_ms(struct ledger *ledger, struct stock_key level)
+int64_t ledger_pending_observation_ms(struct ledger *ledger, struct stock_key level)
 {
     int64_t newest_ms = 0;
     struct reader list = list_pending(ledger, &level);
@@ -355,7 +354,7 @@ enum ledger_verdict ledger_check_pending(struct ledger *ledger,
                                          struct ledger_result *result)
 {
     int64_t pending_ms = replaces_pending_observations(ledger, command)
-                             ? newest_pending_observation_ms(ledger, command_stock_key(command))
+                             ? ledger_pending_observation_ms(ledger, command_stock_key(command))
                              : 0;
     if (ledger->is_in_batch) {
         result->message = "the change exceeds the setting largest_adjustment, and a command in a "

@@ -65,4 +65,7 @@ void ledger_explain_adjustment(struct ledger *ledger, const struct request_recor
 void ledger_expire_adjustment(struct ledger *ledger, int64_t when_ms, struct bytes id,
                               int64_t *bytes_left);
 
+/* Returns the time of the stock level's newest pending observation, or 0 if it has none. */
+int64_t ledger_pending_observation_ms(struct ledger *ledger, struct stock_key level);
+
 #endif

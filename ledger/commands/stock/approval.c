@@ -111,7 +111,11 @@ static void load_requested_command(struct approval *approval)
     if (record->is_set) {
         requested->as_of_ms = record->given_ms;
     } else if (requested->kind != LEDGER_UNDO_IMPORT) {
-        requested->occurred_at_ms = record->given_ms < record->asked_ms ? record->given_ms : 0;
+        /* A forced MarkStock needs its time, even one that is not in the past (mark_stock.c). */
+        bool needs_time = requested->kind == LEDGER_MARK_STOCK && record->given_ms != 0;
+        requested->occurred_at_ms = record->given_ms < record->asked_ms ? record->given_ms
+                                    : needs_time                        ? record->asked_ms
+                                                                        : 0;
         requested->pending_since_ms = record->from.index != 0 ? adjustment_time_ms(record) : 0;
     }
     requested->has_expected_version = false; /* it was checked at the time of the request */

@@ -64,6 +64,10 @@ void ledger_observe_cutoff(struct ledger *ledger, struct stock_slot *level, int6
         const struct cutoff *cutoff = &cutoffs->items[i];
         int64_t as_of_ms = time_from_stored(&ledger->times, cutoff->as_of_ms);
         if (as_of_ms >= time_ms && left_out(ledger, cutoff, level) && is_in_force(ledger, cutoff)) {
+            /* The feed may have listed the stock level, in a row that awaits approval. */
+            if (ledger_pending_observation_ms(ledger, level->key) >= as_of_ms) {
+                return;
+            }
             const struct ledger_command row = {.kind = LEDGER_SET_STOCK,
                                                .reason = BYTES_LITERAL("COMPLETE_FEED"),
                                                .sku = level->key.sku,

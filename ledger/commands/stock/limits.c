@@ -79,8 +79,8 @@ void limits_use_explanation(struct stock_record *stock, int64_t units)
 static int64_t side_effect_of(const struct posting *posting, struct movement_effect effect)
 {
     int64_t sellable = effect.quantity - effect.marked;
-    if (!effect.is_included) {
-        return 0;
+    if (!effect.is_included) { /* only assumed marks can add to the quantity (signed_stock.c) */
+        return posting->change.on_hand == 0 ? effect.quantity : 0;
     }
     if (posting->change.on_hand == 0) { /* a mark or a release */
         return llabs(effect.quantity) > llabs(sellable) ? effect.quantity : sellable;

@@ -206,6 +206,9 @@ void ledger_plan_observation(struct ledger *ledger, const struct stock_slot *lev
     stock.quantity = record->on_hand + observation->difference;
     observation->signed_change = stock.quantity - before.quantity;
     plan_marks(ledger, level, command, observation, &stock);
+    int64_t added = signed_stock_assume_marks(&stock, observation->net_of);
+    observation->difference += added;
+    observation->signed_change += added;
     signed_stock_cap(&stock, 0, ledger_now_ms(ledger), &after);
     observation->change = quantities_subtract(after, stock_quantities_of(record));
     observation->observed = stock.observed;

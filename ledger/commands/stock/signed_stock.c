@@ -87,7 +87,8 @@ static void explain_assumptions(struct signed_stock *stock, const int64_t *chang
     int64_t missing = signed_stock_missing_marks(stock);
     int64_t total_change = 0;
     for (int i = 0; i < STOCK_MARK_COUNT; i++) {
-        total_change += changes[i];
+        int64_t withdrawn = clamp(changes[i], 0, larger(stock->observed.marks[i].assumed, 0));
+        total_change += changes[i] - withdrawn;
     }
     missing = larger(missing + smaller(total_change, 0), 0);
     for (int i = 0; i < STOCK_MARK_COUNT; i++) {
@@ -100,6 +101,29 @@ static void explain_assumptions(struct signed_stock *stock, const int64_t *chang
         assume(stock, i, -assumed - share);
         missing -= share;
     }
+}
+
+/* Raises negative marks to 0, because the next damaged units would otherwise count as sellable.
+ * Returns the units that it assumes. signed_stock_cap sets the time of the assumption. */
+static int64_t raise_negative_marks(struct signed_stock *stock)
+{
+    int64_t units = 0;
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        if (stock->marks[i] < 0) {
+            units -= stock->marks[i];
+            assume(stock, i, -stock->marks[i]);
+            stock->observed.assumed_ms = INT64_MAX;
+        }
+    }
+    return units;
+}
+
+int64_t signed_stock_assume_marks(struct signed_stock *stock, int64_t net_of)
+{
+    int64_t assumed = raise_negative_marks(stock);
+    int64_t added = (net_of & NET_OF_UNSELLABLE) != 0 ? assumed : 0;
+    stock->quantity += added;
+    return added;
 }
 
 /* Applies the movement's marks, and returns their total change. */
@@ -118,6 +142,7 @@ static int64_t move_marks(struct signed_stock *stock, const struct movement *mov
         quantities_have_marks(change)) {
         explain_assumptions(stock, changes);
     }
+    (void)raise_negative_marks(stock);
     return marked_units(stock) - before;
 }
 
@@ -147,6 +172,10 @@ struct movement_effect signed_stock_move(struct signed_stock *stock,
     effect.marked = move_marks(stock, movement, effect.is_included);
     int64_t if_included = change_of_added_units(observed, basis_ms, movement, effect.marked);
     effect.quantity = effect.is_included ? if_included : movement->change.on_hand;
+    if (!effect.is_included && (observed->net_of & NET_OF_UNSELLABLE) != 0) {
+        /* Assumed marks are units that the observation left out, like all other marks. */
+        effect.quantity += effect.marked - STOCK_UNSELLABLE(&movement->change);
+    }
     stock->quantity += effect.quantity;
 
     bool precedes_unchanged_feed = movement->is_late && movement->time_ms > stock->observed_ms &&
@@ -166,13 +195,11 @@ static void cap_marks(struct signed_stock *stock, int64_t now_ms, struct stock_q
     struct stock_observed *observed = &stock->observed;
     int64_t unmarked = visible->on_hand;
     bool has_assumptions = false;
+    (void)raise_negative_marks(stock);
+    observed->assumed_ms = smaller(observed->assumed_ms, now_ms);
     /* The first marks are the first to be reduced, so the last ones get their units first. */
     for (int i = STOCK_MARK_COUNT - 1; i >= 0; i--) {
         struct mark_state *state = &observed->marks[i];
-        if (stock->marks[i] < 0) { /* otherwise the next damaged units would count as sellable */
-            assume(stock, i, -stock->marks[i]);
-            observed->assumed_ms = now_ms;
-        }
         int64_t shown = smaller(stock->marks[i], unmarked);
         *quantities_mark(visible, i) = shown;
         unmarked -= shown;

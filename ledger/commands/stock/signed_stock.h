@@ -75,6 +75,9 @@ struct signed_stock signed_stock_of(const struct stock_record *stock);
 struct movement_effect signed_stock_move(struct signed_stock *stock,
                                          const struct movement *movement);
 
+/* Raises negative marks to 0. If the observation with these NET_OF flags left out marked units, the
+ * quantity grows with them. Returns that growth. */
+int64_t signed_stock_assume_marks(struct signed_stock *stock, int64_t net_of);
 /* Caps the stock level for readers. Sets on_hand and the marks in `visible`, and stores the hidden
  * parts in stock->observed. The shortfall is at least minimum_shortfall. */
 void signed_stock_cap(struct signed_stock *stock, int64_t minimum_shortfall, int64_t now_ms,

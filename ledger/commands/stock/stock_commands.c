@@ -136,6 +136,9 @@ static enum ledger_verdict evaluate(struct stock_command *set,
         return LEDGER_OVERFLOW;
     }
     ledger_plan_observation(ledger, level, set->command, observation);
+    if (observation_overflows(observation, &level->record)) { /* the plan may add assumed marks */
+        return LEDGER_OVERFLOW;
+    }
     /* Replacing a shortfall creates units, but is not the typing error that the limit guards
      * against while approvals are off. */
     set->size =

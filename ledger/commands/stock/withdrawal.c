@@ -156,6 +156,7 @@ static void plan(struct ledger *ledger, const struct stock_slot *level, int64_t 
     if (withdrawal->verdict != LEDGER_OK) {
         return;
     }
+    (void)signed_stock_assume_marks(&stock, stock.observed.net_of);
     signed_stock_cap(&stock, 0, ledger_now_ms(ledger), &after);
     withdrawal->change = quantities_subtract(after, stock_quantities_of(record));
     withdrawal->signed_change = stock.quantity - signed_stock_of(record).quantity;

@@ -44,6 +44,15 @@ static const struct fixture_case cases[] = {
      "complete new as-of=-10m => OK\n"
      "clocks 1h\n"
      "adjust M +5 force occurred=-20m => OK 0/0 v3\n"},
+    {"a row of the feed that awaits approval is not left out",
+     "settings largest_adjustment=12 larger_adjustments_wait=1 => OK\n"
+     "adjust A +17 force actor=a => AWAITS_APPROVAL #1\n"
+     "wait 10m\n"
+     "complete f as-of=-1s => OK\n"
+     "set A 17 import=f as-of=-1s actor=a => AWAITS_APPROVAL #2\n"
+     "wait 1m\n"
+     "approve 1 actor=b => OK 17/0 v1\n"
+     "approve 2 actor=b => OK existed 17/0 v1\n"},
 };
 
 int main(void)

@@ -225,6 +225,11 @@ static const struct fixture_case cases[] = {
      "wait 1m\n"
      "set A 600 as-of=-10m import=f => LIMIT_EXCEEDED existed 600/0 v7\n"
      "set A 600 as-of=0s import=g => OK existed 600/0 v7\n"},
+    {"a forced write-off of the present can be approved",
+     "set A 4 => OK 4/0 v1\n"
+     "settings largest_adjustment=4 larger_adjustments_wait=1 => OK\n"
+     "mark A 9 force discard from=sellable occurred=0ms actor=a => AWAITS_APPROVAL #1 4/0 v1\n"
+     "approve 1 actor=b => OK 0/0 v3 shortfall=5\n"},
 };
 
 int main(void)

@@ -159,6 +159,19 @@ static const struct fixture_case cases[] = {
                                                        "submit c A=9 seen=-5s => OK 1/1/0\n"
                                                        "post c => OK 1/1/1\n"
                                                        "stock A => 5/0 v2\n"},
+    {"an assumed mark counts among the units that a figure leaves out",
+     "set A 27 as-of=-1h => OK 27/0 v1\n"
+     "set A 13 net-unsellable import=f as-of=-20m => OK existed 13/0 v2\n"
+     "mark A 3 force from=inspection as=damaged occurred=-10m => OK 16/0 v3 damaged=3\n"
+     "mark A 14 force from=sellable as=inspection occurred=-30m => OK 27/0 v5 damaged=3 "
+     "inspection=11\n"},
+    {"a mark that was removed because another was assumed comes back",
+     "set A 12 as-of=-1h => OK 12/0 v1\n"
+     "mark A 9 as=inspection occurred=-50m => OK 12/0 v1 inspection=9\n"
+     "mark A 1 as=damaged occurred=-45m => OK 12/0 v1 damaged=1 inspection=9\n"
+     "mark A 4 force from=damaged as=inspection occurred=-20m => OK 12/0 v1 inspection=12\n"
+     "set A 12 import=f as-of=-10m => OK existed 12/0 v1 inspection=12\n"
+     "mark A 3 force from=inspection as=damaged occurred=-30m => OK 12/0 v1 inspection=10\n"},
 };
 
 int main(void)

@@ -110,6 +110,14 @@ static const struct fixture_case cases[] = {
      "set B 9 as-of=-1s import=a => OK existed 9/0 v3\n"
      "undo b => OK restored=0 skipped=1 | B 7>9 COUNT_STALE\n"
      "undo a => OK restored=0 skipped=1 | B 9>5 COUNT_STALE\n"},
+    {"a count that the import had made stale is named",
+     "set A 7 as-of=-1h => OK 7/0 v1\n"
+     "open c A => OK 1/0/0\n"
+     "wait 10m\n"
+     "set A 5 import=f as-of=-1s => OK existed 5/0 v2\n"
+     "submit c A=2 seen=-5m => OK 1/1/0\n"
+     "post c => COUNT_STALE 1/1/0 | A 2>5 COUNT_STALE\n"
+     "undo f => OK restored=0 skipped=1 | A 5>7 COUNT_STALE\n"},
 };
 
 static void check_corrections(void *context, uint32_t position, const struct ledger_result *result)
