@@ -156,7 +156,8 @@ static void change_settings(struct ledger_command *command, uint64_t number)
 }
 
 /* Three users, who share two tokens. */
-static void change_users(struct request *request, struct ledger_command *command, uint64_t number)
+static void change_users(struct request *request, struct ledger_command *command,
+                         enum ledger_role role, uint64_t number)
 {
     static const char *const names[] = {"ann", "bob", "web-shop"};
     static const char *const hashes[] = {
@@ -165,7 +166,7 @@ static void change_users(struct request *request, struct ledger_command *command
     static const enum ledger_command_kind kinds[] = {LEDGER_SET_USER, LEDGER_ADD_TOKEN,
                                                      LEDGER_REMOVE_TOKEN, LEDGER_ADD_TOKEN,
                                                      LEDGER_REMOVE_USER};
-    const struct ledger_grant grant = {.role = LEDGER_ROLE_SELL, .warehouse = 1};
+    const struct ledger_grant grant = {.role = role, .warehouse = 1};
     struct buffer room = {.data = request->grants, .capacity = sizeof request->grants};
     *command = (struct ledger_command){.kind = kinds[number % 5],
                                        .user = bytes_of_string(names[number / 5 % 3])};
@@ -179,7 +180,8 @@ static void change_users(struct request *request, struct ledger_command *command
 
 /* A command on a stock becomes another one on it. Nothing is drawn: seeds go on to mean what they
  * did. */
-static void care_for_stock(struct request *request, size_t place, uint64_t total)
+static void care_for_stock(struct request *request, size_t place, const struct plan *plan,
+                           uint64_t total)
 {
     struct ledger_command *command = &request->commands[place];
     if (total % 9 == 2 || total % 9 == 5) {
@@ -242,7 +244,8 @@ static void care_for_stock(struct request *request, size_t place, uint64_t total
         return;
     }
     if (total / 9 % 32 == 10) {
-        change_users(request, command, total / 9 / 32);
+        change_users(request, command, plan->has_erp ? LEDGER_ROLE_RECORD : LEDGER_ROLE_SELL,
+                     total / 9 / 32);
         return;
     }
     if (total / 9 % 8 == 7) {
@@ -332,7 +335,7 @@ static void draw_command(struct request *request, size_t place, enum request_kin
     request->firsts[place] = 0;
     if (kind == REQUEST_SET_STOCK || kind == REQUEST_ADJUST_STOCK) {
         draw_stock_command(request, place, kind, random, plan);
-        care_for_stock(request, place, origin->total);
+        care_for_stock(request, place, plan, origin->total);
     } else {
         draw_order_command(request, place, kind, random, plan, origin->total);
     }
@@ -348,6 +351,9 @@ static void draw_command(struct request *request, size_t place, enum request_kin
     command->remark = bytes_of(remark, (size_t)sim_random_below(random, strlen(remark) + 1));
     if (!command->confirm) {
         take_later_form(request, place, plan, origin->total + place);
+    }
+    if (plan->has_erp) {
+        shelf_add_options(command, random, origin);
     }
 }
 

@@ -5,6 +5,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 /* Mostly the last seconds; sometimes ahead of the ledger's clock, by little or by too much. */
 static int64_t draw_time(struct random *random, const struct request_origin *origin)
@@ -34,6 +35,12 @@ static void observe(struct request *request, size_t place, struct random *random
     struct ledger_command *command = &request->commands[place];
     if (sim_random_chance(random, 150)) {
         *command = (struct ledger_command){.kind = LEDGER_UNDO_IMPORT};
+    } else if (sim_random_chance(random, 100)) {
+        *command = (struct ledger_command){.kind = LEDGER_COMPLETE_IMPORT,
+                                           .warehouse = command->warehouse};
+        command->sku_prefix =
+            sim_random_chance(random, 300) ? BYTES_LITERAL("A") : bytes_of(NULL, 0);
+        command->as_of_ms = draw_time(random, origin);
     } else if (sim_random_chance(random, 800)) {
         command->has_expected_version = false;
         command->expected_version = 0;
@@ -41,7 +48,7 @@ static void observe(struct request *request, size_t place, struct random *random
         command->net_of_confirmed = sim_random_chance(random, 250);
         command->net_of_unsellable = sim_random_chance(random, 250);
     }
-    if (command->kind == LEDGER_UNDO_IMPORT || sim_random_chance(random, 500)) {
+    if (command->kind != LEDGER_SET_STOCK || sim_random_chance(random, 500)) {
         command->import_id = draw_import(request, place, random, origin);
     }
 }
@@ -50,7 +57,7 @@ static void mark(struct ledger_command *command, struct random *random)
 {
     *command = (struct ledger_command){
         .kind = LEDGER_MARK_STOCK, .sku = command->sku, .warehouse = command->warehouse};
-    command->quantity = (int64_t)sim_random_between(random, 1, 4);
+    command->quantity = (int64_t)sim_random_between(random, 1, 8);
     command->from_condition = draw_condition(random);
     command->force = sim_random_chance(random, 200);
     command->discard = sim_random_chance(random, 250);
@@ -121,12 +128,33 @@ static void put_item(struct ledger_command *command, struct random *random)
     }
 }
 
+/* Turns approvals on with a low limit, or off; or approves one of the first pending adjustments. */
+static void supervise(struct ledger_command *command, struct random *random)
+{
+    if (sim_random_chance(random, 650)) {
+        *command = (struct ledger_command){.kind = LEDGER_APPROVE_ADJUSTMENT};
+        command->adjustment = sim_random_between(random, 1, 12);
+        return;
+    }
+    *command = (struct ledger_command){.kind = LEDGER_CHANGE_SETTINGS,
+                                       .has_largest_adjustment = true,
+                                       .has_larger_adjustments_wait = true,
+                                       .has_keep_missing_marks = true,
+                                       .has_larger_deliveries_wait = true};
+    if (sim_random_chance(random, 600)) {
+        command->settings.larger_adjustments_wait = 1;
+        command->settings.largest_adjustment = (int64_t)sim_random_between(random, 1, 6);
+    }
+    command->settings.keep_missing_marks = sim_random_chance(random, 500);
+    command->settings.larger_deliveries_wait = sim_random_chance(random, 500);
+}
+
 static bool is_movement(enum ledger_command_kind kind)
 {
     return kind == LEDGER_ADJUST_STOCK || kind == LEDGER_DEDUCT || kind == LEDGER_DEDUCT_NOW ||
            kind == LEDGER_RETURN_ORDER || kind == LEDGER_CANCEL || kind == LEDGER_TRANSFER ||
            kind == LEDGER_SHIP_TRANSFER || kind == LEDGER_RECEIVE_TRANSFER ||
-           kind == LEDGER_CANCEL_TRANSFER || kind == LEDGER_MARK_STOCK;
+           kind == LEDGER_CANCEL_TRANSFER || kind == LEDGER_MARK_STOCK || kind == LEDGER_RELEASE;
 }
 
 void shelf_rewrite(struct request *request, size_t place, struct random *random,
@@ -143,6 +171,8 @@ void shelf_rewrite(struct request *request, size_t place, struct random *random,
         mark(command, random);
     } else if (kind == LEDGER_ADJUST_STOCK && sim_random_chance(random, 200)) {
         put_item(command, random);
+    } else if (kind == LEDGER_ADJUST_STOCK && sim_random_chance(random, 600)) {
+        supervise(command, random);
     } else if (kind == LEDGER_SET_POLICY) {
         command->import_id = draw_import(request, place, random, origin);
     } else if (kind == LEDGER_RESERVE) {
@@ -169,8 +199,95 @@ void shelf_rewrite(struct request *request, size_t place, struct random *random,
     }
 }
 
+/* ---- ledger version 5 ---- */
+
+static void add_to_observation(struct ledger_command *command, struct random *random,
+                               const struct request_origin *origin)
+{
+    command->net_of_backordered = sim_random_chance(random, 200);
+    if (command->net_of_confirmed || command->net_of_backordered) {
+        command->orders_until_ms = sim_random_chance(random, 500) ? draw_time(random, origin) : 0;
+        command->quantity =
+            sim_random_chance(random, 250) ? -1 - (command->quantity % 3) : command->quantity;
+    }
+    command->has_damaged = sim_random_chance(random, 150);
+    command->damaged = command->has_damaged ? llabs(command->quantity) / 8 : 0;
+    command->has_inspection = sim_random_chance(random, 100);
+    command->inspection = command->has_inspection ? llabs(command->quantity) / 5 : 0;
+}
+
+static bool may_be_forced(const struct ledger_command *command)
+{
+    enum ledger_command_kind kind = command->kind;
+    return kind == LEDGER_ADJUST_STOCK || kind == LEDGER_DEDUCT || kind == LEDGER_DEDUCT_NOW ||
+           kind == LEDGER_TRANSFER || kind == LEDGER_SHIP_TRANSFER ||
+           (kind == LEDGER_RESERVE && command->confirm) || command->hold_again.len != 0;
+}
+
+void shelf_add_options(struct ledger_command *command, struct random *random,
+                       const struct request_origin *origin)
+{
+
+    if (command->kind == LEDGER_EXTEND) { /* it was drawn as a Release */
+        command->occurred_at_ms = 0;
+    }
+    if (sim_random_chance(random, 400)) {
+        return;
+    }
+    command->lacks_stock_role = command->order_id.len != 0 && sim_random_chance(random, 600);
+    if (may_be_forced(command)) {
+        command->force = sim_random_chance(random, 400);
+    }
+    if (command->kind == LEDGER_SET_STOCK) {
+        add_to_observation(command, random, origin);
+    } else if (command->kind == LEDGER_UNDO_IMPORT) {
+        command->dry_run = sim_random_chance(random, 400);
+    } else if ((command->kind == LEDGER_TRANSFER || command->kind == LEDGER_SHIP_TRANSFER) &&
+               !command->from_outside && sim_random_chance(random, 400)) {
+        command->from_condition = draw_condition(random);
+    }
+}
+
+/* ---- statistics ---- */
+
+static enum stat version_5_stat(const struct ledger_command *command)
+{
+    if (command->kind == LEDGER_COMPLETE_IMPORT) {
+        return STAT_COMPLETE_IMPORTS;
+    }
+    if (command->kind == LEDGER_APPROVE_ADJUSTMENT) {
+        return STAT_APPROVALS;
+    }
+    if (command->dry_run) {
+        return STAT_DRY_RUNS;
+    }
+    if (command->kind == LEDGER_SET_STOCK && command->quantity < 0) {
+        return STAT_NEGATIVE_FIGURES;
+    }
+    if (command->orders_until_ms != 0) {
+        return STAT_ORDERS_UNTIL;
+    }
+    if (command->has_damaged || command->has_inspection) {
+        return STAT_STATED_MARKS;
+    }
+    if (command->from_condition > LEDGER_SELLABLE && command->kind != LEDGER_MARK_STOCK) {
+        return STAT_MARKED_TRANSFERS;
+    }
+    if (command->kind == LEDGER_RELEASE && command->occurred_at_ms != 0) {
+        return STAT_LATE_RELEASES;
+    }
+    if (command->lacks_stock_role &&
+        (command->kind == LEDGER_RETURN_ORDER || command->kind == LEDGER_CANCEL)) {
+        return STAT_TILL_RETURNS;
+    }
+    return command->force && may_be_forced(command) ? STAT_FORCED : STAT_COUNT;
+}
+
 enum stat shelf_stat(const struct ledger_command *command)
 {
+    if (version_5_stat(command) != STAT_COUNT) {
+        return version_5_stat(command);
+    }
     if (command->kind == LEDGER_MARK_STOCK) {
         return STAT_MARKS;
     }

@@ -25,6 +25,16 @@
     X(MARKS, "units marked", false)                                                                \
     X(DESTINATIONS, "arrivals with a destination", false)                                          \
     X(LOSSES, "transfers lost", false)                                                             \
+    X(FORCED, "forced commands", false)                                                            \
+    X(TILL_RETURNS, "returns without the role stock", false)                                       \
+    X(LATE_RELEASES, "releases with occurred_at", false)                                           \
+    X(ORDERS_UNTIL, "observations with orders_until", false)                                       \
+    X(NEGATIVE_FIGURES, "negative net figures", false)                                             \
+    X(STATED_MARKS, "observations that state marks", false)                                        \
+    X(MARKED_TRANSFERS, "transfers with from_condition", false)                                    \
+    X(COMPLETE_IMPORTS, "complete imports", false)                                                 \
+    X(DRY_RUNS, "dry runs of an undo", false)                                                      \
+    X(APPROVALS, "adjustments approved", false)                                                    \
     X(NET_OBSERVATIONS, "observations with net_of", false)                                         \
     X(SPLIT_LINES, "orders with split_lines", false)                                               \
     X(LATE_REPLACEMENTS, "late sales with replaces", false)                                        \
@@ -155,6 +165,16 @@
     X("shelf", MARKS)                                                                              \
     X("shelf", DESTINATIONS)                                                                       \
     X("shelf", LOSSES)                                                                             \
+    X("shelf", FORCED)                                                                             \
+    X("shelf", TILL_RETURNS)                                                                       \
+    X("shelf", LATE_RELEASES)                                                                      \
+    X("shelf", ORDERS_UNTIL)                                                                       \
+    X("shelf", NEGATIVE_FIGURES)                                                                   \
+    X("shelf", STATED_MARKS)                                                                       \
+    X("shelf", MARKED_TRANSFERS)                                                                   \
+    X("shelf", COMPLETE_IMPORTS)                                                                   \
+    X("shelf", DRY_RUNS)                                                                           \
+    X("shelf", APPROVALS)                                                                          \
     X("shelf", NET_OBSERVATIONS)                                                                   \
     X("shelf", SPLIT_LINES)                                                                        \
     X("shelf", LATE_REPLACEMENTS)                                                                  \
