@@ -276,8 +276,9 @@ static void judge(struct model *model, const struct ledger_command *command,
         return;
     }
     bool is_far_ahead = result->verdict == LEDGER_OK && times_outlasts_order(model, command);
-    if (command->as_of_ms != 0 && command->import_id.len != 0 && result->verdict == LEDGER_OK &&
-        result->correction == 0 && !is_far_ahead) {
+    if (command->kind == LEDGER_SET_STOCK && command->as_of_ms != 0 &&
+        command->import_id.len != 0 && result->verdict == LEDGER_OK && result->correction == 0 &&
+        !is_far_ahead) {
         return; /* an unchanged feed row is remembered by its import */
     }
     if ((model->is_to_be_kept && !by_id) || (by_id && result->verdict != LEDGER_REQUEST_EXPIRED) ||

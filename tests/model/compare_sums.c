@@ -44,6 +44,14 @@ static void add_stock(const struct model *model, const struct stock *stock,
     }
     int64_t left = conditions_sellable(now) - now->reserved - now->safety_stock - now->backordered;
     sum->available += left > 0 ? left : 0;
+    if (model_version(model) >= 5 &&
+        arriving != 0) { /* they repay the shortfall, and fill hidden marks */
+        const struct balance balance = balance_of(now);
+        int64_t on_hand =
+            within_limit(now->on_hand + greater(arriving - now->observed.shortfall, 0));
+        arriving = greater(on_hand - balance.marks[DAMAGED] - balance.marks[INSPECTION], 0) -
+                   conditions_sellable(now);
+    }
     sum->promisable += left + arriving > 0 ? left + arriving : 0;
 }
 

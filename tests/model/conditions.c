@@ -19,7 +19,8 @@ bool conditions_form_is_good(const struct ledger_command *command)
     if (from > LEDGER_INSPECTION || to > LEDGER_INSPECTION || (command->discard && to != 0)) {
         return false;
     }
-    if (command->from_outside && from != 0) {
+    if ((command->from_outside && from != 0) ||
+        (command->expected_at_ms != 0 && from > LEDGER_SELLABLE)) {
         return false;
     }
     if (command->kind != LEDGER_MARK_STOCK) {

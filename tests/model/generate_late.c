@@ -3,7 +3,8 @@
  * shelves, approvals and undone imports, all on a few stock levels and within a few seconds, so
  * that they often overtake each other and often have the same time.
  *
- * Chance seldom finds the number of a pending adjustment, so the shop asks a model of its own.
+ * Chance seldom finds a pending adjustment or an order that can be returned, so the shop asks a
+ * model of its own.
  */
 #include "generator.h"
 
@@ -79,8 +80,10 @@ static void keep_stock(struct shop *shop, struct ledger_command *command, uint32
         command->kind = LEDGER_MARK_STOCK;
         command->quantity = some_units(g);
         command->from_condition = (enum ledger_condition)(chance(g, 500) ? 0 : 1 + below(g, 3));
-        command->discard = chance(g, 300);
-        command->condition = command->discard ? 0 : (enum ledger_condition)(1 + below(g, 3));
+        command->discard = command->from_condition != 0 && chance(g, 400);
+        command->condition =
+            command->discard ? 0 : (enum ledger_condition)((command->from_condition % 3) + 1);
+        command->condition += command->from_condition == 0 ? 1 + below(g, 2) : 0;
         command->occurred_at_ms = recently(shop);
     } else if (what < 47) {
         command->kind = LEDGER_SET_POLICY;
@@ -121,7 +124,7 @@ static void place_order(struct shop *shop, struct ledger_command *command)
     struct generator *g = shop->g;
     give_line(shop, command, chance(g, 100) ? warehouse_of(shop, 3) : 0);
     if (chance(g, 300)) {
-        struct bytes cart = recent_id(shop, "o", 12);
+        struct bytes cart = order_for(shop, LEDGER_RELEASE);
         command->replaces = bytes_equal(cart, command->order_id) ? bytes_of(NULL, 0) : cart;
     }
     if (command->kind == LEDGER_RESERVE) {
@@ -129,6 +132,31 @@ static void place_order(struct shop *shop, struct ledger_command *command)
         command->allow_backorder = chance(g, 400);
         command->mode = chance(g, 250) ? LEDGER_RESERVE_SET_LINES : LEDGER_RESERVE_WHOLE;
     }
+}
+
+static bool suits(const struct shop *shop, enum ledger_command_kind kind, struct bytes order_id)
+{
+    struct order_record order;
+    if (!model_order_at(shop->books, order_id, UINT64_MAX, &order)) {
+        return kind == LEDGER_RESERVE || kind == LEDGER_DEDUCT_NOW;
+    }
+    if (order.state == ORDER_DEDUCTED) {
+        return kind == LEDGER_RETURN_ORDER || kind == LEDGER_CANCEL;
+    }
+    if (order.state == ORDER_ACTIVE) {
+        return kind != LEDGER_RETURN_ORDER && kind != LEDGER_DEDUCT_NOW;
+    }
+    return kind == LEDGER_DEDUCT && order.state != ORDER_RETURNED && !order.tombstone;
+}
+
+/* Mostly a recent order on which a command of this kind can act. */
+static struct bytes order_for(struct shop *shop, enum ledger_command_kind kind)
+{
+    struct bytes order_id = {0};
+    for (int i = 0; i < 5 && (i == 0 || !suits(shop, kind, order_id)); i++) {
+        order_id = generator_text(shop->g, "o", (shop->round / 10) + below(shop->g, 5));
+    }
+    return order_id;
 }
 
 static void trade(struct shop *shop, struct ledger_command *command)
@@ -142,7 +170,7 @@ static void trade(struct shop *shop, struct ledger_command *command)
     bool has_time = kind != LEDGER_RESERVE && kind != LEDGER_CONFIRM &&
                     (kind != LEDGER_RELEASE || chance(g, shop->signed_chance));
     command->kind = kind;
-    command->order_id = recent_id(shop, "o", 12);
+    command->order_id = order_for(shop, kind);
     command->occurred_at_ms = has_time ? recently(shop) : 0;
     command->reacquire = (kind == LEDGER_DEDUCT || kind == LEDGER_CONFIRM) && chance(g, 500);
     command->final = kind == LEDGER_DEDUCT && chance(g, 200);
@@ -179,6 +207,8 @@ static void transfer(struct shop *shop, struct ledger_command *command)
         command->line_count = chance(g, 250);
     } else {
         command->from_outside = command->kind == LEDGER_SHIP_TRANSFER && chance(g, 200);
+        command->expected_at_ms =
+            command->kind == LEDGER_SHIP_TRANSFER && chance(g, 300) ? g->ledger_ms + 3600000 : 0;
         bool is_outbound = !command->from_outside && chance(g, 700);
         uint32_t other = warehouse_of(shop, 2 + below(g, 2));
         command->to_warehouse = is_outbound ? other : 1;

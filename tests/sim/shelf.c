@@ -245,6 +245,7 @@ void shelf_add_options(struct ledger_command *command, struct random *random,
     } else if ((command->kind == LEDGER_TRANSFER || command->kind == LEDGER_SHIP_TRANSFER) &&
                !command->from_outside && sim_random_chance(random, 400)) {
         command->from_condition = draw_condition(random);
+        command->expected_at_ms = 0; /* unsellable units cannot be promised */
     }
 }
 
