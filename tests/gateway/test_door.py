@@ -188,6 +188,19 @@ class Changes(DoorCase):
         token = self.add_token("till")
         self.assertEqual([self.set_inventory(token, product) for product in (71, 81)], [200, 403])
 
+    def test_a_delegated_return_has_the_allowance_of_its_caller(self):
+        """The gateway's own user has the role stock, which would lift the limit."""
+        ledger = self.cluster.leader().stubs.ledger
+        ledger.SetStock(ledger_pb2.SetStockRequest(sku="4501", on_hand=600, request_id="allowance"))
+        lines = [{"sku": "4501", "quantity": 5000}]
+        sale = ledger_pb2.DeductNowRequest(order_id="late", lines=lines, occurred_at={"seconds": int(time.time()) - 3600})
+        self.assertEqual(ledger.DeductNow(sale).verdict, ledger_pb2.OK)
+        self.set_user("returns", Grant(role=Grant.SELL))
+        body = json.dumps({"order_id": "late", "items": [{"sku_id": 4501, "quantity": 5000}]}).encode()
+        status, _, text = ask_http(self.gateway.address, "/inventory.StockService/RollbackStock", self.add_token("returns"), body)
+        self.assertEqual(status, 200, text)
+        self.assertEqual(ledger.GetStock(ledger_pb2.GetStockRequest(sku="4501")).stock.on_hand, 1200)
+
     def test_a_token_that_a_service_sends_today(self):
         self.set_user("old", Grant(role=Grant.STOCK))
         self.assertEqual(self.set_inventory(self.add_token("old", token="as-it-was-since-2019")), 200)
