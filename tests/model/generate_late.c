@@ -119,21 +119,6 @@ static void give_destination(struct shop *shop, struct ledger_command *command)
     command->destination = command->has_destination ? warehouse_of(shop, 1 + below(g, 3)) : 0;
 }
 
-static void place_order(struct shop *shop, struct ledger_command *command)
-{
-    struct generator *g = shop->g;
-    give_line(shop, command, chance(g, 100) ? warehouse_of(shop, 3) : 0);
-    if (chance(g, 300)) {
-        struct bytes cart = order_for(shop, LEDGER_RELEASE);
-        command->replaces = bytes_equal(cart, command->order_id) ? bytes_of(NULL, 0) : cart;
-    }
-    if (command->kind == LEDGER_RESERVE) {
-        command->confirm = chance(g, 700);
-        command->allow_backorder = chance(g, 400);
-        command->mode = chance(g, 250) ? LEDGER_RESERVE_SET_LINES : LEDGER_RESERVE_WHOLE;
-    }
-}
-
 static bool suits(const struct shop *shop, enum ledger_command_kind kind, struct bytes order_id)
 {
     struct order_record order;
@@ -157,6 +142,21 @@ static struct bytes order_for(struct shop *shop, enum ledger_command_kind kind)
         order_id = generator_text(shop->g, "o", (shop->round / 10) + below(shop->g, 5));
     }
     return order_id;
+}
+
+static void place_order(struct shop *shop, struct ledger_command *command)
+{
+    struct generator *g = shop->g;
+    give_line(shop, command, chance(g, 100) ? warehouse_of(shop, 3) : 0);
+    if (chance(g, 300)) {
+        struct bytes cart = order_for(shop, LEDGER_RELEASE);
+        command->replaces = bytes_equal(cart, command->order_id) ? bytes_of(NULL, 0) : cart;
+    }
+    if (command->kind == LEDGER_RESERVE) {
+        command->confirm = chance(g, 700);
+        command->allow_backorder = chance(g, 400);
+        command->mode = chance(g, 250) ? LEDGER_RESERVE_SET_LINES : LEDGER_RESERVE_WHOLE;
+    }
 }
 
 static void trade(struct shop *shop, struct ledger_command *command)
