@@ -61,6 +61,7 @@ gate_cases = {
   'last_unit': ['LastUnit.test_orders_of_two_skus'],
   'log_loss': ['LogLoss.test_zeros_from_a_batch_boundary'],
   'power_cut': ['PowerCut.test_once_at_all_nodes'],
+  'released_open_work': ['FromThirdRelease.test_open_work'],
   'released_upgrade': ['FromSecondRelease.test_there_and_back_under_load'],
   'rpcs': ['SetStock', 'Counts', 'AdjustStock', 'Approvals', 'Orders', 'Execute', 'Reads', 'EveryNode', 'ClusterService'],
 }
@@ -84,6 +85,7 @@ foreach each : [
     ['reverted_directory', 300, 2],
     ['verification', 240, 1],
     ['released_upgrade', 600, 3],
+    ['released_open_work', 600, 2],
     ['released_programs', 600, 2],
     ['released_interfaces', 600, 1],
     ['released_consumers', 600, 1],

@@ -123,7 +123,7 @@ def _build(release, targets=TARGETS):
 
 
 def find(commit=FIRST):
-    """The programs of one of COMMITS. One process builds them, others that want them wait for it."""
+    """The programs of a release. One process builds them, others that want them wait for it."""
     release = Release(commit)
     release.directory.mkdir(parents=True, exist_ok=True)
     complete = release.directory / "complete"
@@ -206,5 +206,6 @@ if __name__ == "__main__":
         transcript_of(SECOND)
         transcript_of(THIRD)
         gateway_of(find(SECOND))
+        gateway_of(find(THIRD))
     except unittest.SkipTest as missing:
         print(f"The tests of earlier releases will be skipped: {missing}")

@@ -1,4 +1,4 @@
-"""The clients of release 71cdb36, unchanged, at work on a cluster that is being upgraded.
+"""The clients of a release, unchanged, at work on a cluster that is being upgraded.
 
 Its command line, its Python package and its gateway follow the change feed from start to end. Its command line, its C
 library and its Python package sell orders when `sell` is called.
@@ -46,10 +46,10 @@ def change_of(data: dict[str, int]) -> Change:
 
 
 class ReleasedClients:
-    def __init__(self, case: harness.TestCase, cluster: Cluster) -> None:
+    def __init__(self, case: harness.TestCase, cluster: Cluster, commit: str) -> None:
         self.case = case
         self.cluster = cluster
-        self.release = released.find(released.SECOND)
+        self.release = released.find(commit)
         self.directory = WORK.new("released-clients")
         self.orders: list[str] = []
         self.consumers: dict[str, subprocess.Popen[bytes]] = {}

@@ -152,7 +152,7 @@ class FromSecondRelease(Upgrade, harness.TestCase):
 
     def before_the_upgrade(self, cluster):
         """Leaves a count open and two adjustments pending, whose results differ between the old rules and the new."""
-        self.clients = released_clients.ReleasedClients(self, cluster)
+        self.clients = released_clients.ReleasedClients(self, cluster, self.commit)
         self.clients.sell()
         old = self.clients.holdfast
         for sku, on_hand in (("two-shelves", 10), ("broken", 600), ("too-high", 600)):
