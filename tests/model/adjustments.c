@@ -90,7 +90,7 @@ static bool looks_at(struct model *model, const struct adjustment_record *record
     return is_listed;
 }
 
-static int64_t newest_pending_observation(struct model *model, struct bytes sku, uint32_t warehouse)
+int64_t adjustments_newest_observation(struct model *model, struct bytes sku, uint32_t warehouse)
 {
     int64_t newest_ms = 0;
     for (uint32_t i = 0; i < model->adjustments.count; i++) {
@@ -168,7 +168,7 @@ enum ledger_verdict adjustments_wait(struct model *model, const struct ledger_co
                                      struct bytes sku, uint32_t warehouse, int64_t change)
 {
     bool replaces = model_version(model) >= 5 && command->kind == LEDGER_SET_STOCK;
-    int64_t pending_ms = replaces ? newest_pending_observation(model, sku, warehouse) : 0;
+    int64_t pending_ms = replaces ? adjustments_newest_observation(model, sku, warehouse) : 0;
     if (model->in_batch || command->actor.len == 0) {
         return LEDGER_LIMIT_EXCEEDED;
     }
@@ -301,8 +301,9 @@ static void approve(struct model *model, const struct ledger_command *command,
         asked.adjustment = command->adjustment;
         asked.as_of_ms = record.is_set ? record.given_ms : 0;
         asked.pending_since_ms = moves ? time_of(&record) : 0;
-        asked.occurred_at_ms =
-            asked.pending_since_ms != record.asked_ms ? asked.pending_since_ms : 0;
+        bool keeps_time = asked.pending_since_ms != record.asked_ms ||
+                          (asked.kind == LEDGER_MARK_STOCK && record.given_ms != 0);
+        asked.occurred_at_ms = keeps_time ? asked.pending_since_ms : 0;
     }
     const struct ledger_command *sent = model->sent;
     model->sent = &asked;

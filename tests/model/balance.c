@@ -37,19 +37,47 @@ static int64_t removed_marks(const struct balance *balance)
  * needed. `changes` are the marks that a late movement has just added. */
 static void revise_assumptions(struct balance *balance, const int64_t changes[MARKS])
 {
-    int64_t explained = -lesser(changes[DAMAGED] + changes[INSPECTION], 0);
-    int64_t still_missing = greater(removed_marks(balance) - explained, 0);
+    int64_t confirmed[MARKS]; /* marks that had been assumed, and are now reported */
+    int64_t fewer = 0;
+    for (int i = 0; i < MARKS; i++) {
+        confirmed[i] = greater(lesser(changes[i], balance->observed.marks[i].assumed), 0);
+        fewer += confirmed[i] - changes[i];
+    }
+    int64_t still_missing = greater(removed_marks(balance) - greater(fewer, 0), 0);
     for (int i = 0; i < MARKS; i++) {
         int64_t *assumed = &balance->observed.marks[i].assumed;
         int64_t sum = balance->marks[i] - *assumed;
         if (*assumed > 0) {
-            *assumed = greater(*assumed - greater(changes[i], 0), 0);
+            *assumed -= confirmed[i];
         } else {
             *assumed = -lesser(greater(sum, 0), still_missing);
             still_missing += *assumed;
         }
         balance->marks[i] = sum + *assumed;
     }
+}
+
+/* A negative sum means that a report is missing. Returns the marks that are assumed for it. Until
+ * balance_show dates the assumption, any late movement may revise it. */
+static int64_t assume_missing_reports(struct balance *balance)
+{
+    int64_t assumed = 0;
+    for (int i = 0; i < MARKS; i++) {
+        if (balance->marks[i] < 0) {
+            assumed -= balance->marks[i];
+            balance->observed.marks[i].assumed -= balance->marks[i];
+            balance->observed.assumed_ms = INT64_MAX;
+            balance->marks[i] = 0;
+        }
+    }
+    return assumed;
+}
+
+int64_t balance_assume_marks(struct balance *balance, int64_t net_of)
+{
+    int64_t added = assume_missing_reports(balance) * ((net_of & NET_OF_UNSELLABLE) != 0);
+    balance->quantity += added;
+    return added;
 }
 
 /* What the movement changes if the newest observation has seen it: only the units that were added
@@ -86,10 +114,14 @@ struct effect balance_move(struct balance *balance, const struct moved *by, bool
         (by->damaged != 0 || by->inspection != 0)) {
         revise_assumptions(balance, changes);
     }
+    assume_missing_reports(balance);
     effect.marked += balance->marks[DAMAGED] + balance->marks[INSPECTION];
 
     int64_t if_seen = change_if_seen(balance, by, effect.marked);
     effect.quantity = effect.was_seen ? if_seen : by->on_hand;
+    if (!effect.was_seen && (observed->net_of & NET_OF_UNSELLABLE) != 0) {
+        effect.quantity += effect.marked - by->damaged - by->inspection; /* the assumed ones */
+    }
     balance->quantity += effect.quantity;
     if (precedes_only_feed && if_seen != by->on_hand) {
         effect.feed_corrects = !is_approved;
@@ -104,12 +136,8 @@ struct moved balance_show(struct balance *balance, int64_t least_shortfall, int6
     struct stock_observed *observed = &balance->observed;
     observed->shortfall = lesser(greater(-balance->quantity, least_shortfall), LIMIT_QUANTITY);
     observed->shortfall_ms = 0;
+    observed->assumed_ms = lesser(observed->assumed_ms, now_ms);
     for (int i = 0; i < MARKS; i++) {
-        if (balance->marks[i] < 0) {
-            observed->marks[i].assumed -= balance->marks[i];
-            observed->assumed_ms = now_ms;
-            balance->marks[i] = 0;
-        }
         observed->marks[i].assumed = within_limit(observed->marks[i].assumed);
     }
     if (observed->marks[DAMAGED].assumed == 0 && observed->marks[INSPECTION].assumed == 0) {

@@ -441,6 +441,19 @@ static void post_want(struct model *model, const struct ledger_command *command,
     line->version = counting->record.observes ? state_stock_now(stock)->version : line->version;
 }
 
+/* An undo is to name the stock levels whose lines its import may have made stale. */
+static void note_stale_lines(struct model *model, const struct counting *counting)
+{
+    for (uint32_t i = 0; i < model->failed.count; i++) {
+        const struct ledger_failed_line *line = &model->failed.items[i];
+        if (line->reason == LEDGER_COUNT_STALE &&
+            state_record(model, line->sku, line->warehouse).observed.import != 0) {
+            sightings_note_stale(model, line->sku, line->warehouse,
+                                 line_of(counting, line->sku)->line.counted_ms);
+        }
+    }
+}
+
 static void post(struct model *model, const struct ledger_command *command,
                  struct counting *counting, struct ledger_result *result)
 {
@@ -449,6 +462,9 @@ static void post(struct model *model, const struct ledger_command *command,
     }
     place_wants(model, counting->record.warehouse, NULL);
     judge_posting(model, command, counting, result);
+    if (result->verdict == LEDGER_COUNT_STALE) {
+        note_stale_lines(model, counting);
+    }
     if (model->failed.count != 0) {
         return;
     }

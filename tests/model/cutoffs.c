@@ -104,7 +104,10 @@ void cutoffs_apply(struct model *model, struct bytes sku, uint32_t warehouse, in
         bool existed = now.version != 0 && now.created_ms <= feed->cutoff.booked_ms;
         if (feed->warehouse == warehouse && feed->cutoff.as_of_ms >= time_ms && !existed &&
             bytes_begin_with(sku, feed->cutoff.sku_prefix) && is_in_force(model, feed)) {
-            book_empty_row(model, sku, *feed);
+            /* The feed's own row may be waiting for approval. */
+            if (adjustments_newest_observation(model, sku, warehouse) < feed->cutoff.as_of_ms) {
+                book_empty_row(model, sku, *feed);
+            }
             return;
         }
     }

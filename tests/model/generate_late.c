@@ -296,6 +296,36 @@ static void add_batch(struct shop *shop)
     buffer_free(&encoded);
 }
 
+/* A till sells what was never there, backdates the sale, and takes it back. An observation between
+ * the two arrives before or after them. */
+static void add_false_sale(struct shop *shop)
+{
+    struct generator *g = shop->g;
+    struct ledger_line line = {generator_sku(below(g, SKUS)), 0, 0};
+    line.quantity = generator_units(g, 1 + below(g, 40));
+    struct ledger_command steps[] = {
+        {.kind = LEDGER_DEDUCT_NOW,
+         .lines = &line,
+         .line_count = 1,
+         .force = true,
+         .occurred_at_ms = g->ledger_ms - 2},
+        {.kind = LEDGER_RETURN_ORDER, .occurred_at_ms = recently(shop)},
+        {.kind = LEDGER_SET_STOCK, .sku = line.sku, .as_of_ms = g->ledger_ms - 1},
+    };
+    steps[1].kind = chance(g, 500) ? LEDGER_CANCEL : steps[1].kind;
+    steps[2].quantity = generator_units(g, below(g, 4));
+    uint32_t first = chance(g, 500) ? 2 : 0;
+    for (uint32_t i = 0; i < 3; i++) {
+        struct ledger_command step = steps[(first + i) % 3];
+        step.request_id = generator_text(g, "step", (3 * shop->round) + i);
+        step.actor = BYTES_LITERAL("till");
+        step.lacks_stock_role = step.kind != LEDGER_SET_STOCK;
+        step.order_id =
+            step.lacks_stock_role ? generator_text(g, "false", shop->round) : step.order_id;
+        add(shop, step);
+    }
+}
+
 static void next_entry(struct shop *shop, struct sequence *sequence)
 {
     if (shop->entry != NULL) {
@@ -365,6 +395,8 @@ void generator_make_late(struct generator *g, struct sequence *sequence, uint32_
             change_settings(&shop);
         } else if (earlier != NULL && chance(g, 50)) {
             sequence_entry_add(shop.entry, earlier);
+        } else if (chance(g, shop.signed_chance / 50)) {
+            add_false_sale(&shop);
         } else if (chance(g, 40)) {
             add_batch(&shop);
         } else {

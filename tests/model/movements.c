@@ -130,17 +130,15 @@ void movements_write(struct model *model, const struct booking *booking,
 
 /* ---- all movements but arrivals from a source ---- */
 
-/* The units by which a movement that was offset still raises or lowers the stock level. */
+/* The units by which a movement raises or lowers the stock level without moving them. */
 static int64_t side_effect(const struct moved *by, struct effect effect)
 {
     int64_t sellable = effect.quantity - effect.marked;
-    if (!effect.was_seen || (by->on_hand != 0 && effect.quantity == by->on_hand)) {
-        return 0;
-    }
     if (by->on_hand != 0) {
-        return -effect.marked;
+        return effect.was_seen && effect.quantity != by->on_hand ? -effect.marked : 0;
     }
-    return llabs(sellable) >= llabs(effect.quantity) ? sellable : effect.quantity;
+    return effect.was_seen && llabs(sellable) >= llabs(effect.quantity) ? sellable
+                                                                        : effect.quantity;
 }
 
 static void count_unmatched(struct model *model, const struct booking *booking,

@@ -136,6 +136,7 @@ static struct plan make_plan(struct model *model, const struct ledger_command *c
     plan.balance.quantity = now.on_hand + sighting->difference;
     plan.signed_change = plan.balance.quantity - before.quantity;
     plan_marks(model, command, state_stock(model, sku, warehouse), sighting, &plan);
+    plan.signed_change += balance_assume_marks(&plan.balance, sighting->net_of);
     plan.change =
         balance_add(balance_show(&plan.balance, 0, model->time_ms), -1, balance_visible(&now));
     plan.changes = balance_has_units(plan.change) || plan.signed_change != 0 ||
@@ -297,6 +298,10 @@ static enum ledger_verdict judge_and_book(struct model *model, const struct ledg
         return LEDGER_OVERFLOW;
     }
     const struct plan plan = make_plan(model, command, command->sku, warehouse, sighting);
+    if (plan.balance.quantity > LIMIT_QUANTITY) { /* with the marks that the plan assumes */
+        return LEDGER_OVERFLOW;
+    }
+    sighting->difference = plan.balance.quantity - now.on_hand;
     enum ledger_verdict verdict = judge_plan(model, command, sighting, &plan);
     if (verdict == LEDGER_COUNT_STALE) { /* a newer observation is pending */
         sightings_note_stale(model, command->sku, warehouse, sighting->time_ms);

@@ -706,6 +706,8 @@ bool adjustments_same_person(const struct model *model, const struct ledger_comm
 void adjustments_supersede(struct model *model, struct bytes sku, uint32_t warehouse,
                            int64_t time_ms, bool only_feed_rows,
                            const struct ledger_command *command);
+/* The time of the stock level's newest pending observation, or 0. Counts the work. */
+int64_t adjustments_newest_observation(struct model *model, struct bytes sku, uint32_t warehouse);
 /* Has the import pending observations? The second function ends them. Both count the work. */
 bool adjustments_has_import(struct model *model, struct bytes import_id);
 void adjustments_withdraw(struct model *model, struct bytes import_id);
@@ -822,7 +824,9 @@ struct balance balance_of(const struct stock_record *now);
 bool balance_added_order(const struct balance *balance, int64_t confirmed_ms);
 /* by->occurred_ms is 0 unless the movement is late. */
 struct effect balance_move(struct balance *balance, const struct moved *by, bool is_approved);
-/* Returns what readers see, and keeps the rest in balance->observed. */
+/* Raises negative marks to 0. Returns by how much that raises a figure with these NET_OF flags. */
+int64_t balance_assume_marks(struct balance *balance, int64_t net_of);
+/* Returns what readers see, and keeps the rest in balance->observed. No mark may be negative. */
 struct moved balance_show(struct balance *balance, int64_t least_shortfall, int64_t now_ms);
 /* The next four use only on_hand and the marks. */
 struct moved balance_visible(const struct stock_record *now);

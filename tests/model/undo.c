@@ -70,16 +70,22 @@ static struct balance replay(const struct stock *stock, const struct imported_le
     }
     then.observed = did->before;
     struct balance balance = balance_of(&then);
-    for (int is_dated = 0; is_dated <= 1; is_dated++) {
-        for (uint32_t i = first; i < stock->changes.count; i++) {
-            const struct history_record *row = &stock->changes.items[i].row;
-            if (row->op != 0 && !observations_corrects(row) &&
-                (row->occurred_ms != 0) == is_dated) {
-                struct moved by = observations_change(row);
-                by.occurred_ms = row->occurred_ms < row->time_ms ? row->occurred_ms : 0;
-                by.confirmed_ms = row->confirmed_ms;
-                balance_move(&balance, &by, row->approved_by.len != 0);
-            }
+    for (uint32_t i = first; i < stock->changes.count; i++) {
+        const struct history_record *row = &stock->changes.items[i].row;
+        if (row->occurred_ms == 0) {
+            const struct moved by = observations_change(row);
+            balance.quantity += by.on_hand;
+            balance.marks[DAMAGED] += by.damaged;
+            balance.marks[INSPECTION] += by.inspection;
+        }
+    }
+    for (uint32_t i = first; i < stock->changes.count; i++) {
+        const struct history_record *row = &stock->changes.items[i].row;
+        if (row->occurred_ms != 0 && !observations_corrects(row)) {
+            struct moved by = observations_change(row);
+            by.occurred_ms = row->occurred_ms < row->time_ms ? row->occurred_ms : 0;
+            by.confirmed_ms = row->confirmed_ms;
+            balance_move(&balance, &by, row->approved_by.len != 0);
         }
     }
     return balance;
@@ -111,6 +117,7 @@ struct withdrawn undo_plan(struct model *model, const struct imported *level)
     if (llabs(balance.quantity) > LIMIT_QUANTITY) {
         return (struct withdrawn){.verdict = LEDGER_OVERFLOW, .stock = now};
     }
+    balance_assume_marks(&balance, balance.observed.net_of);
     const struct moved shown = balance_show(&balance, 0, model->time_ms);
     struct withdrawn result = {.verdict = LEDGER_OK,
                                .stock = now,
