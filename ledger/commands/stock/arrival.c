@@ -15,12 +15,22 @@ static void remove_unmatched(struct departure *departure, int64_t units)
     departure->owed = smaller(departure->owed, departure->unmatched);
 }
 
+/* Returns the unmatched units that are not on the source's books. Units that became a shortfall are
+ * on them, until an observation replaces that shortfall. */
+static int64_t units_off_the_books(const struct departure *departure,
+                                   const struct stock_record *source)
+{
+    bool is_replaced = stock_basis_ms(source) >= departure->last_ms;
+    return departure->unmatched - (is_replaced ? 0 : departure->owed);
+}
+
 void ledger_count_destroyed(struct ledger *ledger, const struct ledger_command *command,
                             struct departure *departure, struct stock_key source, int64_t units)
 {
-    int64_t unmatched = smaller(units, departure->unmatched);
-    remove_unmatched(departure, unmatched);
-    limits_count_adjustment(ledger, command, source, unmatched - units);
+    int64_t exempt =
+        smaller(units, units_off_the_books(departure, &ledger_load_stock(ledger, source)->record));
+    remove_unmatched(departure, smaller(units, departure->unmatched));
+    limits_count_adjustment(ledger, command, source, exempt - units);
 }
 
 /* The two rows cancel each other, so they neither repay a shortfall nor need a time. */
@@ -55,10 +65,11 @@ struct match {
     int64_t marked;             /* other offset units that make sellable units unsellable */
 };
 
-static struct match match_with_departure(const struct arrival *arrival,
+static struct match match_with_departure(struct ledger *ledger, const struct arrival *arrival,
                                          const struct movement_plan *plan)
 {
     const struct stock_record *stock = &arrival->posting.stock->record;
+    const struct stock_record *source = &ledger_load_stock(ledger, arrival->source)->record;
     struct match match = {.departure = *arrival->departure};
     int64_t units = arrival->posting.change.on_hand;
     int64_t added = clamp(plan->effect.quantity, 0, units);
@@ -66,10 +77,11 @@ static struct match match_with_departure(const struct arrival *arrival,
     int64_t left_the_books = arrival->away - match.departure.unmatched;
 
     /* Units whose departure and arrival were both offset are matched. */
-    int64_t both_offset = smaller(offset, match.departure.unmatched);
+    int64_t both_offset = smaller(offset, units_off_the_books(&match.departure, source));
     remove_unmatched(&match.departure, both_offset);
     int64_t only_arrival_offset = offset - both_offset;
-    left_the_books -= only_arrival_offset;
+    remove_unmatched(&match.departure, larger(only_arrival_offset - left_the_books, 0));
+    left_the_books = larger(left_the_books - only_arrival_offset, 0);
     /* An observation cannot have seen units come back before they left. */
     int64_t arrived_ms = plan->movement.time_ms;
     if (is_at_source(arrival)) {
@@ -79,8 +91,11 @@ static struct match match_with_departure(const struct arrival *arrival,
     match.destroyed = only_arrival_offset - match.explained;
     match.marked = larger(smaller(plan->effect.marked, offset) - only_arrival_offset, 0);
 
-    /* So are units that repay the shortfall which their own departure caused. */
-    int64_t repaid = is_at_source(arrival) ? smaller(added, stock->observed.shortfall) : 0;
+    /* So are units that repay the shortfall which their own departure caused. Unless an observation
+     * has replaced that shortfall, it does not matter whether other arrivals repaid it first. */
+    bool is_observed = stock_basis_ms(source) >= match.departure.first_ms;
+    int64_t repayable = is_observed ? stock->observed.shortfall : added;
+    int64_t repaid = is_at_source(arrival) ? smaller(added, repayable) : 0;
     repaid = smaller(repaid, match.departure.owed);
     match.departure.owed -= repaid;
     remove_unmatched(&match.departure, repaid);
@@ -158,13 +173,13 @@ static void post_from_source(struct ledger *ledger, struct arrival *arrival)
 {
     keep_after_departure(ledger, arrival);
     struct movement_plan plan = ledger_plan_movement(ledger, &arrival->posting);
-    struct match match = match_with_departure(arrival, &plan);
+    struct match match = match_with_departure(ledger, arrival, &plan);
     if (arrival->posting.op == HISTORY_RETURN && discard_excess(ledger, arrival, &match) != 0) {
         if (arrival->posting.change.on_hand == 0) {
             return;
         }
         plan = ledger_plan_movement(ledger, &arrival->posting);
-        match = match_with_departure(arrival, &plan);
+        match = match_with_departure(ledger, arrival, &plan);
     }
     count_match(ledger, arrival, &match);
     ledger_write_movement(ledger, &arrival->posting, &plan);

@@ -228,10 +228,10 @@ struct later_returns {
 static bool add_return(void *context, const struct history_record *row)
 {
     struct later_returns *returns = context;
-    const struct stock_quantities change = history_change(row);
-    if (row->op == HISTORY_RETURN &&
-        (row->occurred_ms == 0 || row->occurred_ms > returns->time_ms)) {
-        returns->units += STOCK_SELLABLE(&change);
+    bool is_discarded_arrival = row->op == HISTORY_WRITE_OFF && row->order_id.len != 0;
+    bool is_later = row->occurred_ms == 0 || row->occurred_ms > returns->time_ms;
+    if ((row->op == HISTORY_RETURN || is_discarded_arrival) && is_later) {
+        returns->units += history_change(row).on_hand;
     }
     return is_within_expected(returns->units);
 }
@@ -241,16 +241,15 @@ const char *ledger_check_later_returns(struct ledger *ledger, const struct stock
 {
     int64_t allowance = larger(observation->found, LIMIT_SMALLEST_ALLOWANCE);
     int64_t expected = observation->found - observation->signed_change;
-    int64_t arrived_since = level->record.on_hand + observation->difference - observation->found;
     if (!ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT) || ledger_limits_effects(ledger) ||
-        expected >= -allowance || arrived_since <= allowance) {
+        expected >= -allowance) {
         return NULL;
     }
     struct later_returns returns = {.time_ms = observation->time_ms};
     struct booked_stock booked;
     const char *refusal =
         ledger_booked_at(ledger, level, observation->time_ms, observation->from, &booked);
-    if (refusal == NULL) {
+    if (refusal == NULL && booked.next_row.index != 0) {
         refusal =
             ledger_visit_rows(ledger, level, booked.next_row, INT64_MAX, add_return, &returns);
     }

@@ -230,6 +230,41 @@ static const struct fixture_case cases[] = {
      "settings largest_adjustment=4 larger_adjustments_wait=1 => OK\n"
      "mark A 9 force discard from=sellable occurred=0ms actor=a => AWAITS_APPROVAL #1 4/0 v1\n"
      "approve 1 actor=b => OK 0/0 v3 shortfall=5\n"},
+    {"units that became a shortfall cannot be discarded freely",
+     "set A 561 as-of=-1h => OK 561/0 v1\n"
+     "settings largest_adjustment=9 larger_adjustments_wait=1 => OK\n"
+     "sell a A=561 => OK DEDUCTED\n"
+     "sell b A=329 force => OK DEDUCTED\n"
+     "return b discard => LIMIT_EXCEEDED DEDUCTED | A 329>9 LIMIT_EXCEEDED\n"},
+    {"or be destroyed by an offset arrival",
+     "set A 561 as-of=-1h => OK 561/0 v1\n"
+     "settings largest_adjustment=9 larger_adjustments_wait=1 => OK\n"
+     "set A@2 5 as-of=-1m => OK 5/0 v1\n"
+     "sell a A=5000 force => OK DEDUCTED\n"
+     "return a A=854 into=2 occurred=-5m => LIMIT_EXCEEDED DEDUCTED | A 849>9 LIMIT_EXCEEDED\n"},
+    {"a return is matched even if another arrival repaid its shortfall",
+     "set A 561 as-of=-1h => OK 561/0 v1\n"
+     "settings largest_adjustment=9 larger_adjustments_wait=1 => OK\n"
+     "sell a A=5000 force => OK DEDUCTED\n"
+     "sell b A=54 force => OK DEDUCTED\n"
+     "cancel a => OK RETURNED existed\n"
+     "cancel b => OK RETURNED existed\n"
+     "stock A => 561/0 v8\n"},
+    {"an open sale does not hide the returns from an observation",
+     "set B 0 as-of=-1h => OK 0/0 v1\n"
+     "sell a B=5000 force till occurred=-10m => OK DEDUCTED\n"
+     "return a till => OK RETURNED\n"
+     "sell b B=5000 force till => OK DEDUCTED\n"
+     "set B 0 import=f as-of=-5m => LIMIT_EXCEEDED existed 0/0 v7 shortfall=5000\n"},
+    {"nor does their condition", "set B 0 as-of=-1h => OK 0/0 v1\n"
+                                 "sell a B=5000 force till occurred=-10m => OK DEDUCTED\n"
+                                 "return a as=damaged till => OK RETURNED\n"
+                                 "set B 0 import=f as-of=-5m => LIMIT_EXCEEDED existed 0/0 v5\n"},
+    {"a large shortfall without returns is replaced",
+     "set B 0 as-of=-1h => OK 0/0 v1\n"
+     "sell a B=5000 force till occurred=-10m => OK DEDUCTED\n"
+     "adjust B +300 => OK 0/0 v5 shortfall=4700\n"
+     "set B 0 import=f as-of=-5m => OK existed 300/0 v6\n"},
 };
 
 int main(void)
