@@ -12,6 +12,7 @@
 #ifndef LEDGER_REPORTS_OCCURRENCE_H
 #define LEDGER_REPORTS_OCCURRENCE_H
 
+#include "base/planted.h"
 #include "ledger/record.h"
 
 /* The quantities of a stock level that reports follow over time. */
@@ -48,7 +49,7 @@ struct occurrence {
 
 static inline int64_t history_occurred_ms(const struct history_record *row)
 {
-    return row->occurred_ms != 0 ? row->occurred_ms : row->time_ms;
+    return row->occurred_ms != 0 && !PLANTED(REPORT_BY_BOOKING) ? row->occurred_ms : row->time_ms;
 }
 
 /* `stock` must stay valid until the replay. */

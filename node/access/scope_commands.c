@@ -7,6 +7,7 @@
  * For each command, `scope` in proto/methods.toml names the function in this file that checks it.
  * apply_rule builds the table.
  */
+#include "base/planted.h"
 #include "scope.h"
 
 #include <inttypes.h>
@@ -177,7 +178,8 @@ static enum scope_answer authorize_new_order(const struct scope_check *scope_che
     if (answer == SCOPE_WITHIN && command->replaces.len > 0) {
         answer = check_order(scope_check, command->replaces, true);
     }
-    return answer == SCOPE_WITHIN && (command->mode != LEDGER_RESERVE_WHOLE || command->confirm)
+    bool is_edit = command->mode != LEDGER_RESERVE_WHOLE && !PLANTED(EDIT_LOCKS_OWNER);
+    return answer == SCOPE_WITHIN && (is_edit || command->confirm)
                ? check_order(scope_check, command->order_id, false)
                : answer;
 }

@@ -203,6 +203,9 @@ NOT_CAUGHT = {
     "old-connection-counts": "what an acknowledgement says stays true, whatever connection it comes over",
 }
 
+# The physical model catches the bugs that break one of its properties (tests/shelf/meson.build).
+SHELF_PROPERTIES = {"truth", "order", "undo", "limits", "scope", "reports"}
+
 
 @dataclasses.dataclass
 class Bug:
@@ -283,7 +286,7 @@ def judge_all(simulator, chosen):
 
 
 def test(simulator, only):
-    bugs = [bug.name for bug in planted_bugs()]
+    bugs = [bug.name for bug in planted_bugs() if bug.broken not in SHELF_PROPERTIES]
     unknown = sorted((set(CAUGHT) | set(BEHIND) | set(NOT_CAUGHT) | set(only)) - set(bugs))
     forgotten = sorted(set(bugs) - set(CAUGHT) - set(NOT_CAUGHT))
     chosen = [(bug, planted) for bug, planted in cases() if not only or bug in only]

@@ -2,6 +2,7 @@
  * limits.c - counts the effect of postings against the limits. See limits.h.
  */
 #include "commands/stock/limits.h"
+#include "base/planted.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -49,7 +50,7 @@ void limits_count_unmatched(struct ledger *ledger, const struct ledger_command *
     int64_t left = limits_allowance_left(ledger, command, &level->record);
     if (llabs(change) > left) {
         limits_note_excess(ledger, EXCESS_UNMATCHED, level->key, change, left);
-    } else if (left != INT64_MAX) {
+    } else if (left != INT64_MAX && !PLANTED(ALLOWANCE_PER_COMMAND)) {
         level->record.allowance.used += llabs(change);
     }
 }

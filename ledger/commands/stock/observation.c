@@ -5,6 +5,7 @@
 
 #include <assert.h>
 
+#include "base/planted.h"
 #include "commands/stock/adjustments.h"
 #include "commands/stock/limits.h"
 #include "records/stock_parts.h"
@@ -134,7 +135,8 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
 void ledger_note_stale_report(struct ledger *ledger, struct stock_slot *level, int64_t time_ms)
 {
     struct stock_observed *observed = &level->record.observed;
-    if (ledger_has(ledger, FEATURE_COMPLETE_UNDO) && level->found && time_ms > observed->stale_ms) {
+    if (ledger_has(ledger, FEATURE_COMPLETE_UNDO) && level->found && time_ms > observed->stale_ms &&
+        !PLANTED(UNDO_HIDES_STALE)) {
         observed->stale_ms = time_ms;
         ledger_save_stock_bookkeeping(ledger, level);
     }

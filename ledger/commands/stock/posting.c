@@ -15,6 +15,7 @@
 #include <assert.h>
 #include <inttypes.h>
 
+#include "base/planted.h"
 #include "commands/stock/movement.h"
 #include "commands/stock/past.h"
 #include "queries/changes.h"
@@ -182,10 +183,11 @@ static inline bool needs_movement_plan(const struct ledger *ledger, const struct
     const struct ledger_command *command = posting->command;
     switch (posting_kind(posting)) {
     case POSTING_MOVEMENT:
-        return command->force || ledger_is_backdated(ledger, command) ||
+        return command->force ||
+               (ledger_is_backdated(ledger, command) && !PLANTED(LATE_DELIVERY_ADDED)) ||
                stock_has_hidden_units(&posting->stock->record);
     case POSTING_HOLD: /* a net observation depends on when a confirmed order's hold ended */
-        return posting->confirmed_ms != 0 &&
+        return posting->confirmed_ms != 0 && !PLANTED(RELEASE_TIME_IGNORED) &&
                (posting->occurred_ms != 0 ||
                 (posting->op == HISTORY_RELEASE && ledger_is_backdated(ledger, command)));
     case POSTING_CORRECTION:

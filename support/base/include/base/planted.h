@@ -233,7 +233,20 @@
     X(CREDIT_BY_WALL_CLOCK, "credit-by-wall-clock", "holds outlive outages",                       \
       "time without a leader is measured with the node's own wall clock")                          \
     X(DIGEST_KEEPS_REPLACED, "digest-keeps-replaced", "equal states",                              \
-      "a record that was replaced still counts in the digest")
+      "a record that was replaced still counts in the digest")                                     \
+    /* ---- the properties of the physical model (tests/shelf) ---- */                             \
+    X(LATE_DELIVERY_ADDED, "late-delivery-added", "truth",                                         \
+      "a late delivery is added although an observation already includes it")                      \
+    X(RELEASE_TIME_IGNORED, "release-time-ignored", "order",                                       \
+      "a late Release takes effect when it is booked")                                             \
+    X(UNDO_HIDES_STALE, "undo-hides-stale", "undo",                                                \
+      "an undo does not name a stock level in which its import made another report stale")         \
+    X(ALLOWANCE_PER_COMMAND, "allowance-per-command", "limits",                                    \
+      "every command gets the whole allowance for unmatched units")                                \
+    X(EDIT_LOCKS_OWNER, "edit-locks-owner", "scope",                                               \
+      "a scoped user may add lines to an order outside the scope")                                 \
+    X(REPORT_BY_BOOKING, "report-by-booking", "reports",                                           \
+      "by time of occurrence, a report places a late movement at the time of its booking")
 
 enum planted_bug {
     PLANTED_NONE,
