@@ -1,210 +1,214 @@
 /*
- * main.c - runs random shops (shop.h) and compares their stock levels with their shelves.
+ * main.c - checks a property (story.h) on random stories, and shrinks a story that violates it.
  *
- *   shelf-model [--seed S] [--actions N] [--version-3] [--punctual] [--expect-mismatch]
- *
- * Each seed is a new shop with a new ledger. --version-3 reports without as_of and occurred_at, and
- * with --punctual no report is late. Exit status: 0 passed, 1 failed, 2 wrong usage.
+ * Exit status: 0 if the test passed, 1 if it failed, and 2 for a usage error.
  */
 #include <getopt.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <time.h>
 
-#include "shop.h"
+#include "base/planted.h"
+#include "story.h"
 
-enum {
-    ACTIONS_PER_SHOP = 2000,
-    /* A ledger that refused whatever is difficult would otherwise pass. */
-    MAX_RETRIED_PERCENT = 3,
-    MAX_REFUSED_PERCENT = 1,
-    MAX_EXCUSED_PERCENT = 10,
+static const char USAGE[] =
+    "usage: shelf-model truth|order|undo|limits|scope|reports [OPTION]...\n"
+    "  --seed N             the first story (default: 1; 0: choose one at random)\n"
+    "  --actions N          play stories until they have N actions (default: 100000)\n"
+    "  --ledger-version N   use the rules of an earlier ledger version, from 3 on\n"
+    "  --punctual           deliver every report at once\n"
+    "  --plant BUG          enable a bug of base/planted.h (only in shelf-model-planted)\n"
+    "  --expect-violation   pass only if a story violates the property\n";
+
+/* A property must not pass because it was hardly tested. */
+enum { MAX_RECOUNTED_PERCENT = 10, MAX_NOT_COMPARED_PERCENT = 40 };
+
+static const struct property {
+    const char *name;
+    void (*check)(struct story *story);
+} properties[] = {
+    {"truth", check_truth},   {"order", check_order}, {"undo", check_undo},
+    {"limits", check_limits}, {"scope", check_scope}, {"reports", check_reports},
 };
 
 struct options {
+    const struct property *property;
     uint64_t seed;
     uint64_t actions;
-    bool version_3;
-    bool punctual;
-    bool expect_mismatch;
+    uint64_t ledger_version;
+    bool is_punctual;
+    bool expects_violation;
+    const char *bug;
 };
 
-static void open_shop(struct shop *shop)
+/* ---- shrinking ---- */
+
+static bool violates(const struct property *property, struct story story)
 {
-    static const char *const skus[SKUS] = {"mug", "tea", "pot"};
-    struct ledger_command raise = {.kind = LEDGER_RAISE_VERSION,
-                                   .version = shop->has_version_4 ? LEDGER_VERSION : 3};
-    struct ledger_command approvals = {
-        .kind = LEDGER_CHANGE_SETTINGS,
-        .has_largest_adjustment = true,
-        .has_larger_adjustments_wait = true,
-        .settings = {.largest_adjustment = 8, .larger_adjustments_wait = 1}};
-    shop_send(shop, NULL, &raise);
-    shop->usual_units = shop_chance(shop, 25) ? 15 : 60; /* some shops often run out */
-    for (uint32_t i = 0; i < SHELVES; i++) {
-        struct shelf *shelf = &shop->shelves[i];
-        *shelf = (struct shelf){.sku = bytes_of_string(skus[i % SKUS]),
-                                .warehouse = 1 + i / SKUS,
-                                .units[GOOD] = shop->usual_units};
-        shop_take_stock(shop, shelf);
-    }
-    if (shop_chance(shop, 50)) {
-        shop_send(shop, NULL, &approvals);
-    }
+    story.violation[0] = '\0';
+    property->check(&story);
+    return story.violation[0] != '\0';
 }
 
-/* All reports have arrived, and all orders have left. */
-static bool compare_shelf(struct shop *shop, struct shelf *shelf)
+/* Sets each bit of `episodes`, a member of the story, that keeps the violation. Returns whether it
+ * has set any. */
+static bool simplify(const struct property *property, struct story *story, uint64_t *episodes)
 {
-    if (shelf->marks_unknown ||
-        (shelf->observed_ms < shelf->unknown_ms && shelf->agreed_ms < shelf->unknown_ms)) {
-        shop->totals->excused++;
-        if (shelf->marks_unknown) {
-            shop_take_stock(shop, shelf);
+    const uint64_t before = *episodes;
+    for (unsigned i = 0; i < MAX_EPISODES; i++) {
+        uint64_t bit = UINT64_C(1) << i;
+        if (((*episodes | story->omitted_episodes) & bit) == 0) {
+            *episodes |= bit;
+            *episodes &= violates(property, *story) ? UINT64_MAX : ~bit;
         }
-        return true;
     }
-    struct stock_record stock = shop_stock_level(shop, shelf);
-    shop->totals->compared++;
-    if (stock.on_hand == shelf_total(shelf) && stock.damaged == shelf->units[DAMAGED] &&
-        stock.inspection == shelf->units[INSPECTION] && stock.reserved == 0 &&
-        stock.confirmed == 0) {
-        buffer_clear(&shelf->diary);
-        return true;
-    }
-    fwrite(shelf->diary.data, 1, shelf->diary.len, stdout);
-    printf("%.*s@%" PRIu32 " (total, damaged, inspection, reserved, confirmed): the shelf has "
-           "%" PRId64 ", %" PRId64 ", %" PRId64 ", 0, 0; the ledger has %" PRId64 ", %" PRId64
-           ", %" PRId64 ", %" PRId64 ", %" PRId64 "\n",
-           (int)shelf->sku.len, (const char *)shelf->sku.data, shelf->warehouse, shelf_total(shelf),
-           shelf->units[DAMAGED], shelf->units[INSPECTION], stock.on_hand, stock.damaged,
-           stock.inspection, stock.reserved, stock.confirmed);
-    return false;
+    return *episodes != before;
 }
 
-/* A later observation repairs a wrong level, so the periods between comparisons are short. */
-static bool run_period(struct shop *shop)
+static void print_shrunk(const struct property *property, struct story story)
 {
-    for (int64_t left = shop_draw(shop, 10, 80); left > 0; left--) {
-        shop_run_until(shop, shop->now_ms + shop_draw(shop, 1, MINUTE_MS));
-        shop_act(shop);
-        shop_run_until(shop, shop->now_ms);
+    struct totals ignored = {0};
+    struct buffer script = {0};
+    story.totals = &ignored;
+    while (simplify(property, &story, &story.omitted_episodes) ||
+           simplify(property, &story, &story.punctual_episodes)) {
     }
-    shop_run_until(shop, INT64_MAX);
-    for (uint32_t i = 0; i < SHELVES; i++) {
-        if (!compare_shelf(shop, &shop->shelves[i])) {
-            return false;
-        }
+    story.script = &script;
+    (void)violates(property, story);
+    fwrite(script.data, 1, script.len, stdout);
+    buffer_free(&script);
+}
+
+/* ---- running ---- */
+
+static bool is_within(const char *what, uint64_t part, uint64_t whole, unsigned max_percent)
+{
+    if (100 * part > max_percent * whole) {
+        printf("%" PRIu64 " of %" PRIu64 " stock levels were %s, which is more than %u %%\n", part,
+               whole, what, max_percent);
+        return false;
     }
     return true;
 }
 
-static bool passes_audit(struct memory_store *store)
+static bool summarize(const struct options *options, const struct totals *totals)
 {
-    struct ledger_audit *audit = memory_alloc(sizeof *audit);
-    struct error error;
-    bool is_read = ledger_audit_run(memory_store_interface(store), audit, &error);
-    bool passes = is_read && audit->violation_count == 0;
-    if (!passes) {
-        printf("audit: %s\n", is_read ? audit->violations[0] : error.text);
-    }
-    free(audit);
-    return passes;
+    printf("%s:", options->property->name);
+#define X(name) printf(" " #name "=%" PRIu64, totals->name);
+    STORY_COUNTERS(X)
+#undef X
+    printf("\n");
+    bool needs_coverage = options->property->check == check_truth &&
+                          options->ledger_version == LEDGER_VERSION && !options->is_punctual;
+    return totals->compared != 0 &&
+           is_within("recounted", totals->recounted, totals->compared, MAX_RECOUNTED_PERCENT) &&
+           is_within("not compared", totals->not_compared, totals->compared + totals->not_compared,
+                     MAX_NOT_COMPARED_PERCENT) &&
+           (!needs_coverage || covers_api(totals));
 }
 
-enum outcome { EQUAL, MISMATCH, BROKEN };
-
-static enum outcome run_shop(const struct options *options, uint64_t seed, struct totals *totals)
+/* A planted bug counts as caught only if the story passes without it. */
+static bool is_due_to_bug(const struct options *options, const struct story *story)
 {
-    struct memory_store *store = memory_store_new();
-    struct error error;
-    struct shop shop = {
-        .has_version_4 = !options->version_3,
-        .delay_ms = options->punctual ? 0 : (seed % 2 == 0 ? 3 : 10) * MINUTE_MS,
-        .random = {seed},
-        .now_ms = INT64_C(1000000000000),
-        .totals = totals,
-        .pool = command_pool_new(),
-        .ledger = ledger_open(memory_store_interface(store), &error),
-    };
-    bool is_equal = true;
-    open_shop(&shop);
-    for (uint64_t end = totals->actions + ACTIONS_PER_SHOP; is_equal && totals->actions < end;) {
-        is_equal = run_period(&shop);
+    if (options->bug != NULL && planted_choose(NULL) && violates(options->property, *story)) {
+        printf("the story violates the property without the planted bug, too\n");
+        return false;
     }
-    enum outcome outcome = !passes_audit(store) ? BROKEN : is_equal ? EQUAL : MISMATCH;
-    for (uint32_t i = 0; i < SHELVES; i++) {
-        buffer_free(&shop.shelves[i].diary);
-    }
-    ledger_close(shop.ledger);
-    command_pool_free(shop.pool);
-    memory_store_free(store);
-    return outcome;
+    return true;
 }
 
-static bool is_within(const char *what, uint64_t part, uint64_t whole, unsigned max_percent)
+static bool run(const struct options *options)
 {
-    bool within = 100 * part <= max_percent * whole;
-    printf("%s: %" PRIu64 " of %" PRIu64 " (%.2f %%, %s %u %%)\n", what, part, whole,
-           100.0 * (double)part / (double)whole, within ? "limit" : "ABOVE THE LIMIT of",
-           max_percent);
-    return within;
+    struct totals totals = {0};
+    for (uint64_t seed = options->seed; totals.actions < options->actions; seed++) {
+        struct story story = {.seed = seed,
+                              .ledger_version = (uint16_t)options->ledger_version,
+                              .is_punctual = options->is_punctual,
+                              .totals = &totals};
+        totals.stories++;
+        options->property->check(&story);
+        if (story.violation[0] != '\0') {
+            printf("seed %" PRIu64 " violates %s after %" PRIu64 " actions: %s\n", seed,
+                   options->property->name, totals.actions, story.violation);
+            print_shrunk(options->property, story);
+            return options->expects_violation && is_due_to_bug(options, &story);
+        }
+    }
+    if (options->expects_violation) {
+        printf("no story violates the property\n");
+    }
+    return summarize(options, &totals) && !options->expects_violation;
 }
 
-static bool summarize(const struct totals *totals)
+/* ---- options ---- */
+
+static bool read_number(const char *text, uint64_t *number)
 {
-    printf("%" PRIu64 " actions, %" PRIu64 " reports, %" PRIu64 " duplicates, %" PRIu64
-           " approvals, %" PRIu64 " superseded reports; %" PRIu64
-           " stock levels equal their shelves\n",
-           totals->actions, totals->reports, totals->duplicates, totals->approvals,
-           totals->superseded, totals->compared);
-    bool few_retried = is_within("reports refused at first", totals->retried, totals->reports,
-                                 MAX_RETRIED_PERCENT);
-    bool few_refused = is_within("reports refused for good", totals->refused, totals->reports,
-                                 MAX_REFUSED_PERCENT);
-    bool few_excused = is_within("stock levels excused", totals->excused,
-                                 totals->excused + totals->compared, MAX_EXCUSED_PERCENT);
-    return few_retried && few_refused && few_excused && totals->approvals != 0;
+    char *end;
+    *number = strtoull(text, &end, 10);
+    return end != text && *end == '\0';
+}
+
+static bool read_option(int name, struct options *options)
+{
+    switch (name) {
+    case 's':
+        return read_number(optarg, &options->seed);
+    case 'a':
+        return read_number(optarg, &options->actions) && options->actions != 0;
+    case 'v':
+        return read_number(optarg, &options->ledger_version) && options->ledger_version >= 3 &&
+               options->ledger_version <= LEDGER_VERSION;
+    case 'p':
+        options->is_punctual = true;
+        return true;
+    case 'b':
+        options->bug = optarg;
+        return planted_choose(optarg);
+    case 'e':
+        options->expects_violation = true;
+        return true;
+    default:
+        return false;
+    }
 }
 
 static bool read_options(int argc, char **argv, struct options *options)
 {
     static const struct option names[] = {
-        {"seed", required_argument, NULL, 's'},      {"actions", required_argument, NULL, 'a'},
-        {"version-3", no_argument, NULL, '3'},       {"punctual", no_argument, NULL, 'p'},
-        {"expect-mismatch", no_argument, NULL, 'm'}, {NULL, 0, NULL, 0},
+        {"seed", required_argument, NULL, 's'},
+        {"actions", required_argument, NULL, 'a'},
+        {"ledger-version", required_argument, NULL, 'v'},
+        {"punctual", no_argument, NULL, 'p'},
+        {"plant", required_argument, NULL, 'b'},
+        {"expect-violation", no_argument, NULL, 'e'},
+        {NULL, 0, NULL, 0},
     };
-    int name;
-    while ((name = getopt_long(argc, argv, "", names, NULL)) != -1) {
-        char *end = NULL;
-        if (name == 's' || name == 'a') {
-            *(name == 's' ? &options->seed : &options->actions) = strtoull(optarg, &end, 10);
-        }
-        if (name == '?' || (end != NULL && (end == optarg || *end != '\0'))) {
+    for (int name; (name = getopt_long(argc, argv, "", names, NULL)) != -1;) {
+        if (!read_option(name, options)) {
             return false;
         }
-        options->version_3 |= name == '3';
-        options->punctual |= name == 'p';
-        options->expect_mismatch |= name == 'm';
     }
-    return optind == argc && options->actions != 0;
+    for (size_t i = 0; optind == argc - 1 && i < sizeof properties / sizeof properties[0]; i++) {
+        if (strcmp(argv[optind], properties[i].name) == 0) {
+            options->property = &properties[i];
+        }
+    }
+    return options->property != NULL;
 }
 
 int main(int argc, char **argv)
 {
-    struct options options = {.seed = 1, .actions = 100000};
-    struct totals totals = {0};
+    struct options options = {.seed = 1, .actions = 100000, .ledger_version = LEDGER_VERSION};
     if (!read_options(argc, argv, &options)) {
-        fprintf(stderr, "usage: shelf-model [--seed S] [--actions N] [--version-3] [--punctual] "
-                        "[--expect-mismatch]\n");
+        fputs(USAGE, stderr);
         return 2;
     }
-    for (uint64_t seed = options.seed; totals.actions < options.actions; seed++) {
-        enum outcome outcome = run_shop(&options, seed, &totals);
-        if (outcome != EQUAL) {
-            printf("seed %" PRIu64 " failed after %" PRIu64 " actions\n", seed, totals.actions);
-            return outcome == MISMATCH && options.expect_mismatch ? 0 : 1;
-        }
+    if (options.seed == 0) {
+        options.seed = (uint64_t)time(NULL) * 1000000;
+        printf("first seed: %" PRIu64 "\n", options.seed);
+        fflush(stdout);
     }
-    return summarize(&totals) && !options.expect_mismatch ? 0 : 1;
+    return run(&options) ? 0 : 1;
 }

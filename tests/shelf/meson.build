@@ -1,11 +1,48 @@
-# A physical warehouse that has none of the ledger's rules: see shop.h.
-shelf_model = executable('shelf-model', 'actions.c', 'main.c', 'reports.c', 'shop.c', dependencies: model_run_dep)
+# Random stories in a physical model that has none of the ledger's rules: see story.h and shop.h.
+shelf_sources = files('connection.c', 'coverage.c', 'delivery.c', 'script.c', 'shop.c', 'story.c',
+  'episodes/counts.c', 'episodes/episodes.c', 'episodes/feeds.c', 'episodes/fraud.c', 'episodes/goods.c',
+  'episodes/orders.c', 'episodes/requests.c', 'episodes/transfers.c',
+  'properties/limits.c', 'properties/order.c', 'properties/reports.c', 'properties/scope.c', 'properties/truth.c',
+  'properties/undo.c')
+shelf_includes = include_directories('../../node')
+# planted.c calls libraft, and the headers of the authorization include protobuf-c.
+shelf_dependencies = [in_memory_dep, libraft, protobuf_c, math]
+shelf_lib = static_library('shelf', shelf_sources, include_directories: shelf_includes, dependencies: shelf_dependencies)
 
-foreach name, arguments : {
-    'shelf': ['--actions', sanitized ? '20000' : '100000'],
-    # The model can fail: version 3 cannot handle late reports. Lateness is the cause, because it handles punctual ones.
-    'shelf_fails_at_version_3': ['--version-3', '--actions', '2000', '--expect-mismatch'],
-    'shelf_punctual_at_version_3': ['--version-3', '--actions', '20000', '--punctual'],
+# The part of the node's authorization that needs no node. It is compiled with and without planted bugs, like main.c.
+shelf_main = [files('main.c', '../../node/access/caller.c', '../../node/access/claims.c', '../../node/access/needs.c',
+  '../../node/access/scope.c', '../../node/access/scope_commands.c', '../../node/access/scope_warehouses.c'),
+  node_method_list, planted_sources]
+shelf_model = executable('shelf-model', shelf_main,
+  include_directories: shelf_includes, link_with: shelf_lib, dependencies: shelf_dependencies)
+shelf_model_planted = executable('shelf-model-planted', shelf_main, c_args: '-DHOLDFAST_PLANT_BUGS',
+  objects: planted_lib.extract_objects(ledger_sources),
+  include_directories: shelf_includes, link_with: shelf_lib, dependencies: shelf_dependencies)
+
+# Scopes and reports do not depend on the ledger version, so only a planted bug shows that their checks can fail.
+foreach property, each : {
+    'truth': {'bug': 'late-delivery-added', 'fails_at': ['3', '4']},
+    'order': {'bug': 'release-time-ignored', 'fails_at': ['4']},
+    'undo': {'bug': 'undo-hides-stale', 'fails_at': ['4']},
+    'limits': {'bug': 'allowance-per-command', 'fails_at': ['4']},
+    'scope': {'bug': 'edit-locks-owner', 'fails_at': []},
+    'reports': {'bug': 'report-by-booking', 'fails_at': []},
   }
-  test(name, shelf_model, args: arguments, suite: 'model', protocol: 'exitcode', timeout: 240)
+  name = 'shelf_' + property
+  test(name, shelf_model, args: [property, '--actions', sanitized ? '10000' : '30000'], suite: 'model', timeout: 120)
+  test(name + '_planted', shelf_model_planted, args: [property, '--plant', each['bug'], '--expect-violation'],
+    suite: 'model', timeout: 120)
+  foreach version : each['fails_at']
+    test(name + '_fails_at_version_' + version, shelf_model,
+      args: [property, '--ledger-version', version, '--expect-violation'], suite: 'model', timeout: 120)
+  endforeach
+  if not sanitized
+    test(name + '_long', shelf_model, args: [property, '--actions', '1000000'], suite: ['model', 'full'], timeout: 600)
+  endif
+endforeach
+
+# The earlier versions fail because of late reports, and not because the model misuses them.
+foreach version : ['3', '4']
+  test('shelf_punctual_at_version_' + version, shelf_model,
+    args: ['truth', '--ledger-version', version, '--punctual', '--actions', '10000'], suite: 'model', timeout: 120)
 endforeach

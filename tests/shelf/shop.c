@@ -1,136 +1,194 @@
 /*
- * shop.c - the shop's clock and jobs, and its connection to a ledger in the same process.
+ * shop.c - the shop's opening, clock and jobs. See shop.h.
  */
 #include "shop.h"
 
-#include <inttypes.h>
-#include <stdarg.h>
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-void shop_schedule(struct shop *shop, int64_t after_ms, struct job job)
+#include "episodes/episodes.h"
+
+enum { PURPOSE_PLAN = 1000, PURPOSE_OPENING, PURPOSE_ARRIVALS = 2000 };
+
+struct random story_random(const struct story *story, uint64_t purpose)
 {
-    job.due_ms = shop->now_ms + after_ms;
+    return random_sequence(story->seed, purpose);
+}
+
+struct plan plan_draw(const struct story *story, unsigned traits)
+{
+    struct random random = story_random(story, PURPOSE_PLAN);
+    struct plan plan = {.traits = traits, .step_ms = MINUTE_MS};
+    /* Stories are short, because a later observation hides a wrong stock level. */
+    plan.episode_count = (uint32_t)random_between(&random, 4, 40);
+    plan.sku_count = random_percent(&random, 60) ? 1 : (uint32_t)random_between(&random, 2, 3);
+    plan.usual_units = random_percent(&random, 60) ? 5 : 30;
+    plan.approval_limit = random_percent(&random, 40) ? random_between(&random, 4, 12) : 0;
+    plan.deliveries_wait = random_percent(&random, 50);
+    plan.keeps_missing_marks = random_percent(&random, 30);
+    plan.has_backorders = random_percent(&random, 40) && story->ledger_version >= 5;
+    plan.tills_lack_stock_role = random_percent(&random, 50);
+    plan.max_delay = random_percent(&random, 50) ? 5 : 30;
+    plan.max_delay = story->is_punctual ? 0 : plan.max_delay;
+    return plan;
+}
+
+/* ---- jobs ---- */
+
+void shop_schedule(struct shop *shop, int64_t due_ms, const struct job *job)
+{
+    assert(due_ms >= shop->now_ms);
     struct job **place = &shop->jobs;
-    while (*place != NULL && (*place)->due_ms <= job.due_ms) {
+    while (*place != NULL && (*place)->due_ms <= due_ms) {
         place = &(*place)->next;
     }
-    job.next = *place;
-    *place = memory_copy(&job, sizeof job);
+    struct job *copy = memory_copy(job, sizeof *job);
+    copy->due_ms = due_ms;
+    copy->next = *place;
+    *place = copy;
 }
 
-void shop_run_until(struct shop *shop, int64_t until_ms)
+int64_t shop_time_after(const struct shop *shop, int64_t after_ms, int64_t millisecond)
 {
-    while (shop->jobs != NULL && (shop->jobs->due_ms <= until_ms || /* or overdue: */
-                                  shop->jobs->due_ms <= shop->now_ms)) {
+    int64_t earliest_ms = shop->now_ms + after_ms;
+    int64_t time_ms = earliest_ms - earliest_ms % SECOND_MS + millisecond;
+    return time_ms >= earliest_ms ? time_ms : time_ms + SECOND_MS;
+}
+
+static void run_step(struct shop *shop, struct job *job)
+{
+    shop->story->totals->actions += !shop->is_replay;
+    job->step(shop, job->episode);
+}
+
+void shop_continue(struct shop *shop, struct episode *episode, int64_t max_steps,
+                   episode_step *step)
+{
+    int64_t after_ms = random_between(&episode->random, SECOND_MS, max_steps * shop->plan.step_ms);
+    shop_schedule(shop, shop_time_after(shop, after_ms, 2 * (int64_t)episode->index),
+                  &(struct job){.run = run_step, .episode = episode, .step = step});
+}
+
+void shop_run(struct shop *shop)
+{
+    while (shop->jobs != NULL) {
         struct job *job = shop->jobs;
         shop->jobs = job->next;
-        shop->now_ms = job->due_ms > shop->now_ms ? job->due_ms : shop->now_ms + 1;
-        job->run(shop, job);
+        shop->now_ms = job->due_ms;
+        if (shop->story->violation[0] == '\0') {
+            job->run(shop, job);
+        }
         free(job);
     }
-    shop->now_ms = until_ms != INT64_MAX && until_ms > shop->now_ms ? until_ms : shop->now_ms + 1;
+    shop->now_ms += SECOND_MS;
 }
 
-int64_t shop_delay(struct shop *shop)
+struct episode *shop_new_episode(struct shop *shop, uint32_t index)
 {
-    if (shop_chance(shop, 30)) {
-        return 0;
+    assert(index < MAX_EPISODES);
+    if ((shop->story->omitted_episodes >> index & 1) != 0) {
+        return NULL;
     }
-    return shop_draw(shop, 0, shop_chance(shop, 5) ? 6 * shop->delay_ms : shop->delay_ms);
+    struct episode *episode = &shop->episodes[index];
+    episode->index = index;
+    episode->random = story_random(shop->story, index);
+    episode->arrival = story_random(shop->story, PURPOSE_ARRIVALS + index +
+                                                     shop->plan.arrival_seed * MAX_EPISODES);
+    episode->shelf = &shop->shelves[sim_random_below(&episode->random, shop->shelf_count)];
+    snprintf(episode->id, sizeof episode->id, "e%" PRIu8, (uint8_t)index);
+    snprintf(episode->second_id, sizeof episode->second_id, "f%" PRIu8, (uint8_t)index);
+    return episode;
 }
 
-struct bytes shop_new_id(struct shop *shop)
+/* ---- opening and closing ---- */
+
+static void set_up(struct shop *shop, struct request request)
 {
-    char text[24];
-    snprintf(text, sizeof text, "%" PRIu64, ++shop->last_id);
-    return command_pool_text(shop->pool, bytes_of_string(text));
+    struct reply reply = shop_send(shop, &request);
+    if (reply.verdict != LEDGER_OK) {
+        story_fail(shop->story, "opening the shop failed with %s",
+                   ledger_verdict_name(reply.verdict));
+    }
 }
 
-void shop_note(struct shop *shop, struct shelf *shelf, const char *format, ...)
+static void open_shelf(struct shop *shop, struct shelf *shelf, struct random *random)
 {
-    char text[256];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(text, sizeof text, format, arguments);
-    va_end(arguments);
-    buffer_printf(&shelf->diary, "%" PRId64 " %s\n", shop->now_ms, text);
+    shelf->is_new = random_percent(random, 15) && shop_has_version(shop, 5);
+    if (shelf->is_new) {
+        return;
+    }
+    shelf->units[GOOD] = random_between(random, 0, shop->plan.usual_units);
+    struct request set = level_request(LEDGER_SET_STOCK, shelf, shelf->units[GOOD]);
+    if (random_percent(random, 50)) {
+        set.command.as_of_ms = shop->now_ms;
+        set.command.import_id = BYTES_LITERAL(OPENING_IMPORT);
+    }
+    set_up(shop, set);
+    if (shop->plan.has_backorders) {
+        struct request policy = level_request(LEDGER_SET_POLICY, shelf, 0);
+        policy.command.has_backorder_limit = true;
+        policy.command.backorder_limit = 20;
+        set_up(shop, policy);
+    }
 }
 
-static void stop(const struct error *error)
+static void change_settings(struct shop *shop)
 {
-    fprintf(stderr, "shelf-model: the ledger failed: %s\n", error->text);
-    abort();
+    const struct plan *plan = &shop->plan;
+    bool has_approvals = plan->approval_limit != 0;
+    const struct ledger_command change = {.kind = LEDGER_CHANGE_SETTINGS,
+                                          .has_largest_adjustment = has_approvals,
+                                          .has_larger_adjustments_wait = has_approvals,
+                                          .has_larger_deliveries_wait =
+                                              has_approvals && plan->deliveries_wait,
+                                          .has_keep_missing_marks = plan->keeps_missing_marks,
+                                          .has_reserve_failed_events = true,
+                                          .settings = {.largest_adjustment = plan->approval_limit,
+                                                       .larger_adjustments_wait = 1,
+                                                       .larger_deliveries_wait = 1,
+                                                       .keep_missing_marks = 1,
+                                                       .reserve_failed_events = 1}};
+    set_up(shop, (struct request){.command = change});
 }
 
-struct stock_record shop_stock_level(struct shop *shop, const struct shelf *shelf)
+struct shop *shop_open(struct story *story, struct plan plan)
 {
-    struct stock_record stock = {0};
+    static const char *const skus[MAX_SKUS] = {"A", "B", "AC"}; /* two share the prefix A */
+    struct random random = story_random(story, PURPOSE_OPENING);
     struct error error;
-    bool found;
-    if (!ledger_get_stock(shop->ledger, shelf->sku, shelf->warehouse, &stock, &found, &error)) {
-        stop(&error);
+    struct shop *shop = memory_zalloc(sizeof *shop);
+    shop->story = story;
+    shop->plan = plan;
+    shop->now_ms = shop->script_ms = START_MS + SECOND_MS - 1;
+    shop->shelf_count = plan.sku_count * WAREHOUSES;
+    shop->store = memory_store_new();
+    shop->ledger = ledger_open(memory_store_interface(shop->store), &error);
+    assert(shop->ledger != NULL);
+    story_note(story, "a new ledger");
+    set_up(shop, (struct request){
+                     .command = {.kind = LEDGER_RAISE_VERSION, .version = story->ledger_version}});
+    for (uint32_t i = 0; i < shop->shelf_count; i++) {
+        shop->shelves[i].sku = bytes_of_string(skus[i / WAREHOUSES]);
+        shop->shelves[i].warehouse = 1 + i % WAREHOUSES;
+        open_shelf(shop, &shop->shelves[i], &random);
     }
-    return stock;
+    change_settings(shop);
+    return shop;
 }
 
-static int64_t marked_units(struct shop *shop, const struct shelf *shelf)
+void shop_close(struct shop *shop)
 {
-    struct stock_record stock = shop_stock_level(shop, shelf);
-    return stock.damaged + stock.inspection;
-}
-
-static void keep_reply(void *context, uint32_t position, const struct ledger_result *result)
-{
-    (void)position;
-    *(struct reply *)context = (struct reply){result->verdict, result->adjustment};
-}
-
-static void note_reply(struct shop *shop, struct shelf *shelf, const struct ledger_command *command,
-                       struct reply reply)
-{
-    struct stock_record stock = shop_stock_level(shop, shelf);
-    shop_note(shop, shelf,
-              "    %s%s%s%s %" PRId64 " of %" PRId64 ": %s, on hand %" PRId64 ", confirmed %" PRId64
-              ", unsellable %" PRId64,
-              ledger_command_row(command->kind)->name, command->resent ? " (again)" : "",
-              command->net_of_confirmed ? " (net of confirmed)" : "",
-              command->net_of_unsellable ? " (net of unsellable)" : "",
-              command->line_count != 0 ? command->lines[0].quantity : command->quantity,
-              command->as_of_ms + command->occurred_at_ms + command->counted_at_ms,
-              ledger_verdict_name(reply.verdict), stock.on_hand, stock.confirmed,
-              stock.damaged + stock.inspection);
-}
-
-struct reply shop_send(struct shop *shop, struct shelf *shelf, struct ledger_command *command)
-{
-    struct ledger_entry_header header = {.format = LEDGER_ENTRY_FORMAT,
-                                         .ledger_version = LEDGER_VERSION_FIRST,
-                                         .time_ms = shop->now_ms};
-    struct buffer entry = {0};
-    struct reply reply = {0};
+    assert(shop->jobs == NULL);
+    struct ledger_audit *audit = memory_alloc(sizeof *audit);
     struct error error;
-    int64_t marked = shelf != NULL ? marked_units(shop, shelf) : 0;
-    if (command->request_id.len == 0 && command->kind < LEDGER_FIRST_INTERNAL_KIND) {
-        command->request_id = shop_new_id(shop);
+    if (!ledger_audit_run(memory_store_interface(shop->store), audit, &error)) {
+        story_fail(shop->story, "the audit failed: %s", error.text);
+    } else if (audit->violation_count != 0) {
+        story_fail(shop->story, "audit: %s", audit->violations[0]);
     }
-    ledger_entry_begin(&entry, &header);
-    ledger_command_encode(&entry, command);
-    ledger_entry_finish(&entry, 1);
-    if (!ledger_command_check(command, NULL, &error) ||
-        !ledger_apply(shop->ledger, ++shop->log_index, buffer_bytes(&entry), keep_reply, &reply,
-                      &error)) {
-        stop(&error);
-    }
-    buffer_free(&entry);
-    if (shelf != NULL) {
-        note_reply(shop, shelf, command, reply);
-    }
-    /* While a delivery is unreported or refused, a corrected level can be lower than its marks. The
-     * ledger then drops marks, which counts as a refusal. */
-    if (shelf != NULL && command->kind != LEDGER_MARK_STOCK && marked_units(shop, shelf) < marked) {
-        shelf->marks_unknown = true;
-        shop->totals->refused++;
-    }
-    return reply;
+    free(audit);
+    ledger_close(shop->ledger);
+    memory_store_free(shop->store);
+    free(shop);
 }

@@ -1,23 +1,29 @@
 /*
- * shop.h - a physical model of a shop, to which the ledger is compared.
+ * shop.h - a physical model of a shop, connected to a ledger in memory.
  *
- * Shelves hold real units. People and systems act on them (actions.c) and report to the ledger
- * late, twice or out of order, with true times (reports.c). Once every report has arrived, each
- * stock level must equal its shelf (main.c). The model has none of the ledger's rules: it knows
- * what happened, and whether the ledger accepted each report.
+ * Shelves hold real units. Episodes change them (episodes/), and report to the ledger late, twice
+ * or out of order (delivery.h). The model has none of the ledger's rules: it knows only what
+ * happened, and what the ledger replied.
  *
- * Ownership: the shop owns its jobs, and the pool owns all commands. Threads: one.
+ * Each episode acts in a millisecond of the second that is its own. Physical events therefore never
+ * share a time, and keep their times if the reports arrive in another order.
+ *
+ * Ownership: the shop owns its ledger, episodes and jobs. Threads: one.
  */
 #ifndef TESTS_SHELF_SHOP_H
 #define TESTS_SHELF_SHOP_H
 
+#include <inttypes.h>
+
 #include "ledger/ledger.h"
 #include "memory_store.h"
-#include "sequence.h"
 #include "sim_random.h"
+#include "story.h"
 
-enum { SKUS = 3, WAREHOUSES = 2, SHELVES = SKUS * WAREHOUSES };
-#define MINUTE_MS INT64_C(60000)
+enum { MAX_SKUS = 3, WAREHOUSES = 2, MAX_SHELVES = MAX_SKUS * WAREHOUSES, MAX_LINES = 4 };
+#define SECOND_MS INT64_C(1000)
+#define MINUTE_MS (60 * SECOND_MS)
+#define START_MS  INT64_C(1000000000000)
 
 enum pile { GOOD, DAMAGED, INSPECTION, PILES };
 
@@ -26,117 +32,219 @@ struct shelf {
     struct bytes sku;
     uint32_t warehouse;
     int64_t units[PILES];
-    int64_t in_back_room; /* of all units; a count may visit the two rooms at different times */
-    int64_t paid;         /* units of paid orders that have not left yet */
-
-    /* What the ledger can know. A level is compared only if it was observed after unknown_ms. */
-    int64_t unknown_ms;  /* the last change that nobody reported, or whose report was refused */
-    int64_t observed_ms; /* the newest accepted observation */
-    /* The newest feed row that changed nothing. People may overrule it with an older report. */
-    int64_t agreed_ms;
-    bool marks_unknown; /* the same for damaged and inspection units, until they are marked again */
-    uint32_t movements_in_flight;
-    struct buffer diary; /* what has happened since the level was last found equal */
+    int64_t in_back_room; /* a part of all units; a count may visit the rooms at different times */
+    bool is_new;          /* the ledger has no stock level for it at the start */
+    bool was_named;       /* an undo could not restore its stock level */
+    bool was_recounted;   /* a reply asked for a count */
 };
 
-struct totals {
-    uint64_t actions;
-    uint64_t reports;
-    uint64_t duplicates;
-    uint64_t approvals;
-    uint64_t superseded; /* refused, but a later observation had been accepted */
-    uint64_t retried;    /* refused at least once otherwise */
-    uint64_t refused;    /* refused for good */
-    uint64_t compared;   /* stock levels */
-    uint64_t excused;
+#define SHELF_FORMAT           STOCK_KEY_FORMAT
+#define SHELF_ARGUMENTS(shelf) STOCK_KEY_ARGUMENTS(*(shelf))
+
+/* The kinds of episodes that a story may have. */
+enum trait {
+    REACTIONS = 1,     /* what happens depends on the ledger's replies */
+    FALSE_REPORTS = 2, /* wrong figures and times, and thefts, that nobody repairs */
+    FEEDS = 4,
+    MANUAL_OBSERVATIONS = 8,
+    UNDONE_IMPORTS = 16,
 };
 
-struct shop {
-    bool has_version_4; /* otherwise nobody does what version 3 cannot express */
-    int64_t delay_ms;   /* the longest usual delay of a report; 0: all are punctual */
+/* The circumstances of a story. A property draws them with plan_draw, and then adapts them. */
+struct plan {
+    unsigned traits;
+    uint32_t episode_count;
+    uint32_t sku_count;
     int64_t usual_units;
-    bool has_wrong_import;
-    struct random random;
-    int64_t now_ms;
-    struct shelf shelves[SHELVES];
-    struct job *jobs; /* by due time */
-    struct totals *totals;
-    struct command_pool *pool;
-    uint64_t last_id;
-    struct ledger *ledger;
-    uint64_t log_index;
+    int64_t approval_limit; /* largest_adjustment; 0 if approvals are off */
+    bool deliveries_wait;
+    bool keeps_missing_marks;
+    bool has_backorders;
+    bool tills_lack_stock_role;
+    int64_t step_ms;       /* the unit of all waiting times in the story */
+    int64_t max_delay;     /* the longest usual delay of a report, in steps; 0 if none is late */
+    uint64_t arrival_seed; /* selects the delays, and nothing else */
+    bool omits_undone_imports;
+    bool works_by_prefix; /* no feed or count covers SKUs with different first letters */
 };
+
+/* A command that owns its lines. */
+struct request {
+    struct ledger_command command;
+    struct ledger_line lines[MAX_LINES];
+    uint64_t number;          /* the request id; 0 until it is first sent */
+    const struct shelf *site; /* where the sender works; NULL for the head office */
+};
+
+struct reply {
+    enum ledger_verdict verdict; /* LEDGER_VERDICT_UNSPECIFIED if the request was denied */
+    bool replayed;
+    uint64_t adjustment;
+    /* For each shelf: */
+    int64_t placed[MAX_SHELVES];
+    bool is_stale[MAX_SHELVES]; /* it has a failed line, other than for lack of stock */
+    bool is_short[MAX_SHELVES]; /* it has a failed line for lack of stock */
+};
+
+struct episode {
+    uint32_t index;
+    struct random random;  /* for what happens */
+    struct random arrival; /* for the delays of its reports */
+    char id[8];            /* of its order, transfer, count or import */
+    char second_id[8];     /* of an order that continues the first one */
+    bool uses_second_id;
+    struct shelf *shelf;
+    enum pile pile;
+    int64_t units;        /* ordered and not yet shipped, in transit, or counted */
+    int64_t sold_units;   /* shipped and not yet returned */
+    int64_t confirmed_ms; /* 0 unless it is a paid order */
+    int64_t noted_ms;     /* an earlier time that a later step refers to */
+    bool is_from_outside;
+    bool is_abandoned;
+    /* The reports of one episode arrive in sequence. */
+    uint32_t reports_made;
+    uint32_t reports_finished;
+};
+
+struct shop;
+struct job;
+typedef void episode_step(struct shop *shop, struct episode *episode);
 
 /* Something that happens later. */
 struct job {
     void (*run)(struct shop *shop, struct job *job);
+    struct episode *episode;
+    episode_step *step;
     struct shelf *shelf;
-    struct shelf *other; /* a second shelf that it affects, or NULL */
-    struct bytes id;     /* of the order, transfer, count or import */
-    int64_t quantity;
-    /* of a report */
-    struct ledger_command *command;
-    int64_t true_ms;         /* when it happened, or was observed */
-    int64_t second_visit_ms; /* of a count in two rooms */
-    bool is_observation;
-    uint32_t refusals;
-    uint64_t adjustment; /* while it waits for approval */
-    /* set by shop_schedule */
+    /* For a report: */
+    struct request request;
+    struct random arrival;
+    uint32_t sequence;
+    bool is_sequenced;
+    bool is_recount;
+    int64_t figures[MAX_SHELVES][PILES]; /* the rows of a feed */
+    uint64_t adjustment;                 /* while it waits for approval */
+    /* Set by shop_schedule: */
     int64_t due_ms;
     struct job *next;
 };
 
-struct reply {
-    enum ledger_verdict verdict;
-    uint64_t adjustment;
+/* Lets a property see every command. Each function may be NULL. */
+struct shop_hooks {
+    /* Returns false to deny the command. */
+    bool (*before)(struct shop *shop, const struct request *request,
+                   struct ledger_command *command);
+    void (*after)(struct shop *shop, const struct request *request, const struct reply *reply);
+    void (*moved)(struct shop *shop, const struct shelf *shelf, enum pile pile, int64_t units);
+    /* Called when customers take units (positive) or bring them back to a shelf (negative). */
+    void (*sold)(struct shop *shop, const struct shelf *shelf, int64_t units);
+    void *context;
 };
+
+struct shop {
+    struct story *story;
+    struct plan plan;
+    struct shop_hooks hooks;
+    bool is_replay; /* the story was played before, so its actions do not count again */
+    int64_t now_ms;
+    struct shelf shelves[MAX_SHELVES];
+    uint32_t shelf_count;
+    struct episode episodes[MAX_EPISODES];
+    struct job *jobs; /* sorted by due_ms */
+    uint32_t recount_count;
+    struct memory_store *store;
+    struct ledger *ledger;
+    uint64_t log_index;
+    int64_t script_ms; /* the time of the script's last command */
+};
+
+static inline const struct shelf *shelves_end(const struct shop *shop)
+{
+    return shop->shelves + shop->shelf_count;
+}
+
+static inline int64_t random_between(struct random *random, int64_t low, int64_t high)
+{
+    return low + (int64_t)sim_random_below(random, (uint64_t)(high - low + 1));
+}
+
+static inline bool random_percent(struct random *random, unsigned percent)
+{
+    return sim_random_chance(random, 10 * percent);
+}
+
+static inline int64_t minimum(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
+static inline int64_t maximum(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
 
 static inline int64_t shelf_total(const struct shelf *shelf)
 {
     return shelf->units[GOOD] + shelf->units[DAMAGED] + shelf->units[INSPECTION];
 }
 
-static inline int64_t shop_draw(struct shop *shop, int64_t low, int64_t high)
+static inline size_t shelf_index(const struct shop *shop, const struct shelf *shelf)
 {
-    return low + (int64_t)sim_random_below(&shop->random, (uint64_t)(high - low + 1));
+    return (size_t)(shelf - shop->shelves);
 }
 
-static inline bool shop_chance(struct shop *shop, unsigned percent)
+/* Returns the shelf of the same SKU in the other warehouse. */
+static inline struct shelf *shelf_neighbor(struct shop *shop, const struct shelf *shelf)
 {
-    return sim_random_chance(&shop->random, 10 * percent);
+    return &shop->shelves[shelf_index(shop, shelf) ^ 1];
+}
+
+static inline bool shop_has_version(const struct shop *shop, unsigned version)
+{
+    return shop->story->ledger_version >= version;
+}
+
+static inline bool shop_has_trait(const struct shop *shop, enum trait trait)
+{
+    return (shop->plan.traits & trait) != 0;
+}
+
+static inline int64_t signed_quantity(const struct stock_record *stock)
+{
+    return stock->on_hand - stock->observed.shortfall;
 }
 
 /* ---- shop.c ---- */
 
-void shop_schedule(struct shop *shop, int64_t after_ms, struct job job);
-/* Runs the jobs that are due by then; INT64_MAX: all. No two jobs run in the same millisecond. */
-void shop_run_until(struct shop *shop, int64_t until_ms);
-/* How late a report is. */
-int64_t shop_delay(struct shop *shop);
-struct bytes shop_new_id(struct shop *shop);
-/* Appends a line to the shelf's diary. */
-void shop_note(struct shop *shop, struct shelf *shelf, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
-/* Applies a command now, under a new request id unless it has one. `shelf` may be NULL. */
-struct reply shop_send(struct shop *shop, struct shelf *shelf, struct ledger_command *command);
+/* Returns a generator that depends only on the story's seed and on `purpose`. */
+struct random story_random(const struct story *story, uint64_t purpose);
+struct plan plan_draw(const struct story *story, unsigned traits);
+/* Creates the ledger, and enters the opening stock and the settings. */
+struct shop *shop_open(struct story *story, struct plan plan);
+/* Runs all jobs, including those that they schedule. */
+void shop_run(struct shop *shop);
+/* Audits the ledger, and frees the shop. */
+void shop_close(struct shop *shop);
+
+void shop_schedule(struct shop *shop, int64_t due_ms, const struct job *job);
+/* Returns the first time that is at least after_ms from now, and has this millisecond. */
+int64_t shop_time_after(const struct shop *shop, int64_t after_ms, int64_t millisecond);
+/* Schedules the episode's next step, up to max_steps from now. */
+void shop_continue(struct shop *shop, struct episode *episode, int64_t max_steps,
+                   episode_step *step);
+/* Initializes episode `index` on a random shelf. Returns NULL if the story omits it. */
+struct episode *shop_new_episode(struct shop *shop, uint32_t index);
+
+/* ---- connection.c ---- */
+
+/* Applies the request now. Leaves out the fields that the story's ledger version lacks. */
+struct reply shop_send(struct shop *shop, struct request *request);
+/* Returns the shelf's stock level, which is all 0 if it does not exist. */
 struct stock_record shop_stock_level(struct shop *shop, const struct shelf *shelf);
 
-/* ---- reports.c ---- */
+/* ---- script.c ---- */
 
-/* Reports what has just happened to `shelf` and `other`. The command is copied. */
-void report_movement(struct shop *shop, struct shelf *shelf, struct shelf *other,
-                     struct ledger_command command);
-/* Reports what is on the shelf now; the report arrives after so long. */
-void report_observation(struct shop *shop, struct shelf *shelf, struct ledger_command command,
-                        int64_t after_ms);
-/* Sends a report now: a job with `command` and `true_ms`, whose command the pool owns. */
-void report_deliver(struct shop *shop, struct job *job);
-
-/* ---- actions.c ---- */
-
-/* One random action, and the jobs that follow from it. */
-void shop_act(struct shop *shop);
-/* Sets the stock level and its marks to what is on the shelf. No job may be pending. */
-void shop_take_stock(struct shop *shop, struct shelf *shelf);
+/* Appends the command to the story's script, in the language of tests/unit/ledger/fixture.h. */
+void script_add(struct shop *shop, const struct ledger_command *command, const struct reply *reply);
 
 #endif

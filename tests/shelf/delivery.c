@@ -1,0 +1,248 @@
+/*
+ * delivery.c - see delivery.h.
+ */
+#include "delivery.h"
+
+#include "episodes/episodes.h"
+
+/* Within each second, episodes act first. Recounts follow, and then reports arrive. */
+enum { FIRST_RECOUNT_MS = 200, RECOUNT_TIMES = 250, ARRIVAL_MS = 500 };
+
+static bool is_punctual(const struct shop *shop, const struct episode *episode)
+{
+    return shop->plan.max_delay == 0 || episode == NULL ||
+           (shop->story->punctual_episodes >> episode->index & 1) != 0;
+}
+
+static void schedule_arrival(struct shop *shop, struct job *job)
+{
+    if (shop->story->is_punctual) {
+        shop_schedule(shop, shop->now_ms, job);
+        return;
+    }
+    int64_t max_ms = shop->plan.max_delay * shop->plan.step_ms;
+    max_ms *= random_percent(&job->arrival, 5) ? 4 : 1;
+    int64_t delay_ms = random_between(&job->arrival, 0, max_ms);
+    if (random_percent(&job->arrival, 20) || is_punctual(shop, job->episode)) {
+        delay_ms = 0;
+    }
+    shop_schedule(shop, shop_time_after(shop, delay_ms, ARRIVAL_MS), job);
+}
+
+void report_postpone(struct shop *shop, struct job *job)
+{
+    shop_schedule(shop, shop_time_after(shop, shop->plan.step_ms, ARRIVAL_MS), job);
+}
+
+bool report_must_wait(struct shop *shop, struct job *job)
+{
+    bool must_wait = job->is_sequenced && job->sequence != job->episode->reports_finished;
+    if (must_wait) {
+        report_postpone(shop, job);
+    }
+    return must_wait;
+}
+
+void report_finish(struct job *job)
+{
+    if (job->is_sequenced) {
+        job->episode->reports_finished++;
+    }
+}
+
+/* ---- recounts ---- */
+
+static void run_recount(struct shop *shop, struct job *job)
+{
+    job->request = level_request(LEDGER_SET_STOCK, job->shelf, shelf_total(job->shelf));
+    job->request.command.as_of_ms = shop->now_ms;
+    job->request.command.force = true;
+    state_marks(&job->request.command, job->shelf->units);
+    job->run = report_deliver;
+    job->is_recount = true;
+    report_deliver(shop, job);
+}
+
+void recount(struct shop *shop, struct shelf *shelf)
+{
+    int64_t millisecond = FIRST_RECOUNT_MS + shop->recount_count++ % RECOUNT_TIMES;
+    shop_schedule(shop, shop_time_after(shop, 1, millisecond),
+                  &(struct job){.run = run_recount, .shelf = shelf});
+}
+
+void recount_as_advised(struct shop *shop, struct shelf *shelf)
+{
+    shelf->was_recounted = true;
+    recount(shop, shelf);
+}
+
+/* ---- replies ---- */
+
+static void deliver_duplicate(struct shop *shop, struct job *job)
+{
+    job->request.command.resent = true;
+    shop->story->totals->duplicates++;
+    shop_send(shop, &job->request);
+}
+
+static void recount_failed_lines(struct shop *shop, const struct reply *reply)
+{
+    for (struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
+        if (reply->is_stale[shelf_index(shop, shelf)]) {
+            recount_as_advised(shop, shelf);
+        }
+    }
+}
+
+/* "Return them as damaged, and then write them off with MarkStock." */
+static void return_and_write_off(struct shop *shop, struct job *job)
+{
+    struct ledger_command *command = &job->request.command;
+    struct request write_off =
+        mark_request(job->request.site, DAMAGED, PILES, job->request.lines[0].quantity);
+    write_off.command.occurred_at_ms =
+        command->occurred_at_ms != 0 ? command->occurred_at_ms : shop->now_ms;
+    write_off.command.force = true;
+    command->discard = false;
+    command->condition = LEDGER_DAMAGED;
+    report_deliver(shop, job);
+    report(shop, job->episode, write_off);
+}
+
+/* "Send it without occurred_at, and then count the stock level." */
+static void send_without_time(struct shop *shop, struct job *job)
+{
+    struct shelf *shelf = &shop->shelves[shelf_index(shop, job->request.site)];
+    job->request.command.occurred_at_ms = 0;
+    report_deliver(shop, job);
+    recount_as_advised(shop, shelf);
+}
+
+/* Returns false if the message of the refusal has no advice that applies. */
+static bool follow_advice(struct shop *shop, struct job *job)
+{
+    const struct ledger_command *command = &job->request.command;
+    if (command->order_id.len == 0 || !(command->discard || command->occurred_at_ms != 0)) {
+        return false;
+    }
+    shop->story->totals->limit_refusals++;
+    job->request.number = 0;
+    if (command->discard) {
+        return_and_write_off(shop, job);
+    } else {
+        send_without_time(shop, job);
+    }
+    return true;
+}
+
+/* Returns whether the report has lost its purpose, because of a newer observation or an undo. */
+static bool is_obsolete(const struct job *job, enum ledger_verdict verdict)
+{
+    const struct ledger_command *command = &job->request.command;
+    if (verdict == LEDGER_COUNT_STALE) {
+        return command->kind == LEDGER_SET_STOCK ||
+               (command->kind == LEDGER_ADJUST_STOCK && job->adjustment != 0);
+    }
+    return verdict == LEDGER_ADJUSTMENT_NOT_FOUND && command->import_id.len != 0;
+}
+
+static void handle_refusal(struct shop *shop, struct job *job, enum ledger_verdict verdict)
+{
+    if (verdict == LEDGER_LIMIT_EXCEEDED && shop->plan.approval_limit != 0 &&
+        follow_advice(shop, job)) {
+        return;
+    }
+    /* Before ledger version 5, the properties other than `truth` must fail for reasons of their
+     * own. */
+    bool is_tolerated = !shop_has_version(shop, 5) && !shop_has_trait(shop, REACTIONS);
+    if (!is_obsolete(job, verdict) && !is_tolerated) {
+        story_fail(shop->story, "a report (%s) was refused with %s",
+                   ledger_command_row(job->request.command.kind)->name,
+                   ledger_verdict_name(verdict));
+    } else if (job->is_recount) {
+        recount(shop, job->shelf);
+    }
+    report_finish(job);
+}
+
+void report_deliver(struct shop *shop, struct job *job)
+{
+    if (report_must_wait(shop, job)) {
+        return;
+    }
+    struct request sent =
+        job->adjustment != 0 ? approval_request(&job->request, job->adjustment) : job->request;
+    const struct reply reply = shop_send(shop, &sent);
+    if (reply.verdict != LEDGER_OK && reply.verdict != LEDGER_AWAITS_APPROVAL) {
+        handle_refusal(shop, job, reply.verdict);
+        return;
+    }
+    if (random_percent(&job->arrival, 10) && !is_punctual(shop, job->episode)) {
+        schedule_arrival(shop, &(struct job){.run = deliver_duplicate,
+                                             .episode = job->episode,
+                                             .request = sent,
+                                             .arrival = job->arrival});
+    }
+    if (reply.verdict == LEDGER_AWAITS_APPROVAL) {
+        job->adjustment = reply.adjustment;
+        schedule_arrival(shop, job);
+        return;
+    }
+    shop->story->totals->approvals += job->adjustment != 0;
+    recount_failed_lines(shop, &reply); /* a return that was not restocked in full */
+    report_finish(job);
+}
+
+/* ---- new reports ---- */
+
+static void enqueue(struct episode *episode, struct job *job)
+{
+    job->episode = episode;
+    job->arrival = (struct random){random_next(&episode->arrival)};
+    job->sequence = episode->reports_made++;
+    job->is_sequenced = true;
+}
+
+void report_with(struct shop *shop, struct episode *episode, struct job *job)
+{
+    enqueue(episode, job);
+    schedule_arrival(shop, job);
+}
+
+void report(struct shop *shop, struct episode *episode, struct request request)
+{
+    report_with(shop, episode, &(struct job){.run = report_deliver, .request = request});
+}
+
+static bool takes_force(const struct ledger_command *command)
+{
+    if (command->kind == LEDGER_RETURN_ORDER) {
+        return command->hold_again.len != 0;
+    }
+    return (ledger_command_row(command->kind)->fields & LEDGER_FIELD_SET(force)) != 0 &&
+           !command->from_outside;
+}
+
+void report_movement(struct shop *shop, struct episode *episode, struct request request)
+{
+    struct job job = {.run = report_deliver, .request = request};
+    struct ledger_command *command = &job.request.command;
+    command->force = takes_force(command);
+    command->occurred_at_ms = stated_time(shop, episode);
+    enqueue(episode, &job);
+    /* A sender that is online reports at once, and omits the time. MarkStock needs the time, which
+     * tells the ledger that the units have already been moved. */
+    bool is_online = random_percent(&job.arrival, 20) &&
+                     job.sequence == episode->reports_finished &&
+                     command->occurred_at_ms == shop->now_ms;
+    if (!is_online) {
+        schedule_arrival(shop, &job);
+        return;
+    }
+    if (command->kind == LEDGER_ADJUST_STOCK) {
+        command->expected_version = shop_stock_level(shop, request.site).version;
+        command->has_expected_version = true;
+    }
+    command->occurred_at_ms = command->kind == LEDGER_MARK_STOCK ? shop->now_ms : 0;
+    report_deliver(shop, &job);
+}

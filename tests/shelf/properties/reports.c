@@ -1,0 +1,228 @@
+/*
+ * reports.c - reports equal the figures calculated from the story, however late the ledger learned
+ * what happened. All reports of the story are true, and nothing waits for approval.
+ */
+#include <math.h>
+#include <stdlib.h>
+
+#include "episodes/episodes.h"
+#include "ledger/report.h"
+
+enum { PURPOSE_REPORTS = 1700, PERIODS = 3 };
+
+/* What happened to a shelf at one time. */
+struct event {
+    int64_t time_ms;
+    size_t shelf;
+    int64_t units;
+    int64_t good_units;
+    int64_t sold; /* negative for a return */
+};
+
+struct diary {
+    struct buffer events;
+    uint64_t version[MAX_SHELVES]; /* of the stock level, after the last command */
+    int64_t
+        agreed_ms[MAX_SHELVES]; /* the newest observation that its history row does not explain */
+    int64_t basis_ms[MAX_SHELVES];
+    bool is_past_inexact[MAX_SHELVES];
+    bool had_shortfall[WAREHOUSES];
+};
+
+static void add_event(struct shop *shop, const struct shelf *shelf, struct event event)
+{
+    event.time_ms = shop->now_ms;
+    event.shelf = shelf_index(shop, shelf);
+    struct diary *diary = shop->hooks.context;
+    buffer_append(&diary->events, &event, sizeof event);
+}
+
+static void note_move(struct shop *shop, const struct shelf *shelf, enum pile pile, int64_t units)
+{
+    add_event(shop, shelf, (struct event){.units = units, .good_units = pile == GOOD ? units : 0});
+}
+
+static void note_sale(struct shop *shop, const struct shelf *shelf, int64_t units)
+{
+    add_event(shop, shelf, (struct event){.sold = units});
+}
+
+static bool hides_units(const struct stock_record *stock)
+{
+    bool hides = stock->observed.shortfall != 0;
+    for (size_t i = 0; i < STOCK_MARK_COUNT; i++) {
+        hides |= (stock->observed.marks[i].hidden | stock->observed.marks[i].assumed) != 0;
+    }
+    return hides;
+}
+
+/* The history shows neither a shortfall, nor hidden marks, nor an observation that changed nothing,
+ * nor the units that one stated as marked or left out. If one of them mattered, a report can only
+ * estimate the stock level's past quantities. */
+static void after_command(struct shop *shop, const struct request *request,
+                          const struct reply *reply)
+{
+    struct diary *diary = shop->hooks.context;
+    const struct ledger_command *command = &request->command;
+    if (command->kind == LEDGER_RETURN_ORDER && command->discard && !reply->replayed) {
+        /* The units never reach a shelf, so the ledger does not keep their time. */
+        note_sale(shop, request->site, -request->lines[0].quantity);
+    }
+    for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
+        size_t at = shelf_index(shop, shelf);
+        const struct stock_record stock = shop_stock_level(shop, shelf);
+        bool has_changed = stock.version != diary->version[at];
+        bool has_rows = stock.last_index == shop->log_index;
+        bool is_net = command->net_of_confirmed || command->net_of_unsellable;
+        if (!has_changed || is_net || command->has_damaged) {
+            bool is_new = stock_basis_ms(&stock) != diary->basis_ms[at];
+            diary->agreed_ms[at] = is_new ? stock_basis_ms(&stock) : diary->agreed_ms[at];
+        }
+        diary->version[at] = stock.version;
+        diary->basis_ms[at] = stock_basis_ms(&stock);
+        diary->had_shortfall[shelf->warehouse - 1] |= stock.observed.shortfall != 0;
+        diary->is_past_inexact[at] |=
+            hides_units(&stock) || (has_rows && command->occurred_at_ms != 0 &&
+                                    command->occurred_at_ms <= diary->agreed_ms[at]);
+    }
+}
+
+static struct report_figures calculate(const struct shop *shop, size_t shelf,
+                                       const struct report_request *request)
+{
+    const struct buffer *events = &((const struct diary *)shop->hooks.context)->events;
+    struct report_figures figures = {0};
+    for (size_t at = 0; at < events->len; at += sizeof(struct event)) {
+        struct event event;
+        memcpy(&event, events->data + at, sizeof event);
+        if (event.shelf != shelf || event.time_ms >= request->until_ms) {
+            continue;
+        }
+        int64_t present_ms = request->until_ms - maximum(event.time_ms, request->since_ms);
+        figures.average_on_hand +=
+            (double)(event.units * present_ms) / (double)(request->until_ms - request->since_ms);
+        figures.on_hand += event.units;
+        figures.sellable += event.good_units;
+        if (event.time_ms >= request->since_ms) {
+            figures.sold += maximum(event.sold, 0);
+            figures.returned += maximum(-event.sold, 0);
+        }
+    }
+    return figures;
+}
+
+static struct report run_report(struct shop *shop, struct report_request request)
+{
+    struct report report = {0};
+    struct error error;
+    request.now_ms = shop->now_ms;
+    if (!ledger_report(shop->ledger, &request, NULL, &report, &error)) {
+        story_fail(shop->story, "a report failed: %s", error.text);
+    }
+    return report;
+}
+
+static void expect(struct shop *shop, const struct report_request *request, const char *name,
+                   double reported, double calculated)
+{
+    if (fabs(reported - calculated) > 1e-6) {
+        story_fail(shop->story,
+                   "%s of %.*s@%" PRIu32 " from %" PRId64 " s to %" PRId64
+                   " s: the report has %g, the story %g",
+                   name, (int)request->sku_prefix.len, (const char *)request->sku_prefix.data,
+                   request->warehouse, (request->since_ms - START_MS) / SECOND_MS,
+                   (request->until_ms - START_MS) / SECOND_MS, reported, calculated);
+    }
+}
+
+/* Compares the totals of the stock levels that the request selects. */
+static void compare_turnover(struct shop *shop, const struct report_request *request)
+{
+    struct report_figures story = {0};
+    const struct diary *diary = shop->hooks.context;
+    bool has_new_shelf = false;
+    bool is_past_inexact = false;
+    for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
+        if (shelf->warehouse == request->warehouse &&
+            bytes_begin_with(shelf->sku, request->sku_prefix)) {
+            const struct report_figures part = calculate(shop, shelf_index(shop, shelf), request);
+            story.sold += part.sold;
+            story.returned += part.returned;
+            story.on_hand += part.on_hand;
+            story.sellable += part.sellable;
+            story.average_on_hand += part.average_on_hand;
+            has_new_shelf |= shelf->is_new;
+            is_past_inexact |=
+                request->by_occurred && diary->is_past_inexact[shelf_index(shop, shelf)];
+        }
+    }
+    struct report report = run_report(shop, *request);
+    const struct report_figures *totals = &report.totals;
+    expect(shop, request, "sold", (double)totals->sold, (double)story.sold);
+    expect(shop, request, "returned", (double)totals->returned, (double)story.returned);
+    shop->story->totals->not_compared += is_past_inexact;
+    if (!is_past_inexact) {
+        shop->story->totals->compared++;
+        expect(shop, request, "on_hand", (double)totals->on_hand, (double)story.on_hand);
+        expect(shop, request, "sellable", (double)totals->sellable, (double)story.sellable);
+    }
+    /* The average covers only the time since a stock level was created, which no shelf shows. */
+    if (request->by_occurred && !is_past_inexact && !has_new_shelf) {
+        expect(shop, request, "average_on_hand", totals->average_on_hand, story.average_on_hand);
+    }
+    report_free(&report);
+}
+
+/* Every count was right, even if the ledger expected something else when it was posted. */
+static void compare_accuracy(struct shop *shop, struct report_request request)
+{
+    const struct diary *diary = shop->hooks.context;
+    if (diary->had_shortfall[request.warehouse - 1]) {
+        return; /* the expected quantity of a count line does not include a shortfall */
+    }
+    request.kind = REPORT_ACCURACY;
+    struct report report = run_report(shop, request);
+    expect(shop, &request, "exact_lines", (double)report.totals.exact_lines,
+           (double)report.totals.counted_lines);
+    report_free(&report);
+}
+
+static void compare_reports(struct shop *shop)
+{
+    struct random random = story_random(shop->story, PURPOSE_REPORTS);
+    const struct report_request whole = {.kind = REPORT_TURNOVER,
+                                         .warehouse = (uint32_t)random_between(&random, 1, 2),
+                                         .since_ms = START_MS + SECOND_MS,
+                                         .until_ms = shop->now_ms};
+    compare_turnover(shop, &whole);
+    compare_accuracy(shop, whole);
+    for (int i = 0; i < PERIODS; i++) {
+        const struct shelf *shelf = &shop->shelves[sim_random_below(&random, shop->shelf_count)];
+        struct report_request part = whole;
+        part.by_occurred = true;
+        part.warehouse = shelf->warehouse;
+        part.sku_prefix = shelf->sku;
+        part.since_ms += random_between(&random, 0, 30 * MINUTE_MS);
+        part.until_ms = part.since_ms + random_between(&random, 1, 30 * MINUTE_MS);
+        compare_turnover(shop, &part);
+    }
+}
+
+void check_reports(struct story *story)
+{
+    struct plan plan = plan_draw(story, FEEDS | MANUAL_OBSERVATIONS);
+    struct diary diary = {0};
+    plan.approval_limit = 0;
+    struct shop *shop = shop_open(story, plan);
+    shop->hooks = (struct shop_hooks){
+        .after = after_command, .moved = note_move, .sold = note_sale, .context = &diary};
+    for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
+        note_move(shop, shelf, GOOD, shelf->units[GOOD]);
+    }
+    episodes_start(shop);
+    shop_run(shop);
+    shop->now_ms = maximum(shop->now_ms, START_MS + 90 * MINUTE_MS); /* after every period */
+    compare_reports(shop);
+    shop_close(shop);
+    buffer_free(&diary.events);
+}
