@@ -156,6 +156,11 @@ async function planMove(editor, data) {
       done: () => [`Moved ${units} to ${warehouseName(toWarehouse)}.`],
     };
   }
+  if (mark && timeOf(data, "expected")) {
+    throw new Slip(
+      "An expected date lets units be promised to customers. Leave it empty for units that are not sellable.",
+    );
+  }
   const transferId = textOf(data, "id") || suggestId("transfer");
   return {
     steps: [{ method: "ShipTransfer", request: { ...request, transferId, expectedAt: timeOf(data, "expected") } }],
