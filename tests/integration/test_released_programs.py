@@ -125,6 +125,26 @@ class ReleasedProgramsOfSecond(ReleasedPrograms):
         self.assertIn("MUG was applied earlier from the same file, and now has 7 on hand", run.stderr)
 
 
+class ReleasedProgramsOfThird(harness.TestCase):
+    """The release's own tests of the commands that ledger version 5 changes, with its command line and today's node."""
+
+    def test_stock_and_orders(self):
+        release = released.find(released.THIRD)
+        build = WORK.new("build")
+        for path, target in (("node/holdfastd", harness.HOLDFASTD), ("cluster/holdfast", release.holdfast), ("tests/integration/stubs", release.stubs)):
+            (build / path).parent.mkdir(parents=True)
+            (build / path).symlink_to(target)
+        environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"} | {"HOLDFAST_BUILD": str(build)}
+        for name in ("rpcs", "feeds", "cli_observations", "cli_orders", "cli_conditions"):
+            with self.subTest(name):
+                command = ["/usr/bin/python3", "-B", release.sources / "tests" / "integration" / f"test_{name}.py"]
+                test = harness.spawn(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env=environment)
+                self.addCleanup(test.kill)
+                output, _ = test.communicate(timeout=seconds(300))
+                self.assertEqual(test.returncode, 0, output)
+                skips.relay_unittest(output)
+
+
 if __name__ == "__main__":
     if harness.SANITIZED:
         harness.skip_program("a program without sanitizers can't load a library with them")
