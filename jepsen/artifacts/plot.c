@@ -16,7 +16,7 @@
 #define LEGEND_WIDTH    150
 #define AXIS_SLACK      1.0001 /* keeps the tick at the end of an axis despite rounding errors */
 
-const char *plot_outcome_colour(enum outcome outcome)
+const char *plot_outcome_colour(enum operation_outcome outcome)
 {
     static const char *const colours[] = {
         [OUTCOME_OK] = "#2f7ed8",
@@ -27,7 +27,7 @@ const char *plot_outcome_colour(enum outcome outcome)
     return colours[outcome];
 }
 
-const char *plot_outcome_name(enum outcome outcome)
+const char *plot_outcome_name(enum operation_outcome outcome)
 {
     static const char *const names[] = {
         [OUTCOME_OK] = "ok",

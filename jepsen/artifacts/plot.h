@@ -40,8 +40,8 @@ double plot_y(const struct plot *plot, double value);
 void plot_legend(struct plot *plot, const char *colour, const char *text);
 /* Appends `text` to `out`, escaped for HTML and SVG. */
 void plot_escape(struct buffer *out, struct bytes text);
-const char *plot_outcome_colour(enum outcome outcome);
-const char *plot_outcome_name(enum outcome outcome);
+const char *plot_outcome_colour(enum operation_outcome outcome);
+const char *plot_outcome_name(enum operation_outcome outcome);
 
 /* Plots each completed operation as a point by invocation time and latency, coloured by outcome. */
 void plot_latency_raw(struct buffer *out, const struct history *history);

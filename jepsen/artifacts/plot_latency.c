@@ -37,7 +37,7 @@ static uint32_t bucket_index(double fraction, uint32_t count)
 }
 
 /* Draws the operations with this outcome, with at most one point per grid cell. */
-static void draw_points(struct plot *plot, enum outcome outcome)
+static void draw_points(struct plot *plot, enum operation_outcome outcome)
 {
     const struct history *history = plot->history;
     bool *drawn = memory_zalloc((size_t)COLUMNS * ROWS * sizeof *drawn);
@@ -77,8 +77,8 @@ static void draw_points(struct plot *plot, enum outcome outcome)
 
 void plot_latency_raw(struct buffer *out, const struct history *history)
 {
-    static const enum outcome order[] = {OUTCOME_OK, OUTCOME_REFUSED, OUTCOME_FAILED,
-                                         OUTCOME_UNKNOWN};
+    static const enum operation_outcome order[] = {OUTCOME_OK, OUTCOME_REFUSED, OUTCOME_FAILED,
+                                                   OUTCOME_UNKNOWN};
     struct plot plot;
     plot_begin(&plot, out, history, "Latency of each operation", "milliseconds (log)",
                MIN_LATENCY_MS, latency_ceiling_ms(history), true);

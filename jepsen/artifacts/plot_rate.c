@@ -28,7 +28,7 @@ static uint32_t slice_of(const struct plot *plot, uint32_t slices, int64_t time_
 }
 
 static void draw_rate(struct plot *plot, const uint32_t *counts, uint32_t slices,
-                      double slice_seconds, enum outcome outcome)
+                      double slice_seconds, enum operation_outcome outcome)
 {
     buffer_printf(plot->out,
                   "<path fill=\"none\" stroke=\"%s\" stroke-width=\"1.8\" "
@@ -96,9 +96,10 @@ void plot_rate(struct buffer *out, const struct history *history)
     }
     plot_begin(&plot, out, history, title, "operations a second", 0, y_max / slice_seconds, false);
     for (uint32_t i = 0; i < OUTCOMES; i++) {
-        draw_rate(&plot, counts + (size_t)i * slices, slices, slice_seconds, (enum outcome)i);
-        plot_legend(&plot, plot_outcome_colour((enum outcome)i),
-                    plot_outcome_name((enum outcome)i));
+        draw_rate(&plot, counts + (size_t)i * slices, slices, slice_seconds,
+                  (enum operation_outcome)i);
+        plot_legend(&plot, plot_outcome_colour((enum operation_outcome)i),
+                    plot_outcome_name((enum operation_outcome)i));
     }
     plot_end(&plot);
     free(counts);

@@ -336,7 +336,7 @@ static void add_answer(struct history *history, struct operation *operation,
     }
 }
 
-static enum outcome outcome_of(const struct event *event)
+static enum operation_outcome outcome_of(const struct event *event)
 {
     if (event->verdict != 0) {
         return event->type == EVENT_FAIL ? OUTCOME_REFUSED : OUTCOME_OK;

@@ -25,7 +25,7 @@
 #define HISTORY_OPERATIONS UINT32_C(1000000000)
 
 /* The outcome of an operation, as far as its client knows. */
-enum outcome {
+enum operation_outcome {
     OUTCOME_OK,      /* the command took effect, or the read got a response */
     OUTCOME_REFUSED, /* the ledger refused the command and changed nothing */
     OUTCOME_FAILED,  /* no response, and certainly not executed */
@@ -65,7 +65,7 @@ struct operation {
     uint32_t age_ms; /* age of a stale read, or held_ms of a Reserve or Extend */
     uint16_t asked_count;
     uint8_t function; /* enum event_function */
-    uint8_t outcome;  /* enum outcome */
+    uint8_t outcome;  /* enum operation_outcome */
     uint8_t verdict;  /* hf_verdict of the response, or 0 if there is none */
     uint8_t state;    /* hf_order_state in the response */
     uint8_t attempts; /* number of times it was sent, capped at 255 */
