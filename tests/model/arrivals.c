@@ -30,10 +30,21 @@ static int64_t take_unmatched(struct departure *departure, int64_t units)
     return taken;
 }
 
+/* Units that became a shortfall are on the source's books, until an observation replaces it. */
+static int64_t off_the_books(const struct model *model, struct bytes sku,
+                             const struct origin *origin)
+{
+    const struct stock_record source = state_record(model, sku, origin->warehouse);
+    const struct departure *departure = origin->departure;
+    return departure->unmatched -
+           (stock_basis_ms(&source) < departure->last_ms ? departure->owed : 0);
+}
+
 void arrivals_destroy(struct model *model, const struct ledger_command *command, struct bytes sku,
                       const struct origin *origin, int64_t units)
 {
-    int64_t on_the_books = units - take_unmatched(origin->departure, units);
+    int64_t on_the_books = greater(units - off_the_books(model, sku, origin), 0);
+    take_unmatched(origin->departure, units);
     limits_count_size(model, command, sku, origin->warehouse, -on_the_books);
 }
 
@@ -58,6 +69,12 @@ static void discard(struct model *model, const struct booking *booking, int64_t 
     }
 }
 
+/* No more units can be unmatched than are still away. Returns how many that takes off. */
+static int64_t fit_unmatched(struct departure *departure, int64_t away)
+{
+    return take_unmatched(departure, greater(departure->unmatched - away, 0));
+}
+
 /* An arrival, compared with its departure. */
 struct comparison {
     struct outcome outcome;
@@ -78,19 +95,24 @@ static struct comparison compare(struct model *model, const struct booking *book
     int64_t units = booking->by.on_hand;
     int64_t booked = lesser(greater(effect.quantity, 0), units);
 
-    int64_t vanished = units - booked - take_unmatched(departure, units - booked);
+    int64_t offset = units - booked;
+    int64_t vanished =
+        offset -
+        take_unmatched(departure, lesser(offset, off_the_books(model, booking->sku, origin)));
+    fit_unmatched(departure, origin->away - offset);
     int64_t seen_ms = greater(result.outcome.time_ms, is_back ? departure->last_ms : 0);
     result.destroyed = vanished - limits_explain(&result.outcome.allowance, vanished, seen_ms);
-    result.marked = greater(lesser(effect.marked, units - booked) - vanished, 0);
+    result.marked = greater(lesser(effect.marked, offset) - vanished, 0);
 
-    int64_t repaid =
-        is_back ? lesser(departure->owed, lesser(booked, result.outcome.shortfall_before)) : 0;
+    const struct stock_record source = state_record(model, booking->sku, origin->warehouse);
+    int64_t repaid = is_back ? lesser(departure->owed, booked) : 0;
+    if (stock_basis_ms(&source) >= departure->first_ms) { /* it may have replaced the shortfall */
+        repaid = lesser(repaid, source.observed.shortfall);
+    }
     departure->owed -= repaid;
     take_unmatched(departure, repaid);
 
-    /* The units that are still away cannot account for more unmatched ones than they are. */
-    result.created =
-        take_unmatched(departure, greater(departure->unmatched - (origin->away - units), 0));
+    result.created = fit_unmatched(departure, origin->away - units);
     return result;
 }
 

@@ -240,7 +240,7 @@ bool sightings_splits_returns(struct model *model, const struct stock *stock,
     int64_t allowance = greater(sighting->found, 100);
     int64_t arrived_since = now->on_hand + sighting->difference - sighting->found;
     int64_t quantity_then = now->on_hand - now->observed.shortfall - arrived_since;
-    if (quantity_then >= -allowance || arrived_since <= allowance) {
+    if (quantity_then >= -allowance) {
         return false;
     }
     uint32_t first;
@@ -251,9 +251,10 @@ bool sightings_splits_returns(struct model *model, const struct stock *stock,
     for (uint32_t i = first; i < stock->changes.count; i++) {
         const struct history_record *row = &stock->changes.items[i].row;
         model->worked_lines += row->op != 0;
-        if (row->op == HISTORY_RETURN &&
+        bool is_discarded = row->op == HISTORY_WRITE_OFF && row->order_id.len != 0;
+        if ((row->op == HISTORY_RETURN || is_discarded) &&
             (row->occurred_ms == 0 || row->occurred_ms > sighting->time_ms)) {
-            returned += balance_sellable(observations_change(row));
+            returned += observations_change(row).on_hand;
         }
     }
     return returned > allowance;
