@@ -227,7 +227,6 @@ static bool may_be_forced(const struct ledger_command *command)
 void shelf_add_options(struct ledger_command *command, struct random *random,
                        const struct request_origin *origin)
 {
-
     if (command->kind == LEDGER_EXTEND) { /* it was drawn as a Release */
         command->occurred_at_ms = 0;
     }
