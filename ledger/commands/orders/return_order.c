@@ -107,8 +107,7 @@ static void note_sellable_units(const struct order_context *context)
     }
 }
 
-/* Returns whether the returned units can be held without overcommitting their stock levels further.
- * If not, the command is rolled back. */
+/* Returns whether all returned units have become sellable. If not, the command is rolled back. */
 static bool can_hold_again(const struct order_context *context)
 {
     bool can_hold = true;
@@ -116,10 +115,8 @@ static bool can_hold_again(const struct order_context *context)
         const struct summed_line *line = &context->lines->items[i];
         const struct stock_record *stock = &line->stock->record;
         int64_t restocked = stock_sellable(stock) - line->available;
-        int64_t allowed = context->command->force
-                              ? LIMIT_QUANTITY
-                              : larger(restocked, stock_sellable(stock) - stock->reserved);
-        allowed = clamp(allowed, 0, LIMIT_QUANTITY - stock->reserved);
+        int64_t allowed = clamp(context->command->force ? line->quantity : restocked, 0,
+                                LIMIT_QUANTITY - stock->reserved);
         if (line->quantity > allowed && ledger_has(context->ledger, FEATURE_SIGNED_STOCK)) {
             limits_note_excess(context->ledger, EXCESS_HOLD, line->stock->key, line->quantity,
                                allowed);

@@ -63,6 +63,9 @@ struct match {
     int64_t created;            /* units that arrive on the books, but never left them */
     int64_t destroyed;          /* units that left the books, but do not arrive on them */
     int64_t marked;             /* other offset units that make sellable units unsellable */
+    /* Returned units that are dated before the order's last departure. An observation between the
+     * two times may still arrive. It would offset only the return, and destroy them. */
+    int64_t early;
 };
 
 static struct match match_with_departure(struct ledger *ledger, const struct arrival *arrival,
@@ -102,6 +105,10 @@ static struct match match_with_departure(struct ledger *ledger, const struct arr
 
     match.created = larger(added - repaid - left_the_books, 0);
     remove_unmatched(&match.departure, match.created);
+    if (arrival->posting.op == HISTORY_RETURN && plan->movement.is_late &&
+        plan->movement.time_ms < match.departure.last_ms) {
+        match.early = added - match.created;
+    }
     assert(match.departure.unmatched <= arrival->away - units);
     return match;
 }
@@ -115,7 +122,7 @@ static void count_match(struct ledger *ledger, const struct arrival *arrival,
     *arrival->departure = match->departure;
     limits_use_explanation(&target->record, match->explained);
     limits_count_unmatched(ledger, command, target, match->created);
-    limits_count_unmatched(ledger, command, target, -match->marked);
+    limits_count_unmatched(ledger, command, target, -match->marked - match->early);
     if (match->destroyed != 0) {
         struct stock_slot *source = ledger_load_stock(ledger, arrival->source);
         limits_count_unmatched(ledger, command, source, -match->destroyed);

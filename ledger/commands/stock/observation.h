@@ -26,6 +26,9 @@ struct observation {
     /* The measurement. The signed quantity will be today's on_hand plus `difference`. */
     int64_t difference; /* observed minus expected */
     int64_t found;      /* the units at time_ms, including those that a net figure leaves out */
+    /* The figure is 0 and net of confirmed orders, which exceed the expected quantity. Many systems
+     * report 0 for a negative figure, so it does not show that the missing units have arrived. */
+    bool is_inconclusive;
 
     /* The plan. */
     struct stock_quantities change;

@@ -52,6 +52,8 @@ const char *ledger_measure_observation(struct ledger *ledger, const struct stock
     if (refusal != NULL) {
         return refusal;
     }
+    bool may_be_clamped =
+        command->quantity == 0 && left_out != 0 && (observation->net_of & NET_OF_BACKORDERED) == 0;
     if ((observation->net_of & NET_OF_UNSELLABLE) != 0) {
         const struct stated_marks stated = stated_marks_of(command);
         const struct signed_stock past = signed_stock_from(then, &level->record.observed, 0);
@@ -61,6 +63,8 @@ const char *ledger_measure_observation(struct ledger *ledger, const struct stock
     }
     observation->found = command->quantity + left_out;
     observation->difference = observation->found - then.on_hand;
+    observation->is_inconclusive =
+        may_be_clamped && observation->difference + level->record.observed.shortfall > 0;
     return NULL;
 }
 

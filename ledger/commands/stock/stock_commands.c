@@ -132,6 +132,13 @@ static enum ledger_verdict evaluate(struct stock_command *set,
     if (set->result->message != NULL) {
         return LEDGER_TIME_OUT_OF_RANGE;
     }
+    if (observation->is_inconclusive) {
+        set->result->message =
+            "confirmed orders exceed the stock, and a net figure of 0 may stand for a negative "
+            "one, so it changes nothing; if the sender reports negative figures, use "
+            "net_of_backordered";
+        return LEDGER_OK;
+    }
     if (observation_overflows(observation, &level->record)) {
         return LEDGER_OVERFLOW;
     }
@@ -171,7 +178,7 @@ static enum ledger_verdict check_set(struct stock_command *set,
         return LEDGER_COUNT_STALE;
     }
     enum ledger_verdict verdict = evaluate(set, approved);
-    if (verdict != LEDGER_OK) {
+    if (verdict != LEDGER_OK || observation->is_inconclusive) {
         return verdict;
     }
     return check_size(set, is_below_reserved(set) ? LEDGER_BELOW_RESERVED : LEDGER_OK);
@@ -239,7 +246,7 @@ void ledger_set_stock(struct ledger *ledger, const struct ledger_command *comman
         ledger_observe_cutoff(ledger, level, set.observation.time_ms + 1);
     }
     result->verdict = is_undone ? LEDGER_IMPORT_UNDONE : check_set(&set, approved);
-    if (ledger_should_apply(ledger, result)) {
+    if (ledger_should_apply(ledger, result) && !set.observation.is_inconclusive) {
         apply_set(&set);
     } else if (result->verdict == LEDGER_COUNT_STALE && may_be_stale_because_of_import(&set)) {
         ledger_note_stale_report(ledger, level, set.observation.time_ms);

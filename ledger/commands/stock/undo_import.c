@@ -107,8 +107,12 @@ static void report_level(struct undo *undo, struct stock_key key, const struct s
 {
     struct undo_totals *totals = &undo->import.record.undo;
     bool corrects = !quantities_are_zero(withdrawal->change);
-    /* A feed row that changed nothing, and was observed again, is not worth reporting. */
-    bool has_failed = withdrawal->verdict != LEDGER_OK && (imported->flags & IMPORTED_CHANGE) != 0;
+    /* A feed row that changed nothing, and was observed again, is not worth reporting. But if that
+     * observation was an older one that agreed with it, the row still offsets late movements. */
+    bool is_still_basis = ledger_has(undo->ledger, FEATURE_COMPLETE_UNDO) &&
+                          stock_basis_ms(stock) == imported->as_of_ms;
+    bool has_failed = withdrawal->verdict != LEDGER_OK &&
+                      ((imported->flags & IMPORTED_CHANGE) != 0 || is_still_basis);
     if (has_failed || withdrawal->is_incomplete) {
         ledger_add_failed_line(
             undo->ledger, undo->result,

@@ -113,6 +113,11 @@ static const struct fixture_case cases[] = {
      "mark A 9007199254740991 as=damaged => OK 9007199254740991/0 v1 damaged=9007199254740991\n"
      "sell a A=5 force => OK DEDUCTED\n"
      "stock A => 9007199254740986/0 v2 damaged=9007199254740986\n"},
+    {"hold_again takes no units that were not restocked",
+     "set C 500 as-of=-1h => OK 500/0 v1\n"
+     "settings largest_adjustment=20 larger_adjustments_wait=1 => OK\n"
+     "sell c C=400 occurred=-2h till => OK DEDUCTED\n"
+     "return c hold-again=h till => INSUFFICIENT_STOCK DEDUCTED | C 400>20 INSUFFICIENT_STOCK\n"},
 };
 
 int main(void)

@@ -265,6 +265,14 @@ static const struct fixture_case cases[] = {
      "sell a B=5000 force till occurred=-10m => OK DEDUCTED\n"
      "adjust B +300 => OK 0/0 v5 shortfall=4700\n"
      "set B 0 import=f as-of=-5m => OK existed 300/0 v6\n"},
+    {"a return that is dated before its sale uses the allowance",
+     "set B 100 as-of=-1h => OK 100/0 v1\n"
+     "set B@2 200 as-of=-1h => OK 200/0 v1\n"
+     "sell a B@2=100 till => OK DEDUCTED\n"
+     "return a into=1 occurred=-30m till => OK RETURNED\n"
+     "sell b B@2=100 till => OK DEDUCTED\n"
+     "return b into=1 occurred=-30m till => LIMIT_EXCEEDED DEDUCTED | B 100>0 LIMIT_EXCEEDED\n"
+     "return b into=1 till => OK RETURNED\n"},
 };
 
 int main(void)

@@ -120,6 +120,14 @@ static const struct fixture_case cases[] = {
      "set A 5 => OK 5/0 v3\n"
      "wait 1s\n"
      "set A 5 net-confirmed orders-until=-8s => OK 5/0 v3\n"},
+    {"a figure of 0 does not create the missing units of a forced order",
+     "set A 10 as-of=-1h => OK 10/0 v1\n"
+     "reserve o A=5000 confirm force => OK ACTIVE\n"
+     "wait 10m\n"
+     "set A 0 as-of=0s import=f net-confirmed => OK existed 10/5000 v1 confirmed=5000\n"
+     "adjust A +5 occurred=-5m => OK 15/5000 v2 confirmed=5000\n"
+     "set A -4980 as-of=0s import=g net-confirmed => OK existed 20/5000 v3 confirmed=5000\n"
+     "set A 0 as-of=0s import=h net-backordered => OK existed 5000/5000 v4 confirmed=5000\n"},
 };
 
 int main(void)

@@ -118,6 +118,11 @@ static const struct fixture_case cases[] = {
      "submit c A=2 seen=-5m => OK 1/1/0\n"
      "post c => COUNT_STALE 1/1/0 | A 2>5 COUNT_STALE\n"
      "undo f => OK restored=0 skipped=1 | A 5>7 COUNT_STALE\n"},
+    {"an unchanged feed row that stays the basis is named",
+     "set A 3 as-of=-1h => OK 3/0 v1\n"
+     "set A 3 import=f as-of=-10m => OK existed 3/0 v1\n"
+     "set A 3 as-of=-50m => OK 3/0 v1\n"
+     "undo f => OK restored=0 skipped=1 | A 3>3 COUNT_STALE\n"},
 };
 
 static void check_corrections(void *context, uint32_t position, const struct ledger_result *result)
