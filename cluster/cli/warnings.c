@@ -73,7 +73,8 @@ static bool warn_if_observed_since_sale(struct cli *cli, const hf_v1_stock *stoc
         char sold[READABLE_BYTES];
         cli_note(cli,
                  "warning: %s in warehouse %" PRIu32 " was set or counted after the sale. If the "
-                 "units never left the shelf, they are now counted twice; count them again. To "
+                 "units never left the shelf, those that were restocked are now counted twice; "
+                 "count them again. To "
                  "cancel a mistaken sale without this effect, give the time of the sale, as in "
                  "--occurred-at \"%s\"",
                  name_of(stock->sku).text, stock->warehouse, readable_time(sold_ms, sold));

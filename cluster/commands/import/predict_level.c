@@ -71,6 +71,18 @@ static hf_verdict verdict_of(const struct ledger_rules *rules, const hf_v1_stock
     return is_large ? HF_AWAITS_APPROVAL : HF_OK;
 }
 
+static struct level_prediction unchanged_level(const hf_v1_stock *stock)
+{
+    struct level_prediction level = {.verdict = HF_OK,
+                                     .found = stock->on_hand - stock->shortfall,
+                                     .on_hand = stock->on_hand,
+                                     .shortfall = stock->shortfall};
+#define X(name, unused) level.name = stock->name;
+    STOCK_MARKS(X, )
+#undef X
+    return level;
+}
+
 struct level_prediction predict_level(const struct ledger_rules *rules, const hf_v1_stock *stock,
                                       const struct observed_level *observed)
 {
@@ -87,6 +99,12 @@ struct level_prediction predict_level(const struct ledger_rules *rules, const hf
     level.unknown = find_unknown(stock, observed);
     if (level.unknown != NULL) {
         return level;
+    }
+    bool may_be_clamped = observed->quantity == 0 && observed->net.confirmed &&
+                          !observed->net.backordered && stock->confirmed != 0;
+    if (may_be_clamped && level.found > stock->on_hand - stock->shortfall &&
+        ledger_rules_have(rules, IMPORT_SIGNED_VERSION)) {
+        return unchanged_level(stock); /* 0 may stand for a negative figure */
     }
     level.on_hand = positive_part(level.found);
     level.shortfall = positive_part(-level.found);

@@ -50,6 +50,17 @@ static void the_result_is_unknown_if_it_depends_on_history_or_orders(void **stat
     assert_non_null(predict(version_5, stock, feed_row(1)).unknown);
 }
 
+static void a_net_figure_of_0_does_not_cover_overcommitted_orders(void **state)
+{
+    (void)state;
+    const hf_v1_stock stock = {.on_hand = 2, .reserved = 5, .confirmed = 5};
+    struct observed_level row = feed_row(0);
+    row.net.confirmed = true;
+    assert_int_equal(predict(version_4, stock, row).on_hand, 5);
+    assert_int_equal(predict(version_5, stock, row).on_hand, 2);
+    assert_false(predict(version_5, stock, row).changes);
+}
+
 static void missing_units_lose_their_marks_damaged_first(void **state)
 {
     (void)state;
@@ -114,6 +125,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_a_later_observation_makes_a_row_stale),
         cmocka_unit_test(the_result_is_unknown_if_it_depends_on_history_or_orders),
+        cmocka_unit_test(a_net_figure_of_0_does_not_cover_overcommitted_orders),
         cmocka_unit_test(missing_units_lose_their_marks_damaged_first),
         cmocka_unit_test(stated_marks_are_kept_and_added_to_a_net_figure),
         cmocka_unit_test(a_shortfall_counts_from_version_5),
