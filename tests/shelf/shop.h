@@ -101,6 +101,7 @@ struct episode {
     int64_t noted_ms;     /* an earlier time that a later step refers to */
     bool is_from_outside;
     bool is_abandoned;
+    bool has_backdated_deduct;
     /* The reports of one episode arrive in sequence. */
     uint32_t reports_made;
     uint32_t reports_finished;

@@ -23,7 +23,10 @@ static int64_t false_units(struct shop *shop, struct episode *fraud)
 static bool send_with_false_time(struct shop *shop, struct episode *fraud, struct request request)
 {
     request.command.occurred_at_ms = false_time(shop, fraud);
-    return ask(shop, request);
+    bool is_accepted = ask(shop, request);
+    fraud->has_backdated_deduct |=
+        is_accepted && request.command.kind == LEDGER_DEDUCT && request.command.occurred_at_ms != 0;
+    return is_accepted;
 }
 
 static void draw_arrival(struct shop *shop, struct episode *fraud, struct ledger_command *command)

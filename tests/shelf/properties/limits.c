@@ -103,8 +103,7 @@ static void check_level(struct shop *shop, const struct request *request, const 
     }
     bool brings_units_back = command->kind == LEDGER_RETURN_ORDER ||
                              command->kind == LEDGER_CANCEL || command->kind == LEDGER_RELEASE;
-    if (brings_units_back &&
-        stock_sellable(before) - stock_sellable(&after) > allowance + *difference) {
+    if (brings_units_back && stock_sellable(before) - stock_sellable(&after) > *margin) {
         story_fail(shop->story,
                    "a return or a release has taken the sellable units of " SHELF_FORMAT,
                    SHELF_ARGUMENTS(shelf));
@@ -123,7 +122,7 @@ static bool before_command(struct shop *shop, const struct request *request,
 {
     struct books *books = shop->hooks.context;
     (void)command;
-    if (request->command.has_destination) {
+    if (request->command.order_id.len != 0) {
         size_t sku = sku_index(shop, request->site);
         books->away_before[sku] = units_away(shop, sku);
     }
@@ -131,6 +130,28 @@ static bool before_command(struct shop *shop, const struct request *request,
         books->before[i] = shop_stock_level(shop, &shop->shelves[i]);
     }
     return true;
+}
+
+/* By design, a return beyond the allowance is recorded without restocking the excess. That leaves
+ * the shortfall of its sale behind if the units arrive in another warehouse. It also does after a
+ * backdated Deduct, because the ledger cannot tell whether an observation replaced the shortfall.
+ */
+static bool may_leave_shortfall(struct shop *shop, const struct request *request,
+                                const struct reply *reply)
+{
+    if (request->command.order_id.len == 0 || reply->verdict != LEDGER_OK) {
+        return false;
+    }
+    if (request->command.has_destination) {
+        return reply->is_stale[shelf_index(shop, shelf_neighbor(shop, request->site))];
+    }
+    for (const struct episode *order = shop->episodes; order < shop->episodes + MAX_EPISODES;
+         order++) {
+        if (bytes_equal(bytes_of_string(order->id), request->command.order_id)) {
+            return order->has_backdated_deduct && reply->is_stale[shelf_index(shop, request->site)];
+        }
+    }
+    return false;
 }
 
 static void after_command(struct shop *shop, const struct request *request,
@@ -142,10 +163,7 @@ static void after_command(struct shop *shop, const struct request *request,
     for (uint32_t i = 0; i < shop->shelf_count && reply->verdict == LEDGER_OK; i++) {
         check_level(shop, request, &shop->shelves[i]);
     }
-    /* By design, a return beyond the allowance is recorded without restocking the excess. In
-     * another warehouse, it then leaves the shortfall of its sale behind. */
-    if (request->command.has_destination && reply->verdict == LEDGER_OK &&
-        reply->is_stale[shelf_index(shop, shelf_neighbor(shop, request->site))]) {
+    if (may_leave_shortfall(shop, request, reply)) {
         size_t sku = sku_index(shop, request->site);
         books->unrestocked[sku] += books->away_before[sku] - units_away(shop, sku);
     }

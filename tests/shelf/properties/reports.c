@@ -26,7 +26,6 @@ struct diary {
         agreed_ms[MAX_SHELVES]; /* the newest observation that its history row does not explain */
     int64_t basis_ms[MAX_SHELVES];
     bool is_past_inexact[MAX_SHELVES];
-    bool had_shortfall[WAREHOUSES];
 };
 
 static void add_event(struct shop *shop, const struct shelf *shelf, struct event event)
@@ -80,7 +79,7 @@ static void after_command(struct shop *shop, const struct request *request,
         }
         diary->version[at] = stock.version;
         diary->basis_ms[at] = stock_basis_ms(&stock);
-        diary->had_shortfall[shelf->warehouse - 1] |= stock.observed.shortfall != 0;
+
         diary->is_past_inexact[at] |=
             hides_units(&stock) || (has_rows && command->occurred_at_ms != 0 &&
                                     command->occurred_at_ms <= diary->agreed_ms[at]);
@@ -177,8 +176,11 @@ static void compare_turnover(struct shop *shop, const struct report_request *req
 static void compare_accuracy(struct shop *shop, struct report_request request)
 {
     const struct diary *diary = shop->hooks.context;
-    if (diary->had_shortfall[request.warehouse - 1]) {
-        return; /* the expected quantity of a count line does not include a shortfall */
+    for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
+        if (shelf->warehouse == request.warehouse &&
+            diary->is_past_inexact[shelf_index(shop, shelf)]) {
+            return;
+        }
     }
     request.kind = REPORT_ACCURACY;
     struct report report = run_report(shop, request);
@@ -218,6 +220,7 @@ void check_reports(struct story *story)
         .after = after_command, .moved = note_move, .sold = note_sale, .context = &diary};
     for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
         note_move(shop, shelf, GOOD, shelf->units[GOOD]);
+        diary.version[shelf_index(shop, shelf)] = shop_stock_level(shop, shelf).version;
     }
     episodes_start(shop);
     shop_run(shop);

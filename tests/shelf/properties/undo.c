@@ -25,8 +25,12 @@ static void compare(struct shop *undone, struct shop *without, uint32_t at)
         story_fail(undone->story, SHELF_FORMAT " keeps a policy of an undone import",
                    SHELF_ARGUMENTS(shelf));
     }
+    /* Without a stock level, the ledger cannot note that an import replaced a pending observation.
+     */
+    bool may_lack_note = shelf->is_new && undone->plan.approval_limit != 0;
     /* A recount that a limit asked for is a report that the other story does not have. */
-    if (shelf->was_named || shelf->was_recounted || without->shelves[at].was_recounted) {
+    if (shelf->was_named || may_lack_note || shelf->was_recounted ||
+        without->shelves[at].was_recounted) {
         undone->story->totals->not_compared++;
         return;
     }
