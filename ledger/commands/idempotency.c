@@ -411,3 +411,12 @@ void ledger_store_request(struct ledger *ledger, const struct ledger_command *co
         ledger_put_alias(ledger, id, &record);
     }
 }
+
+void ledger_store_order_request(struct ledger *ledger, const struct ledger_command *command,
+                                const struct ledger_result *result)
+{
+    const struct ledger_command *sent = ledger_as_sent(ledger, command);
+    if (!ledger_should_store_request(ledger, sent, result)) {
+        ledger_store_request(ledger, sent, result);
+    }
+}

@@ -39,4 +39,9 @@ bool ledger_should_store_request(const struct ledger *ledger, const struct ledge
 void ledger_store_request(struct ledger *ledger, const struct ledger_command *command,
                           const struct ledger_result *result);
 
+/* Stores the result of an order command that its order cannot recognize as a retry, unless the
+ * result will be stored anyway. */
+void ledger_store_order_request(struct ledger *ledger, const struct ledger_command *command,
+                                const struct ledger_result *result);
+
 #endif

@@ -153,6 +153,6 @@ void ledger_execute_deduct_now(struct ledger *ledger, const struct ledger_comman
         ledger_report_hold(&sale);
     }
     if (result->replayed && request.id != 0) {
-        ledger_store_request(ledger, command, result);
+        ledger_store_order_request(ledger, command, result);
     }
 }

@@ -157,9 +157,8 @@ void ledger_execute_reserve(struct ledger *ledger, const struct ledger_command *
         if (reserve.order->found) {
             ledger_report_hold(&reserve);
         }
-        if (existed && request.id != 0 && result->verdict == LEDGER_OK &&
-            !ledger_command_needs_request_id(command)) {
-            ledger_store_request(ledger, command, result);
+        if (existed && request.id != 0 && result->verdict == LEDGER_OK) {
+            ledger_store_order_request(ledger, command, result);
         }
     }
     if (PLANTED(HOLD_LEAK_ON_REPLAY) && result->replayed) {
