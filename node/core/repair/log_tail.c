@@ -54,7 +54,10 @@ bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct er
 bool log_tail_check_peer_mark(struct core *core, uint64_t peer_id, uint64_t sequence, uint64_t term,
                               struct error *error)
 {
-    if (sequence <= core->log_tail.found_sequence || term <= core->config.accepted_loss_term) {
+    const struct log_tail_watch *watch = &core->log_tail;
+    /* A vote stores no mark, so a copy that lacks one may be behind only in its term. */
+    bool is_older_copy = sequence > watch->found_sequence || term > watch->found_term;
+    if (!is_older_copy || term <= core->config.accepted_loss_term) {
         return true;
     }
     return core_checked(
@@ -141,6 +144,7 @@ bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error)
     if (watch->mark == NULL) {
         return false;
     }
+    watch->found_term = data_directory_term(core->directory);
     watch->found_sequence = log_mark_sequence(watch->mark);
     if (log_mark_valid_slots(watch->mark) == 1) {
         /* The other, invalid slot may have held the next sequence number, which peers then know. */

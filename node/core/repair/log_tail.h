@@ -29,6 +29,7 @@ struct log_tail_watch {
     struct log_end marked; /* log position that is stored, or being stored, in the mark */
     uint64_t marked_ms;
     uint64_t found_sequence;  /* sequence number of the mark that was found at startup */
+    uint64_t found_term;      /* Raft term that was found at startup */
     uint64_t stored_sequence; /* sequence number of the latest durable mark */
     bool is_marking;
     bool ok; /* whether the last write of the mark succeeded */
@@ -46,8 +47,9 @@ bool log_tail_inspect(const struct core *core, struct error *finding, struct err
 /* Records the loss of acknowledged log entries as damage. Implements replica_env.log_lost. */
 bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct error *error);
 /* Handles a peer's report of the last mark (`sequence` and `term`) that it saw from an earlier run
- * of this node. If this node started with a lower sequence number, its data directory is an older
- * copy, and the node abstains from elections. Returns false on a fatal error. */
+ * of this node. If this node started with a lower sequence number or a lower term, its data
+ * directory is an older copy, and the node abstains from elections. Returns false on a fatal error.
+ */
 bool log_tail_check_peer_mark(struct core *core, uint64_t peer_id, uint64_t sequence, uint64_t term,
                               struct error *error);
 /* Updates the mark, and clears the damage when the replica has caught up. */

@@ -313,6 +313,29 @@ static void a_run_that_finds_a_leader_stores_a_mark(void **state)
     world_free(world);
 }
 
+/* A vote stores no mark, so only the term shows that a copy lacks it. */
+static void a_copy_that_lacks_only_a_vote_is_detected(void **state)
+{
+    (void)state;
+    struct world *world = world_started(3);
+    uint64_t victim = world_leader(world) % 3 + 1;
+    uint64_t sequence = world->nodes[victim].core.log_tail.stored_sequence;
+    uint64_t term = world_status(world, victim).term;
+    world_stop(world, victim);
+    assert_true(world_start(world, victim));
+    remind(world, victim, sequence, term);
+    assert_null(loss_of(world, victim));
+
+    remind(world, victim, sequence, term + 1);
+    assert_non_null(loss_of(world, victim));
+    /* The node has left the term in which it may have voted. */
+    assert_true(world_status(world, victim).term > term + 1);
+    wait_repaired(world, victim);
+    remind(world, victim, sequence, term + 1);
+    assert_null(loss_of(world, victim));
+    world_free(world);
+}
+
 /* ---- no false alarms ---- */
 
 static void a_damaged_slot_of_the_mark_is_no_older_copy(void **state)
@@ -439,6 +462,7 @@ int main(void)
         cmocka_unit_test(only_a_leader_elected_without_the_node_makes_up_for_an_older_copy),
         cmocka_unit_test(restarts_without_a_leader_do_not_hide_an_older_copy),
         cmocka_unit_test(a_run_that_finds_a_leader_stores_a_mark),
+        cmocka_unit_test(a_copy_that_lacks_only_a_vote_is_detected),
         cmocka_unit_test(a_damaged_slot_of_the_mark_is_no_older_copy),
         cmocka_unit_test(a_follower_that_the_leader_does_not_hear_has_lost_nothing),
         cmocka_unit_test(a_power_cut_after_a_truncation_is_no_loss),
