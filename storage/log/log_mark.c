@@ -54,6 +54,27 @@ static bool read_slot(struct log_mark *mark, uint64_t slot, struct log_end *foun
     return true;
 }
 
+/* Writes and syncs the record with the current sequence number. */
+static bool write_slot(struct log_mark *mark, struct log_end end, struct error *error)
+{
+    struct buffer body = {0};
+    struct buffer record = {0};
+    write_u32(&body, FORMAT);
+    write_u64(&body, mark->incarnation);
+    write_u64(&body, mark->sequence);
+    write_u64(&body, end.index);
+    write_u64(&body, end.term);
+    write_u64(&body, end.batch);
+    write_u32(&record, crc32c(0, body.data, body.len));
+    buffer_append_bytes(&record, buffer_bytes(&body));
+    bool stored = mark->files->write(mark->file, mark->sequence % SLOTS * SLOT_BYTES, record.data,
+                                     record.len, error) &&
+                  (PLANTED(MARK_NOT_SYNCED) || mark->files->sync(mark->file, error));
+    buffer_free(&record);
+    buffer_free(&body);
+    return stored;
+}
+
 static struct log_mark *open_file(const struct file_system *files, const char *directory,
                                   uint64_t incarnation, bool create, struct log_end *found,
                                   struct error *error)
@@ -79,7 +100,14 @@ struct log_mark *log_mark_open(const struct file_system *files, const char *dire
                                uint64_t incarnation, struct log_end *found, struct error *error)
 {
     struct log_mark *mark = open_file(files, directory, incarnation, true, found, error);
-    if (mark != NULL && !files->sync_directory(files->context, directory, error)) {
+    if (mark == NULL) {
+        return NULL;
+    }
+    /* The previous run may have left its last record in the page cache only. A sync alone is not
+     * enough, because a failed sync can leave the page marked as clean. */
+    bool is_durable = (mark->sequence == 0 || write_slot(mark, *found, error)) &&
+                      files->sync_directory(files->context, directory, error);
+    if (!is_durable) {
         log_mark_close(mark);
         return NULL;
     }
@@ -120,23 +148,8 @@ void log_mark_close(struct log_mark *mark)
 
 bool log_mark_store(struct log_mark *mark, struct log_end end, struct error *error)
 {
-    struct buffer body = {0};
-    struct buffer record = {0};
     mark->sequence++;
-    write_u32(&body, FORMAT);
-    write_u64(&body, mark->incarnation);
-    write_u64(&body, mark->sequence);
-    write_u64(&body, end.index);
-    write_u64(&body, end.term);
-    write_u64(&body, end.batch);
-    write_u32(&record, crc32c(0, body.data, body.len));
-    buffer_append_bytes(&record, buffer_bytes(&body));
-    bool stored = mark->files->write(mark->file, mark->sequence % SLOTS * SLOT_BYTES, record.data,
-                                     record.len, error) &&
-                  (PLANTED(MARK_NOT_SYNCED) || mark->files->sync(mark->file, error));
-    buffer_free(&record);
-    buffer_free(&body);
-    return stored;
+    return write_slot(mark, end, error);
 }
 
 uint64_t log_mark_sequence(const struct log_mark *mark)

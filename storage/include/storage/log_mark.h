@@ -26,7 +26,7 @@
 struct log_mark;
 
 /* Opens the mark in a data directory, and creates the file if it is missing. *found is all zeros if
- * no slot is valid for this incarnation. */
+ * no slot is valid for this incarnation. The mark that was found is durable when this returns. */
 struct log_mark *log_mark_open(const struct file_system *files, const char *directory,
                                uint64_t incarnation, struct log_end *found, struct error *error);
 /* Reads the mark without creating or changing the file. *found is all zeros if the file is missing

@@ -3,6 +3,8 @@
  */
 #include "cmocka_test.h"
 
+#include <errno.h>
+
 #include "sim_files.h"
 #include "storage/log_mark.h"
 
@@ -58,6 +60,30 @@ static void any_damaged_byte_leaves_the_previous_mark(void **state)
     sim_disk_free(disk);
 }
 
+/* A process that stops before its sync succeeds leaves the mark in the page cache only. */
+static void a_mark_that_was_found_survives_a_power_cut(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 8; seed++) {
+        struct sim_disk *disk = sim_disk_new(seed);
+        const struct file_system files = sim_disk_files(disk);
+        struct error error;
+        struct log_end found;
+        reopen(disk, INCARNATION, seed);
+        struct log_mark *mark = log_mark_open(&files, ".", INCARNATION, &found, &error);
+        assert_non_null(mark);
+        sim_disk_fail(disk, SIM_SYNC, 1, EIO);
+        assert_false(log_mark_store(mark, end_at(seed + 1), &error));
+        sim_disk_kill(disk);
+        log_mark_close(mark);
+
+        assert_int_equal(reopen(disk, INCARNATION, 0), seed + 1);
+        sim_disk_crash(disk, SIM_LOSE_ALL);
+        assert_int_equal(reopen(disk, INCARNATION, 0), seed + 1);
+        sim_disk_free(disk);
+    }
+}
+
 static bool shows_loss(uint64_t index, uint64_t term, uint64_t batch)
 {
     const struct log_end marked = {.index = 100, .term = 3, .batch = 50};
@@ -82,6 +108,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_latest_mark_survives_a_power_cut),
         cmocka_unit_test(any_damaged_byte_leaves_the_previous_mark),
+        cmocka_unit_test(a_mark_that_was_found_survives_a_power_cut),
         cmocka_unit_test(only_missing_batches_with_later_entries_are_a_loss),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
