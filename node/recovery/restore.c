@@ -180,6 +180,9 @@ static bool build_state_with_fallback(struct restore *restore, struct backup_fin
             !restore_source_fall_back(&restore->source, error)) {
             return false;
         }
+        /* Report this at once, because the archiver ends its trial restore here. */
+        printf("skipped_bases   %zu\n", restore->source.skipped_bases);
+        fflush(stdout);
         close_state(restore, &ignored);
         *error = (struct error){0};
         if (access(staging, F_OK) == 0 && !files->remove_tree(files->context, staging, error)) {
@@ -293,9 +296,6 @@ static void print_result(const struct restore *restore, const struct backup_find
     char time[TIME_TEXT_BYTES];
     char elapsed[64];
     format_duration(build_wall_ms() - point_ms, elapsed, sizeof elapsed);
-    if (source->skipped_bases > 0) {
-        printf("skipped_bases   %zu\n", source->skipped_bases);
-    }
     backup_print_summary(&source->copy, findings);
     printf("ledger_time     %s\n", new_cluster_time_text(findings->ledger_time_ms, time));
     printf("new_timeline    %016" PRIx64 "\n", restore->timeline.id);

@@ -214,7 +214,10 @@ class Copies(SafetyCase):
 
     def test_a_restore_falls_back_from_a_wrong_record(self) -> None:
         self.archive_a_wrong_record()
-        self.assertRegex(self.restore(self.archive, self.new_cluster(1).nodes[0]).stderr, "inconsistent.*earlier base")
+        restore = self.restore(self.archive, self.new_cluster(1).nodes[0])
+        self.assertRegex(restore.stderr, "inconsistent.*earlier base")
+        # The archiver relies on this order to end a trial before the second attempt.
+        self.assertRegex(restore.stdout, r"(?s)skipped_bases +1\n.*verifying every record")
         self.assertEqual(self.restored_mugs(), 2)
         check = self.command("check", status=1)
         self.assertRegex(check.stderr, r"(?s)although an earlier one can.*but its latest point was restored")
@@ -223,7 +226,7 @@ class Copies(SafetyCase):
     def test_nothing_is_pruned_behind_a_wrong_record(self) -> None:
         cluster, index = self.archive_a_wrong_record()
         archiver = self.archiver(cluster, *PRUNING)
-        archiver.wait_log("although an earlier one can")
+        archiver.wait_log("cannot be restored. It came from node 1")
         self.assertGreater(archiver.metric("damage_total"), 0)
         archiver.stop()
         clock = Clock()
@@ -260,6 +263,36 @@ class Copies(SafetyCase):
         self.assertEqual((first.exists(), list(scratch.iterdir())), (True, []))
         archiver = self.archiver(cluster, *options)
         wait_until(lambda: not first.exists(), archiver.log, 60)
+
+    def test_a_nearly_full_disk_is_used_for_a_trial_only_if_it_holds_the_archive(self) -> None:
+        cluster = self.open_cluster(1)
+        options = (*PRUNING, "--scratch", WORK.new("scratch"))
+        nearly_full = disk_fault(f"free holdfast-trial- {10 << 30}\nused holdfast-trial- {90 << 30}")
+        bucket = S3Mock()
+        self.addCleanup(bucket.close)
+        remote = Archiver(cluster.endpoints, bucket.url("ledger"), *options, env=bucket.env | nearly_full)
+        self.addCleanup(remote.stop)
+        remote.start()
+        remote.wait_log("has 10240 MiB free, but needs")
+        remote.stop()
+
+        self.archive_mugs(cluster, 1)
+        first = self.bases()[0]
+        archiver = self.archiver(cluster, *options, env=nearly_full)
+        wait_until(lambda: not first.exists(), archiver.log, 60)
+
+    def test_the_archiver_ends_a_trial_that_falls_back(self) -> None:
+        """The space estimate does not cover an earlier base backup. The wrapper does not exit by itself."""
+        cluster, index = self.archive_a_wrong_record()
+        scratch = WORK.new("scratch")
+        program = WORK.new("program") / "holdfastd"
+        program.write_text(f'#!/bin/sh\n"{harness.HOLDFASTD}" "$@"\nexec sleep 600\n')
+        program.chmod(0o755)
+        archiver = self.archiver(cluster, *PRUNING, "--holdfastd", program, "--scratch", scratch)
+        archiver.wait_log("cannot be restored. It came from node 1")
+        archiver.stop()
+        self.assertEqual(list(scratch.iterdir()), [])
+        self.assertLess(index_of(self.bases()[0]), index)
 
     def test_a_trial_restore_does_not_delay_a_stop(self) -> None:
         scratch = WORK.new("scratch")

@@ -8,11 +8,11 @@
  *   CALL TEXT FAULT
  *
  *   CALL   write (write, pwrite), sync (fsync, fdatasync, sync_file_range), allocate (fallocate),
- *          read (read, pread), name (rename, link, unlink) or free (statvfs)
+ *          read (read, pread), name (rename, link, unlink), or free or used (statvfs)
  *   TEXT   stands in the file's path
  *   FAULT  EIO, ENOSPC or EROFS: the call fails without doing anything; or a number: it is made
- *          after so many milliseconds; of free (statvfs): so many bytes are free; or LIE: a sync
- *          that says yes and does nothing
+ *          after so many milliseconds; of free or used: so many bytes are free or used; or LIE:
+ *          a sync that says yes and does nothing
  *
  * and the first line that fits counts. A sync that fails has not synced; what was written to the
  * page cache is there still, as on Linux, where a second sync would say that all is well.
@@ -42,10 +42,19 @@
 #define MOST_RULES 16
 #define TEXT_BYTES 128
 
-enum call { CALL_WRITE, CALL_SYNC, CALL_ALLOCATE, CALL_READ, CALL_NAME, CALL_FREE, CALL_COUNT };
+enum call {
+    CALL_WRITE,
+    CALL_SYNC,
+    CALL_ALLOCATE,
+    CALL_READ,
+    CALL_NAME,
+    CALL_FREE,
+    CALL_USED,
+    CALL_COUNT
+};
 
-static const char *const call_names[CALL_COUNT] = {"write", "sync", "allocate",
-                                                   "read",  "name", "free"};
+static const char *const call_names[CALL_COUNT] = {"write", "sync", "allocate", "read",
+                                                   "name",  "free", "used"};
 
 struct rule {
     enum call call;
@@ -306,6 +315,10 @@ static int free_of(const char *name, const char *path, void *status)
     if (result == 0 && is_found) {
         struct statvfs *told = status;
         told->f_bavail = (fsblkcnt_t)rule.number / told->f_frsize;
+    }
+    if (result == 0 && find_rule(CALL_USED, -1, path, &rule)) {
+        struct statvfs *usage = status;
+        usage->f_blocks = usage->f_bfree + (fsblkcnt_t)rule.number / usage->f_frsize;
     }
     return result;
 }

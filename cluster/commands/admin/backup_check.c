@@ -83,8 +83,9 @@ static void read_count(char *line, const char *name, uint64_t *count)
     }
 }
 
-static void read_summary(FILE *output, const atomic_bool *cancelled, struct backup_summary *summary,
-                         struct error *corruption)
+/* Returns false if it stops reading because of a fallback that is not allowed. */
+static bool read_summary(FILE *output, const atomic_bool *cancelled, bool may_fall_back,
+                         struct backup_summary *summary, struct error *corruption)
 {
     char line[1024];
     setvbuf(output, NULL, _IONBF, 0); /* poll cannot see data in a stdio buffer */
@@ -93,6 +94,9 @@ static void read_summary(FILE *output, const atomic_bool *cancelled, struct back
         read_count(line, "orders", &summary->orders);
         read_count(line, "history_rows", &summary->history_rows);
         read_count(line, "skipped_bases", &summary->skipped_bases);
+        if (summary->skipped_bases > 0 && !may_fall_back) {
+            return false;
+        }
         const char *digest = value_of(line, "digest");
         if (*digest != '\0') {
             snprintf(summary->digest, sizeof summary->digest, "%.32s", digest);
@@ -103,9 +107,10 @@ static void read_summary(FILE *output, const atomic_bool *cancelled, struct back
             error_set(corruption, "%s", sound + strlen("no: "));
         }
     }
+    return true;
 }
 
-bool backup_run_holdfastd(char *const *argv, const atomic_bool *cancelled,
+bool backup_run_holdfastd(char *const *argv, const atomic_bool *cancelled, bool may_fall_back,
                           struct backup_summary *summary, struct error *error)
 {
     const char *program = argv[0];
@@ -124,8 +129,8 @@ bool backup_run_holdfastd(char *const *argv, const atomic_bool *cancelled,
         close(pipe_fds[0]);
         return started ? error_set(error, "cannot open a pipe: out of memory") : false;
     }
-    read_summary(output, cancelled, summary, &corruption);
-    if (cancelled != NULL && atomic_load(cancelled)) {
+    if (!read_summary(output, cancelled, may_fall_back, summary, &corruption) ||
+        (cancelled != NULL && atomic_load(cancelled))) {
         kill(pid, SIGKILL);
     }
     fclose(output);
@@ -146,5 +151,5 @@ bool backup_check(const char *program, const char *directory, struct backup_summ
                   struct error *error)
 {
     char *const argv[] = {(char *)program, (char *)"--check-backup", (char *)directory, NULL};
-    return backup_run_holdfastd(argv, NULL, summary, error);
+    return backup_run_holdfastd(argv, NULL, false, summary, error);
 }

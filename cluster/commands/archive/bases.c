@@ -311,8 +311,7 @@ static bool try_restore(void *context, const struct archive_point *point, struct
     struct archiver *archiver = bases->archiver;
     struct error *failure = &bases->trial_failure;
     if (archiver_now_ms() >= bases->trial_retry_ms) {
-        if (trial_restore_run(&archiver->trial, point, failure) &&
-            trial_restore_used_base(&archiver->trial, point, failure)) {
+        if (trial_restore_run(&archiver->trial, point, failure)) {
             return true;
         }
         bases->trial_retry_ms =

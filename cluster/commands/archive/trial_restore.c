@@ -15,6 +15,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
@@ -23,7 +24,8 @@
 
 #define DIRECTORY_PREFIX "holdfast-trial-"
 /* An unattended trial leaves this much free, for the reserve of a node on the same file system. It
- * also leaves a sixth of the usable space, because Kubernetes may evict pods below 15%. */
+ * also leaves a sixth of the usable space, because Kubernetes may evict pods below 15%. That share
+ * does not apply on the archive's own file system, where refusing to prune would fill the disk. */
 #define HEADROOM_BYTES   (2 * DISK_RESERVE_BYTES)
 #define HEADROOM_DIVISOR 6
 /* The number of directories that nftw may keep open at once. */
@@ -128,8 +130,17 @@ static uint64_t restore_bytes(const struct archive_point *point)
     return 2 * bytes;
 }
 
-static bool check_headroom(const struct archive_point *point, const char *directory,
-                           struct error *error)
+/* Returns false for a bucket, whose URL names no file. */
+static bool holds_archive(const struct trial_restore *trial, const char *directory)
+{
+    struct stat archive;
+    struct stat scratch;
+    return stat(trial->cli->arguments.operands[0], &archive) == 0 &&
+           stat(directory, &scratch) == 0 && archive.st_dev == scratch.st_dev;
+}
+
+static bool check_headroom(const struct trial_restore *trial, const struct archive_point *point,
+                           const char *directory, struct error *error)
 {
     struct statvfs disk;
     if (statvfs(directory, &disk) != 0) {
@@ -138,7 +149,8 @@ static bool check_headroom(const struct archive_point *point, const char *direct
     }
     uint64_t free_bytes = (uint64_t)disk.f_bavail * disk.f_frsize;
     uint64_t used_bytes = (uint64_t)(disk.f_blocks - disk.f_bfree) * disk.f_frsize;
-    uint64_t share = (used_bytes + free_bytes) / HEADROOM_DIVISOR;
+    uint64_t share =
+        holds_archive(trial, directory) ? 0 : (used_bytes + free_bytes) / HEADROOM_DIVISOR;
     uint64_t needed = restore_bytes(point) + (share > HEADROOM_BYTES ? share : HEADROOM_BYTES);
     return free_bytes >= needed ||
            error_refuse(error, ERROR_ARGUMENT,
@@ -170,6 +182,15 @@ static void ignore_signal(int number)
     (void)number;
 }
 
+static bool refuse_base(const struct archive_point *point, const char *remark, struct error *error)
+{
+    return error_refuse(error, ERROR_DAMAGED,
+                        "the base backup at index %" PRIu64 " of timeline %016" PRIx64
+                        " cannot be restored%s. It came from node %" PRIu64
+                        "; to check that node, run: holdfast cluster verify",
+                        point->base->index, point->timeline->id, remark, point->base->node_id);
+}
+
 static bool restore_into(struct trial_restore *trial, const struct archive_point *point,
                          char *program, char *directory, struct error *error)
 {
@@ -185,8 +206,14 @@ static bool restore_into(struct trial_restore *trial, const struct archive_point
     /* Ctrl-C also reaches holdfastd. This process must survive it, to remove the copy of the
      * ledger. */
     void (*previous_handler)(int) = signal(SIGINT, ignore_signal);
-    bool restored = backup_run_holdfastd(argv, trial->cancelled, &trial->summary, error);
+    /* The headroom was checked for this base backup only, and an earlier one may be larger. */
+    bool may_fall_back = !trial->needs_headroom;
+    bool restored =
+        backup_run_holdfastd(argv, trial->cancelled, may_fall_back, &trial->summary, error);
     signal(SIGINT, previous_handler);
+    if (!may_fall_back && trial->summary.skipped_bases > 0) {
+        return refuse_base(point, "", error);
+    }
     return restored;
 }
 
@@ -202,7 +229,7 @@ bool trial_restore_run(struct trial_restore *trial, const struct archive_point *
     if (lock < 0) {
         return false;
     }
-    bool restored = (!trial->needs_headroom || check_headroom(point, directory, error)) &&
+    bool restored = (!trial->needs_headroom || check_headroom(trial, point, directory, error)) &&
                     restore_into(trial, point, program, directory, error);
     remove_directory(trial, directory);
     close(lock);
@@ -213,9 +240,5 @@ bool trial_restore_used_base(const struct trial_restore *trial, const struct arc
                              struct error *error)
 {
     return trial->summary.skipped_bases == 0 ||
-           error_refuse(error, ERROR_DAMAGED,
-                        "the base backup at index %" PRIu64 " of timeline %016" PRIx64
-                        " cannot be restored, although an earlier one can. It came from node "
-                        "%" PRIu64 "; to check that node, run: holdfast cluster verify",
-                        point->base->index, point->timeline->id, point->base->node_id);
+           refuse_base(point, ", although an earlier one can", error);
 }
