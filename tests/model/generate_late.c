@@ -25,7 +25,7 @@ static int64_t recently(struct shop *shop)
 {
     struct generator *g = shop->g;
     int64_t steps = chance(g, 20) ? -(int64_t)below(g, 20) : below(g, chance(g, 100) ? 40 : 6);
-    return chance(g, 250) ? 0 : g->ledger_ms - steps * STEP_MS;
+    return chance(g, 250) ? 0 : g->time_ms - steps * STEP_MS;
 }
 
 /* Mostly a few units, and sometimes more than largest_adjustment. */
@@ -308,9 +308,9 @@ static void add_false_sale(struct shop *shop)
          .lines = &line,
          .line_count = 1,
          .force = true,
-         .occurred_at_ms = g->ledger_ms - 2},
+         .occurred_at_ms = g->time_ms - 2},
         {.kind = LEDGER_RETURN_ORDER, .occurred_at_ms = recently(shop)},
-        {.kind = LEDGER_SET_STOCK, .sku = line.sku, .as_of_ms = g->ledger_ms - 1},
+        {.kind = LEDGER_SET_STOCK, .sku = line.sku, .as_of_ms = g->time_ms - 1},
     };
     steps[1].kind = chance(g, 500) ? LEDGER_CANCEL : steps[1].kind;
     steps[2].quantity = generator_units(g, below(g, 4));
@@ -334,7 +334,9 @@ static void next_entry(struct shop *shop, struct sequence *sequence)
         model_apply(shop->books, shop->entry->index, buffer_bytes(&encoded), NULL, NULL);
         buffer_free(&encoded);
     }
-    shop->entry = sequence_add(sequence, sequence->count + 1, shop->g->ledger_ms, 0);
+    shop->entry = shop->g->has_wrong_clocks
+                      ? generator_next_entry(shop->g, sequence)
+                      : sequence_add(sequence, sequence->count + 1, shop->g->ledger_ms, 0);
 }
 
 static void raise_version(struct shop *shop, struct sequence *sequence, uint16_t version)
@@ -364,7 +366,8 @@ static void change_settings(struct shop *shop)
     add(shop, command);
 }
 
-void generator_make_late(struct generator *g, struct sequence *sequence, uint32_t commands)
+void generator_make_late(struct generator *g, struct sequence *sequence, uint32_t commands,
+                         bool has_wrong_clocks)
 {
     /* With 40 units, a few lines exceed the smallest allowance. With the last, levels overflow. */
     static const int64_t units[] = {1, 1, 40, 40, 40, LIMIT_QUANTITY / 16};
@@ -382,7 +385,12 @@ void generator_make_late(struct generator *g, struct sequence *sequence, uint32_
     }
     raise_version(&shop, sequence, 3);
     for (; shop.round < commands; shop.round++) {
-        if (chance(g, 600)) {
+        g->has_wrong_clocks = has_wrong_clocks && shop.round > version_5_at;
+        if (g->has_wrong_clocks) {
+            if (chance(g, 200)) {
+                next_entry(&shop, sequence);
+            }
+        } else if (chance(g, 600)) {
             g->ledger_ms += chance(g, 3) ? (1 + below(g, 8)) * INT64_C(86400000)
                                          : (int64_t)below(g, 3) * STEP_MS;
             g->time_ms = g->ledger_ms;

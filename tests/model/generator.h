@@ -130,7 +130,8 @@ void generator_make_wide(struct generator *g, struct sequence *sequence);
 /* ---- generate_late.c ---- */
 
 /* Observations and movements that are reported late. */
-void generator_make_late(struct generator *g, struct sequence *sequence, uint32_t commands);
+void generator_make_late(struct generator *g, struct sequence *sequence, uint32_t commands,
+                         bool has_wrong_clocks);
 
 /* ---- generate_signed.c ---- */
 
