@@ -82,6 +82,7 @@ struct comparison {
     int64_t created;
     int64_t destroyed;
     int64_t marked;
+    int64_t early; /* restocked by a return that is dated before the last departure */
 };
 
 static struct comparison compare(struct model *model, const struct booking *booking,
@@ -113,6 +114,10 @@ static struct comparison compare(struct model *model, const struct booking *book
     take_unmatched(departure, repaid);
 
     result.created = fit_unmatched(departure, origin->away - units);
+    if (booking->op == HISTORY_RETURN &&
+        result.outcome.time_ms < lesser(departure->last_ms, model->time_ms)) {
+        result.early = booked - result.created;
+    }
     return result;
 }
 
@@ -122,7 +127,8 @@ static void spend_allowances(struct model *model, const struct booking *booking,
     const struct ledger_command *command = booking->command;
     struct stock_allowance *here = &comparison->outcome.allowance;
     limits_spend(model, command, booking->sku, booking->warehouse, here, comparison->created);
-    limits_spend(model, command, booking->sku, booking->warehouse, here, -comparison->marked);
+    limits_spend(model, command, booking->sku, booking->warehouse, here,
+                 -comparison->marked - comparison->early);
     if (origin->warehouse == booking->warehouse) {
         limits_spend(model, command, booking->sku, origin->warehouse, here, -comparison->destroyed);
     } else if (comparison->destroyed != 0) {

@@ -126,7 +126,7 @@ struct effect balance_move(struct balance *balance, const struct moved *by, bool
     if (precedes_only_feed && if_seen != by->on_hand) {
         effect.feed_corrects = !is_approved;
         observed->time_ms = is_approved ? observed->time_ms : observed->basis_ms;
-        observed->basis_ms = observed->time_ms;
+        observed->basis_ms = 0;
     }
     return effect;
 }

@@ -126,7 +126,7 @@ static void inherit(struct imported_level *did, const struct imported_level *for
     did->flags |= IMPORTED_REPLACED_RECORD;
     if ((forgotten->flags & IMPORTED_REPLACED_RECORD) != 0) {
         did->replaced = forgotten->replaced;
-        did->replaced.before.skipped_ms = before->basis_ms > before->time_ms ? before->basis_ms : 0;
+        did->replaced.before.skipped_ms = before->basis_ms;
     } else {
         did->replaced.from = forgotten->from;
         did->replaced.before = *before;
@@ -150,7 +150,7 @@ void imports_note_stock(struct model *model, const struct ledger_command *comman
                                                    ledger_warehouse(command->warehouse));
     struct imported_level forgotten = {0};
     if (previous != NULL && previous->tag != sighting->import &&
-        is_unchanged_feed_row(&previous->did) && stock_basis_ms(&now) > stock_observed_ms(&now) &&
+        is_unchanged_feed_row(&previous->did) && now.observed.basis_ms != 0 &&
         sighting->time_ms > stock_newest_observed_ms(&now)) {
         forgotten = previous->did;
         remove_level(model, previous);
@@ -348,7 +348,9 @@ static void report_level(struct model *model, const struct imported *level,
 {
     const struct stock_record now = state_record(model, level->sku, level->warehouse);
     bool corrects = balance_has_units(withdrawn->by);
-    bool has_failed = withdrawn->verdict != LEDGER_OK && (level->did.flags & IMPORTED_CHANGE) != 0;
+    bool still_counts = model_version(model) >= 5 && stock_basis_ms(&now) == level->did.as_of_ms;
+    bool has_failed = withdrawn->verdict != LEDGER_OK &&
+                      (still_counts || (level->did.flags & IMPORTED_CHANGE) != 0);
     if (has_failed || withdrawn->is_incomplete) {
         *array_add(&model->failed) = (struct ledger_failed_line){
             level->sku, level->warehouse, greater(level->did.quantity, 0), now.on_hand,

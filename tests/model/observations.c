@@ -295,6 +295,7 @@ void observations_book(struct model *model, struct bytes sku, uint32_t warehouse
                     command->approved_by.len == 0;
     if (has_rule) {
         now.observed = after_sighting(model, &now, sighting, change, is_weak);
+        now.observed.basis_ms *= now.observed.basis_ms > now.observed.time_ms;
     }
     if (!is_new && (change != 0 || is_count) && model_version(model) >= 2) {
         now.counted_ms = model->time_ms;
@@ -376,7 +377,7 @@ bool observations_move_late(struct model *model, struct bytes sku, uint32_t ware
     bool now_corrects = is_contradicted && command->approved_by.len == 0;
     if (is_contradicted) {
         observed.time_ms = now_corrects ? stock_basis_ms(&now) : stock_observed_ms(&now);
-        observed.basis_ms = observed.time_ms;
+        observed.basis_ms = 0;
         by.observed = &observed;
     }
     if (offset.on_hand > 0 && now.on_hand + offset.on_hand <= LIMIT_QUANTITY) {

@@ -114,7 +114,7 @@ static bool bring_back_to_hold(struct model *model, const struct ledger_command 
         int64_t reserved = state_record(model, want->sku, want->warehouse).reserved;
         int64_t most = LIMIT_QUANTITY - reserved;
         if (!command->force) {
-            most = lesser(most, greater(sellable_of(model, want) - lesser(before[i], reserved), 0));
+            most = lesser(most, greater(sellable_of(model, want) - before[i], 0));
         }
         if (want->quantity > most) {
             limits_exceed(model,

@@ -52,6 +52,9 @@ static bool measure(struct model *model, const struct ledger_command *command,
                                                    : balance.marks[INSPECTION] - since.inspection;
     }
     sighting->difference = sighting->found + since.on_hand - now.on_hand;
+    sighting->is_inconclusive = command->quantity == 0 && !command->net_of_backordered &&
+                                of_orders != 0 &&
+                                sighting->found + since.on_hand > balance.quantity;
     return true;
 }
 
@@ -159,6 +162,7 @@ static struct stock_observed observed_after(const struct sighting *sighting,
     }
     observed.time_ms = is_unchanged_feed_row ? observed.time_ms : sighting->time_ms;
     observed.newest_ms = greater(observed.newest_ms, sighting->time_ms);
+    observed.basis_ms *= observed.basis_ms > observed.time_ms;
     observed.import = sighting->import;
     observed.stale_ms *= sighting->import != 0;
     observed.skipped_ms *= sighting->import != 0;
@@ -293,6 +297,9 @@ static enum ledger_verdict judge_and_book(struct model *model, const struct ledg
         sighting->found = now.on_hand + sighting->difference;
     } else if (!measure(model, command, stock, sighting)) {
         return LEDGER_TIME_OUT_OF_RANGE;
+    }
+    if (sighting->is_inconclusive) {
+        return LEDGER_OK;
     }
     if (now.on_hand + sighting->difference > LIMIT_QUANTITY ||
         sighting->difference < -LIMIT_QUANTITY) {

@@ -201,6 +201,7 @@ struct sighting {
     int64_t orders_until_ms;
     struct row_link from; /* where the history stood when it was reported */
     int64_t found;        /* with the units that a net figure leaves out */
+    bool is_inconclusive; /* a net figure of 0 that may stand for a negative one */
     bool has_difference;  /* it waited since before version 4, and is not measured again */
 };
 
