@@ -250,6 +250,9 @@ void ledger_set_stock(struct ledger *ledger, const struct ledger_command *comman
         apply_set(&set);
     } else if (result->verdict == LEDGER_COUNT_STALE && may_be_stale_because_of_import(&set)) {
         ledger_note_stale_report(ledger, level, set.observation.time_ms);
+    } else if (set.observation.is_inconclusive && set.observation.import != 0) {
+        /* The row has no record, so only an undo of its import keeps a retry from being applied. */
+        ledger_begin_import(ledger, set.observation.import);
     }
     finish(&set, has_signed_stock ? set.size : set.observation.difference);
 }

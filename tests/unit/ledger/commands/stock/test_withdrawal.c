@@ -123,6 +123,20 @@ static const struct fixture_case cases[] = {
      "set A 3 import=f as-of=-10m => OK existed 3/0 v1\n"
      "set A 3 as-of=-50m => OK 3/0 v1\n"
      "undo f => OK restored=0 skipped=1 | A 3>3 COUNT_STALE\n"},
+    {"also if a later import covered it",
+     "set A 3 as-of=-1h => OK 3/0 v1\n"
+     "set A 3 import=f as-of=-10m => OK existed 3/0 v1\n"
+     "set A 3 as-of=-50m => OK 3/0 v1\n"
+     "set A 5 import=g as-of=-5m => OK existed 5/0 v2\n"
+     "undo f => OK restored=0 skipped=0\n"
+     "undo g => OK restored=0 skipped=1 | A 5>3 COUNT_STALE\n"},
+    {"an import whose only row was inconclusive can be undone",
+     "set A 0 as-of=-1h => OK 0/0 v1\n"
+     "reserve o A=1 confirm force => OK ACTIVE\n"
+     "wait 10m\n"
+     "set A 0 net-confirmed import=f as-of=-1m => OK existed 0/1 v1 confirmed=1\n"
+     "undo f => OK restored=0 skipped=0\n"
+     "set A 0 net-confirmed import=f as-of=-1m => IMPORT_UNDONE existed 0/1 v1 confirmed=1\n"},
 };
 
 static void check_corrections(void *context, uint32_t position, const struct ledger_result *result)
