@@ -93,8 +93,11 @@ static struct ledger_command draw_format(struct shop *shop, struct episode *epis
     }
     feed.kind = chance(episode, 30) ? LEDGER_COMPLETE_IMPORT : LEDGER_SET_STOCK;
     feed.has_damaged = chance(episode, 20);
-    /* An ERP does not know which paid units the ledger has backordered, and subtracts them all. */
-    feed.net_of_backordered = feed.net_of_confirmed && shop->plan.has_backorders;
+    /* An ERP does not know which paid units the ledger has backordered, and subtracts them all. The
+     * flag also makes the ledger take 0 literally. Without it, that depends on the reports so far.
+     */
+    feed.net_of_backordered =
+        feed.net_of_confirmed && (shop->plan.has_backorders || shop_has_trait(shop, FALSE_REPORTS));
     if (feed.net_of_confirmed && chance(episode, 40)) {
         feed.orders_until_ms = feed.as_of_ms - draw(episode, 1, 10) * shop->plan.step_ms;
     }
