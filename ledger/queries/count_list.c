@@ -10,6 +10,8 @@
  */
 #include "commands/counts/count.h"
 #include "commands/stock/stock.h"
+#include "ledger/extent.h"
+#include "records/store_access.h"
 
 enum { COUNT_CURSOR = 'q', LINE_CURSOR = 'l' };
 
@@ -28,6 +30,17 @@ bool ledger_get_count(struct ledger *ledger, struct bytes count_id, struct count
     const struct count_slot *slot = ledger_load_count(ledger, count_id);
     *found = slot->found;
     *count = slot->record;
+    return ledger_take_error(ledger, error);
+}
+
+bool ledger_count_lists_sku(struct ledger *ledger, const struct count_record *count,
+                            struct bytes sku, bool *is_listed, struct error *error)
+{
+    struct ledger_key key;
+    struct bytes value;
+    struct error why;
+    *is_listed = ledger_id_check("sku", sku, &why) &&
+                 ledger_get(ledger, ledger_key_count_line(&key, count, sku), &value);
     return ledger_take_error(ledger, error);
 }
 

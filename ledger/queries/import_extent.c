@@ -1,8 +1,9 @@
 /*
  * import_extent.c - tests the stock levels, pending adjustments and cutoffs of an import, so that a
- * node can authorize its undo.
+ * node can authorize its undo, or a command that adds to it.
  */
 #include "commands/stock/imports.h"
+#include "ledger/extent.h"
 #include "records/store_access.h"
 
 struct extent {
@@ -10,6 +11,7 @@ struct extent {
     struct ledger_import_test *test;
     struct bytes import_id;
     bool is_empty;
+    bool is_sample; /* one stock level is enough */
     struct cutoff cutoffs[LIMIT_CUTOFFS];
 };
 
@@ -43,7 +45,8 @@ static bool visit_imported(void *context, struct bytes key, struct bytes value)
         ledger_inconsistent(extent->ledger, "an import has an invalid key");
         return false;
     }
-    return charge_record(extent) && test_level(extent, level.sku, level.warehouse);
+    return charge_record(extent) && test_level(extent, level.sku, level.warehouse) &&
+           !extent->is_sample;
 }
 
 static bool test_adjustment(struct extent *extent, struct bytes value)
@@ -106,25 +109,46 @@ static bool visit_cutoffs(void *context, struct bytes key, struct bytes value)
     return charge_record(extent);
 }
 
+static void test_extent(struct extent *extent, int64_t tag)
+{
+    const struct bytes none = {NULL, 0};
+    struct ledger_key first;
+    struct ledger_key end;
+    ledger_key_imported_bound(&first, tag, false);
+    ledger_key_imported_bound(&end, tag, true);
+    extent->is_empty = true;
+    ledger_scan(extent->ledger, LEDGER_KIND_IMPORT, ledger_key_bytes(&first),
+                ledger_key_bytes(&end), visit_imported, extent);
+    if (extent->is_empty || !extent->is_sample) {
+        test_adjustments(extent);
+        ledger_scan(extent->ledger, LEDGER_KIND_CUTOFF, none, none, visit_cutoffs, extent);
+    }
+}
+
 bool ledger_test_import(struct ledger *ledger, struct bytes import_id,
                         struct ledger_import_test *test, struct error *error)
 {
-    const struct bytes none = {NULL, 0};
-    struct extent extent = {
-        .ledger = ledger, .test = test, .import_id = import_id, .is_empty = true};
+    struct extent extent = {.ledger = ledger, .test = test, .import_id = import_id};
     struct import_slot import;
-    struct ledger_key first;
-    struct ledger_key end;
     ledger_load_import(ledger, import_tag(import_id), &import);
-    ledger_key_imported_bound(&first, import.tag, false);
-    ledger_key_imported_bound(&end, import.tag, true);
     test->is_accepted = true;
-    ledger_scan(ledger, LEDGER_KIND_IMPORT, ledger_key_bytes(&first), ledger_key_bytes(&end),
-                visit_imported, &extent);
-    test_adjustments(&extent);
-    ledger_scan(ledger, LEDGER_KIND_CUTOFF, none, none, visit_cutoffs, &extent);
+    test_extent(&extent, import.tag);
     if (extent.is_empty && !import.record.is_undone) {
         test->is_accepted = false;
+    }
+    return ledger_take_error(ledger, error);
+}
+
+bool ledger_sample_import(struct ledger *ledger, struct bytes import_id,
+                          struct ledger_import_test *test, struct error *error)
+{
+    struct extent extent = {
+        .ledger = ledger, .test = test, .import_id = import_id, .is_sample = true};
+    struct import_slot import;
+    ledger_load_import(ledger, import_tag(import_id), &import);
+    test->is_accepted = true;
+    if (import.found) {
+        test_extent(&extent, import.tag);
     }
     return ledger_take_error(ledger, error);
 }

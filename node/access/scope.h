@@ -67,6 +67,7 @@ struct scope_call {
     struct claims claims;     /* may stay zeroed if no other commands are in flight */
     uint32_t records_read;    /* at most LIMIT_SCOPE_RECORDS */
     uint32_t known_warehouse; /* the last warehouse that was found to exist, or 0 */
+    uint64_t known_import;    /* a hash of the last import that the caller may add to, or 0 */
 };
 
 /* Authorizes a command whose method requires `need`, including its `force`. Also sets

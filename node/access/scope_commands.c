@@ -12,6 +12,8 @@
 
 #include <inttypes.h>
 
+#include "base/hash.h"
+#include "ledger/extent.h"
 #include "method_list.h"
 
 struct scope_check {
@@ -28,6 +30,11 @@ static struct scope_check with_need(const struct scope_check *scope_check, enum 
     struct scope_check changed = *scope_check;
     changed.need = need;
     return changed;
+}
+
+static bool adds_to_import(const struct ledger_command *command)
+{
+    return command->import_id.len != 0 && command->kind != LEDGER_UNDO_IMPORT;
 }
 
 /* ---- claims on documents (claims.h) ---- */
@@ -83,9 +90,9 @@ static enum scope_answer claim_extension(const struct scope_check *scope_check)
     case LEDGER_SUBMIT_COUNT:
         return claim(scope_check, CLAIM_EXTENDS, CLAIM_COUNT, command->count_id);
     default:
-        return command->import_id.len == 0 || command->kind == LEDGER_UNDO_IMPORT
-                   ? SCOPE_WITHIN
-                   : claim(scope_check, CLAIM_EXTENDS, CLAIM_IMPORT, command->import_id);
+        return adds_to_import(command)
+                   ? claim(scope_check, CLAIM_EXTENDS, CLAIM_IMPORT, command->import_id)
+                   : SCOPE_WITHIN;
     }
 }
 
@@ -309,6 +316,49 @@ static enum scope_answer authorize_shipment(const struct scope_check *scope_chec
                                               : check_lines(scope_check);
 }
 
+/* Adding a SKU to a partial count needs access to the SKUs that it already has. Otherwise the
+ * count's owner could neither post nor cancel it. */
+static enum scope_answer check_added_skus(const struct scope_check *scope_check)
+{
+    const struct ledger_command *command = scope_check->command;
+    const struct scope_call *call = scope_check->call;
+    struct count_record count;
+    struct error why;
+    bool found;
+    if (!ledger_get_count(call->ledger, command->count_id, &count, &found, &why)) {
+        return scope_unavailable(scope_check->error);
+    }
+    if (count.whole ||
+        caller_may_touch(call->caller, scope_check->need, bytes_of(NULL, 0), count.warehouse)) {
+        return SCOPE_WITHIN;
+    }
+    struct bytes sku = {NULL, 0};
+    bool is_listed = true;
+    for (uint32_t i = 0; i < command->line_count && is_listed; i++) {
+        sku = command->lines[i].sku;
+        if (!ledger_count_lists_sku(call->ledger, &count, sku, &is_listed, &why)) {
+            return scope_unavailable(scope_check->error);
+        }
+    }
+    if (is_listed) {
+        return SCOPE_WITHIN;
+    }
+    bool is_within;
+    if (!scope_counted_skus(call->caller, scope_check->need, call->ledger, &count, &is_within,
+                            &why)) {
+        return scope_unavailable(scope_check->error);
+    }
+    if (!is_within) {
+        error_set(scope_check->error,
+                  "count '%.*s' does not list '%.*s', and adding a SKU requires access to all SKUs "
+                  "of the count. Open another count for it",
+                  bytes_shown_len(command->count_id, 100), (const char *)command->count_id.data,
+                  bytes_shown_len(sku, 100), (const char *)sku.data);
+        return SCOPE_OUTSIDE;
+    }
+    return rely_on(scope_check, SCOPE_WITHIN, CLAIM_COUNT, command->count_id);
+}
+
 /* Checks the command's SKUs in the count's warehouse. The lines have no warehouse of their own. */
 static enum scope_answer authorize_count(const struct scope_check *scope_check)
 {
@@ -322,6 +372,9 @@ static enum scope_answer authorize_count(const struct scope_check *scope_check)
             scope_count(scope_check->call->caller, scope_check->need, scope_check->call->ledger,
                         command->count_id, sku, true, scope_check->error);
     } while (answer == SCOPE_WITHIN && ++i < command->line_count);
+    if (answer == SCOPE_WITHIN && command->kind == LEDGER_SUBMIT_COUNT) {
+        answer = check_added_skus(scope_check);
+    }
     answer = rely_on(scope_check, answer, CLAIM_NEW_COUNT, command->count_id);
     return command->line_count > 0 ? answer
                                    : rely_on(scope_check, answer, CLAIM_COUNT, command->count_id);
@@ -348,32 +401,79 @@ static enum scope_answer authorize_cutoff(const struct scope_check *scope_check)
                        ledger_warehouse(scope_check->command->warehouse));
 }
 
-static bool may_undo_level(void *context, struct bytes sku, uint32_t warehouse)
+static bool may_touch_level(void *context, struct bytes sku, uint32_t warehouse)
 {
     const struct scope_check *scope_check = context;
     return caller_may_touch(scope_check->call->caller, scope_check->need, sku, warehouse);
 }
 
-static enum scope_answer authorize_import(const struct scope_check *scope_check)
+typedef bool (*import_query)(struct ledger *ledger, struct bytes import_id,
+                             struct ledger_import_test *test, struct error *error);
+
+/* Tests the command's import against the caller's scope. Returns false if it cannot be read. */
+static bool test_import(const struct scope_check *scope_check, import_query query,
+                        bool *is_accepted)
 {
     struct scope_call *call = scope_check->call;
-    struct bytes id = scope_check->command->import_id;
     struct scope_check context = *scope_check;
-    struct ledger_import_test test = {.accept = may_undo_level,
+    struct ledger_import_test test = {.accept = may_touch_level,
                                       .context = &context,
                                       .records_left = LIMIT_SCOPE_RECORDS - call->records_read};
     struct error why;
-    if (call->ledger == NULL || !ledger_test_import(call->ledger, id, &test, &why)) {
-        return scope_unavailable(scope_check->error);
+    if (call->ledger == NULL || !query(call->ledger, context.command->import_id, &test, &why)) {
+        return false;
     }
     call->records_read = LIMIT_SCOPE_RECORDS - test.records_left;
-    if (!test.is_accepted) {
+    *is_accepted = test.is_accepted;
+    return true;
+}
+
+/* A row from another scope would keep an import's owner from undoing it. An import can have
+ * millions of stock levels, so only its first is checked, and only once in a call. */
+static enum scope_answer check_extended_import(const struct scope_check *scope_check)
+{
+    struct scope_call *call = scope_check->call;
+    struct bytes id = scope_check->command->import_id;
+    if (caller_may_all(call->caller, scope_check->need)) {
+        return SCOPE_WITHIN;
+    }
+    uint64_t hash = hash128_of(id).low | 1;
+    bool is_accepted;
+    if (hash == call->known_import) {
+        return SCOPE_WITHIN;
+    }
+    if (!test_import(scope_check, ledger_sample_import, &is_accepted)) {
+        return scope_unavailable(scope_check->error);
+    }
+    if (!is_accepted) {
+        error_set(scope_check->error, "import '%.*s' %s", bytes_shown_len(id, 100),
+                  (const char *)id.data,
+                  call->records_read == LIMIT_SCOPE_RECORDS
+                      ? "cannot be checked against your scope in so large a batch. Send this "
+                        "command separately"
+                      : "has stock levels that you are not allowed to change. Use another "
+                        "import_id; with holdfast import, pass a new --request-id");
+        return SCOPE_OUTSIDE;
+    }
+    enum scope_answer answer = rely_on(scope_check, SCOPE_WITHIN, CLAIM_IMPORT, id);
+    call->known_import = answer == SCOPE_WITHIN ? hash : 0;
+    return answer;
+}
+
+static enum scope_answer authorize_import(const struct scope_check *scope_check)
+{
+    struct bytes id = scope_check->command->import_id;
+    bool is_accepted;
+    if (!test_import(scope_check, ledger_test_import, &is_accepted)) {
+        return scope_unavailable(scope_check->error);
+    }
+    if (!is_accepted) {
         error_set(
             scope_check->error,
             "import '%.*s' %s. A user who has the role stock without a scope can undo any "
             "import",
             bytes_shown_len(id, 100), (const char *)id.data,
-            test.records_left == 0
+            scope_check->call->records_read == LIMIT_SCOPE_RECORDS
                 ? "is too large to check against your scope"
                 : "has nothing to undo, or has stock levels that you are not allowed to change");
         return SCOPE_OUTSIDE;
@@ -479,6 +579,9 @@ enum scope_answer scope_authorize(struct scope_call *call, enum access_need need
         answer = command->force ? authorize_force(&scope_check) : SCOPE_WITHIN;
         answer = answer == SCOPE_WITHIN ? check_new_levels(&scope_check) : answer;
         answer = answer == SCOPE_WITHIN ? note_stock_role(&scope_check, command) : answer;
+    }
+    if (answer == SCOPE_WITHIN && adds_to_import(command)) {
+        answer = check_extended_import(&scope_check);
     }
     return answer == SCOPE_WITHIN ? claim_extension(&scope_check) : answer;
 }

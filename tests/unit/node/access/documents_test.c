@@ -262,8 +262,8 @@ static void an_undo_needs_the_levels_adjustments_and_cutoffs(void **state)
     assert_false(may("stock@1", undo));
     assert_false(may("stock@1", COMMAND(UNDO_IMPORT, .import_id = TEXT("f"), .dry_run = true)));
 
-    assert_true(may("stock@2:B", complete));
-    assert_false(may("stock@2:BB", complete));
+    assert_true(may("stock@2:A stock@2:B", complete));
+    assert_false(may("stock@2:A stock@2:BB", complete));
     assert_false(may("stock@1", complete));
     execute(complete);
     assert_false(may("stock@2:A", undo));
@@ -281,6 +281,68 @@ static void an_undo_needs_the_levels_adjustments_and_cutoffs(void **state)
     struct scope_call nearly_spent = {
         .caller = caller, .ledger = ledger, .records_read = LIMIT_SCOPE_RECORDS - 2};
     assert_int_equal(authorize(&nearly_spent, &copy), SCOPE_OUTSIDE);
+    caller_release(caller);
+}
+
+static void adding_to_a_partial_count_needs_its_other_skus(void **state)
+{
+    (void)state;
+    execute(COMMAND(SET_STOCK, .sku = TEXT("B")));
+    execute(COMMAND(SET_STOCK, .sku = TEXT("B2")));
+    execute(COMMAND(OPEN_COUNT, .count_id = TEXT("a"), LINES({TEXT("A"), 0, 0})));
+    execute(
+        COMMAND(OPEN_COUNT, .count_id = TEXT("ab"), LINES({TEXT("A"), 0, 0}, {TEXT("B"), 0, 0})));
+    execute(COMMAND(OPEN_COUNT, .count_id = TEXT("whole")));
+    execute(COMMAND(SUBMIT_COUNT, .count_id = TEXT("whole"), LINES(A_IN(0))));
+    struct ledger_command submit =
+        COMMAND(SUBMIT_COUNT, .count_id = TEXT("a"), LINES({TEXT("B"), 0, 1}));
+    assert_false(may("stock:B", submit));
+    assert_true(may("stock:A stock:B", submit));
+    assert_true(may("stock@1", submit));
+    submit.count_id = BYTES_LITERAL("ab");
+    assert_true(may("stock:B", submit));
+    submit.count_id = BYTES_LITERAL("whole");
+    assert_true(may("stock:B", submit));
+    assert_false(may("stock:B", COMMAND(SUBMIT_COUNT, .count_id = TEXT("ab"),
+                                        LINES({TEXT("B"), 0, 1}, {TEXT("B2"), 0, 1}))));
+}
+
+static void adding_to_an_import_needs_access_to_it(void **state)
+{
+    (void)state;
+    static const char *const foreign_ids[] = {"row", "cutoff", "pending"};
+    struct ledger_command additions[] = {
+        COMMAND(SET_STOCK, .sku = TEXT("A"), .warehouse = 1),
+        COMMAND(SET_POLICY, .sku = TEXT("A"), .warehouse = 1, .has_safety_stock = true),
+        COMMAND(COMPLETE_IMPORT, .warehouse = 1, .as_of_ms = NOW_MS)};
+    execute(COMMAND(SET_STOCK, .sku = TEXT("A"), .warehouse = 2, .quantity = 9,
+                    .import_id = TEXT("row")));
+    execute(COMMAND(SET_STOCK, .sku = TEXT("B"), .warehouse = 2, .import_id = TEXT("row")));
+    execute(
+        COMMAND(COMPLETE_IMPORT, .import_id = TEXT("cutoff"), .warehouse = 2, .as_of_ms = NOW_MS));
+    turn_approvals_on();
+    execute_expecting(COMMAND(SET_STOCK, .sku = TEXT("C"), .warehouse = 2, .quantity = 5000,
+                              .import_id = TEXT("pending")),
+                      LEDGER_AWAITS_APPROVAL);
+    for (size_t i = 0; i < sizeof additions / sizeof additions[0]; i++) {
+        for (size_t j = 0; j < sizeof foreign_ids / sizeof foreign_ids[0]; j++) {
+            additions[i].import_id = bytes_of_string(foreign_ids[j]);
+            assert_false(may("stock@1", additions[i]));
+            assert_true(may("stock@1 stock@2", additions[i]));
+        }
+        additions[i].import_id = BYTES_LITERAL("new");
+        assert_true(may("stock@1", additions[i]));
+    }
+
+    /* A call reads one record of an import, however many rows either of them has. */
+    struct caller *caller = caller_with("stock@1 stock@2:A");
+    struct scope_call call = {.caller = caller, .ledger = ledger};
+    additions[0].import_id = BYTES_LITERAL("row");
+    assert_int_equal(authorize(&call, &additions[0]), SCOPE_WITHIN);
+    assert_int_equal(authorize(&call, &additions[0]), SCOPE_WITHIN);
+    assert_int_equal(call.records_read, 1);
+    additions[0].import_id = BYTES_LITERAL("cutoff");
+    assert_int_equal(authorize(&call, &additions[0]), SCOPE_OUTSIDE);
     caller_release(caller);
 }
 
@@ -374,7 +436,27 @@ static void a_document_cannot_grow_under_a_scoped_command(void **state)
         COMMAND(SET_STOCK, .quantity = 9, .sku = TEXT("A"), .warehouse = 2, .import_id = TEXT("f"));
     execute(row);
     row.warehouse = 1;
-    assert_true(conflict("stock@2", COMMAND(UNDO_IMPORT, .import_id = TEXT("f")), "stock@1", row));
+    assert_true(
+        conflict("stock@2", COMMAND(UNDO_IMPORT, .import_id = TEXT("f")), "stock@1 stock@2", row));
+}
+
+static void two_scopes_cannot_extend_a_document_at_once(void **state)
+{
+    (void)state;
+    execute(COMMAND(OPEN_COUNT, .count_id = TEXT("c"), LINES({TEXT("A"), 0, 0})));
+    const struct ledger_command add_b =
+        COMMAND(SUBMIT_COUNT, .count_id = TEXT("c"), LINES({TEXT("B"), 0, 1}));
+    const struct ledger_command add_c =
+        COMMAND(SUBMIT_COUNT, .count_id = TEXT("c"), LINES({TEXT("C"), 0, 1}));
+    assert_true(conflict("stock:A stock:B", add_b, "stock:A stock:C", add_c));
+    assert_false(conflict("stock@1", add_b, "stock", add_c));
+
+    const struct ledger_command row_1 =
+        COMMAND(SET_STOCK, .sku = TEXT("A"), .warehouse = 1, .import_id = TEXT("new"));
+    const struct ledger_command row_2 =
+        COMMAND(SET_STOCK, .sku = TEXT("A"), .warehouse = 2, .import_id = TEXT("new"));
+    assert_true(conflict("stock@1", row_1, "stock@2", row_2));
+    assert_false(conflict("stock@1", row_1, "stock@1", row_1));
 }
 
 static void an_edit_in_the_same_batch_gains_nothing(void **state)
@@ -516,8 +598,11 @@ int main(void)
         LEDGER_TEST(order_commands_create_no_warehouse),
         LEDGER_TEST(an_approver_needs_all_levels_of_the_waiting_command),
         LEDGER_TEST(an_undo_needs_the_levels_adjustments_and_cutoffs),
+        LEDGER_TEST(adding_to_a_partial_count_needs_its_other_skus),
+        LEDGER_TEST(adding_to_an_import_needs_access_to_it),
         LEDGER_TEST(the_receipt_that_closed_a_transfer_can_be_retried),
         LEDGER_TEST(a_document_cannot_grow_under_a_scoped_command),
+        LEDGER_TEST(two_scopes_cannot_extend_a_document_at_once),
         LEDGER_TEST(an_edit_in_the_same_batch_gains_nothing),
         LEDGER_TEST(hidden_rows_end_a_page_but_not_the_list),
         LEDGER_TEST(pending_adjustments_are_found_behind_many_superseded_ones),
