@@ -81,7 +81,9 @@ class NetFigures(FeedCase):
 
 class Times(FeedCase):
     def test_a_date_without_a_time_warns(self) -> None:
-        self.assertIn("read as the start of that day", self.load(text_of({"A": 1}), "--as-of", "yesterday"))
+        notes = self.load(text_of({"A": 1}), "--as-of", "yesterday")
+        self.assertRegex(notes, r"read as the start of that day \(\d{4}-\d\d-\d\d 00:00")
+        self.assertIn("count twice", notes)
         self.assertNotIn("warning", self.load(text_of({"A": 1}), "--as-of", "now"))
 
     def test_a_local_time_that_occurs_twice_is_refused(self) -> None:

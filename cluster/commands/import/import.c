@@ -124,10 +124,10 @@ static bool take_as_of(struct cli *cli)
     int64_t start_ms;
     int64_t end_ms;
     if (good && moment_parse_day(as_of, now_ms, &start_ms, &end_ms)) {
+        moment_report_date(cli, "--as-of", as_of, import.as_of_ms);
         cli_note(cli,
-                 "warning: --as-of %s is read as the start of that day, so the day's sales and "
-                 "deliveries count twice if the file includes them; give the time of the export",
-                 as_of);
+                 "warning: that day's sales and deliveries count twice if the file includes them; "
+                 "give --as-of the time of the export");
     }
     return good || cli_fail(cli, EXIT_CODE_USAGE, "--as-of \"%s\" %s", as_of, error.text);
 }
