@@ -209,7 +209,7 @@ class Recording(CommandCase):
         self.given("transfer ship #t A=3 --to 2 --from damaged", "stock transfer A=1 --to 2 --from damaged")
         self.assertRegex(self.cli("transfer list #t").stdout, r"CONDITION .*\n.* damaged ")
         self.assertEqual(self.objects("transfer list #t")[0]["condition"], "DAMAGED")
-        self.assertIn("receive that transfer with --as damaged", self.cli("export transfers").stderr)
+        self.assertIn(",DAMAGED", self.cli("export transfers").stdout)
         self.given("transfer receive #t")
         self.assertRegex(self.cli("transfer list #t --closed").stdout, r"CONDITION\n.* damaged\n")
         self.assert_stock(2, on_hand=4, damaged=4)

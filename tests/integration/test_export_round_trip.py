@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 import harness  # first: it finds grpcio and the stubs
-from command import DONE, REFUSED, CommandCase
+from command import DONE, REFUSED, USAGE, CommandCase
 from harness import WORK
 
 EXPORTS = ("warehouses", "stock", "items", "transfers", "orders")
@@ -20,6 +20,7 @@ EXPORTS = ("warehouses", "stock", "items", "transfers", "orders")
 INCIDENTAL = {
     "created_at", "updated_at", "counted_at", "observed_at", "last_index", "log_index", "version", "actor", "reason"
 }  # fmt: skip
+TRANSFER_KEYS = ("transfer_id", "to_warehouse", "from_outside", "expected_at", "condition", "lines")
 SEEDS = int(os.environ.get("HOLDFAST_ROUND_TRIPS", "2"))
 
 
@@ -68,10 +69,7 @@ class Ledger:
             "items": [essence(each) for each in self.read("item", "search")],
             "holds": holds,
             "queues": {level: [order for *_, order in sorted(queue)] for level, queue in queues.items()},
-            "transfers": [
-                [each.get(key) for key in ("transfer_id", "to_warehouse", "from_outside", "expected_at", "lines")]
-                for each in transfers
-            ],
+            "transfers": [[each.get(key) for key in TRANSFER_KEYS] for each in transfers],
             "incoming": [(each["sku"], each["incoming"]) for each in self.read("stock", "list")],
         }
 
@@ -222,6 +220,41 @@ class RoundTrip(CommandCase):
         (departure,) = [row for row in target.read("export", "history") if row["op"] == "TRANSFER_OUT"]
         self.assertEqual(departure["occurred_at"], "2020-11-20T07:35:00.000Z")
         self.assertEqual(target.state(), source.state())
+
+    def test_unsellable_goods_in_transit_stay_unsellable(self) -> None:
+        source = Ledger(self)
+        source.do("stock set A 9", "stock mark A 5 --as damaged", "transfer ship t A=2 --to 2 --from damaged")
+        source.do("stock set B 3", "stock mark B 3 --as inspection", "transfer ship u B=3 --to 2 --from inspection")
+        source.do("stock set C 5", "stock mark C 3 --as damaged", "order reserve o C=2")
+        source.do("transfer ship v C=3 --to 2 --from damaged", "stock retire C")
+        target = self.copy(source)
+        target.do("transfer receive t", "transfer receive u")
+        arrived = [each for each in target.read("export", "stock", "--warehouse", 2) if each["on_hand"] > 0]
+        self.assertEqual([(each["damaged"], each["inspection"]) for each in arrived], [(2, 0), (0, 3)])
+
+        path = source.export()["transfers"]
+        path.write_text(path.read_text().replace("INSPECTION", "BROKEN"))
+        self.assertIn("use SELLABLE, DAMAGED or INSPECTION", target.run("import", path, status=USAGE).stderr)
+
+    def test_shortfalls_are_kept(self) -> None:
+        source = Ledger(self)
+        source.do("stock set A 1", "order sell a A=4 --force")
+        source.do("stock set HELD 2", "order reserve h HELD=2", "order sell b HELD=3 --force")
+        source.do("stock set OLD 1", "transfer ship t OLD=1 --to 2", "order sell c OLD=2 --force")
+        source.do("stock retire OLD --warehouse 1")
+        target = self.copy(source)
+        self.assertEqual([each["shortfall"] for each in target.read("export", "stock", "--warehouse", 1)], [3, 1, 2])
+        history = source.read("export", "history", "--sku-prefix", "A")
+        self.assertEqual([row["forced"] for row in history if row["op"] in ("SET", "DEDUCT")], [0, 1])
+
+    def test_a_shortfall_is_read_only_from_an_export_without_units(self) -> None:
+        ledger = Ledger(self)
+        path = WORK.new("foreign") / "stock.csv"
+        for text in ("sku,on_hand,shortfall\nA,0,7\n", "sku,on_hand,log_index,shortfall\nB,4,1,7\n"):
+            path.write_text(text)
+            ledger.run("import", path)
+        levels = [(each["on_hand"], each["shortfall"]) for each in ledger.read("export", "stock")]
+        self.assertEqual(levels, [(0, 0), (4, 0)])
 
     def test_random_ledgers(self) -> None:
         for seed in range(SEEDS):

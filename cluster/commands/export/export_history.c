@@ -62,6 +62,7 @@ static const char *const history_columns[] = {"sku",
                                               "backorder_limit",
                                               "occurred_at",
                                               "import_id",
+                                              "forced",
                                               NULL};
 
 struct history_export {
@@ -188,6 +189,7 @@ static void write_history_page(struct export *export, const struct history_page 
         write_availability(sheet, row_message);
         sheet_time(sheet, row_message->occurred_at_ms);
         sheet_text(sheet, row_message->import_id);
+        sheet_uint(sheet, row_message->forced);
         export->rows++;
     }
 }

@@ -4,25 +4,17 @@
  */
 #include "cli/subcommand.h"
 #include "export.h"
-#include "output/table.h"
 
-static const char *const columns[] = {
-    "transfer_id", "sku",   "from_warehouse", "to_warehouse", "in_transit", "created_at",
-    "expected_at", "actor", "reason",         "log_index",    NULL};
+static const char *const columns[] = {"transfer_id", "sku",        "from_warehouse", "to_warehouse",
+                                      "in_transit",  "created_at", "expected_at",    "actor",
+                                      "reason",      "log_index",  "condition",      NULL};
 
-/* The file's columns are a released interface, and none of them holds the condition. */
-static void warn_about_condition(const struct cli *cli, const hf_v1_transfer_on_its_way *transfer)
+static const char *condition_name(hf_v1_condition condition)
 {
-    const char *condition =
-        transfer->condition == HF_V1_CONDITION_DAMAGED ? "damaged" : "inspection";
-    struct buffer id = {0};
-    append_name(&id, bytes_of_string(transfer->transfer_id));
-    progress_clear();
-    cli_note(cli,
-             "warning: the file does not record that the units of transfer %.*s are unsellable. "
-             "If you import it, receive that transfer with --as %s",
-             (int)id.len, (const char *)id.data, condition);
-    buffer_free(&id);
+    if (condition == HF_V1_CONDITION_DAMAGED) {
+        return "DAMAGED";
+    }
+    return condition == HF_V1_CONDITION_INSPECTION ? "INSPECTION" : "SELLABLE";
 }
 
 /* Writes the lines of a transfer, or nothing if it was closed after it was listed. Returns false
@@ -38,9 +30,6 @@ static bool write_transfer(struct export *export, const char *id)
     if (verdict < 0) {
         cli_fail_call(cli, verdict, reply->message, NULL);
     }
-    if (verdict == HF_OK && reply->transfer->condition > HF_V1_CONDITION_SELLABLE) {
-        warn_about_condition(cli, reply->transfer);
-    }
     for (size_t i = 0; verdict == HF_OK && i < reply->transfer->lines_count; i++) {
         const hf_v1_transfer_on_its_way *transfer = reply->transfer;
         sheet_text(sheet, id);
@@ -53,6 +42,7 @@ static bool write_transfer(struct export *export, const char *id)
         sheet_text(sheet, transfer->actor);
         sheet_text(sheet, transfer->reason);
         sheet_uint(sheet, reply->log_index);
+        sheet_text(sheet, condition_name(transfer->condition));
         export->rows++;
     }
     hf_free(reply);

@@ -528,9 +528,9 @@ static bool inspect_ledger(struct stocks_import *run)
 static bool send_rows(struct stocks_import *run)
 {
     size_t count = stock_list_count(&run->list);
+    bool is_signed = ledger_rules_have(&run->rules, IMPORT_SIGNED_VERSION);
     /* Only an overwritten stock level can lose marks or a shortfall. */
-    bool has_side_effects = run->import->overwrite && !run->was_empty &&
-                            ledger_rules_have(&run->rules, IMPORT_SIGNED_VERSION);
+    bool has_side_effects = run->import->overwrite && !run->was_empty && is_signed;
     const struct sending sending = {
         .cli = run->import->cli,
         .count = count,
@@ -545,7 +545,8 @@ static bool send_rows(struct stocks_import *run)
         return false;
     }
     return count == 0 ||
-           (sending_run(&sending) && restore_conditions(run->import, &run->list, &run->refused) &&
+           (sending_run(&sending) &&
+            restore_conditions(run->import, &run->list, is_signed, &run->refused) &&
             stock_list_look_up(&run->list, sending.cli, run->was_applied, note_all_applied, run));
 }
 

@@ -10,6 +10,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "files/cell.h"
 #include "files/cell_time.h"
 #include "import.h"
 #include "output/summary.h"
@@ -22,7 +23,8 @@ enum column {
     COLUMN_TO,
     COLUMN_UNITS,
     COLUMN_SHIPPED,
-    COLUMN_EXPECTED
+    COLUMN_EXPECTED,
+    COLUMN_CONDITION
 };
 
 static const struct table_column columns[] = {
@@ -33,6 +35,7 @@ static const struct table_column columns[] = {
     [COLUMN_UNITS] = {.name = "in_transit"},
     [COLUMN_SHIPPED] = {.name = "created_at"},
     [COLUMN_EXPECTED] = {.name = "expected_at", .optional = true},
+    [COLUMN_CONDITION] = {.name = "condition", .optional = true},
     {.name = NULL},
 };
 static const struct table_layout layout = {.name = "goods in transit",
@@ -48,7 +51,8 @@ struct transfer {
     bool from_outside;
     int64_t shipped_ms;
     int64_t expected_ms;
-    struct buffer lines; /* hf_line; each owns its SKU string */
+    hf_v1_condition condition; /* 0 for sellable units, which need no ledger version 5 */
+    struct buffer lines;       /* hf_line; each owns its SKU string */
 };
 
 struct transfers_import {
@@ -83,6 +87,25 @@ static bool take_time(const struct table_file *file, enum column column, int64_t
            table_file_refuse(file, column, error, "%s", why.text);
 }
 
+static bool take_condition(const struct table_file *file, struct transfer *row, struct error *error)
+{
+    struct bytes cell = table_file_text(file, COLUMN_CONDITION);
+    if (cell.len == 0 || cell_is_name(cell, "sellable")) {
+        return true;
+    }
+    if (cell_is_name(cell, "damaged")) {
+        row->condition = HF_V1_CONDITION_DAMAGED;
+    } else if (cell_is_name(cell, "inspection")) {
+        row->condition = HF_V1_CONDITION_INSPECTION;
+    } else {
+        return table_file_refuse(file, COLUMN_CONDITION, error,
+                                 "is unknown; use SELLABLE, DAMAGED or INSPECTION");
+    }
+    return (!row->from_outside && row->expected_ms == 0) ||
+           table_file_refuse(file, COLUMN_CONDITION, error,
+                             "requires a from_warehouse other than 0, and an empty expected_at");
+}
+
 static bool take_row(void *user, const struct table_file *file, struct error *error)
 {
     struct transfers_import *run = user;
@@ -103,6 +126,9 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
     }
     row.to_warehouse = (uint32_t)to;
     row.from_outside = from == 0;
+    if (!take_condition(file, &row, error)) {
+        return false;
+    }
     uint32_t previous_count = run->ids.count;
     uint32_t number = id_table_add(&run->ids, id);
     if (number == previous_count) {
@@ -110,10 +136,12 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
     }
     struct transfer *transfer = transfer_at(run, number);
     if (row.to_warehouse != transfer->to_warehouse || row.from_outside != transfer->from_outside ||
-        row.shipped_ms != transfer->shipped_ms || row.expected_ms != transfer->expected_ms) {
-        return table_file_refuse(file, COLUMN_ID, error,
-                                 "has another destination, origin or time than on line %" PRIu64,
-                                 transfer->line);
+        row.shipped_ms != transfer->shipped_ms || row.expected_ms != transfer->expected_ms ||
+        row.condition != transfer->condition) {
+        return table_file_refuse(
+            file, COLUMN_ID, error,
+            "has another destination, origin, time or condition than on line %" PRIu64,
+            transfer->line);
     }
     if (transfer->lines.len == LIMIT_LINES * sizeof(hf_line)) {
         return table_file_refuse(file, COLUMN_ID, error, "has more than %d lines", LIMIT_LINES);
@@ -145,6 +173,22 @@ static hf_verdict look_up(struct cli *cli, const char *id, bool closed)
     return verdict;
 }
 
+/* The ledger offsets a late departure in on_hand, but takes its units off the source's marks. The
+ * stock list already excludes them, so they are marked first, as of the same time. */
+static void add_mark(struct restoration *restoration, const struct transfer *transfer,
+                     const hf_line *line)
+{
+    hf_request mark = HF_REQUEST(HF_MARK_STOCK);
+    mark.command.sku = line->sku;
+    mark.command.warehouse = line->warehouse;
+    mark.command.quantity = line->quantity;
+    mark.command.reason = IMPORT_REASON;
+    mark.condition = transfer->condition;
+    mark.occurred_at_ms = transfer->shipped_ms;
+    mark.force = true;
+    restoration_add(restoration, &mark);
+}
+
 static hf_verdict ship(struct cli *cli, const char *id, const struct transfer *transfer,
                        struct error *why)
 {
@@ -155,12 +199,17 @@ static hf_verdict ship(struct cli *cli, const char *id, const struct transfer *t
     request.transfer_id = id;
     request.to_warehouse = transfer->to_warehouse;
     request.from_outside = transfer->from_outside;
+    request.from_condition = transfer->condition;
+    request.force = transfer->condition != 0; /* the source may have fewer units than it shipped */
     request.expected_at_ms = transfer->expected_ms;
     request.occurred_at_ms = transfer->from_outside ? 0 : transfer->shipped_ms;
     for (size_t i = 0; !transfer->from_outside && i < request.command.line_count; i++) {
         const hf_line *line = &request.command.lines[i];
         /* An empty need requires only that the source level is not retired. */
         restoration_need(&restoration, line->sku, line->warehouse, (struct restore_need){0});
+        if (transfer->condition != 0) {
+            add_mark(&restoration, transfer, line);
+        }
     }
     restoration_add(&restoration, &request);
     return restoration_send(&restoration, cli, why);

@@ -11,6 +11,7 @@
 #include "cli/pages.h"
 #include "files/stock_keys.h"
 #include "import.h"
+#include "ledger_rules.h"
 
 /* The commands that run before (`setup`) and after (`cleanup`) the caller's commands. */
 struct wrapping {
@@ -71,7 +72,23 @@ static int64_t temporary_units(const hf_v1_stock *stock, struct restore_need nee
     return extra_units > 0 && extra_units <= LIMIT_QUANTITY - stock->on_hand ? extra_units : 0;
 }
 
-static void wrap_level(struct wrapping *wrapping, const hf_v1_stock *stock,
+/* A SetStock replaces the shortfall, so it must be booked again. That needs ledger version 5. */
+static void keep_shortfall(struct wrapping *wrapping, struct cli *cli, const hf_v1_stock *stock)
+{
+    struct ledger_rules rules = {0};
+    if (stock->shortfall == 0 || stock->on_hand != 0) {
+        return;
+    }
+    ledger_rules_read_version(&rules, cli);
+    if (ledger_rules_have(&rules, IMPORT_SIGNED_VERSION)) {
+        hf_request *adjust =
+            append_command(&wrapping->cleanup, HF_ADJUST_STOCK, stock->sku, stock->warehouse);
+        adjust->command.quantity = -stock->shortfall;
+        adjust->force = true;
+    }
+}
+
+static void wrap_level(struct wrapping *wrapping, struct cli *cli, const hf_v1_stock *stock,
                        struct restore_need need)
 {
     int64_t extra_units = temporary_units(stock, need);
@@ -91,6 +108,9 @@ static void wrap_level(struct wrapping *wrapping, const hf_v1_stock *stock,
             append_command(&wrapping->cleanup, HF_SET_STOCK, stock->sku, stock->warehouse);
         set->command.quantity = stock->on_hand;
         set->force = true;
+    }
+    if (extra_units > 0 || stock->retired) {
+        keep_shortfall(wrapping, cli, stock);
     }
     if (need.backordered > 0 && limit > stock->backorder_limit && limit <= LIMIT_QUANTITY) {
         hf_request *policy =
@@ -196,7 +216,7 @@ static hf_verdict wrap_and_execute(const struct restoration *restoration, struct
     hf_verdict verdict = wrap_warehouses(&wrapping, restoration, cli);
     for (size_t i = 0; levels != NULL && i < levels->count; i++) {
         if (levels->items[i].verdict == HF_OK) {
-            wrap_level(&wrapping, hf_stock_message_at(levels, i), needs_of(restoration)[i]);
+            wrap_level(&wrapping, cli, hf_stock_message_at(levels, i), needs_of(restoration)[i]);
         }
     }
     /* Complete the batch in `setup`: the caller's commands follow, and then the cleanup. */

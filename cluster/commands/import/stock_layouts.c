@@ -33,6 +33,7 @@
         [STOCK_RETIRED] = PLAIN("retired"),                                                        \
         [STOCK_DELETED] = SHOP_DELETED,                                                            \
         [STOCK_AS_OF] = PLAIN("as_of"),                                                            \
+        [STOCK_SHORTFALL] = PLAIN("shortfall"),                                                    \
         {.name = NULL}}
 #define THREE_COLUMNS(...) COLUMNS(__VA_ARGS__, NONE, NONE, NONE, NONE, NONE)
 /* clang-format on */

@@ -26,6 +26,7 @@ enum stock_column {
     STOCK_RETIRED,
     STOCK_DELETED,
     STOCK_AS_OF,
+    STOCK_SHORTFALL,
 };
 
 /* A column that has the quantities of one location. */

@@ -227,6 +227,11 @@ static bool take_conditions(const struct reader *reader, struct stock_row *row, 
         return good;
     }
     row->retired = cell_is_set(table_file_text(file, STOCK_RETIRED));
+    /* A quantity that was edited into the row replaces the shortfall. */
+    if (row->on_hand == 0 &&
+        !take_optional(file, STOCK_SHORTFALL, LIMIT_QUANTITY, &row->exported_shortfall, error)) {
+        return false;
+    }
     return take_optional(file, STOCK_DAMAGED, row->on_hand, &row->damaged, error) &&
            take_optional(file, STOCK_INSPECTION, row->on_hand - row->damaged, &row->inspection,
                          error);
@@ -477,17 +482,25 @@ static void find_locations(struct reader *reader)
     }
 }
 
+static bool has_column_named(const struct table_file *file, const char *name)
+{
+    struct column_names names = table_file_names(file);
+    for (size_t i = 0; i < names.count; i++) {
+        if (column_is_named(names.each[i], name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns true if the version column is a shop's own row version. Such a table is recognized by an
  * id column and a quantity column that is not named on_hand. */
 static bool has_foreign_version(const struct reader *reader)
 {
     struct column_names names = table_file_names(reader->file);
     struct bytes heading;
-    bool has_id = false;
-    for (size_t i = 0; i < names.count; i++) {
-        has_id = has_id || column_is_named(names.each[i], "id");
-    }
-    return has_id && !column_is_mapped(&reader->import->form->choices, "version", &heading) &&
+    return has_column_named(reader->file, "id") &&
+           !column_is_mapped(&reader->import->form->choices, "version", &heading) &&
            table_file_column_name(reader->file, STOCK_VERSION) != NULL &&
            !column_is_named(names.each[table_file_position(reader->file, STOCK_QUANTITY)],
                             "on_hand");
@@ -522,6 +535,11 @@ static void choose_columns(struct reader *reader)
     }
     if (reader->list->is_feed || has_foreign_version(reader)) {
         table_file_move(reader->file, STOCK_VERSION, TABLE_NO_CELL);
+    }
+    /* In other systems' files, a shortfall is usually the quantity to reorder. */
+    if (reader->list->is_feed || !(has_column_named(reader->file, "log_index") ||
+                                   column_is_mapped(choices, "shortfall", &heading))) {
+        table_file_move(reader->file, STOCK_SHORTFALL, TABLE_NO_CELL);
     }
     if (column_is_mapped(choices, "on_hand", &heading) &&
         !column_is_mapped(choices, "new_quantity", &heading)) {

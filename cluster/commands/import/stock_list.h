@@ -18,10 +18,11 @@ struct stock_row {
     int64_t as_of_ms; /* the observation time in a feed; otherwise 0 */
     struct import_policy policy;
     int64_t shortfall; /* of the stock level before the import; see stock_list_read_shortfalls */
-    /* In a feed, a mark may be MARK_NOT_STATED. Otherwise these three apply only if the import
+    /* In a feed, a mark may be MARK_NOT_STATED. Otherwise these four apply only if the import
      * creates the stock level. */
     int64_t damaged;
     int64_t inspection;
+    int64_t exported_shortfall;
     bool retired;
     bool is_created; /* true if this import, or an earlier run of it, created the level */
 };
@@ -64,9 +65,10 @@ void stock_list_free(struct stock_list *list);
  * order, so the nodes read and write their files sequentially. */
 void stock_list_sort(struct stock_list *list);
 
-/* Applies the damaged, inspection and retired columns to the stock levels that the import created.
- * Returns false after reporting an error. */
-bool restore_conditions(const struct import *import, const struct stock_list *list,
+/* Applies the damaged, inspection, retired and shortfall columns to the stock levels that the
+ * import created. `can_force` is false below ledger version 5. Returns false after reporting an
+ * error. */
+bool restore_conditions(const struct import *import, const struct stock_list *list, bool can_force,
                         struct line_errors *refused);
 
 /* Adds a message to `line_errors` with a prefix such as "FILE: line 5: apple in warehouse 2 ". */
