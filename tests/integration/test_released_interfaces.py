@@ -146,6 +146,8 @@ MAY_GROW_SINCE_THIRD = MAY_GROW_SINCE_SECOND | {
     "hf_v1_command_result", "hf_v1_history_row", "hf_v1_waiting_adjustment", "hf_v1_transfer_on_its_way", "hf_log",
     "hf_v1_get_report_response", "hf_v1_report_row", "hf_v1_reorder_advice",
 }  # fmt: skip
+# The name of a function pointer, or of any other member.
+MEMBER = re.compile(r"\(\*(\w+)\)\([^;]*;|(\w+)(?:\[[^]]*\])*;")
 
 
 class Library(harness.TestCase):
@@ -192,6 +194,31 @@ class Library(harness.TestCase):
 
     def test_layouts_and_numbers_are_the_same(self):
         self.assertEqual(self.measured(self.release.include), self.measured(SOURCES / "client" / "include"))
+
+    def members_in(self, include):
+        """Returns the source that includes all headers, and the names of each struct's members."""
+        source = "".join(f"#include <holdfast/{path.name}>\n" for path in sorted((include / "holdfast").glob("*.h")))
+        text = subprocess.run(["cc", "-E", "-P", "-I", include, "-"], input=source, capture_output=True, text=True, check=True).stdout
+        structs = re.findall(r"^(?:typedef )?struct (hf_\w+) \{(.*?)^\}", text, re.DOTALL | re.MULTILINE)
+        return source, {name: ["".join(each) for each in MEMBER.findall(body)] for name, body in structs}
+
+    def evaluate(self, include, source, expressions):
+        directory = WORK.new("padding")
+        rows = "".join(f'    printf("%zu\\n", {each});\n' for each in expressions)
+        (directory / "padding.c").write_text(f"{source}#include <stdio.h>\n\nint main(void)\n{{\n{rows}}}\n")
+        subprocess.run(["cc", "-I", include, "padding.c", "-o", "padding"], cwd=directory, check=True)
+        return [int(each) for each in subprocess.run([directory / "padding"], capture_output=True, text=True, check=True).stdout.split()]
+
+    def test_no_new_member_lies_in_released_padding(self):
+        """A released program may leave padding uninitialized, so the library must not read a member from it."""
+        include = SOURCES / "client" / "include"
+        old_source, old = self.members_in(self.release.include)
+        source, new = self.members_in(include)
+        self.assertGreater(len(old), 20)
+        added = [(name, member) for name in sorted(old.keys() - self.may_grow) for member in new[name] if member not in old[name]]
+        sizes = self.evaluate(self.release.include, old_source, [f"sizeof(struct {name})" for name, _ in added])
+        offsets = self.evaluate(include, source, [f"offsetof(struct {name}, {member})" for name, member in added])
+        self.assertEqual([each for each, size, offset in zip(added, sizes, offsets, strict=True) if offset < size], [])
 
     def test_sources_compile_with_today_s_header(self):
         """Those that use all of it: that release's example, and its `holdfast` command."""
