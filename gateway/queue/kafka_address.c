@@ -61,7 +61,8 @@ static bool set_query_properties(rd_kafka_conf_t *conf, const char *settings, st
     bool ok = true;
     while (ok && rest.len > 0) {
         struct bytes value;
-        struct bytes name = broker_url_split(broker_url_split(rest, '&', &rest), '=', &value);
+        struct bytes property = broker_url_split(rest, '&', &rest);
+        struct bytes name = broker_url_split(property, '=', &value);
         char *decoded_name = broker_url_decode(name);
         char *decoded = broker_url_decode(value);
         ok = decoded_name != NULL && decoded != NULL

@@ -283,12 +283,14 @@ static bool check_item_row(struct audit_run *run, struct bytes key, struct bytes
     struct bytes sku;
     struct item_record item;
     struct item_terms terms;
-    enum store_result result =
-        item_index_key_read(key, &term, &sku)
-            ? run->store.ops->get(run->store.store, LEDGER_KIND_ITEM, sku, &value, error)
-            : STORE_ABSENT;
+    struct bytes item_value;
+    enum store_result result = STORE_ABSENT;
+    (void)value;
+    if (item_index_key_read(key, &term, &sku)) {
+        result = run->store.ops->get(run->store.store, LEDGER_KIND_ITEM, sku, &item_value, error);
+    }
     terms.count = 0;
-    if (result == STORE_FOUND && item_record_decode(value, &item, &why)) {
+    if (result == STORE_FOUND && item_record_decode(item_value, &item, &why)) {
         item_terms_of(&item, &terms);
     }
     if (result != STORE_ERROR && (terms.count == 0 || !item_terms_have(&terms, &term))) {

@@ -64,7 +64,8 @@ static void write_fixed(struct buffer *out, const struct history_record *row)
 static void read_fixed(struct reader *in, uint8_t format, struct history_record *row)
 {
     row->op = (enum history_op)read_enum(in, HISTORY_SET, HISTORY_REJECTED);
-    in->failed |= row->op > HISTORY_COVER && history_op_moves_units(row->op);
+    /* The operations between these two were added with the sparse format. */
+    in->failed |= row->op > HISTORY_COVER && row->op < HISTORY_LOW_STOCK;
     row->on_hand_before = read_quantity(in);
     row->on_hand_after = read_quantity(in);
     row->reserved_before = read_quantity(in);
@@ -185,8 +186,9 @@ static void read_sparse(struct reader *in, struct history_record *row)
     sparse_read(in, row, numbers, SPARSE_COUNT(numbers));
     unsigned mask = read_u16(in);
     in->failed = in->failed || mask >> SPARSE_COUNT(texts) != 0;
-    for (; mask != 0 && !in->failed; mask &= mask - 1) {
-        struct bytes *text = (void *)((char *)row + texts[__builtin_ctz(mask)]);
+    for (; mask != 0 && !in->failed; mask &= mask - 1) { /* each step clears the lowest set bit */
+        size_t offset = texts[__builtin_ctz(mask)];
+        struct bytes *text = (void *)((char *)row + offset);
         *text = read_bytes16(in);
         in->failed = in->failed || text->len == 0;
     }

@@ -320,8 +320,10 @@ enum tls_reload_result tls_context_poll(struct tls_context *context, uint64_t no
     context->checked_ms = now_ms;
     bool found = stat_files(context, &now, why);
     if (!found) {
-        now = (struct file_stamps){0}; /* debounced like any other change */
+        now = (struct file_stamps){0}; /* missing files count as one more version of the files */
     }
+    /* A server waits until two polls see the same files, because a certificate and its key are
+     * replaced one after the other. */
     bool is_stable = !context->is_server || stamps_equal(&now, &context->seen);
     context->seen = now;
     if (!is_stable || stamps_equal(&now, &context->used)) {
