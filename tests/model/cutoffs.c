@@ -34,20 +34,57 @@ static void drop_replaced(struct model *model, const struct complete_feed *added
     }
 }
 
-static void drop_oldest(struct model *model, const struct complete_feed *added)
+/* Counts the cutoffs of the warehouse whose prefixes agree with `prefix` in their first `length`
+ * bytes. A prefix that is shorter than that agrees only with itself. */
+static uint32_t group_size(const struct model *model, uint32_t warehouse, struct bytes prefix,
+                           size_t length)
 {
-    uint32_t of_warehouse = 0;
+    uint32_t size = 0;
+    for (uint32_t i = 0; i < model->cutoffs.count; i++) {
+        const struct complete_feed *feed = &model->cutoffs.items[i];
+        size += feed->warehouse == warehouse &&
+                (prefix.len < length
+                     ? bytes_equal(feed->cutoff.sku_prefix, prefix)
+                     : bytes_begin_with(feed->cutoff.sku_prefix, bytes_of(prefix.data, length)));
+    }
+    return size;
+}
+
+/* Follows the largest group of prefixes byte by byte, and drops the oldest cutoff at its end. */
+static void drop_from_largest_group(struct model *model, uint32_t warehouse)
+{
+    struct bytes chosen = {NULL, 0};
+    uint32_t position = 0;
+    for (size_t length = 0; length <= chosen.len; length++) {
+        const struct bytes stem = bytes_of(chosen.data, length);
+        uint32_t largest = 0;
+        for (uint32_t i = model->cutoffs.count; i > 0; i--) {
+            const struct complete_feed *feed = &model->cutoffs.items[i - 1];
+            struct bytes prefix = feed->cutoff.sku_prefix;
+            if (feed->warehouse == warehouse && bytes_begin_with(prefix, stem) &&
+                group_size(model, warehouse, prefix, length + 1) > largest) {
+                largest = group_size(model, warehouse, prefix, length + 1);
+                chosen = prefix;
+                position = i - 1;
+            }
+        }
+    }
+    remove_at(model, position);
+}
+
+static void drop_excess(struct model *model, const struct complete_feed *added)
+{
     uint32_t of_prefix = 0;
     for (uint32_t i = 0; i < model->cutoffs.count; i++) {
         const struct complete_feed *feed = &model->cutoffs.items[i];
-        if (feed->warehouse != added->warehouse) {
-            continue;
-        }
-        bool has_prefix = bytes_equal(feed->cutoff.sku_prefix, added->cutoff.sku_prefix);
-        if ((has_prefix && ++of_prefix > LIMIT_CUTOFFS_PER_PREFIX) ||
-            ++of_warehouse > LIMIT_CUTOFFS) {
+        if (feed->warehouse == added->warehouse &&
+            bytes_equal(feed->cutoff.sku_prefix, added->cutoff.sku_prefix) &&
+            ++of_prefix > LIMIT_CUTOFFS_PER_PREFIX) {
             remove_at(model, i--);
         }
+    }
+    if (group_size(model, added->warehouse, added->cutoff.sku_prefix, 0) > LIMIT_CUTOFFS) {
+        drop_from_largest_group(model, added->warehouse);
     }
 }
 
@@ -70,7 +107,7 @@ void cutoffs_complete(struct model *model, const struct ledger_command *command,
         *at = at[-1];
     }
     *at = added;
-    drop_oldest(model, &added);
+    drop_excess(model, &added);
     imports_begin(model, imports_tag(command));
     result->verdict = LEDGER_OK;
 }

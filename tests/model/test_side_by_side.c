@@ -6,7 +6,9 @@
 #include "cmocka_test.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 
+#include "base/limits.h"
 #include "generate.h"
 #include "shrink.h"
 #include "side_by_side.h"
@@ -141,11 +143,62 @@ static void nothing_is_seen_where_nothing_is(void **state)
     }
 }
 
+static void add_entry(struct sequence *sequence, struct command_pool *pool,
+                      struct ledger_command command, int64_t time_ms)
+{
+    char request_id[16];
+    snprintf(request_id, sizeof request_id, "r%" PRIu32, sequence->count);
+    command.request_id = bytes_of_string(request_id);
+    sequence_entry_add(sequence_add(sequence, sequence->count + 1, time_ms, 0),
+                       command_pool_add(pool, &command));
+}
+
+/* Generated sequences have too few prefixes to fill a warehouse's list of cutoffs. The prefixes
+ * here are octal numbers, so that some begin with others. An older row then shows if each was kept.
+ */
+static void both_drop_the_same_cutoffs(void **state)
+{
+    (void)state;
+    enum { FEEDS = 2 * LIMIT_CUTOFFS };
+    const int64_t now_ms = INT64_C(1700000000000);
+    struct command_pool *pool = command_pool_new();
+    struct sequence sequence = {0};
+    add_entry(&sequence, pool,
+              (struct ledger_command){.kind = LEDGER_RAISE_VERSION, .version = LEDGER_VERSION},
+              now_ms);
+    for (unsigned i = 0; i < 2 * FEEDS; i++) {
+        char text[16];
+        unsigned number = i % FEEDS * 37 % 401;
+        int64_t as_of_ms = now_ms - 1000 + number;
+        snprintf(text, sizeof text, "%o", number);
+        const struct ledger_command complete = {
+            .kind = LEDGER_COMPLETE_IMPORT,
+            .sku_prefix = bytes_of_string(text),
+            .as_of_ms = as_of_ms,
+            .import_id = i < FEEDS / 2 ? BYTES_LITERAL("first") : BYTES_LITERAL("second")};
+        const struct ledger_command row = {.kind = LEDGER_SET_STOCK,
+                                           .sku = bytes_of_string(text),
+                                           .quantity = 1,
+                                           .as_of_ms = as_of_ms - 1};
+        add_entry(&sequence, pool, i < FEEDS ? complete : row, now_ms);
+    }
+    struct side_by_side run = {0};
+    struct error difference;
+    if (!side_by_side_run(&run, &sequence, &difference)) {
+        fail_msg("%s", difference.text);
+    }
+    assert_true(run.verdicts[LEDGER_SET_STOCK][LEDGER_OK] > 0);
+    assert_true(run.verdicts[LEDGER_SET_STOCK][LEDGER_COUNT_STALE] > 0);
+    sequence_free(&sequence);
+    command_pool_free(pool);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_loss_is_seen_and_shrinks),
         cmocka_unit_test(nothing_is_seen_where_nothing_is),
+        cmocka_unit_test(both_drop_the_same_cutoffs),
     };
     return cmocka_run_group_tests_name("model/side_by_side", tests, NULL, NULL);
 }

@@ -124,6 +124,45 @@ static void merge(struct ledger *ledger, const struct cutoffs_slot *stored,
     }
 }
 
+/* Chooses the cutoff that a full list drops. Dropping the oldest would let a user who is scoped to
+ * one prefix push out the cutoffs of all others. Instead, the prefixes are grouped by their first
+ * byte, the largest group by its second byte, and so on. The last group loses its oldest cutoff. */
+static uint32_t choose_dropped(const struct cutoff_list *list)
+{
+    struct bytes stem = {NULL, 0};
+    for (;;) {
+        uint32_t sizes[1 + UINT8_MAX + 1] = {0}; /* the stem itself, then each next byte */
+        uint32_t largest = 0;
+        uint32_t oldest = 0;
+        for (uint32_t i = 0; i < list->count; i++) {
+            struct bytes prefix = list->items[i].sku_prefix;
+            if (!bytes_begin_with(prefix, stem)) {
+                continue;
+            }
+            uint32_t size = ++sizes[prefix.len == stem.len ? 0 : 1 + prefix.data[stem.len]];
+            if (size >= largest) {
+                largest = size;
+                oldest = i;
+            }
+        }
+        if (list->items[oldest].sku_prefix.len == stem.len) {
+            return oldest;
+        }
+        stem = bytes_of(list->items[oldest].sku_prefix.data, stem.len + 1);
+    }
+}
+
+static void drop_excess(struct cutoff_list *list)
+{
+    if (list->count <= LIMIT_CUTOFFS) {
+        return;
+    }
+    for (uint32_t i = choose_dropped(list); i < LIMIT_CUTOFFS; i++) {
+        list->items[i] = list->items[i + 1];
+    }
+    list->count = LIMIT_CUTOFFS;
+}
+
 void ledger_execute_complete_import(struct ledger *ledger, const struct ledger_command *command,
                                     struct ledger_result *result)
 {
@@ -144,9 +183,10 @@ void ledger_execute_complete_import(struct ledger *ledger, const struct ledger_c
     list->count = 0;
     list->with_prefix = 0;
     merge(ledger, stored, &added, list);
+    drop_excess(list);
     ledger_begin_import(ledger, import_tag(command->import_id));
 
     struct buffer *value = ledger_encode_buffer(ledger);
-    cutoffs_record_encode(value, list->items, (uint32_t)smaller(list->count, LIMIT_CUTOFFS));
+    cutoffs_record_encode(value, list->items, list->count);
     ledger_put(ledger, &key, stored != NULL ? &stored->hash : NULL, buffer_bytes(value), NULL);
 }

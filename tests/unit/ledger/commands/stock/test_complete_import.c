@@ -1,6 +1,13 @@
 /* test_complete_import.c - complete feeds. */
 #include "fixture.h"
 
+#include <stdio.h>
+
+#include "base/limits.h"
+
+/* Filled by write_crowded_script. */
+static char crowded_script[(LIMIT_CUTOFFS + 10) * 64];
+
 static const struct fixture_case cases[] = {
     {"an older feed cannot bring back a stock level that a complete feed left out",
      "complete new as-of=-10m => OK\n"
@@ -53,9 +60,29 @@ static const struct fixture_case cases[] = {
      "wait 1m\n"
      "approve 1 actor=b => OK 17/0 v1\n"
      "approve 2 actor=b => OK existed 17/0 v1\n"},
+    {"a full list drops cutoffs from the prefix that filled it", crowded_script},
 };
+
+static void write_crowded_script(void)
+{
+    struct buffer script = {0};
+    buffer_printf(&script, "complete all as-of=-50m => OK\n"
+                           "complete tea as-of=-30m prefix=TEA => OK\n");
+    for (int i = 0; i < LIMIT_CUTOFFS; i++) {
+        buffer_printf(&script, "complete flood as-of=-10m prefix=TEN%03d => OK\n", i);
+    }
+    buffer_printf(&script, "complete mug as-of=-30m prefix=MUG => OK\n"
+                           "set N 9 as-of=-60m import=old => COUNT_STALE 0/0 v1\n"
+                           "set TEA-1 9 as-of=-40m import=old => COUNT_STALE 0/0 v1\n"
+                           "set MUG-1 9 as-of=-40m import=old => COUNT_STALE 0/0 v1\n"
+                           "set TEN000 9 as-of=-20m import=old => OK 9/0 v1\n");
+    snprintf(crowded_script, sizeof crowded_script, "%.*s", (int)script.len,
+             (const char *)script.data);
+    buffer_free(&script);
+}
 
 int main(void)
 {
+    write_crowded_script();
     return fixture_run_cases("complete_import", cases, sizeof cases / sizeof cases[0], NULL, 0);
 }
