@@ -7,10 +7,6 @@
 
 #include "ledger/report.h"
 
-/* Maximum changes of one stock level that a report by time of occurrence keeps in memory, at up to
- * 72 bytes each. Also the maximum expected arrivals or lines of counts, at 16 bytes each. */
-#define LIMIT_REPORT_RECORDS 4000000
-
 struct demand;
 struct level_table;
 

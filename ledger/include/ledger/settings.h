@@ -54,7 +54,7 @@ enum ledger_setting_kind { SETTING_NUMBER, SETTING_DURATION, SETTING_SWITCH };
     X(reserve_failed_events, SWITCH, 0, 1, 1, "no",                                                \
       "whether an order refused for lack of stock is recorded as RESERVE_FAILED")                  \
     X(read_only, SWITCH, 0, 1, 1, "no",                                                            \
-      "whether only setting changes and revocations are accepted")                                 \
+      "whether only setting changes, revocations and dry runs are accepted")                       \
     X(keep_missing_marks, SWITCH, 0, 1, 1, "no",                                                   \
       "whether units that a feed finds again get their damaged or inspection marks back")          \
     X(larger_deliveries_wait, SWITCH, 0, 1, 1, "no",                                               \

@@ -132,6 +132,9 @@
 /* Maximum rows in a page of a report. Each page repeats the scan, so pages are larger than in
  * lists. */
 #define LIMIT_REPORT_ROWS 5000
+/* Maximum changes of one stock level that a report by time of occurrence keeps in memory, at up to
+ * 72 bytes each. Also the maximum expected arrivals or lines of counts, at 16 bytes each. */
+#define LIMIT_REPORT_RECORDS 4000000
 /* Maximum period of a report, and maximum lead time in the reorder report. */
 #define LIMIT_REPORT_DAYS    3660
 #define LIMIT_LEAD_TIME_DAYS 366
