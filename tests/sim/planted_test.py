@@ -73,8 +73,8 @@ CAUGHT = {
     "vote-after-messages": Planted(("said-durable",), 10),
     "log-not-synced": Planted(("said-durable", "fail-stop"), 20),
     "segment-name-not-synced": Planted(("said-durable", "fail-stop"), 20),
-    "last-batch-not-rewritten": Planted(("said-durable", "fail-stop"), 60, first=19),
-    "torn-batch-not-zeroed": Planted(("fail-stop",), 120, first=31),
+    "last-batch-not-rewritten": Planted(("said-durable", "fail-stop"), 60, first=31),
+    "torn-batch-not-zeroed": Planted(("fail-stop",), 120, first=152),
     "failed-write-ignored": Planted(("fail-stop", "said-durable"), 20),
     "old-generation-completion": Planted(("said-durable", "applied", ASSERTION), 60, DISORDER),
     "wiped-node-admitted": Planted(("members",), 120),
@@ -93,7 +93,7 @@ CAUGHT = {
     "change-not-settled": Planted(("fail-stop", "members"), 40, MEMBERS, OTHER_MEMBERS),
     # By the replica, which holds libraft to its contract after each step.
     "commit-not-bounded": Planted(("fail-stop",), 200, ONE_WAY, "libraft's commit index went from", first=6),
-    "no-configuration-events": Planted(("liveness",), 20, MEMBERS),
+    "no-configuration-events": Planted(("liveness",), 20, MEMBERS, first=10),
     "configurations-wait-for-apply": Planted(("fail-stop", "members"), 40, MEMBERS, OTHER_MEMBERS),  # as change-not-settled
     # Whose first entry is a change of members (members), where it is no command.
     "no-barrier": Planted(("clock", "members"), 5),
@@ -115,7 +115,7 @@ CAUGHT = {
     # Or by libraft, which takes nothing while it hands over.
     "submit-while-transferring": Planted(("transfer", "fail-stop"), 40, SNAPSHOTS, "after SUBMIT: server is not the leader"),
     # A hand-over to a node that is wiped then: a quiet cluster takes no commands any more (quiet).
-    "transfer-never-ends": Planted(("liveness", "transfer", "quiet"), 150, SNAPSHOTS, first=53),
+    "transfer-never-ends": Planted(("liveness", "transfer", "quiet"), 150, SNAPSHOTS, first=57),
     "low-disk-ignored": Planted(("reserve",), 10, LOW_DISKS),
     "low-disk-leads-on": Planted(("reserve",), 40, LOW_DISKS),
     "low-disk-for-ever": Planted(("reserve",), 10, LOW_DISKS),
