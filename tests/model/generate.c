@@ -221,7 +221,7 @@ void generate_sequence(struct sequence *sequence, struct command_pool *pool, uin
         return;
     }
     if (seed % 10 == 6 || seed % 20 == 12) {
-        generator_make_late(&g, sequence, commands, seed % 40 == 12);
+        generator_make_late(&g, sequence, commands, seed % 40 == 32);
         return;
     }
     draw_shape(&g);

@@ -299,6 +299,9 @@ static enum ledger_verdict judge_and_book(struct model *model, const struct ledg
         return LEDGER_TIME_OUT_OF_RANGE;
     }
     if (sighting->is_inconclusive) {
+        if (sighting->import != 0) { /* so that an undo can stop its retries */
+            imports_begin(model, sighting->import);
+        }
         return LEDGER_OK;
     }
     if (now.on_hand + sighting->difference > LIMIT_QUANTITY ||

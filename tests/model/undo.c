@@ -132,7 +132,10 @@ struct withdrawn undo_plan(struct model *model, const struct imported *level)
         result.stock.allowance = (struct stock_allowance){
             .observed = lesser(now.allowance.observed, shown.on_hand), .used = now.allowance.used};
     }
-    result.is_incomplete = is_incomplete(model, level->tag, &result.stock.observed,
+    /* An older count has agreed with a feed row, and nobody knows whether that was undone. */
+    bool has_unknown_basis = chain.oldest.before.import == 0 && chain.oldest.before.basis_ms != 0;
+    result.is_incomplete = has_unknown_basis ||
+                           is_incomplete(model, level->tag, &result.stock.observed,
                                          result.signed_change != 0 || balance_has_units(result.by));
     return result;
 }
