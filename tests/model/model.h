@@ -1,8 +1,8 @@
 /*
  * model.h - a second implementation of the ledger's rules, to judge the first by.
  *
- * Written from the rules (ledger/verdict_cases.md, and docs/internals/decisions.md, 3), not from
- * ledger/: plain arrays and loops that hold everything in memory and forget nothing. It shares with
+ * It follows ledger/verdict_cases.md, docs/internals/decisions.md and observations.md, with
+ * plain arrays and loops that hold everything in memory and forget nothing. It shares with
  * the production the reader of log entries (ledger/command.h), the shapes of records and results
  * (ledger/record.h, ledger/ledger.h) so that they compare field by field, the numbers of the rules
  * (ledger/settings.h, base/limits.h), and the length of an encoded record where a bound is in
