@@ -9,6 +9,7 @@
  */
 #include "event_reader.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -277,6 +278,7 @@ static bool parse_observation(struct event *event, const json_t *root, struct er
     const json_t *data = unwrap_envelope(root);
     hf_request *request = &event->request;
     /* A cluster below ledger version 5 would keep such an event, and all behind it, waiting. */
+    assert(event->lines != NULL);
     if (event->lines->quantity < 0 && !event->row->net_of_backordered) {
         return error_set(error,
                          "%s is negative. If it leaves out backorders, set net-of=backordered",

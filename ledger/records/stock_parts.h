@@ -13,15 +13,17 @@
 #define OBSERVED_NUMBERS(X)                                                                        \
     X(time_ms, 0, LIMIT_TIME_MS)                                                                   \
     X(newest_ms, 0, LIMIT_TIME_MS)                                                                 \
-    X(basis_ms, 0, LIMIT_TIME_MS) X(net_of, 0, NET_OF_ALL) X(import, 0, INT64_MAX)                 \
-        X(shortfall, 0, LIMIT_QUANTITY) X(shortfall_ms, 0, LIMIT_TIME_MS)
+    X(basis_ms, 0, LIMIT_TIME_MS)                                                                  \
+    X(net_of, 0, NET_OF_ALL)                                                                       \
+    X(import, 0, INT64_MAX) X(shortfall, 0, LIMIT_QUANTITY) X(shortfall_ms, 0, LIMIT_TIME_MS)
 
 /* The members that ledger version 5 added, called the extension. */
 #define OBSERVED_EXTENSION_NUMBERS(X)                                                              \
     X(orders_until_ms, 0, LIMIT_TIME_MS)                                                           \
     X(stale_ms, 0, LIMIT_TIME_MS)                                                                  \
-    X(skipped_ms, 0, LIMIT_TIME_MS) X(assumed_ms, 0, LIMIT_TIME_MS)                                \
-        X(restorable_marks, 0, LIMIT_QUANTITY) STOCK_MARKS(OBSERVED_MARK_NUMBERS, X)
+    X(skipped_ms, 0, LIMIT_TIME_MS)                                                                \
+    X(assumed_ms, 0, LIMIT_TIME_MS)                                                                \
+    X(restorable_marks, 0, LIMIT_QUANTITY) STOCK_MARKS(OBSERVED_MARK_NUMBERS, X)
 #define OBSERVED_MARK_NUMBERS(name, X)                                                             \
     X(marks[STOCK_MARK_##name].hidden, -LIMIT_QUANTITY, LIMIT_QUANTITY)                            \
     X(marks[STOCK_MARK_##name].assumed, -LIMIT_QUANTITY, LIMIT_QUANTITY)                           \

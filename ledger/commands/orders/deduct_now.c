@@ -64,7 +64,7 @@ static void check_line(const struct order_context *sale, struct summed_line *lin
     }
     /* If the last observation did not count confirmed units, it cannot reflect their sale, so those
      * units must be in stock. */
-    if (line->confirmed <= stock_sellable(stock) ||
+    if (replaced == NULL || line->confirmed <= stock_sellable(stock) ||
         !ledger_observation_omits_order(sale->ledger, stock, sale->replaced->record.confirmed_ms)) {
         ledger_allow_observed_departure(sale->ledger, sale->command, line);
     }
