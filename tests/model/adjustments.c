@@ -240,7 +240,10 @@ static enum ledger_verdict set_later(struct model *model, const struct adjustmen
     const struct stock_record none = {0};
     const struct stock_record *now = stock != NULL ? state_stock_now(stock) : &none;
     if (record->from.index != 0 && model_version(model) >= 5) { /* it is measured again */
-        *sighting = (struct sighting){.time_ms = time_of(record), .from = record->from};
+        *sighting = (struct sighting){.time_ms = time_of(record),
+                                      .is_approved = true,
+                                      .approved_change = record->change,
+                                      .from = record->from};
         return LEDGER_OK;
     }
     if (record->from.index != 0) {

@@ -82,7 +82,8 @@ struct comparison {
     int64_t created;
     int64_t destroyed;
     int64_t marked;
-    int64_t early; /* restocked by a return that is dated before the last departure */
+    int64_t early;  /* restocked by a return that is dated before the last departure */
+    int64_t hidden; /* marks of a return that repay its shortfall, and that on_hand cannot show */
 };
 
 static struct comparison compare(struct model *model, const struct booking *booking,
@@ -118,6 +119,10 @@ static struct comparison compare(struct model *model, const struct booking *book
         result.outcome.time_ms < lesser(departure->last_ms, model->time_ms)) {
         result.early = booked - result.created;
     }
+    for (int i = 0; booking->op == HISTORY_RETURN && i < MARKS; i++) {
+        result.hidden += result.outcome.observed.marks[i].hidden - source.observed.marks[i].hidden;
+    }
+    result.hidden = lesser(greater(result.hidden, 0), repaid);
     return result;
 }
 
@@ -128,7 +133,7 @@ static void spend_allowances(struct model *model, const struct booking *booking,
     struct stock_allowance *here = &comparison->outcome.allowance;
     limits_spend(model, command, booking->sku, booking->warehouse, here, comparison->created);
     limits_spend(model, command, booking->sku, booking->warehouse, here,
-                 -comparison->marked - comparison->early);
+                 -comparison->marked - comparison->early - comparison->hidden);
     if (origin->warehouse == booking->warehouse) {
         limits_spend(model, command, booking->sku, origin->warehouse, here, -comparison->destroyed);
     } else if (comparison->destroyed != 0) {

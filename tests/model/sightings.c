@@ -188,11 +188,13 @@ static void book(struct model *model, const struct ledger_command *command, stru
     bool is_unchanged_feed_row = sighting->is_feed && stock != NULL && !plan->changes;
     now.observed = observed_after(sighting, plan, is_unchanged_feed_row);
     now.allowance.observed = within_limit(greater(sighting->found, 0));
-    now.allowance.used = 0;
     if (plan->signed_change != 0) {
-        now.allowance.unexplained = within_limit(plan->signed_change);
-        now.allowance.unexplained_ms = sighting->time_ms;
+        now.allowance.unexplained = within_limit(
+            plan->signed_change > 0 ? greater(plan->signed_change - now.allowance.used, 0)
+                                    : lesser(plan->signed_change + now.allowance.used, 0));
+        now.allowance.unexplained_ms = now.allowance.unexplained != 0 ? sighting->time_ms : 0;
     }
+    now.allowance.used = 0;
     if (stock != NULL && (has_row || is_count)) {
         now.counted_ms = model->time_ms;
         now.counted_version = now.version + (plan->change.on_hand != 0);
@@ -237,14 +239,19 @@ void sightings_note_stale(struct model *model, struct bytes sku, uint32_t wareho
 bool sightings_splits_returns(struct model *model, const struct stock *stock,
                               const struct sighting *sighting)
 {
-    if (stock == NULL || model_version(model) < 5 || limits_need_approval(model)) {
+    if (stock == NULL || model_version(model) < 5) {
         return false;
     }
     const struct stock_record *now = state_stock_now(stock);
     int64_t allowance = greater(sighting->found, 100);
     int64_t arrived_since = now->on_hand + sighting->difference - sighting->found;
     int64_t quantity_then = now->on_hand - now->observed.shortfall - arrived_since;
-    if (quantity_then >= -allowance) {
+    int64_t beyond_approval =
+        sighting->found - quantity_then - greater(sighting->approved_change, 0);
+    if (sighting->is_approved && limits_need_approval(model) &&
+        beyond_approval > model->settings.largest_adjustment) {
+        allowance = lesser(allowance, model->settings.largest_adjustment);
+    } else if (quantity_then >= -allowance) {
         return false;
     }
     uint32_t first;
@@ -274,8 +281,7 @@ static enum ledger_verdict judge_plan(struct model *model, const struct ledger_c
     int64_t size = limits_need_approval(model) ? plan->signed_change : plan->change.on_hand;
     bool is_too_large = !is_approved && adjustments_is_too_large(model, size);
     int64_t more_sellable = balance_sellable(plan->change);
-    if ((!is_approved &&
-         sightings_splits_returns(model, state_stock(model, command->sku, warehouse), sighting)) ||
+    if (sightings_splits_returns(model, state_stock(model, command->sku, warehouse), sighting) ||
         (is_too_large && !limits_need_approval(model))) {
         return LEDGER_LIMIT_EXCEEDED;
     }

@@ -199,6 +199,8 @@ struct sighting {
     bool is_feed;
     /* From version 5 on: */
     int64_t orders_until_ms;
+    bool is_approved;
+    int64_t approved_change;
     struct row_link from; /* where the history stood when it was reported */
     int64_t found;        /* with the units that a net figure leaves out */
     bool is_inconclusive; /* a net figure of 0 that may stand for a negative one */

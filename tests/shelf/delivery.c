@@ -122,6 +122,13 @@ static void send_without_time(struct shop *shop, struct job *job)
 static bool follow_advice(struct shop *shop, struct job *job)
 {
     const struct ledger_command *command = &job->request.command;
+    if (command->kind == LEDGER_SET_STOCK && job->adjustment != 0) {
+        /* Late sales and their returns have enlarged it: "observe the stock level again." */
+        shop->story->totals->limit_refusals++;
+        recount_as_advised(shop, &shop->shelves[shelf_index(shop, job->request.site)]);
+        report_finish(job);
+        return true;
+    }
     if (command->order_id.len == 0 || !(command->discard || command->occurred_at_ms != 0)) {
         return false;
     }

@@ -49,6 +49,7 @@ void ledger_supersede_pending(struct ledger *ledger, struct stock_slot *level, i
 struct approved_observation {
     int64_t time_ms;
     struct row_link from; /* as in struct observation */
+    int64_t change;       /* as it was computed at the time of the request */
     bool has_difference;  /* otherwise the observation is measured again */
     int64_t difference;
 };

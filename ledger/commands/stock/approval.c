@@ -54,6 +54,7 @@ static enum ledger_verdict check_set(struct approval *approval)
     const struct stock_slot *level = load_and_report_stock(approval);
     assert(record->is_set && !record->is_superseded);
     observation->time_ms = adjustment_time_ms(record);
+    observation->change = record->change;
     if (record->from.index != 0 && ledger_has(approval->ledger, FEATURE_SIGNED_STOCK)) {
         observation->from = record->from;
         return LEDGER_OK;

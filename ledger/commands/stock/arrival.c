@@ -66,7 +66,18 @@ struct match {
     /* Returned units that are dated before the order's last departure. An observation between the
      * two times may still arrive. It would offset only the return, and destroy them. */
     int64_t early;
+    /* Returned marks beyond on_hand, which would make the next deliveries unsellable. */
+    int64_t hidden;
 };
+
+static int64_t hidden_marks(const struct stock_observed *observed)
+{
+    int64_t units = 0;
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        units += observed->marks[i].hidden;
+    }
+    return units;
+}
 
 static struct match match_with_departure(struct ledger *ledger, const struct arrival *arrival,
                                          const struct movement_plan *plan)
@@ -109,6 +120,10 @@ static struct match match_with_departure(struct ledger *ledger, const struct arr
         plan->movement.time_ms < match.departure.last_ms) {
         match.early = added - match.created;
     }
+    if (arrival->posting.op == HISTORY_RETURN) {
+        match.hidden =
+            clamp(hidden_marks(&plan->observed) - hidden_marks(&stock->observed), 0, repaid);
+    }
     assert(match.departure.unmatched <= arrival->away - units);
     return match;
 }
@@ -122,7 +137,7 @@ static void count_match(struct ledger *ledger, const struct arrival *arrival,
     *arrival->departure = match->departure;
     limits_use_explanation(&target->record, match->explained);
     limits_count_unmatched(ledger, command, target, match->created);
-    limits_count_unmatched(ledger, command, target, -match->marked - match->early);
+    limits_count_unmatched(ledger, command, target, -match->marked - match->early - match->hidden);
     if (match->destroyed != 0) {
         struct stock_slot *source = ledger_load_stock(ledger, arrival->source);
         limits_count_unmatched(ledger, command, source, -match->destroyed);

@@ -31,7 +31,8 @@ static void explain_refusal(struct ledger *ledger, const struct limit_excess *ex
         snprintf(ledger->message, sizeof ledger->message,
                  "the command would %s %" PRId64 " units of " STOCK_KEY_FORMAT
                  " that no movement or observation accounts for (%" PRId64
-                 " more are allowed); send it without occurred_at, and then count the stock level",
+                 " more are allowed); send it without occurred_at or a condition, and then count "
+                 "the stock level",
                  excess->change > 0 ? "add" : "remove", units, STOCK_KEY_ARGUMENTS(level),
                  excess->allowed);
         break;

@@ -115,9 +115,13 @@ void limits_renew_allowance(struct stock_record *stock, const struct observation
 {
     struct stock_allowance *allowance = &stock->allowance;
     allowance->observed = clamp(observation->found, 0, LIMIT_QUANTITY);
-    allowance->used = 0;
     if (observation->signed_change != 0) {
-        allowance->unexplained = clamp(observation->signed_change, -LIMIT_QUANTITY, LIMIT_QUANTITY);
-        allowance->unexplained_ms = observation->time_ms;
+        /* The unmatched units already explain their part of the difference. Otherwise each
+         * correction of them would let more of them back in. */
+        int64_t units =
+            clamp(llabs(observation->signed_change) - allowance->used, 0, LIMIT_QUANTITY);
+        allowance->unexplained = observation->signed_change < 0 ? -units : units;
+        allowance->unexplained_ms = units != 0 ? observation->time_ms : 0;
     }
+    allowance->used = 0;
 }

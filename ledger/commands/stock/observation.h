@@ -22,6 +22,8 @@ struct observation {
     struct row_link from;
     bool is_feed;
     int64_t import; /* the import's tag, or 0 if there is no import */
+    bool is_approved;
+    int64_t approved_change; /* the change that the approver saw */
 
     /* The measurement. The signed quantity will be today's on_hand plus `difference`. */
     int64_t difference; /* observed minus expected */
@@ -79,10 +81,9 @@ const char *ledger_measure_observation(struct ledger *ledger, const struct stock
 /* Sets the plan of a measured observation that does not overflow. */
 void ledger_plan_observation(struct ledger *ledger, const struct stock_slot *level,
                              const struct ledger_command *command, struct observation *observation);
-/* A backdated sale and its return change nothing, until an observation between the two arrives. It
- * then offsets only the sale, and creates the returned units. With approvals on, the observation
- * waits. With approvals off, this function returns a message that refuses it, if those units exceed
- * the allowance (limits.h). Otherwise it returns NULL. */
+/* A backdated sale and its return change nothing, until an observation between the two is booked.
+ * It then offsets only the sale, and creates the returned units. Returns a message that refuses the
+ * planned observation if those units exceed the allowance (limits.h), and NULL otherwise. */
 const char *ledger_check_later_returns(struct ledger *ledger, const struct stock_slot *level,
                                        const struct observation *observation);
 /* Posts the planned correction, creating the stock level if necessary, and ends the pending

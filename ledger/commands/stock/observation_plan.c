@@ -245,8 +245,15 @@ const char *ledger_check_later_returns(struct ledger *ledger, const struct stock
 {
     int64_t allowance = larger(observation->found, LIMIT_SMALLEST_ALLOWANCE);
     int64_t expected = observation->found - observation->signed_change;
-    if (!ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT) || ledger_limits_effects(ledger) ||
-        expected >= -allowance) {
+    bool is_suspect = expected < -allowance;
+    /* Sales that were booked while the observation waited must not enlarge the approved change. */
+    int64_t limit = ledger->state.settings.largest_adjustment;
+    if (observation->is_approved && ledger_limits_effects(ledger) &&
+        observation->signed_change - larger(observation->approved_change, 0) > limit) {
+        is_suspect = true;
+        allowance = smaller(allowance, limit);
+    }
+    if (!is_suspect || !ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT)) {
         return NULL;
     }
     struct later_returns returns = {.time_ms = observation->time_ms};
@@ -258,8 +265,8 @@ const char *ledger_check_later_returns(struct ledger *ledger, const struct stock
             ledger_visit_rows(ledger, level, booked.next_row, INT64_MAX, add_return, &returns);
     }
     if (refusal == NULL && returns.units > allowance) {
-        return "many more units were sold before the time of the observation than were in stock, "
-               "and were returned after it; check those orders, and observe the stock level again";
+        return "sales that are dated before the observation were returned after it, so it would "
+               "create their units; check those orders, and observe the stock level again";
     }
     return refusal;
 }

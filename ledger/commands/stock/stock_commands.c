@@ -109,6 +109,8 @@ static struct observation observation_of(const struct ledger *ledger,
     if (approved != NULL) {
         observation.time_ms = approved->time_ms;
         observation.from = approved->from;
+        observation.is_approved = true;
+        observation.approved_change = approved->change;
     }
     if (command->orders_until_ms < observation.time_ms) {
         observation.orders_until_ms = command->orders_until_ms;
@@ -150,9 +152,7 @@ static enum ledger_verdict evaluate(struct stock_command *set,
      * against while approvals are off. */
     set->size =
         ledger_limits_effects(ledger) ? observation->signed_change : observation->change.on_hand;
-    if (approved == NULL) {
-        set->result->message = ledger_check_later_returns(ledger, level, observation);
-    }
+    set->result->message = ledger_check_later_returns(ledger, level, observation);
     return set->result->message == NULL ? LEDGER_OK : LEDGER_LIMIT_EXCEEDED;
 }
 

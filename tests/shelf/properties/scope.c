@@ -157,7 +157,8 @@ static void try_transfer(struct shop *shop, const struct ledger_command *shipmen
 }
 
 /* The intruder submits no SKU of their own. By design, anyone may add such a line to a count. */
-static void try_count(struct shop *shop, struct bytes id, const struct shelf *theirs)
+static void try_count(struct shop *shop, struct bytes id, const struct shelf *theirs,
+                      const struct shelf *own)
 {
     struct request request = {.command = {.kind = LEDGER_POST_COUNT, .count_id = id}};
     try_command(shop, request);
@@ -166,6 +167,8 @@ static void try_count(struct shop *shop, struct bytes id, const struct shelf *th
     request.command.kind = LEDGER_SUBMIT_COUNT;
     request.command.line_count = 1;
     request.lines[0] = (struct ledger_line){theirs->sku, 0, 1};
+    try_command(shop, request);
+    request.lines[0].sku = own->sku;
     try_command(shop, request);
 }
 
@@ -187,7 +190,7 @@ static void intrude(struct shop *shop, const struct request *request, const stru
     } else if (command->kind == LEDGER_SHIP_TRANSFER) {
         try_transfer(shop, command);
     } else if (command->count_id.len != 0) {
-        try_count(shop, command->count_id, request->site);
+        try_count(shop, command->count_id, request->site, own);
     } else if (command->transfer_id.len == 0) {
         try_command(shop, *request);
     }

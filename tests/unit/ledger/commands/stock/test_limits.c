@@ -258,7 +258,7 @@ static const struct fixture_case cases[] = {
      "set B 0 import=f as-of=-5m => LIMIT_EXCEEDED existed 0/0 v7 shortfall=5000\n"},
     {"nor does their condition", "set B 0 as-of=-1h => OK 0/0 v1\n"
                                  "sell a B=5000 force till occurred=-10m => OK DEDUCTED\n"
-                                 "return a as=damaged till => OK RETURNED\n"
+                                 "return a as=damaged => OK RETURNED\n"
                                  "set B 0 import=f as-of=-5m => LIMIT_EXCEEDED existed 0/0 v5\n"},
     {"a large shortfall without returns is replaced",
      "set B 0 as-of=-1h => OK 0/0 v1\n"
@@ -273,6 +273,37 @@ static const struct fixture_case cases[] = {
      "sell b B@2=100 till => OK DEDUCTED\n"
      "return b into=1 occurred=-30m till => LIMIT_EXCEEDED DEDUCTED | B 100>0 LIMIT_EXCEEDED\n"
      "return b into=1 till => OK RETURNED\n"},
+    {"sales and returns cannot inflate a pending observation",
+     "set K 50 as-of=-2h => OK 50/0 v1\n"
+     "settings largest_adjustment=10 larger_adjustments_wait=1 => OK\n"
+     "set K 30 actor=tom => AWAITS_APPROVAL #1 50/0 v1\n"
+     "wait 1m\n"
+     "sell o K=50 occurred=-10m till => OK DEDUCTED\n"
+     "return o till => OK RETURNED\n"
+     "approve 1 actor=mia => LIMIT_EXCEEDED 50/0 v3\n"},
+    {"or a count that a second person posts",
+     "set K 50 as-of=-2h => OK 50/0 v1\n"
+     "settings largest_adjustment=10 larger_adjustments_wait=1 => OK\n"
+     "open c K => OK 1/0/0\n"
+     "submit c K=50 actor=tom => OK 1/1/0\n"
+     "wait 1m\n"
+     "sell o K=5000 force occurred=-10m till => OK DEDUCTED\n"
+     "return o till => OK RETURNED\n"
+     "post c actor=mia => COUNT_STALE 1/1/0 | K 50>50 COUNT_STALE\n"},
+    {"a damaged return cannot mark units that are not there",
+     "set K 50 as-of=-2h => OK 50/0 v1\n"
+     "settings largest_adjustment=10 larger_adjustments_wait=1 => OK\n"
+     "sell o K=5000 force till => OK DEDUCTED\n"
+     "return o as=damaged till => LIMIT_EXCEEDED DEDUCTED | K 4950>10 LIMIT_EXCEEDED\n"
+     "return o K=5 as=damaged till => OK DEDUCTED\n"},
+    {"the correction of unmatched units does not explain more of them",
+     "set K 50 as-of=-2h => OK 50/0 v1\n"
+     "sell a K=9999 occurred=-3h till => OK DEDUCTED\n"
+     "return a till => OK RETURNED | K 9999>100 LIMIT_EXCEEDED\n"
+     "wait 1m\n"
+     "set K 50 as-of=0s import=f => OK existed 50/0 v7\n"
+     "sell b K=9999 occurred=-3h till => OK DEDUCTED\n"
+     "return b till => OK RETURNED | K 9999>100 LIMIT_EXCEEDED\n"},
 };
 
 int main(void)
