@@ -10,11 +10,11 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "commands/import/restore/restore.h"
 #include "files/cell.h"
 #include "files/cell_time.h"
 #include "import.h"
 #include "output/summary.h"
-#include "restore.h"
 
 enum column {
     COLUMN_ID,

@@ -10,8 +10,8 @@
 
 #include "base/quantities.h"
 #include "cli/pages.h"
+#include "commands/import/predict/predict_level.h"
 #include "output/readable.h"
-#include "predict_level.h"
 
 /* --force is required if more than LARGE_PERCENT of the stock levels are missing, because the file
  * may be truncated. As an exception, up to FEW_LEVELS may be missing, provided that they are at

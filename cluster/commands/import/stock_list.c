@@ -13,11 +13,11 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "commands/import/predict/predict_level.h"
 #include "files/cell.h"
 #include "files/cell_time.h"
 #include "held_units.h"
 #include "output/readable.h"
-#include "predict_level.h"
 #include "stock_layouts.h"
 
 /* The column names that mean that the quantity includes held units. */

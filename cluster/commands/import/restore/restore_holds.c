@@ -9,7 +9,7 @@
  */
 #include <stdlib.h>
 
-#include "import_holds.h"
+#include "commands/import/import_holds.h"
 #include "restore.h"
 
 /* The maximum numbers of steps and lines in a batch. A batch of one step may have more lines. */

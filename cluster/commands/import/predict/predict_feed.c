@@ -6,7 +6,7 @@
  */
 #include <inttypes.h>
 
-#include "feed.h"
+#include "commands/import/feed.h"
 
 struct prediction {
     struct feed *feed;

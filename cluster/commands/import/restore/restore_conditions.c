@@ -5,8 +5,8 @@
  */
 #include <holdfast/messages.h>
 
-#include "import_send.h"
-#include "stock_list.h"
+#include "commands/import/import_send.h"
+#include "commands/import/stock_list.h"
 
 enum step { STEP_DAMAGED, STEP_INSPECTION, STEP_RETIRE, STEP_SHORTFALL };
 

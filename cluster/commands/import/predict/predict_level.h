@@ -6,8 +6,8 @@
 #ifndef CLUSTER_PREDICT_LEVEL_H
 #define CLUSTER_PREDICT_LEVEL_H
 
+#include "commands/import/ledger_rules.h"
 #include "commands/stock/net_figure.h"
-#include "ledger_rules.h"
 
 /* The value of a mark that an observation does not state. */
 #define MARK_NOT_STATED (-1)

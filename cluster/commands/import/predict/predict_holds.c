@@ -7,9 +7,9 @@
 
 #include "base/limits.h"
 #include "base/quantities.h"
+#include "commands/import/import_holds.h"
+#include "commands/import/ledger_rules.h"
 #include "files/stock_keys.h"
-#include "import_holds.h"
-#include "ledger_rules.h"
 
 /* The units left in each stock level after the orders simulated so far. `available` is negative if
  * the level is missing or, unless the file is an export, retired. */

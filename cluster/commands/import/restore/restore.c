@@ -9,9 +9,9 @@
 
 #include "base/quantities.h"
 #include "cli/pages.h"
+#include "commands/import/import.h"
+#include "commands/import/ledger_rules.h"
 #include "files/stock_keys.h"
-#include "import.h"
-#include "ledger_rules.h"
 
 /* The commands that run before (`setup`) and after (`cleanup`) the caller's commands. */
 struct wrapping {
