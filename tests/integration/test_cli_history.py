@@ -58,7 +58,7 @@ class History(ClusterCase):
         self.holdfast("stock", "set", "cli-told", "5", "--force")
         shown = self.holdfast("stock", "history", "cli-told").stdout
         self.assertRegex(shown, r"RESERVE_FAILED +10 +0 +cli-told-1, 12 requested, 10 available\n")
-        self.assertRegex(shown, r"OVERCOMMITTED +5 +8 +3 short\n")
+        self.assertRegex(shown, r"OVERCOMMITTED +5 +8 +3 short, forced\n")
         rows = {row["op"]: row for row in self.json_lines("stock", "history", "cli-told")}
         self.assertEqual(set(rows["RESERVE_FAILED"]) - ROW_KEYS, {"requested", "available"})
         self.assertEqual(rows["OVERCOMMITTED"]["overcommitted"], 3)

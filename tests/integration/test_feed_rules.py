@@ -56,6 +56,9 @@ class NetFigures(FeedCase):
         self.apply("SKU,In stock?,Stock\nA,1,-2\n", "--net-of", "confirmed")
         self.assertEqual(self.levels(), {"A": 1})
         self.apply(text_of({"A": -2}), "--net-of", "confirmed", "--negative-as-zero")
+        self.assertEqual(self.levels(), {"A": 1}, "0 may stand for a negative figure")
+        self.stock("set", "A", 5)
+        self.apply(text_of({"A": -1}), "--net-of", "confirmed", "--negative-as-zero")
         self.assertEqual(self.levels(), {"A": 3})
 
     def test_a_row_that_changes_only_the_shortfall_is_a_change(self) -> None:

@@ -60,7 +60,10 @@ static void assert_result(const Holdfast__V1__CommandResult *message,
     }
     assert_failed_lines(message, result);
     assert_lines(message->placed_lines, message->n_placed_lines, result->placed_lines,
-                 result->placed_line_count);
+                 result->has_undo ? 0 : result->placed_line_count);
+    assert_lines(message->corrected_lines, message->n_corrected_lines, result->placed_lines,
+                 result->has_undo ? result->placed_line_count : 0);
+    assert_int_equal(message->removed_marks, result->removed_marks);
     assert_lines(message->backordered_lines, message->n_backordered_lines,
                  result->backordered_lines, result->backordered_line_count);
     assert_int_equal(message->count != NULL, result->has_count);
@@ -76,6 +79,8 @@ static void assert_result(const Holdfast__V1__CommandResult *message,
         assert_int_equal(message->undo->restored, result->undo.restored);
         assert_int_equal(message->undo->skipped, result->undo.skipped);
         assert_int_equal(message->undo->done, result->undo.done);
+        assert_sku(message->next_sku, result->stock_sku);
+        assert_int_equal(message->next_warehouse, result->stock_warehouse);
     }
     assert_int_equal(message->stock != NULL, result->has_stock);
     if (message->stock != NULL) {
@@ -90,6 +95,9 @@ static void assert_all_are_there(const ProtobufCMessage *message)
     for (unsigned i = 0; i < message->descriptor->n_fields; i++) {
         const ProtobufCFieldDescriptor *field = &message->descriptor->fields[i];
         static const char nothing[4];
+        if (strcmp(field->name, "placed_lines") == 0) {
+            continue; /* an undo sends these lines as corrected_lines */
+        }
         assert_memory_not_equal((const char *)message + field->offset, nothing, sizeof nothing);
     }
 }
@@ -134,7 +142,7 @@ static void a_full_result_is_read_as_it_was(void **state)
     const struct ledger_failed_line failed[] = {
         {BYTES_LITERAL("A"), 2, 5, 0, LEDGER_INSUFFICIENT_STOCK},
         {BYTES_LITERAL("D"), 1, INT64_C(1) << 52, 7, LEDGER_SKU_NOT_FOUND}};
-    const struct ledger_result result = {
+    struct ledger_result result = {
         .verdict = LEDGER_INSUFFICIENT_STOCK,
         .message = "not enough",
         .replayed = true,
@@ -153,6 +161,7 @@ static void a_full_result_is_read_as_it_was(void **state)
         .count = {.lines = 3, .counted = 2, .posted = 1},
         .adjustment = UINT64_MAX,
         .correction = -3,
+        .removed_marks = 6,
         .has_undo = true,
         .undo = {.restored = 5, .skipped = 1, .done = true},
         .has_stock = true,
@@ -161,6 +170,8 @@ static void a_full_result_is_read_as_it_was(void **state)
         .stock = {.on_hand = 9, .reserved = 4, .version = 2, .created_ms = START_MS},
     };
     check(&result, true);
+    result.has_undo = false;
+    check(&result, false);
 }
 
 static void what_is_nothing_is_left_out(void **state)
