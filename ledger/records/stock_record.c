@@ -10,6 +10,7 @@
  *   format 3  format 2, then the members in STOCK_NUMBERS (encoded as in sparse.h)
  *   format 4  u8: the earlier format that holds the other members, plus flags; the fields of that
  *             format; then:
+ *               if flag 8 is set    allowance.unexplained_since_ms i64
  *               if flag 16 is set   allowance.observed i64
  *               if flag 32 is set   allowance.unexplained, allowance.unexplained_ms i64
  *               if flag 64 is set   allowance.used i64
@@ -55,11 +56,12 @@ enum { STOCK_FORMAT_SIGNED = 4 };
 
 /* The flags of format 4. */
 enum {
+    STOCK_SINCE = 8,
     STOCK_OBSERVED = 16,
     STOCK_UNEXPLAINED = 32,
     STOCK_USED = 64,
     STOCK_EXTENSION = 128,
-    STOCK_EARLIER_FORMAT = STOCK_OBSERVED - 1, /* the mask of the format number */
+    STOCK_EARLIER_FORMAT = STOCK_SINCE - 1, /* the mask of the format number */
 };
 
 /* The flags of format 2. */
@@ -156,7 +158,8 @@ void stock_fields_read(struct reader *in, uint8_t format, struct stock_record *s
 
 static unsigned signed_format_flags(const struct stock_record *stock)
 {
-    return (stock->allowance.observed != 0 ? STOCK_OBSERVED : 0) |
+    return (stock->allowance.unexplained_since_ms != 0 ? STOCK_SINCE : 0) |
+           (stock->allowance.observed != 0 ? STOCK_OBSERVED : 0) |
            (stock->allowance.unexplained != 0 ? STOCK_UNEXPLAINED : 0) |
            (stock->allowance.used != 0 ? STOCK_USED : 0) |
            (observed_has_extension(&stock->observed) ? STOCK_EXTENSION : 0);
@@ -172,6 +175,9 @@ void stock_record_encode(struct buffer *out, const struct stock_record *stock)
     }
     write_u8(out, (uint8_t)(format | flags));
     stock_fields_write(out, format, stock);
+    if ((flags & STOCK_SINCE) != 0) {
+        write_i64(out, allowance->unexplained_since_ms);
+    }
     if ((flags & STOCK_OBSERVED) != 0) {
         write_i64(out, allowance->observed);
     }
@@ -199,6 +205,10 @@ static void read_signed_format(struct reader *in, struct stock_record *stock)
     flags -= format;
     stock_fields_read(in, format, stock);
     bool is_valid = format != 0 && format <= STOCK_FORMAT_OBSERVATIONS && flags != 0;
+    if ((flags & STOCK_SINCE) != 0) {
+        allowance->unexplained_since_ms = read_time(in);
+        is_valid &= allowance->unexplained_since_ms != 0;
+    }
     if ((flags & STOCK_OBSERVED) != 0) {
         allowance->observed = read_i64(in);
         is_valid &= is_positive_quantity(allowance->observed);

@@ -38,6 +38,7 @@ static void convert_stock(const struct time_record *times, conversion convert,
     record->counted_ms = convert(times, record->counted_ms);
     convert_observed(times, convert, &record->observed);
     record->allowance.unexplained_ms = convert(times, record->allowance.unexplained_ms);
+    record->allowance.unexplained_since_ms = convert(times, record->allowance.unexplained_since_ms);
 }
 
 bool stored_stock_decode(const struct time_record *times, struct bytes value,

@@ -65,13 +65,14 @@ void limits_spend(struct model *model, const struct ledger_command *command, str
 int64_t limits_explain(struct stock_allowance *allowance, int64_t not_booked, int64_t time_ms)
 {
     int64_t explained = 0;
-    if (time_ms <= allowance->unexplained_ms) {
+    if (allowance->unexplained_since_ms < time_ms && time_ms <= allowance->unexplained_ms) {
         explained = allowance->unexplained > 0
                         ? lesser(greater(not_booked, 0), allowance->unexplained)
                         : greater(lesser(not_booked, 0), allowance->unexplained);
     }
     allowance->unexplained -= explained;
     allowance->unexplained_ms *= allowance->unexplained != 0;
+    allowance->unexplained_since_ms *= allowance->unexplained != 0;
     return llabs(explained);
 }
 

@@ -74,7 +74,7 @@ static bool stock_memory_equal(const struct stock_record *a, const struct stock_
                 SAME(observed.stale_ms) && SAME(observed.skipped_ms) && SAME(observed.assumed_ms) &&
                 SAME(observed.restorable_marks) && SAME(allowance.observed) &&
                 SAME(allowance.used) && SAME(allowance.unexplained) &&
-                SAME(allowance.unexplained_ms);
+                SAME(allowance.unexplained_ms) && SAME(allowance.unexplained_since_ms);
     for (int i = 0; same && i < MARKS; i++) {
         same = SAME(observed.marks[i].hidden) && SAME(observed.marks[i].assumed) &&
                SAME(observed.marks[i].stated_ms);

@@ -186,6 +186,7 @@ static void book(struct model *model, const struct ledger_command *command, stru
     bool is_count = command->kind == LEDGER_POST_COUNT;
     bool has_row = stock == NULL || balance_has_units(plan->change);
     bool is_unchanged_feed_row = sighting->is_feed && stock != NULL && !plan->changes;
+    int64_t previous_ms = stock != NULL ? stock_observed_ms(&now) : 0;
     now.observed = observed_after(sighting, plan, is_unchanged_feed_row);
     now.allowance.observed = within_limit(greater(sighting->found, 0));
     if (plan->signed_change != 0) {
@@ -193,6 +194,7 @@ static void book(struct model *model, const struct ledger_command *command, stru
             plan->signed_change > 0 ? greater(plan->signed_change - now.allowance.used, 0)
                                     : lesser(plan->signed_change + now.allowance.used, 0));
         now.allowance.unexplained_ms = now.allowance.unexplained != 0 ? sighting->time_ms : 0;
+        now.allowance.unexplained_since_ms = now.allowance.unexplained != 0 ? previous_ms : 0;
     }
     now.allowance.used = 0;
     if (stock != NULL && (has_row || is_count)) {

@@ -235,6 +235,7 @@ static void fix_stock(const struct leap *rewind, struct stock_record *stock)
     fix(rewind, &stock->updated_ms);
     fix(rewind, &stock->counted_ms);
     fix(rewind, &stock->allowance.unexplained_ms);
+    fix(rewind, &stock->allowance.unexplained_since_ms);
     fix_observed(rewind, &stock->observed);
 }
 

@@ -40,8 +40,9 @@ uint32_t ledger_withdraw_pending(struct ledger *ledger, struct bytes import_id, 
 
 extern const char ADJUSTMENT_SUPERSEDED[]; /* the message for a superseded adjustment */
 /* Ends the stock level's pending adjustments that are dated no later than time_ms, the time of the
- * command's observation. If only_feed_rows is set, only adjustments that came from a feed are
- * ended. Set it if the command is a feed row that made no correction. */
+ * command's observation, apart from transfers, undos and dated marks. If only_feed_rows is set,
+ * only adjustments that came from a feed are ended. Set it if the command is a feed row that made
+ * no correction. */
 void ledger_supersede_pending(struct ledger *ledger, struct stock_slot *level, int64_t time_ms,
                               bool only_feed_rows, const struct ledger_command *command);
 

@@ -163,8 +163,8 @@ static void keep_after_departure(struct ledger *ledger, struct arrival *arrival)
     }
 }
 
-/* An order's return is always recorded. Discards the unmatched units that exceed the allowance, and
- * returns their number. */
+/* A return that would create or mark too many units is still recorded. Discards the unmatched units
+ * that exceed the allowance, and returns their number. */
 static int64_t discard_excess(struct ledger *ledger, struct arrival *arrival,
                               const struct match *match)
 {

@@ -60,9 +60,10 @@ int64_t limits_explained_units(const struct stock_record *stock, int64_t offset_
 {
     int64_t unexplained = stock->allowance.unexplained;
     bool has_same_direction = (unexplained < 0) == (offset_change < 0);
-    return has_same_direction && time_ms <= stock->allowance.unexplained_ms
-               ? smaller(llabs(unexplained), llabs(offset_change))
-               : 0;
+    bool is_in_period = time_ms > stock->allowance.unexplained_since_ms &&
+                        time_ms <= stock->allowance.unexplained_ms;
+    return has_same_direction && is_in_period ? smaller(llabs(unexplained), llabs(offset_change))
+                                              : 0;
 }
 
 void limits_use_explanation(struct stock_record *stock, int64_t units)
@@ -72,6 +73,7 @@ void limits_use_explanation(struct stock_record *stock, int64_t units)
     allowance->unexplained -= allowance->unexplained < 0 ? -units : units;
     if (allowance->unexplained == 0) {
         allowance->unexplained_ms = 0;
+        allowance->unexplained_since_ms = 0;
     }
 }
 
@@ -122,6 +124,7 @@ void limits_renew_allowance(struct stock_record *stock, const struct observation
             clamp(llabs(observation->signed_change) - allowance->used, 0, LIMIT_QUANTITY);
         allowance->unexplained = observation->signed_change < 0 ? -units : units;
         allowance->unexplained_ms = units != 0 ? observation->time_ms : 0;
+        allowance->unexplained_since_ms = units != 0 ? stock_observed_ms(stock) : 0;
     }
     allowance->used = 0;
 }

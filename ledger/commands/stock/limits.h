@@ -11,7 +11,8 @@
  *
  * The effect is known only once the postings are made. A command that may exceed a limit therefore
  * runs under the undo log. Its postings count their effect here, and if one exceeds a limit, the
- * command is rolled back, and then waits for approval or is refused.
+ * command is rolled back, and then waits for approval or is refused. SetStock, AdjustStock and
+ * PostCount know their size beforehand, and test it in their own checks.
  */
 #ifndef LEDGER_COMMANDS_STOCK_LIMITS_H
 #define LEDGER_COMMANDS_STOCK_LIMITS_H
@@ -79,6 +80,7 @@ void limits_use_explanation(struct stock_record *stock, int64_t units);
 void limits_count_movement(struct ledger *ledger, const struct posting *posting,
                            const struct movement_plan *plan);
 
+/* Call it while the stock level still has the times of its previous observation. */
 void limits_renew_allowance(struct stock_record *stock, const struct observation *observation);
 
 #endif

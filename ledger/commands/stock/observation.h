@@ -83,7 +83,7 @@ void ledger_plan_observation(struct ledger *ledger, const struct stock_slot *lev
                              const struct ledger_command *command, struct observation *observation);
 /* A backdated sale and its return change nothing, until an observation between the two is booked.
  * It then offsets only the sale, and creates the returned units. Returns a message that refuses the
- * planned observation if those units exceed the allowance (limits.h), and NULL otherwise. */
+ * planned observation if those units are many, whoever sends it, and NULL otherwise. */
 const char *ledger_check_later_returns(struct ledger *ledger, const struct stock_slot *level,
                                        const struct observation *observation);
 /* Posts the planned correction, creating the stock level if necessary, and ends the pending

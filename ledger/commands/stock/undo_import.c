@@ -12,6 +12,7 @@
 #include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "commands/command.h"
 #include "commands/command_lines.h"
@@ -82,8 +83,7 @@ static void restore_observation(struct undo *undo, struct stock_slot *level,
     stock->observed = withdrawal->observed;
     stock->retired = stock->retired || withdrawal->retires;
     if (withdrawal->signed_change != 0) { /* a wrong figure must not leave an allowance behind */
-        stock->allowance.unexplained = 0;
-        stock->allowance.unexplained_ms = 0;
+        limits_use_explanation(stock, llabs(stock->allowance.unexplained));
         stock->allowance.observed =
             smaller(stock->allowance.observed, stock->on_hand + withdrawal->change.on_hand);
     }

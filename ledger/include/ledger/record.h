@@ -105,8 +105,12 @@ struct stock_allowance {
     /* The signed difference that the newest correcting observation found, less the part that late
      * movements have explained since. */
     int64_t unexplained;
-    int64_t unexplained_ms; /* the time of that observation; 0 once nothing is unexplained */
-    int64_t used;           /* the unmatched units since the newest observation */
+    /* Only a movement after unexplained_since_ms and by unexplained_ms can explain it. These are
+     * the times of the observation before it, if any, and of that observation. Both are 0 once
+     * nothing is unexplained. */
+    int64_t unexplained_ms;
+    int64_t unexplained_since_ms;
+    int64_t used; /* the unmatched units since the newest observation */
 };
 
 /* When the units of an order line or a transfer line left their stock level. All members are 0 if

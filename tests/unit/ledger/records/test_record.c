@@ -342,7 +342,7 @@ static void records_of_version_5_refuse_damage(void **state)
     struct buffer value = {0};
     struct stock_record signed_stock = stock_2;
     signed_stock.observed = observed;
-    signed_stock.allowance = (struct stock_allowance){9, -3, 3, 1};
+    signed_stock.allowance = (struct stock_allowance){9, -3, 3, 2, 1};
     stock_record_encode(&value, &signed_stock);
     check_every_damage(&value, 4, take_stock);
 

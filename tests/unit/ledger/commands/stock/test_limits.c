@@ -304,6 +304,15 @@ static const struct fixture_case cases[] = {
      "set K 50 as-of=0s import=f => OK existed 50/0 v7\n"
      "sell b K=9999 occurred=-3h till => OK DEDUCTED\n"
      "return b till => OK RETURNED | K 9999>100 LIMIT_EXCEEDED\n"},
+    {"a sale from before the previous observation explains no difference",
+     "set J 1000 as-of=-1h => OK 1000/0 v1\n"
+     "set J 0 as-of=-1m import=wrong => OK existed 0/0 v2\n"
+     "settings largest_adjustment=20 larger_adjustments_wait=1 => OK\n"
+     "sell o J=1000 occurred=-2h till => OK DEDUCTED\n"
+     "return o till => OK RETURNED | J 1000>20 LIMIT_EXCEEDED\n"
+     "undo wrong actor=tom => AWAITS_APPROVAL #1\n"
+     "approve 1 actor=mia => OK restored=1 skipped=0\n"
+     "stock J => 1020/0 v8\n"},
 };
 
 int main(void)
