@@ -129,10 +129,14 @@ static uint8_t departure_part(const struct order_record *order)
     bool left_at_closing = true;
     for (uint32_t i = 0; i < order->line_count; i++) {
         const struct order_line *line = &order->lines[i];
-        int64_t usual_ms = line->deducted != 0 ? order->closed_ms : 0;
-        has_any |= line->departure.last_ms != 0;
-        left_at_closing &= line->departure.first_ms == usual_ms &&
-                           line->departure.last_ms == usual_ms && line->departure.unmatched == 0;
+        if (line->deducted == 0) {
+            continue;
+        }
+        has_any = has_any || line->departure.last_ms != 0;
+        if (line->departure.first_ms != order->closed_ms ||
+            line->departure.last_ms != order->closed_ms || line->departure.unmatched != 0) {
+            left_at_closing = false;
+        }
     }
     if (order->released_ms != 0 || (has_any && !left_at_closing)) {
         return ORDER_DEPARTURES;

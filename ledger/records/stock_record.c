@@ -171,9 +171,10 @@ void stock_record_encode(struct buffer *out, const struct stock_record *stock)
     uint8_t format = stock_fields_format(stock);
     unsigned flags = signed_format_flags(stock);
     if (flags != 0) {
-        write_u8(out, STOCK_FORMAT_SIGNED);
+        buffer_append(out, (uint8_t[]){STOCK_FORMAT_SIGNED, (uint8_t)(format | flags)}, 2);
+    } else {
+        write_u8(out, format);
     }
-    write_u8(out, (uint8_t)(format | flags));
     stock_fields_write(out, format, stock);
     if ((flags & STOCK_SINCE) != 0) {
         write_i64(out, allowance->unexplained_since_ms);

@@ -165,7 +165,7 @@ static void versions_are_pinned(void **state)
     static const char *const digests[] = {
         [1] = "bee3ac2a7850034d5e2e7a704eededc2", [2] = "74fd34f88f43d148789cce65987fdd0f",
         [3] = "7dd2266808712c2ad67e3379270841c5", [4] = "99864ea9db19c5de675c729a3554d85e",
-        [5] = "9856dc05316bf71da01d94b7766df056",
+        [5] = "9822a4ba1e1f20180ee7a60e131add1d",
     };
     (void)state;
     for (uint16_t version = 1; version <= LEDGER_VERSION; version++) {

@@ -114,7 +114,7 @@ static void fields_in_any_order(void **state)
                    "\"replaces\":\"\",\"sources\":[],\"split\":false,\"allowBackorder\":false,"
                    "\"confirm\":false,\"splitLines\":false,"
                    "\"requestId\":\"\",\"actor\":\"\",\"reason\":\"\",\"remark\":\"\","
-                   "\"traceId\":\"\",\"resent\":false}}");
+                   "\"traceId\":\"\",\"resent\":false,\"force\":false}}");
 }
 
 static void lists_may_be_packed_or_not(void **state)
