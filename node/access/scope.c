@@ -8,6 +8,10 @@
 #include "scope.h"
 
 #include <stdio.h>
+#include <string.h>
+
+/* Decoding this many lines of one record costs about as much as reading another record. */
+enum { LINES_PER_RECORD = 16 };
 
 static enum scope_answer refuse(const struct caller *caller, enum access_need need,
                                 const char *what, struct error *error)
@@ -57,6 +61,57 @@ enum scope_answer scope_refuse_unknown(const char *what, struct bytes id, struct
     return SCOPE_OUTSIDE;
 }
 
+enum scope_answer scope_refuse_large_batch(struct error *error)
+{
+    error_set(error, "the batch refers to too many lines of orders, transfers or counts to check "
+                     "them against your scope; nothing was executed, send smaller batches");
+    return SCOPE_OUTSIDE;
+}
+
+static enum scope_answer charge_records(struct scope_call *call, uint32_t records,
+                                        struct error *error)
+{
+    if (records > LIMIT_SCOPE_RECORDS - call->records_read) {
+        call->records_read = LIMIT_SCOPE_RECORDS;
+        return scope_refuse_large_batch(error);
+    }
+    call->records_read += records;
+    return SCOPE_WITHIN;
+}
+
+enum scope_answer scope_charge_lines(struct scope_call *call, uint32_t lines, struct error *error)
+{
+    return charge_records(call, lines / LINES_PER_RECORD, error);
+}
+
+/* Returns the needs for which the call has just accepted this document. The ledger does not change
+ * while a call is admitted. */
+static uint32_t known_needs(const struct scope_call *call, enum claim_subject subject,
+                            struct bytes id)
+{
+    const struct known_document *known = &call->known_document;
+    bool is_same = known->subject == subject && bytes_equal(id, bytes_of(known->id, known->id_len));
+    return is_same ? known->needs : 0;
+}
+
+static bool is_known(const struct scope_call *call, enum claim_subject subject, struct bytes id,
+                     enum access_need need)
+{
+    return (known_needs(call, subject, id) & (1U << need)) != 0;
+}
+
+static void remember(struct scope_call *call, enum claim_subject subject, struct bytes id,
+                     enum access_need need)
+{
+    struct known_document *known = &call->known_document;
+    if (id.len <= sizeof known->id) {
+        known->needs = known_needs(call, subject, id) | (1U << need);
+        known->subject = subject;
+        known->id_len = id.len;
+        memcpy(known->id, id.data, id.len);
+    }
+}
+
 static bool may_touch_order(const struct caller *caller, enum access_need need,
                             const struct order_record *order)
 {
@@ -74,18 +129,29 @@ bool scope_shows_order(const struct caller *caller, const struct order_record *o
     return order->line_count > 0 && may_touch_order(caller, NEED_READ, order);
 }
 
-enum scope_answer scope_order(const struct caller *caller, enum access_need need,
-                              struct ledger *ledger, struct bytes order_id, bool must_exist,
-                              struct error *error)
+enum scope_answer scope_order(struct scope_call *call, enum access_need need, struct bytes order_id,
+                              bool must_exist, struct error *error)
 {
     struct order_record order;
     struct error why;
     bool found;
-    if (ledger == NULL || !ledger_get_order(ledger, order_id, &order, &found, &why)) {
+    if (is_known(call, CLAIM_ORDER, order_id, need)) {
+        return SCOPE_WITHIN;
+    }
+    if (call->ledger == NULL || !ledger_get_order(call->ledger, order_id, &order, &found, &why)) {
         return scope_unavailable(error);
     }
-    bool is_within = found ? may_touch_order(caller, need, &order) : !must_exist;
-    return is_within ? SCOPE_WITHIN : scope_refuse_unknown("order", order_id, error);
+    if (!found) {
+        return must_exist ? scope_refuse_unknown("order", order_id, error) : SCOPE_WITHIN;
+    }
+    if (scope_charge_lines(call, order.line_count, error) != SCOPE_WITHIN) {
+        return SCOPE_OUTSIDE;
+    }
+    if (!may_touch_order(call->caller, need, &order)) {
+        return scope_refuse_unknown("order", order_id, error);
+    }
+    remember(call, CLAIM_ORDER, order_id, need);
+    return SCOPE_WITHIN;
 }
 
 static bool may_touch_transfer(const struct caller *caller, enum access_need need,
@@ -112,10 +178,11 @@ bool scope_shows_transfer(const struct caller *caller, const struct transfer_rec
     return may_touch_transfer(caller, NEED_READ, transfer, NULL);
 }
 
-enum scope_answer scope_transfer(const struct caller *caller, enum access_need need,
-                                 struct ledger *ledger, struct bytes transfer_id, bool closed,
+enum scope_answer scope_transfer(struct scope_call *call, enum access_need need,
+                                 struct bytes transfer_id, bool closed,
                                  const struct ledger_command *command, struct error *error)
 {
+    struct ledger *ledger = call->ledger;
     struct transfer_record transfer;
     struct error why;
     bool found;
@@ -128,8 +195,32 @@ enum scope_answer scope_transfer(const struct caller *caller, enum access_need n
         !ledger_get_transfer(ledger, transfer_id, true, &transfer, &found, &why)) {
         return scope_unavailable(error);
     }
-    bool is_within = found ? may_touch_transfer(caller, need, &transfer, command) : command == NULL;
+    if (found && scope_charge_lines(call, transfer.line_count, error) != SCOPE_WITHIN) {
+        return SCOPE_OUTSIDE;
+    }
+    bool is_within =
+        found ? may_touch_transfer(call->caller, need, &transfer, command) : command == NULL;
     return is_within ? SCOPE_WITHIN : scope_refuse_unknown("transfer", transfer_id, error);
+}
+
+enum scope_answer scope_transfer_id(struct scope_call *call, enum access_need need,
+                                    const struct ledger_command *command, struct error *error)
+{
+    struct bytes id = command->transfer_id;
+    struct transfer_record transfer;
+    struct error why;
+    bool found;
+    if (!ledger_get_transfer(call->ledger, id, false, &transfer, &found, &why)) {
+        return scope_unavailable(error);
+    }
+    if (found && !may_touch_transfer(call->caller, need, &transfer, command)) {
+        error_set(error,
+                  "transfer '%.*s' is already in transit, and has stock levels that you are not "
+                  "allowed to change. Use another transfer id",
+                  bytes_shown_len(id, 100), (const char *)id.data);
+        return SCOPE_OUTSIDE;
+    }
+    return found ? scope_charge_lines(call, transfer.line_count, error) : SCOPE_WITHIN;
 }
 
 struct count_scope {
@@ -152,22 +243,47 @@ bool scope_counted_skus(const struct caller *caller, enum access_need need, stru
                                        is_within, error);
 }
 
-enum scope_answer scope_count(const struct caller *caller, enum access_need need,
-                              struct ledger *ledger, struct bytes count_id, struct bytes sku,
-                              bool must_exist, struct error *error)
+/* Checks every SKU of a partial count. */
+static enum scope_answer check_counted_skus(struct scope_call *call, enum access_need need,
+                                            struct bytes count_id, const struct count_record *count,
+                                            struct error *error)
+{
+    struct error why;
+    bool is_within;
+    if (is_known(call, CLAIM_COUNT, count_id, need)) {
+        return SCOPE_WITHIN;
+    }
+    /* The scan ends after LIMIT_LINES records. */
+    uint32_t records =
+        count->totals.lines < LIMIT_LINES ? (uint32_t)count->totals.lines : LIMIT_LINES;
+    if (charge_records(call, records, error) != SCOPE_WITHIN) {
+        return SCOPE_OUTSIDE;
+    }
+    if (!scope_counted_skus(call->caller, need, call->ledger, count, &is_within, &why)) {
+        return scope_unavailable(error);
+    }
+    if (!is_within) {
+        return scope_refuse_unknown("count", count_id, error);
+    }
+    remember(call, CLAIM_COUNT, count_id, need);
+    return SCOPE_WITHIN;
+}
+
+enum scope_answer scope_count(struct scope_call *call, enum access_need need, struct bytes count_id,
+                              struct bytes sku, bool must_exist, struct error *error)
 {
     struct count_record count;
     struct error why;
     bool found;
-    if (ledger == NULL || !ledger_get_count(ledger, count_id, &count, &found, &why)) {
+    if (call->ledger == NULL || !ledger_get_count(call->ledger, count_id, &count, &found, &why)) {
         return scope_unavailable(error);
     }
-    bool is_within = found ? caller_may_touch(caller, need, sku, count.warehouse) : !must_exist;
+    bool is_within =
+        found ? caller_may_touch(call->caller, need, sku, count.warehouse) : !must_exist;
     /* A caller without access to the whole warehouse may still have access to every SKU of a
      * partial count. */
-    if (found && !is_within && sku.len == 0 && !count.whole &&
-        !scope_counted_skus(caller, need, ledger, &count, &is_within, &why)) {
-        return scope_unavailable(error);
+    if (found && !is_within && sku.len == 0 && !count.whole) {
+        return check_counted_skus(call, need, count_id, &count, error);
     }
     return is_within ? SCOPE_WITHIN : scope_refuse_unknown("count", count_id, error);
 }

@@ -17,13 +17,38 @@ enum scope_answer {
     SCOPE_UNAVAILABLE, /* the check is impossible right now, and a retry can succeed */
 };
 
+/* A document, and the needs for which the caller has access to all its stock levels. */
+struct known_document {
+    enum claim_subject subject;
+    uint32_t needs; /* one bit for each enum access_need */
+    size_t id_len;
+    uint8_t id[LIMIT_ID_BYTES];
+};
+
+/* The state that the commands of one call share. */
+struct scope_call {
+    const struct caller *caller;
+    struct ledger *ledger; /* NULL if the ledger cannot be read right now */
+    unsigned ledger_version;
+    struct claims claims;     /* may stay zeroed if no other commands are in flight */
+    uint32_t records_read;    /* at most LIMIT_SCOPE_RECORDS */
+    uint32_t known_warehouse; /* the last warehouse that was found to exist, or 0 */
+    uint64_t known_import;    /* a hash of the last import that the caller may add to, or 0 */
+    struct known_document known_document; /* the last order or count that was accepted */
+};
+
 /* Checks access to a SKU or a SKU prefix, as caller_may_touch does. */
 enum scope_answer scope_stock(const struct caller *caller, enum access_need need, struct bytes sku,
                               uint32_t warehouse, struct error *error);
-/* These two functions only set the error and return its answer. A missing document and a forbidden
+/* These functions only set the error and return its answer. A missing document and a forbidden
  * one get the same message, so that the caller cannot learn whether the document exists. */
 enum scope_answer scope_unavailable(struct error *error);
 enum scope_answer scope_refuse_unknown(const char *what, struct bytes id, struct error *error);
+enum scope_answer scope_refuse_large_batch(struct error *error);
+
+/* Adds the lines of a decoded order, transfer or command to call->records_read. Refuses the call
+ * if that exceeds the limit. The checks of documents below do so themselves. */
+enum scope_answer scope_charge_lines(struct scope_call *call, uint32_t lines, struct error *error);
 
 /* These functions return true if the caller may read the whole document. */
 bool scope_shows_order(const struct caller *caller, const struct order_record *order);
@@ -31,20 +56,22 @@ bool scope_shows_transfer(const struct caller *caller, const struct transfer_rec
 
 /* Checks access to every line of an order. A missing order is refused if `must_exist` is set, and
  * is SCOPE_WITHIN otherwise. */
-enum scope_answer scope_order(const struct caller *caller, enum access_need need,
-                              struct ledger *ledger, struct bytes order_id, bool must_exist,
-                              struct error *error);
+enum scope_answer scope_order(struct scope_call *call, enum access_need need, struct bytes order_id,
+                              bool must_exist, struct error *error);
 /* Checks access to the warehouses that `command` changes in a transfer. For a receipt or a supplier
  * delivery, that is the destination warehouse. For other commands, it is the source warehouses. For
  * a read, `command` is NULL, and access to either the source or the destination is enough. */
-enum scope_answer scope_transfer(const struct caller *caller, enum access_need need,
-                                 struct ledger *ledger, struct bytes transfer_id, bool closed,
+enum scope_answer scope_transfer(struct scope_call *call, enum access_need need,
+                                 struct bytes transfer_id, bool closed,
                                  const struct ledger_command *command, struct error *error);
+/* Refuses a ShipTransfer whose id belongs to a transfer in transit that the caller could not have
+ * shipped. */
+enum scope_answer scope_transfer_id(struct scope_call *call, enum access_need need,
+                                    const struct ledger_command *command, struct error *error);
 /* Checks access to `sku` in the warehouse of a count. If `sku` is empty, checks all SKUs that the
  * count covers. A missing count is refused if `must_exist` is set. */
-enum scope_answer scope_count(const struct caller *caller, enum access_need need,
-                              struct ledger *ledger, struct bytes count_id, struct bytes sku,
-                              bool must_exist, struct error *error);
+enum scope_answer scope_count(struct scope_call *call, enum access_need need, struct bytes count_id,
+                              struct bytes sku, bool must_exist, struct error *error);
 /* Sets *is_within if the caller has access to every SKU of a partial count. Returns false on a
  * storage error. */
 bool scope_counted_skus(const struct caller *caller, enum access_need need, struct ledger *ledger,
@@ -58,17 +85,6 @@ enum scope_answer scope_read(const struct caller *caller, struct ledger *ledger,
                              struct error *error);
 
 /* ---- scope_commands.c ---- */
-
-/* The state that the commands of one call share. */
-struct scope_call {
-    const struct caller *caller;
-    struct ledger *ledger; /* NULL if the ledger cannot be read right now */
-    unsigned ledger_version;
-    struct claims claims;     /* may stay zeroed if no other commands are in flight */
-    uint32_t records_read;    /* at most LIMIT_SCOPE_RECORDS */
-    uint32_t known_warehouse; /* the last warehouse that was found to exist, or 0 */
-    uint64_t known_import;    /* a hash of the last import that the caller may add to, or 0 */
-};
 
 /* Authorizes a command whose method requires `need`, including its `force`. Also sets
  * command->lacks_stock_role. */

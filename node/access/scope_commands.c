@@ -23,6 +23,8 @@ struct scope_check {
     struct error *error;
 };
 
+typedef enum scope_answer (*command_check)(const struct scope_check *scope_check);
+
 static enum scope_answer apply_rule(const struct scope_check *scope_check);
 
 static struct scope_check with_need(const struct scope_check *scope_check, enum access_need need)
@@ -30,6 +32,12 @@ static struct scope_check with_need(const struct scope_check *scope_check, enum 
     struct scope_check changed = *scope_check;
     changed.need = need;
     return changed;
+}
+
+/* Returns true if a check may have been refused for the size of the call, and not for its scope. */
+static bool is_over_limit(const struct scope_check *scope_check, enum scope_answer answer)
+{
+    return answer == SCOPE_OUTSIDE && scope_check->call->records_read == LIMIT_SCOPE_RECORDS;
 }
 
 static bool adds_to_import(const struct ledger_command *command)
@@ -70,23 +78,57 @@ static enum scope_answer rely_on(const struct scope_check *scope_check, enum sco
     return answer == SCOPE_WITHIN ? claim(scope_check, CLAIM_RELIES, subject, id) : answer;
 }
 
+/* Claims the creation of an order or a count. If it already exists, the command creates nothing,
+ * and a claim would only let a caller from another scope delay the owner. */
+static enum scope_answer claim_creation(const struct scope_check *scope_check,
+                                        enum claim_subject subject, struct bytes id)
+{
+    struct scope_call *call = scope_check->call;
+    struct order_record order = {0};
+    struct count_record count;
+    struct error why;
+    bool found = false;
+    if (call->ledger != NULL && !caller_may_all(call->caller, scope_check->need) &&
+        !(subject == CLAIM_NEW_ORDER ? ledger_get_order(call->ledger, id, &order, &found, &why)
+                                     : ledger_get_count(call->ledger, id, &count, &found, &why))) {
+        return scope_unavailable(scope_check->error);
+    }
+    return found ? scope_charge_lines(call, order.line_count, scope_check->error)
+                 : claim(scope_check, CLAIM_EXTENDS, subject, id);
+}
+
+/* A shipment cannot go without a claim, because a command in flight may close the transfer that has
+ * its id. It is refused instead if that transfer belongs to another scope. */
+static enum scope_answer claim_shipment(const struct scope_check *scope_check)
+{
+    struct scope_call *call = scope_check->call;
+    const struct ledger_command *command = scope_check->command;
+    enum scope_answer answer =
+        call->ledger == NULL || caller_may_all(call->caller, scope_check->need)
+            ? SCOPE_WITHIN
+            : scope_transfer_id(call, scope_check->need, command, scope_check->error);
+    return answer == SCOPE_WITHIN
+               ? claim(scope_check, CLAIM_EXTENDS, CLAIM_TRANSFER, command->transfer_id)
+               : answer;
+}
+
 /* Claims the document to which the command can add stock levels, if there is one. */
 static enum scope_answer claim_extension(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;
     switch (command->kind) {
     case LEDGER_RESERVE:
-        return claim(scope_check, CLAIM_EXTENDS,
-                     command->mode == LEDGER_RESERVE_WHOLE ? CLAIM_NEW_ORDER : CLAIM_ORDER,
-                     command->order_id);
+        return command->mode == LEDGER_RESERVE_WHOLE
+                   ? claim_creation(scope_check, CLAIM_NEW_ORDER, command->order_id)
+                   : claim(scope_check, CLAIM_EXTENDS, CLAIM_ORDER, command->order_id);
     case LEDGER_RETURN_ORDER:
         return command->hold_again.len == 0
                    ? SCOPE_WITHIN
-                   : claim(scope_check, CLAIM_EXTENDS, CLAIM_NEW_ORDER, command->hold_again);
+                   : claim_creation(scope_check, CLAIM_NEW_ORDER, command->hold_again);
     case LEDGER_SHIP_TRANSFER:
-        return claim(scope_check, CLAIM_EXTENDS, CLAIM_TRANSFER, command->transfer_id);
+        return claim_shipment(scope_check);
     case LEDGER_OPEN_COUNT:
-        return claim(scope_check, CLAIM_EXTENDS, CLAIM_NEW_COUNT, command->count_id);
+        return claim_creation(scope_check, CLAIM_NEW_COUNT, command->count_id);
     case LEDGER_SUBMIT_COUNT:
         return claim(scope_check, CLAIM_EXTENDS, CLAIM_COUNT, command->count_id);
     default:
@@ -165,12 +207,12 @@ static enum scope_answer check_skus_in_warehouse(const struct scope_check *scope
 static enum scope_answer check_order(const struct scope_check *scope_check, struct bytes order_id,
                                      bool must_exist)
 {
-    const struct scope_call *call = scope_check->call;
+    struct scope_call *call = scope_check->call;
     if (caller_may_all(call->caller, scope_check->need)) {
         return SCOPE_WITHIN;
     }
-    enum scope_answer answer = scope_order(call->caller, scope_check->need, call->ledger, order_id,
-                                           must_exist, scope_check->error);
+    enum scope_answer answer =
+        scope_order(call, scope_check->need, order_id, must_exist, scope_check->error);
     answer = rely_on(scope_check, answer, CLAIM_ORDER, order_id);
     return must_exist ? answer : rely_on(scope_check, answer, CLAIM_NEW_ORDER, order_id);
 }
@@ -205,7 +247,7 @@ static enum scope_answer check_affected_lines(const struct scope_check *scope_ch
 static enum scope_answer check_returned_skus(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;
-    const struct scope_call *call = scope_check->call;
+    struct scope_call *call = scope_check->call;
     uint32_t destination = ledger_warehouse(command->destination);
     struct order_record order;
     struct error why;
@@ -219,7 +261,8 @@ static enum scope_answer check_returned_skus(const struct scope_check *scope_che
         return scope_unavailable(scope_check->error);
     }
     enum scope_answer answer =
-        found ? SCOPE_WITHIN : scope_refuse_unknown("order", command->order_id, scope_check->error);
+        found ? scope_charge_lines(call, order.line_count, scope_check->error)
+              : scope_refuse_unknown("order", command->order_id, scope_check->error);
     for (uint32_t i = 0; i < order.line_count && answer == SCOPE_WITHIN; i++) {
         answer = check_stock(scope_check, order.lines[i].sku, destination);
     }
@@ -289,6 +332,13 @@ static enum scope_answer note_stock_role(const struct scope_check *scope_check,
     const struct scope_check as_stock = {scope_check->call, NEED_STOCK, command, &why};
     enum scope_answer answer =
         caller_may(call->caller, NEED_STOCK) ? apply_rule(&as_stock) : SCOPE_OUTSIDE;
+    /* The rule only reads the source of a return, but unmatched units are booked there too. */
+    if (answer == SCOPE_WITHIN && command->has_destination) {
+        answer = check_affected_lines(&as_stock);
+    }
+    if (is_over_limit(scope_check, answer)) {
+        return scope_refuse_large_batch(scope_check->error);
+    }
     if (answer == SCOPE_UNAVAILABLE) {
         *scope_check->error = why;
         return answer;
@@ -321,7 +371,7 @@ static enum scope_answer authorize_shipment(const struct scope_check *scope_chec
 static enum scope_answer check_added_skus(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;
-    const struct scope_call *call = scope_check->call;
+    struct scope_call *call = scope_check->call;
     struct count_record count;
     struct error why;
     bool found;
@@ -343,20 +393,16 @@ static enum scope_answer check_added_skus(const struct scope_check *scope_check)
     if (is_listed) {
         return SCOPE_WITHIN;
     }
-    bool is_within;
-    if (!scope_counted_skus(call->caller, scope_check->need, call->ledger, &count, &is_within,
-                            &why)) {
-        return scope_unavailable(scope_check->error);
-    }
-    if (!is_within) {
+    enum scope_answer answer = scope_count(call, scope_check->need, command->count_id,
+                                           bytes_of(NULL, 0), true, scope_check->error);
+    if (answer == SCOPE_OUTSIDE && !is_over_limit(scope_check, answer)) {
         error_set(scope_check->error,
                   "count '%.*s' does not list '%.*s', and adding a SKU requires access to all SKUs "
                   "of the count. Open another count for it",
                   bytes_shown_len(command->count_id, 100), (const char *)command->count_id.data,
                   bytes_shown_len(sku, 100), (const char *)sku.data);
-        return SCOPE_OUTSIDE;
     }
-    return rely_on(scope_check, SCOPE_WITHIN, CLAIM_COUNT, command->count_id);
+    return rely_on(scope_check, answer, CLAIM_COUNT, command->count_id);
 }
 
 /* Checks the command's SKUs in the count's warehouse. The lines have no warehouse of their own. */
@@ -368,9 +414,8 @@ static enum scope_answer authorize_count(const struct scope_check *scope_check)
     enum scope_answer answer;
     do {
         struct bytes sku = command->line_count > 0 ? command->lines[i].sku : bytes_of(NULL, 0);
-        answer =
-            scope_count(scope_check->call->caller, scope_check->need, scope_check->call->ledger,
-                        command->count_id, sku, true, scope_check->error);
+        answer = scope_count(scope_check->call, scope_check->need, command->count_id, sku, true,
+                             scope_check->error);
     } while (answer == SCOPE_WITHIN && ++i < command->line_count);
     if (answer == SCOPE_WITHIN && command->kind == LEDGER_SUBMIT_COUNT) {
         answer = check_added_skus(scope_check);
@@ -383,10 +428,9 @@ static enum scope_answer authorize_count(const struct scope_check *scope_check)
 static enum scope_answer authorize_transfer(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;
-    const struct scope_call *call = scope_check->call;
-    enum scope_answer answer =
-        scope_transfer(call->caller, scope_check->need, call->ledger, command->transfer_id, false,
-                       command, scope_check->error);
+    struct scope_call *call = scope_check->call;
+    enum scope_answer answer = scope_transfer(call, scope_check->need, command->transfer_id, false,
+                                              command, scope_check->error);
     if (answer == SCOPE_WITHIN && command->has_destination) {
         answer = check_skus_in_warehouse(scope_check, ledger_warehouse(command->destination));
     }
@@ -482,7 +526,8 @@ static enum scope_answer authorize_import(const struct scope_check *scope_check)
 }
 
 static enum scope_answer check_waiting_command(const struct scope_check *scope_check,
-                                               struct adjustment_record adjustment)
+                                               struct adjustment_record adjustment,
+                                               command_check check)
 {
     struct buffer encoded = {0};
     struct ledger_command_lines lines = {0};
@@ -494,8 +539,9 @@ static enum scope_answer check_waiting_command(const struct scope_check *scope_c
     adjustment.command = buffer_bytes(&encoded);
     inner.command = &waiting;
     enum scope_answer answer = ledger_waiting_command(&adjustment, &waiting, &lines, &why)
-                                   ? apply_rule(&inner)
+                                   ? scope_charge_lines(inner.call, waiting.line_count, inner.error)
                                    : scope_unavailable(scope_check->error);
+    answer = answer == SCOPE_WITHIN ? check(&inner) : answer;
     ledger_command_lines_free(&lines);
     buffer_free(&encoded);
     return answer;
@@ -518,14 +564,29 @@ static enum scope_answer authorize_adjustment(const struct scope_check *scope_ch
         return SCOPE_WITHIN; /* the command can change nothing, but it may be a retry */
     }
     enum scope_answer answer =
-        found ? check_waiting_command(scope_check, adjustment) : SCOPE_OUTSIDE;
-    if (answer == SCOPE_OUTSIDE) {
+        found ? check_waiting_command(scope_check, adjustment, apply_rule) : SCOPE_OUTSIDE;
+    if (answer == SCOPE_OUTSIDE && !is_over_limit(scope_check, answer)) {
         error_set(scope_check->error,
                   "adjustment %" PRIu64 " does not exist, or its command affects stock levels that "
                   "you are not allowed to change. It needs a user who could send that command",
                   number);
     }
     return answer;
+}
+
+/* An approval executes the command that waits, so it takes the claim of that command. */
+static enum scope_answer claim_approval(const struct scope_check *scope_check)
+{
+    struct ledger *ledger = scope_check->call->ledger;
+    struct adjustment_record adjustment;
+    struct error why;
+    bool found;
+    bool has_ended;
+    if (ledger == NULL || !ledger_get_adjustment(ledger, scope_check->command->adjustment,
+                                                 &adjustment, &found, &has_ended, &why)) {
+        return scope_unavailable(scope_check->error);
+    }
+    return found ? check_waiting_command(scope_check, adjustment, claim_extension) : SCOPE_WITHIN;
 }
 
 /* ---- other commands ---- */
@@ -582,6 +643,9 @@ enum scope_answer scope_authorize(struct scope_call *call, enum access_need need
     }
     if (answer == SCOPE_WITHIN && adds_to_import(command)) {
         answer = check_extended_import(&scope_check);
+    }
+    if (answer == SCOPE_WITHIN && command->kind == LEDGER_APPROVE_ADJUSTMENT) {
+        answer = claim_approval(&scope_check);
     }
     return answer == SCOPE_WITHIN ? claim_extension(&scope_check) : answer;
 }

@@ -16,8 +16,7 @@
 #include "method_list.h"
 
 struct scope_check {
-    const struct caller *caller;
-    struct ledger *ledger;
+    struct scope_call *call;
     const void *request;
     struct error *error;
 };
@@ -46,7 +45,7 @@ static uint32_t warehouse_of(const struct scope_check *scope_check)
 static enum scope_answer authorize_sku(const struct scope_check *scope_check, const char *sku,
                                        uint32_t warehouse)
 {
-    return scope_stock(scope_check->caller, NEED_READ, bytes_of_string(sku), warehouse,
+    return scope_stock(scope_check->call->caller, NEED_READ, bytes_of_string(sku), warehouse,
                        scope_check->error);
 }
 
@@ -54,7 +53,7 @@ static enum scope_answer authorize_order_id(const struct scope_check *scope_chec
                                             const char *order_id)
 {
     return order_id[0] == '\0' ? SCOPE_WITHIN
-                               : scope_order(scope_check->caller, NEED_READ, scope_check->ledger,
+                               : scope_order(scope_check->call, NEED_READ,
                                              bytes_of_string(order_id), false, scope_check->error);
 }
 
@@ -97,7 +96,8 @@ static enum scope_answer authorize_prefix(const struct scope_check *scope_check)
 static enum scope_answer authorize_overlap(const struct scope_check *scope_check,
                                            const char *prefix, uint32_t warehouse)
 {
-    return caller_may_touch_some(scope_check->caller, NEED_READ, bytes_of_string(prefix), warehouse)
+    return caller_may_touch_some(scope_check->call->caller, NEED_READ, bytes_of_string(prefix),
+                                 warehouse)
                ? SCOPE_WITHIN
                : authorize_sku(scope_check, prefix, warehouse);
 }
@@ -127,14 +127,13 @@ static enum scope_answer authorize_order(const struct scope_check *scope_check)
 static enum scope_answer authorize_transfer(const struct scope_check *scope_check)
 {
     const Holdfast__V1__GetTransferRequest *request = (const void *)scope_check->request;
-    return scope_transfer(scope_check->caller, NEED_READ, scope_check->ledger,
-                          bytes_of_string(request->transfer_id), request->closed, NULL,
-                          scope_check->error);
+    return scope_transfer(scope_check->call, NEED_READ, bytes_of_string(request->transfer_id),
+                          request->closed, NULL, scope_check->error);
 }
 
 static enum scope_answer authorize_count(const struct scope_check *scope_check)
 {
-    return scope_count(scope_check->caller, NEED_READ, scope_check->ledger,
+    return scope_count(scope_check->call, NEED_READ,
                        bytes_of_string(text_of(scope_check, "count_id")), bytes_of(NULL, 0), false,
                        scope_check->error);
 }
@@ -144,7 +143,7 @@ static enum scope_answer authorize_count(const struct scope_check *scope_check)
 static enum scope_answer authorize_in_any_warehouse(const struct scope_check *scope_check,
                                                     const char *sku)
 {
-    return caller_may_touch_anywhere(scope_check->caller, NEED_READ, bytes_of_string(sku))
+    return caller_may_touch_anywhere(scope_check->call->caller, NEED_READ, bytes_of_string(sku))
                ? SCOPE_WITHIN
                : authorize_sku(scope_check, sku, 0);
 }
@@ -270,7 +269,8 @@ enum scope_answer scope_read(const struct caller *caller, struct ledger *ledger,
                              const ProtobufCMessageDescriptor *type, const void *request,
                              struct error *error)
 {
-    const struct scope_check scope_check = {caller, ledger, request, error};
+    struct scope_call call = {.caller = caller, .ledger = ledger};
+    const struct scope_check scope_check = {&call, request, error};
     for (size_t i = 0; i < sizeof reads / sizeof reads[0]; i++) {
         if (reads[i].type == type) {
             return narrow(&scope_check, reads[i].rule(&scope_check), reads[i].narrow);

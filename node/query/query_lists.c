@@ -2,6 +2,8 @@
  * query_lists.c - the paged lists of stock levels, orders, pending adjustments, warehouses,
  * transfers and counts. A scoped caller gets only the rows that it could also read one by one.
  */
+#include <string.h>
+
 #include "access/scope.h"
 #include "query_page.h"
 #include "requests/reply_parts.h"
@@ -102,7 +104,10 @@ static bool visit_adjustment(void *context, uint64_t number,
     /* A receipt can wait because of its effect on the source. The staff of the destination must see
      * it to approve it, but must not learn the quantity of the source. */
     row->on_hand = 0;
-    return row->transfer_id[0] == '\0' || pause_at(paused, &row->base, row->transfer_id, cursor);
+    /* A shipment that waits has no transfer yet. One with the same id is unrelated. */
+    bool has_transfer = row->transfer_id[0] != '\0' &&
+                        strcmp(row->command, ledger_command_row(LEDGER_SHIP_TRANSFER)->name) != 0;
+    return !has_transfer || pause_at(paused, &row->base, row->transfer_id, cursor);
 }
 
 static bool visit_warehouse(void *context, uint32_t number,
@@ -191,10 +196,25 @@ bool query_run_list_orders(struct query_run *run, const void *decoded)
     return ok;
 }
 
-/* Checks the transfer of the pending adjustment at which the list was stopped. */
+static bool transfer_has_level(const struct transfer_record *transfer, struct bytes sku,
+                               uint32_t warehouse)
+{
+    for (uint32_t i = 0; i < transfer->line_count; i++) {
+        const struct transfer_line *line = &transfer->lines[i];
+        bool is_source = !transfer->from_outside && line->warehouse == warehouse;
+        if ((is_source || transfer->to_warehouse == warehouse) && bytes_equal(line->sku, sku)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Checks the transfer of the pending adjustment at which the list was stopped. The id may have been
+ * reused, so the transfer must have the adjustment's stock level. */
 static bool check_waiting_transfer(struct paused_page *paused, bool *is_shown)
 {
     const struct query_run *run = paused->page.run;
+    const Holdfast__V1__WaitingAdjustment *row = (const void *)paused->row;
     struct transfer_record transfer;
     bool found;
     if (!ledger_get_transfer(run->ledger, bytes_of_string(paused->document_id), false, &transfer,
@@ -202,7 +222,8 @@ static bool check_waiting_transfer(struct paused_page *paused, bool *is_shown)
         return false;
     }
     paused->page.records += transfer.line_count;
-    *is_shown = found && scope_shows_transfer(run->scoped_caller, &transfer);
+    *is_shown = found && scope_shows_transfer(run->scoped_caller, &transfer) &&
+                transfer_has_level(&transfer, bytes_of_string(row->sku), row->warehouse);
     return true;
 }
 

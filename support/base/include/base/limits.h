@@ -115,7 +115,7 @@
 #define LIMIT_DATED_ROWS 10000
 /* Maximum absolute value of the quantity that is expected at a past time. */
 #define LIMIT_EXPECTED (INT64_C(1) << 60)
-/* Maximum records that a node reads to check the imports and warehouses of one call against the
+/* Maximum records that a node reads to check the documents and warehouses of one call against the
  * caller's scope. It bounds the size of an import that a scoped user can undo. */
 #define LIMIT_SCOPE_RECORDS 50000
 /* Maximum stock levels that one UndoImport handles, and maximum stock levels of an import that one

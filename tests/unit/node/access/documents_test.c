@@ -188,6 +188,13 @@ static void a_caller_without_the_stock_role_is_limited(void **state)
     assert_true(is_limited("sell stock@2", COMMAND(CANCEL, .order_id = TEXT("not yet"))));
     assert_true(is_limited("sell stock@2", COMMAND(RETURN_ORDER, .order_id = TEXT("two"),
                                                    .has_destination = true, .destination = 1)));
+    const struct ledger_command back =
+        COMMAND(RETURN_ORDER, .order_id = TEXT("one"), .has_destination = true, .destination = 2);
+    assert_true(is_limited("read@1 sell@2 stock@2", back));
+    assert_true(is_limited("read@1 sell@2 stock@2",
+                           COMMAND(RETURN_ORDER, .order_id = TEXT("one"), LINES(A_IN(1)),
+                                   .has_destination = true, .destination = 2)));
+    assert_false(is_limited("sell@2 stock@1 stock@2", back));
     assert_true(is_limited("sell", COMMAND(RELEASE, .order_id = TEXT("two"), .occurred_at_ms = 1)));
     assert_false(is_limited("sell", COMMAND(DEDUCT, .order_id = TEXT("two"))));
     assert_false(is_limited("sell", COMMAND(RESERVE, .order_id = TEXT("new"), LINES(A_IN(1)))));
@@ -356,6 +363,80 @@ static void the_receipt_that_closed_a_transfer_can_be_retried(void **state)
     assert_false(may("stock@1", receive));
 }
 
+enum { LARGE = 1600 };
+
+/* Creates the stock levels L0, L1 and so on in warehouse 1, and returns a line for each. */
+static const struct ledger_line *large_lines(void)
+{
+    static char skus[LARGE][8];
+    static struct ledger_line lines[LARGE];
+    for (int i = 0; i < LARGE; i++) {
+        snprintf(skus[i], sizeof skus[i], "L%d", i);
+        lines[i] = (struct ledger_line){bytes_of_string(skus[i]), 0, 1};
+        execute(COMMAND(SET_STOCK, .sku = lines[i].sku, .quantity = 9));
+    }
+    return lines;
+}
+
+/* Sends the two commands in turn in one call, and returns how many are accepted. */
+static int accepted_in_a_batch(struct ledger_command first, struct ledger_command second)
+{
+    struct caller *caller = caller_with("sell:L stock:L");
+    struct scope_call call = {.caller = caller, .ledger = ledger, .ledger_version = LEDGER_VERSION};
+    int count = 0;
+    while (count < LIMIT_BATCH_COMMANDS &&
+           authorize(&call, count % 2 == 0 ? &first : &second) == SCOPE_WITHIN) {
+        count++;
+    }
+    assert_false(first.lacks_stock_role || second.lacks_stock_role);
+    caller_release(caller);
+    return count;
+}
+
+static void a_call_reads_a_limited_number_of_lines(void **state)
+{
+    (void)state;
+    const struct ledger_line *lines = large_lines();
+    static const struct bytes ids[] = {TEXT("x"), TEXT("y")};
+    const struct ledger_line unlisted = {TEXT("L-new"), 0, 1};
+    struct ledger_command submit[2];
+    struct ledger_command cancel[2];
+    static struct ledger_line counted[LARGE];
+    for (size_t i = 0; i < LARGE; i++) {
+        counted[i].sku = lines[i].sku;
+    }
+    for (size_t i = 0; i < 2; i++) {
+        execute(COMMAND(RESERVE, .order_id = ids[i], .lines = lines, .line_count = LARGE));
+        execute(COMMAND(OPEN_COUNT, .count_id = ids[i], .lines = counted, .line_count = LARGE));
+        submit[i] = COMMAND(SUBMIT_COUNT, .count_id = ids[i], .lines = &unlisted, .line_count = 1);
+        cancel[i] = COMMAND(CANCEL, .order_id = ids[i]);
+    }
+    execute(COMMAND(SHIP_TRANSFER, .transfer_id = ids[0], .to_warehouse = 2, .lines = lines,
+                    .line_count = LARGE));
+    const struct ledger_command receive = COMMAND(RECEIVE_TRANSFER, .transfer_id = ids[0]);
+    assert_int_equal(accepted_in_a_batch(submit[0], submit[0]), LIMIT_BATCH_COMMANDS);
+    assert_int_equal(accepted_in_a_batch(cancel[0], cancel[0]), LIMIT_BATCH_COMMANDS);
+    assert_int_equal(accepted_in_a_batch(submit[0], submit[1]), LIMIT_SCOPE_RECORDS / LARGE);
+    assert_in_range(accepted_in_a_batch(cancel[0], cancel[1]), 100, 1000);
+    assert_in_range(accepted_in_a_batch(receive, receive), 100, 1000);
+}
+
+static void an_accepted_order_stands_for_no_other_role_or_document(void **state)
+{
+    (void)state;
+    execute(COMMAND(OPEN_COUNT, .count_id = TEXT("two"), LINES({TEXT("A"), 0, 0})));
+    struct caller *caller = caller_with("sell@2 stock@2 record@3");
+    struct scope_call call = {.caller = caller, .ledger = ledger};
+    assert_int_equal(authorize(&call, &COMMAND(DEDUCT, .order_id = TEXT("two"))), SCOPE_WITHIN);
+    assert_int_equal(authorize(&call, &COMMAND(DEDUCT, .order_id = TEXT("one"))), SCOPE_OUTSIDE);
+    struct error error;
+    struct bytes two = TEXT("two");
+    assert_int_equal(scope_order(&call, NEED_ADMIN, two, true, &error), SCOPE_OUTSIDE);
+    assert_int_equal(scope_order(&call, NEED_STOCK, two, true, &error), SCOPE_WITHIN);
+    assert_int_equal(authorize(&call, &COMMAND(POST_COUNT, .count_id = two)), SCOPE_OUTSIDE);
+    caller_release(caller);
+}
+
 /* ---- commands in flight ---- */
 
 static struct claim_table claims;
@@ -457,6 +538,56 @@ static void two_scopes_cannot_extend_a_document_at_once(void **state)
         COMMAND(SET_STOCK, .sku = TEXT("A"), .warehouse = 2, .import_id = TEXT("new"));
     assert_true(conflict("stock@1", row_1, "stock@2", row_2));
     assert_false(conflict("stock@1", row_1, "stock@1", row_1));
+}
+
+/* Makes adjustment 1: a late shipment "t" of the damaged units of A in warehouse 1. */
+static void ship_late(uint32_t to_warehouse)
+{
+    execute(COMMAND(MARK_STOCK, .sku = TEXT("A"), .warehouse = 1, .quantity = 500,
+                    .from_condition = LEDGER_SELLABLE, .condition = LEDGER_DAMAGED));
+    execute(COMMAND(SET_STOCK, .sku = TEXT("A"), .warehouse = 1, .quantity = 600));
+    turn_approvals_on();
+    execute_expecting(COMMAND(SHIP_TRANSFER, .transfer_id = TEXT("t"), .to_warehouse = to_warehouse,
+                              LINES({TEXT("A"), 1, 500}), .from_condition = LEDGER_DAMAGED,
+                              .occurred_at_ms = NOW_MS - 2000),
+                      LEDGER_AWAITS_APPROVAL);
+}
+
+static void an_approval_takes_the_claim_of_its_command(void **state)
+{
+    (void)state;
+    const struct ledger_command receive = COMMAND(RECEIVE_TRANSFER, .transfer_id = TEXT("t"));
+    const struct ledger_command approve = COMMAND(APPROVE_ADJUSTMENT, .adjustment = 1);
+    execute(COMMAND(SHIP_TRANSFER, .transfer_id = TEXT("t"), .to_warehouse = 2, LINES(A_IN(1))));
+    execute(receive);
+    ship_late(3);
+    assert_true(conflict("stock@1", approve, "stock@2", receive));
+    assert_true(conflict("stock", approve, "stock@2", receive));
+    assert_false(
+        conflict("stock", COMMAND(REJECT_ADJUSTMENT, .adjustment = 1), "stock@2", receive));
+}
+
+static void reusing_an_id_of_another_scope_does_not_delay_its_owner(void **state)
+{
+    (void)state;
+    execute(COMMAND(OPEN_COUNT, .count_id = TEXT("c"), .warehouse = 2));
+    assert_false(conflict("stock@3", COMMAND(OPEN_COUNT, .count_id = TEXT("c"), .warehouse = 3),
+                          "stock@2", COMMAND(POST_COUNT, .count_id = TEXT("c"))));
+    assert_false(conflict("sell@3", COMMAND(RESERVE, .order_id = TEXT("two"), LINES(A_IN(3))),
+                          "sell@2", edit_of("two", &in_2)));
+    assert_false(conflict("sell@1",
+                          COMMAND(RETURN_ORDER, .order_id = TEXT("one"), .hold_again = TEXT("two")),
+                          "sell@2", edit_of("two", &in_2)));
+
+    const struct ledger_command ship =
+        COMMAND(SHIP_TRANSFER, .transfer_id = TEXT("t"), .to_warehouse = 2, LINES(A_IN(1)));
+    const struct ledger_command other =
+        COMMAND(SHIP_TRANSFER, .transfer_id = TEXT("t"), .to_warehouse = 2, LINES(A_IN(3)));
+    execute(ship);
+    assert_false(may("read stock@3", other));
+    assert_true(may("stock@1", ship)); /* a retry */
+    execute(COMMAND(RECEIVE_TRANSFER, .transfer_id = TEXT("t")));
+    assert_true(may("stock@3", other));
 }
 
 static void an_edit_in_the_same_batch_gains_nothing(void **state)
@@ -562,6 +693,38 @@ static void pending_adjustments_are_found_behind_many_superseded_ones(void **sta
     protobuf_c_message_free_unpacked(&page->base, NULL);
 }
 
+static size_t adjustments_shown_to(const char *grants)
+{
+    const Holdfast__V1__ListWaitingAdjustmentsRequest request =
+        HOLDFAST__V1__LIST_WAITING_ADJUSTMENTS_REQUEST__INIT;
+    Holdfast__V1__ListWaitingAdjustmentsResponse *page =
+        list(grants, &request.base, &holdfast__v1__list_waiting_adjustments_response__descriptor);
+    size_t count = page->n_adjustments;
+    protobuf_c_message_free_unpacked(&page->base, NULL);
+    return count;
+}
+
+static void a_transfer_with_the_same_id_reveals_no_adjustment(void **state)
+{
+    (void)state;
+    const struct ledger_command lose =
+        COMMAND(CANCEL_TRANSFER, .transfer_id = TEXT("t"), .lost = true);
+    ship_late(3);
+    execute(COMMAND(SHIP_TRANSFER, .transfer_id = TEXT("t"), .to_warehouse = 1,
+                    LINES({TEXT("A"), 2, 500})));
+    assert_int_equal(adjustments_shown_to("stock@1"), 1);
+    assert_int_equal(adjustments_shown_to("stock@2"), 0);
+
+    /* Both ends of a transfer see its adjustment, but not those of the next one with that id. */
+    execute(COMMAND(REJECT_ADJUSTMENT, .adjustment = 1));
+    execute_expecting(lose, LEDGER_AWAITS_APPROVAL);
+    assert_int_equal(adjustments_shown_to("stock@1"), 1);
+    execute(COMMAND(RECEIVE_TRANSFER, .transfer_id = TEXT("t")));
+    execute(COMMAND(SHIP_TRANSFER, .transfer_id = TEXT("t"), .to_warehouse = 3, LINES(A_IN(1))));
+    assert_int_equal(adjustments_shown_to("stock@2"), 1);
+    assert_int_equal(adjustments_shown_to("stock@3"), 0);
+}
+
 static void a_filter_is_narrowed_to_what_all_grants_share(void **state)
 {
     (void)state;
@@ -603,6 +766,11 @@ int main(void)
         LEDGER_TEST(the_receipt_that_closed_a_transfer_can_be_retried),
         LEDGER_TEST(a_document_cannot_grow_under_a_scoped_command),
         LEDGER_TEST(two_scopes_cannot_extend_a_document_at_once),
+        LEDGER_TEST(a_call_reads_a_limited_number_of_lines),
+        LEDGER_TEST(an_accepted_order_stands_for_no_other_role_or_document),
+        LEDGER_TEST(an_approval_takes_the_claim_of_its_command),
+        LEDGER_TEST(reusing_an_id_of_another_scope_does_not_delay_its_owner),
+        LEDGER_TEST(a_transfer_with_the_same_id_reveals_no_adjustment),
         LEDGER_TEST(an_edit_in_the_same_batch_gains_nothing),
         LEDGER_TEST(hidden_rows_end_a_page_but_not_the_list),
         LEDGER_TEST(pending_adjustments_are_found_behind_many_superseded_ones),
