@@ -125,11 +125,13 @@ static void expect(struct shop *shop, const struct report_request *request, cons
                    double reported, double calculated)
 {
     if (fabs(reported - calculated) > 1e-6) {
+        const char *prefix =
+            request->sku_prefix.len != 0 ? (const char *)request->sku_prefix.data : "";
         story_fail(shop->story,
                    "%s of %.*s@%" PRIu32 " from %" PRId64 " s to %" PRId64
                    " s: the report has %g, the story %g",
-                   name, (int)request->sku_prefix.len, (const char *)request->sku_prefix.data,
-                   request->warehouse, (request->since_ms - START_MS) / SECOND_MS,
+                   name, (int)request->sku_prefix.len, prefix, request->warehouse,
+                   (request->since_ms - START_MS) / SECOND_MS,
                    (request->until_ms - START_MS) / SECOND_MS, reported, calculated);
     }
 }
