@@ -31,11 +31,10 @@ static int64_t take_unmatched(struct departure *departure, int64_t units)
 }
 
 /* Units that became a shortfall are on the source's books, until an observation replaces it. */
-static int64_t off_the_books(const struct model *model, struct bytes sku,
-                             const struct origin *origin)
+static int64_t off_the_books(const struct model *model, struct bytes sku, uint32_t warehouse,
+                             const struct departure *departure)
 {
-    const struct stock_record source = state_record(model, sku, origin->warehouse);
-    const struct departure *departure = origin->departure;
+    const struct stock_record source = state_record(model, sku, warehouse);
     return departure->unmatched -
            (stock_basis_ms(&source) < departure->last_ms ? departure->owed : 0);
 }
@@ -43,7 +42,8 @@ static int64_t off_the_books(const struct model *model, struct bytes sku,
 void arrivals_destroy(struct model *model, const struct ledger_command *command, struct bytes sku,
                       const struct origin *origin, int64_t units)
 {
-    int64_t on_the_books = greater(units - off_the_books(model, sku, origin), 0);
+    int64_t on_the_books =
+        greater(units - off_the_books(model, sku, origin->warehouse, origin->departure), 0);
     take_unmatched(origin->departure, units);
     limits_count_size(model, command, sku, origin->warehouse, -on_the_books);
 }
@@ -92,6 +92,10 @@ static struct comparison compare(struct model *model, const struct booking *book
     struct comparison result = {.outcome = movements_foresee(model, booking),
                                 .departure = *origin->departure};
     struct departure *departure = &result.departure;
+    const struct stock_record source = state_record(model, booking->sku, origin->warehouse);
+    if (booking->op == HISTORY_RETURN && departure->first_ms > stock_basis_ms(&source)) {
+        departure->owed = departure->unmatched; /* any observation that offset it was undone */
+    }
     const struct effect effect = result.outcome.effect;
     bool is_back = booking->warehouse == origin->warehouse;
     int64_t units = booking->by.on_hand;
@@ -100,13 +104,13 @@ static struct comparison compare(struct model *model, const struct booking *book
     int64_t offset = units - booked;
     int64_t vanished =
         offset -
-        take_unmatched(departure, lesser(offset, off_the_books(model, booking->sku, origin)));
+        take_unmatched(departure, lesser(offset, off_the_books(model, booking->sku,
+                                                               origin->warehouse, departure)));
     fit_unmatched(departure, origin->away - offset);
     int64_t seen_ms = greater(result.outcome.time_ms, is_back ? departure->last_ms : 0);
     result.destroyed = vanished - limits_explain(&result.outcome.allowance, vanished, seen_ms);
     result.marked = greater(lesser(effect.marked, offset) - vanished, 0);
 
-    const struct stock_record source = state_record(model, booking->sku, origin->warehouse);
     int64_t repaid = is_back ? lesser(departure->owed, booked) : 0;
     if (stock_basis_ms(&source) >= departure->first_ms) { /* it may have replaced the shortfall */
         repaid = lesser(repaid, source.observed.shortfall);

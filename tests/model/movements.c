@@ -146,7 +146,8 @@ static void count_unmatched(struct model *model, const struct booking *booking,
 {
     const struct moved *by = &booking->by;
     int64_t not_booked = by->on_hand - outcome->effect.quantity;
-    int64_t explained = limits_explain(&outcome->allowance, not_booked, outcome->time_ms);
+    int64_t seen_ms = greater(outcome->time_ms, by->on_hand == 0 ? by->confirmed_ms : 0);
+    int64_t explained = limits_explain(&outcome->allowance, not_booked, seen_ms);
     if (by->departure != NULL) {
         int64_t owed = greater(outcome->observed.shortfall - outcome->shortfall_before, 0);
         by->departure->owed += owed;

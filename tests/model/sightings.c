@@ -189,7 +189,7 @@ static void book(struct model *model, const struct ledger_command *command, stru
     int64_t previous_ms = stock != NULL ? stock_observed_ms(&now) : 0;
     now.observed = observed_after(sighting, plan, is_unchanged_feed_row);
     now.allowance.observed = within_limit(greater(sighting->found, 0));
-    if (plan->signed_change != 0) {
+    if (stock != NULL && plan->signed_change != 0) {
         now.allowance.unexplained = within_limit(
             plan->signed_change > 0 ? greater(plan->signed_change - now.allowance.used, 0)
                                     : lesser(plan->signed_change + now.allowance.used, 0));

@@ -85,6 +85,11 @@ static struct match match_with_departure(struct ledger *ledger, const struct arr
     const struct stock_record *stock = &arrival->posting.stock->record;
     const struct stock_record *source = &ledger_load_stock(ledger, arrival->source)->record;
     struct match match = {.departure = *arrival->departure};
+    bool is_observed = stock_basis_ms(source) >= match.departure.first_ms;
+    if (!is_observed && arrival->posting.op == HISTORY_RETURN) {
+        /* Only an observation offsets a sale, so an undo has put any offset units on the books. */
+        match.departure.owed = match.departure.unmatched;
+    }
     int64_t units = arrival->posting.change.on_hand;
     int64_t added = clamp(plan->effect.quantity, 0, units);
     int64_t offset = units - added;
@@ -107,7 +112,6 @@ static struct match match_with_departure(struct ledger *ledger, const struct arr
 
     /* So are units that repay the shortfall which their own departure caused. Unless an observation
      * has replaced that shortfall, it does not matter whether other arrivals repaid it first. */
-    bool is_observed = stock_basis_ms(source) >= match.departure.first_ms;
     int64_t repayable = is_observed ? stock->observed.shortfall : added;
     int64_t repaid = is_at_source(arrival) ? smaller(added, repayable) : 0;
     repaid = smaller(repaid, match.departure.owed);

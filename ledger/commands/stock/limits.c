@@ -97,7 +97,11 @@ void limits_count_movement(struct ledger *ledger, const struct posting *posting,
     struct stock_record *stock = &posting->stock->record;
     struct departure *departure = posting->departure;
     int64_t offset = plan->effect.quantity - posting->change.on_hand;
-    int64_t explained = limits_explained_units(stock, -offset, plan->movement.time_ms);
+    int64_t seen_ms = plan->movement.time_ms;
+    if (posting->change.on_hand == 0) { /* no observation saw an order end before it began */
+        seen_ms = larger(seen_ms, posting->confirmed_ms);
+    }
+    int64_t explained = limits_explained_units(stock, -offset, seen_ms);
     limits_use_explanation(stock, explained);
     if (departure != NULL) {
         int64_t owed = larger(plan->observed.shortfall - stock->observed.shortfall, 0);
@@ -113,11 +117,12 @@ void limits_count_movement(struct ledger *ledger, const struct posting *posting,
                            side_effect < 0 ? -unmatched : unmatched);
 }
 
-void limits_renew_allowance(struct stock_record *stock, const struct observation *observation)
+void limits_renew_allowance(struct stock_slot *level, const struct observation *observation)
 {
+    struct stock_record *stock = &level->record;
     struct stock_allowance *allowance = &stock->allowance;
     allowance->observed = clamp(observation->found, 0, LIMIT_QUANTITY);
-    if (observation->signed_change != 0) {
+    if (level->found && observation->signed_change != 0) {
         /* The unmatched units already explain their part of the difference. Otherwise each
          * correction of them would let more of them back in. */
         int64_t units =

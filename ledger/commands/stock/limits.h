@@ -80,7 +80,8 @@ void limits_use_explanation(struct stock_record *stock, int64_t units);
 void limits_count_movement(struct ledger *ledger, const struct posting *posting,
                            const struct movement_plan *plan);
 
-/* Call it while the stock level still has the times of its previous observation. */
-void limits_renew_allowance(struct stock_record *stock, const struct observation *observation);
+/* Call it while the stock level still has the times of its previous observation. The observation
+ * that creates a stock level finds no difference, because there are no books to differ from. */
+void limits_renew_allowance(struct stock_slot *level, const struct observation *observation);
 
 #endif

@@ -105,7 +105,7 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
     bool is_unchanged_feed_row =
         observation->is_feed && slot->found && !observation_changes(observation);
     if (ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT)) {
-        limits_renew_allowance(stock, observation);
+        limits_renew_allowance(slot, observation);
     }
     if (is_dated) {
         stock->observed = next_observed_state(ledger, stock, observation, is_unchanged_feed_row);

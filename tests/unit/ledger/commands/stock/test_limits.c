@@ -241,7 +241,7 @@ static const struct fixture_case cases[] = {
      "settings largest_adjustment=9 larger_adjustments_wait=1 => OK\n"
      "set A@2 5 as-of=-1m => OK 5/0 v1\n"
      "sell a A=5000 force => OK DEDUCTED\n"
-     "return a A=854 into=2 occurred=-5m => LIMIT_EXCEEDED DEDUCTED | A 849>9 LIMIT_EXCEEDED\n"},
+     "return a A=854 into=2 occurred=-5m => LIMIT_EXCEEDED DEDUCTED | A 854>9 LIMIT_EXCEEDED\n"},
     {"a return is matched even if another arrival repaid its shortfall",
      "set A 561 as-of=-1h => OK 561/0 v1\n"
      "settings largest_adjustment=9 larger_adjustments_wait=1 => OK\n"
@@ -313,6 +313,28 @@ static const struct fixture_case cases[] = {
      "undo wrong actor=tom => AWAITS_APPROVAL #1\n"
      "approve 1 actor=mia => OK restored=1 skipped=0\n"
      "stock J => 1020/0 v8\n"},
+    {"the quantity that creates a stock level explains nothing",
+     "set A 500 as-of=-4h => OK 500/0 v1\n"
+     "set A@2 500 as-of=-2h => OK 500/0 v1\n"
+     "settings largest_adjustment=20 larger_adjustments_wait=1 => OK\n"
+     "transfer 2 A=500 occurred=-3h actor=tom => AWAITS_APPROVAL #1\n"},
+    {"a release from before the confirmation explains no difference",
+     "set Z 0 as-of=-4h => OK 0/0 v1\n"
+     "set Z 500 as-of=-2h => OK 500/0 v2\n"
+     "settings largest_adjustment=20 larger_adjustments_wait=1 => OK\n"
+     "reserve o Z=500 confirm => OK ACTIVE\n"
+     "wait 10m\n"
+     "set Z 0 as-of=0s import=f net-confirmed => OK existed 500/500 v2 confirmed=500\n"
+     "wait 1m\n"
+     "release o occurred=-3h till => LIMIT_EXCEEDED ACTIVE | Z 500>20 LIMIT_EXCEEDED\n"},
+    {"a return is restocked in full after an undo has booked its offset sale",
+     "set X 200 as-of=-2h => OK 200/0 v1\n"
+     "set X 700 as-of=-20m import=wrong => OK existed 700/0 v2\n"
+     "sell o X=50 force occurred=-30m till => OK DEDUCTED\n"
+     "undo wrong => OK restored=1 skipped=0\n"
+     "settings largest_adjustment=20 larger_adjustments_wait=1 => OK\n"
+     "return o till => OK RETURNED\n"
+     "stock X => 200/0 v6\n"},
 };
 
 int main(void)
