@@ -83,6 +83,16 @@ static bool warn_if_observed_since_sale(struct cli *cli, const hf_v1_stock *stoc
     return false;
 }
 
+static bool has_level(const hf_stock_key *keys, size_t count, const hf_v1_history_row *row)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (keys[i].warehouse == row->warehouse && strcmp(keys[i].sku, row->sku) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void warn_about_cancel(struct cli *cli, const hf_request *request, const hf_result *result)
 {
     const hf_v1_list_history_request filter = {.size = sizeof filter,
@@ -100,7 +110,7 @@ static void warn_about_cancel(struct cli *cli, const hf_request *request, const 
             continue;
         }
         has_released = has_released || row->op == HF_OP_RELEASE;
-        if (row->op == HF_OP_RETURN) {
+        if (row->op == HF_OP_RETURN && !has_level(restocked, count, row)) {
             restocked[count++] = (hf_stock_key){row->sku, row->warehouse};
         }
     }

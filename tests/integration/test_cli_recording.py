@@ -334,6 +334,11 @@ class Recording(CommandCase):
         self.assertEqual(self.cli("order cancel #2 " + re.findall(r'--occurred-at ".*"', warning)[0]).stderr, "")
         self.assert_stock(on_hand=11)
 
+    def test_cancelling_warns_once_for_a_stock_level(self) -> None:
+        self.given("stock set A 9", "order sell #1 A=500 --force --occurred-at 1h")
+        self.require_approvals()  # the return then has two rows: one written off, one restocked
+        self.assertEqual(self.cli("order cancel #1").stderr.count("counted twice"), 1)
+
     def test_adjusting_for_damage_that_is_marked(self) -> None:
         self.given("stock set A 10")
         self.assertEqual(self.cli("stock adjust A -1 --reason DAMAGE").stderr, "")
