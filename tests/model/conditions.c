@@ -106,7 +106,11 @@ static enum ledger_verdict mark(struct model *model, const struct ledger_command
     bool is_gone =
         command->discard && from == LEDGER_SELLABLE &&
         observations_saw_leave(model, command, command->sku, warehouse, command->quantity);
-    if (piles[from] < 0 && !is_gone && !needs_no_units) {
+    int64_t unshown =
+        from == LEDGER_SELLABLE || command->discard
+            ? 0
+            : now->observed.marks[from == LEDGER_DAMAGED ? DAMAGED : INSPECTION].hidden;
+    if (piles[from] + unshown < 0 && !is_gone && !needs_no_units) {
         return LEDGER_INSUFFICIENT_STOCK;
     }
     if (from == LEDGER_SELLABLE && piles[from] < now->reserved && !command->force && !is_gone) {

@@ -21,6 +21,19 @@ static struct posting posting_of(struct ledger *ledger, const struct ledger_comm
     return posting;
 }
 
+/* Returns the units that the command can take from their condition. A forced sale can leave marks
+ * beyond on_hand. They can be lifted or changed, but have no units to write off. */
+static int64_t units_to_take(const struct stock_record *stock, const struct ledger_command *command)
+{
+    int64_t units = condition_units(stock, command->from_condition);
+    if (command->discard || command->from_condition <= LEDGER_SELLABLE) {
+        return units;
+    }
+    int mark =
+        command->from_condition == LEDGER_DAMAGED ? STOCK_MARK_damaged : STOCK_MARK_inspection;
+    return units + stock->observed.marks[mark].hidden;
+}
+
 static enum ledger_verdict check(struct ledger *ledger, const struct posting *posting,
                                  struct ledger_result *result)
 {
@@ -45,7 +58,7 @@ static enum ledger_verdict check(struct ledger *ledger, const struct posting *po
         ledger_departure_is_observed(ledger, command, slot, command->quantity)) {
         return LEDGER_OK;
     }
-    if (command->quantity > condition_units(stock, command->from_condition)) {
+    if (command->quantity > units_to_take(stock, command)) {
         result->message =
             "the stock level has fewer units in the condition that they are taken from";
         return LEDGER_INSUFFICIENT_STOCK;

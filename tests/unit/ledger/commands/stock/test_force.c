@@ -118,6 +118,19 @@ static const struct fixture_case cases[] = {
      "settings largest_adjustment=20 larger_adjustments_wait=1 => OK\n"
      "sell c C=400 occurred=-2h till => OK DEDUCTED\n"
      "return c hold-again=h till => INSUFFICIENT_STOCK DEDUCTED | C 400>20 INSUFFICIENT_STOCK\n"},
+    {"the marks of units that a forced sale took can be lifted, but not written off",
+     "set A 3 => OK 3/0 v1\n"
+     "mark A 3 as=damaged => OK 3/0 v1 damaged=3\n"
+     "sell o A=3 force => OK DEDUCTED\n"
+     "mark A 3 from=damaged discard => INSUFFICIENT_STOCK 0/0 v2\n"
+     "mark A 4 from=damaged as=sellable => INSUFFICIENT_STOCK 0/0 v2\n"
+     "mark A 3 from=damaged as=sellable => OK 0/0 v4\n"
+     "adjust A 5 => OK 5/0 v5\n"},
+    {"a late release from inspection includes the units that were sold since",
+     "set A 10 as-of=-3h => OK 10/0 v1\n"
+     "mark A 10 as=inspection occurred=-2h => OK 10/0 v1 inspection=10\n"
+     "sell o A=4 force occurred=-1h => OK DEDUCTED\n"
+     "mark A 10 from=inspection as=sellable occurred=-90m => OK 6/0 v4\n"},
 };
 
 int main(void)
