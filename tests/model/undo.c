@@ -91,6 +91,21 @@ static struct balance replay(const struct stock *stock, const struct imported_le
     return balance;
 }
 
+/* The units of the late returns that only the withdrawn observations offset. */
+static int64_t offset_returns(const struct stock *stock, const struct imported_level *did)
+{
+    int64_t units = 0;
+    for (uint32_t i = 0; i < stock->changes.count; i++) {
+        const struct history_record *row = &stock->changes.items[i].row;
+        if (row->op == HISTORY_RETURN && observations_is_from(row, did->from) &&
+            row->occurred_ms > greater(did->before.time_ms, did->before.basis_ms) &&
+            row->occurred_ms <= lesser(stock_basis_ms(state_stock_now(stock)), row->time_ms - 1)) {
+            units += observations_change(row).on_hand;
+        }
+    }
+    return units;
+}
+
 /* Returns whether the restored stock level lacks a report that a withdrawn one had displaced, or is
  * still based on a withdrawn import. */
 static bool is_incomplete(const struct model *model, int64_t tag,
@@ -116,6 +131,12 @@ struct withdrawn undo_plan(struct model *model, const struct imported *level)
     struct balance balance = replay(stock, &chain.oldest);
     if (llabs(balance.quantity) > LIMIT_QUANTITY) {
         return (struct withdrawn){.verdict = LEDGER_OVERFLOW, .stock = now};
+    }
+    int64_t returned = offset_returns(stock, &chain.oldest);
+    if (limits_need_approval(model)
+            ? returned > model->settings.largest_adjustment
+            : returned > LIMIT_SMALLEST_ALLOWANCE && 2 * returned > balance.quantity) {
+        return (struct withdrawn){.verdict = LEDGER_LIMIT_EXCEEDED, .stock = now};
     }
     balance_assume_marks(&balance, balance.observed.net_of);
     const struct moved shown = balance_show(&balance, 0, model->time_ms);

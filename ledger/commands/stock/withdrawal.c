@@ -11,6 +11,8 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "commands/stock/limits.h"
+
 /* ---- the chain of undone imports ---- */
 
 static bool is_undone(struct ledger *ledger, int64_t tag)
@@ -100,12 +102,19 @@ struct dated_rows {
     struct movement *movements; /* the newest first */
     uint32_t count;
     uint32_t capacity;
+    int64_t restored_basis_ms;
+    int64_t withdrawn_basis_ms;
+    int64_t returned; /* the units of the returns between those two times, which were offset */
 };
 
 static bool collect_dated_row(void *context, const struct history_record *row)
 {
     struct dated_rows *rows = context;
     rows->sum = quantities_add(rows->sum, history_change(row));
+    if (row->op == HISTORY_RETURN && row->occurred_ms > rows->restored_basis_ms &&
+        row->occurred_ms <= rows->withdrawn_basis_ms && row->occurred_ms < row->time_ms) {
+        rows->returned += history_change(row).on_hand;
+    }
     if (!history_op_is_correction(row->op)) {
         rows->movements =
             array_grow(rows->movements, &rows->capacity, rows->count + 1, sizeof *rows->movements);
@@ -128,10 +137,21 @@ static bool is_within_bounds(const struct signed_stock *stock)
     return is_within;
 }
 
+/* A return that the import offset has used no allowance (limits.h). If the restored observation
+ * still offsets its sale, the undo would create its units. */
+static bool restocks_too_much(const struct ledger *ledger, int64_t returned, int64_t quantity)
+{
+    return returned > (ledger_limits_effects(ledger)
+                           ? ledger->state.settings.largest_adjustment
+                           : larger(quantity - returned, LIMIT_SMALLEST_ALLOWANCE));
+}
+
 static enum ledger_verdict replay(struct ledger *ledger, const struct stock_slot *level,
                                   const struct imported_level *oldest, struct signed_stock *stock)
 {
-    struct dated_rows rows = {0};
+    struct dated_rows rows = {.restored_basis_ms =
+                                  larger(oldest->before.basis_ms, oldest->before.time_ms),
+                              .withdrawn_basis_ms = stock_basis_ms(&level->record)};
     const char *refusal = ledger_visit_dated(ledger, level, oldest->from, collect_dated_row, &rows);
     *stock = signed_stock_from(quantities_subtract(stock_quantities_of(&level->record), rows.sum),
                                &oldest->before, oldest->before.time_ms);
@@ -143,7 +163,11 @@ static enum ledger_verdict replay(struct ledger *ledger, const struct stock_slot
     if (refusal != NULL) {
         return LEDGER_TIME_OUT_OF_RANGE;
     }
-    return left != 0 || llabs(stock->quantity) > LIMIT_QUANTITY ? LEDGER_OVERFLOW : LEDGER_OK;
+    if (left != 0 || llabs(stock->quantity) > LIMIT_QUANTITY) {
+        return LEDGER_OVERFLOW;
+    }
+    return restocks_too_much(ledger, rows.returned, stock->quantity) ? LEDGER_LIMIT_EXCEEDED
+                                                                     : LEDGER_OK;
 }
 
 static void plan(struct ledger *ledger, const struct stock_slot *level, int64_t skipped_ms,

@@ -335,6 +335,27 @@ static const struct fixture_case cases[] = {
      "settings largest_adjustment=20 larger_adjustments_wait=1 => OK\n"
      "return o till => OK RETURNED\n"
      "stock X => 200/0 v6\n"},
+    {"an undo restocks an offset return within the allowance",
+     "set F 10 as-of=-90m => OK 10/0 v1\n"
+     "set F 200 as-of=-30m import=wrong => OK existed 200/0 v2\n"
+     "sell o F=100 occurred=-100m till => OK DEDUCTED\n"
+     "return o occurred=-60m till => OK RETURNED\n"
+     "undo wrong => OK restored=1 skipped=0\n"
+     "stock F => 110/0 v7\n"},
+    {"and leaves the stock level alone beyond it",
+     "set F 10 as-of=-90m => OK 10/0 v1\n"
+     "set F 200 as-of=-30m import=wrong => OK existed 200/0 v2\n"
+     "sell o F=101 occurred=-100m till => OK DEDUCTED\n"
+     "return o occurred=-60m till => OK RETURNED\n"
+     "undo wrong => OK restored=0 skipped=1 | F 200>200 LIMIT_EXCEEDED\n"},
+    {"even if the undo is approved",
+     "set F 10 as-of=-90m => OK 10/0 v1\n"
+     "set F 200 as-of=-30m import=wrong => OK existed 200/0 v2\n"
+     "settings largest_adjustment=50 larger_adjustments_wait=1 => OK\n"
+     "undo wrong actor=tom => AWAITS_APPROVAL #1\n"
+     "sell o F=51 occurred=-100m till => OK DEDUCTED\n"
+     "return o occurred=-60m till => OK RETURNED\n"
+     "approve 1 actor=mia => OK restored=0 skipped=1 | F 200>200 LIMIT_EXCEEDED\n"},
 };
 
 int main(void)
