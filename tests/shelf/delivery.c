@@ -109,11 +109,12 @@ static void return_and_write_off(struct shop *shop, struct job *job)
     report(shop, job->episode, write_off);
 }
 
-/* "Send it without occurred_at, and then count the stock level." */
-static void send_without_time(struct shop *shop, struct job *job)
+/* "Send it without occurred_at or a condition, and then count the stock level." */
+static void send_plainly(struct shop *shop, struct job *job)
 {
     struct shelf *shelf = &shop->shelves[shelf_index(shop, job->request.site)];
     job->request.command.occurred_at_ms = 0;
+    job->request.command.condition = LEDGER_CONDITION_UNSPECIFIED;
     report_deliver(shop, job);
     recount_as_advised(shop, shelf);
 }
@@ -129,7 +130,9 @@ static bool follow_advice(struct shop *shop, struct job *job)
         report_finish(job);
         return true;
     }
-    if (command->order_id.len == 0 || !(command->discard || command->occurred_at_ms != 0)) {
+    bool is_plain =
+        !command->discard && command->occurred_at_ms == 0 && command->condition <= LEDGER_SELLABLE;
+    if (command->order_id.len == 0 || is_plain) {
         return false;
     }
     shop->story->totals->limit_refusals++;
@@ -137,7 +140,7 @@ static bool follow_advice(struct shop *shop, struct job *job)
     if (command->discard) {
         return_and_write_off(shop, job);
     } else {
-        send_without_time(shop, job);
+        send_plainly(shop, job);
     }
     return true;
 }
