@@ -4,7 +4,7 @@
 #ifndef CLUSTER_LEVEL_NOTES_H
 #define CLUSTER_LEVEL_NOTES_H
 
-#include "commands/import/predict/predict_level.h"
+#include "commands/import/rules/predict_level.h"
 #include "stock_list.h"
 
 /* The row that a message is about, and the messages that it is added to. */

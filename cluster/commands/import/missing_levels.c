@@ -10,7 +10,7 @@
 
 #include "base/quantities.h"
 #include "cli/pages.h"
-#include "commands/import/predict/predict_level.h"
+#include "commands/import/rules/predict_level.h"
 #include "output/readable.h"
 
 /* --force is required if more than LARGE_PERCENT of the stock levels are missing, because the file

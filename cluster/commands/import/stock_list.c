@@ -13,7 +13,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "commands/import/predict/predict_level.h"
+#include "commands/import/rules/predict_level.h"
 #include "files/cell.h"
 #include "files/cell_time.h"
 #include "held_units.h"

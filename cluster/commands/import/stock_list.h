@@ -7,9 +7,9 @@
 #define CLUSTER_STOCK_LIST_H
 
 #include "base/hash.h"
+#include "commands/import/rules/import_policy.h"
 #include "files/stock_keys.h"
 #include "import.h"
-#include "import_policy.h"
 
 struct stock_row {
     uint64_t line; /* the file line; 0 for the row of a missing stock level */

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 
 #include "commands/import/import_id.h"
-#include "commands/import/import_policy.h"
 #include "commands/import/import_send.h"
+#include "commands/import/rules/import_policy.h"
 #include "files/stock_keys.h"
 #include "output/readable.h"
 #include "report_pages.h"

@@ -8,7 +8,7 @@
 #include "base/limits.h"
 #include "base/quantities.h"
 #include "commands/import/import_holds.h"
-#include "commands/import/ledger_rules.h"
+#include "commands/import/rules/ledger_rules.h"
 #include "files/stock_keys.h"
 
 /* The units left in each stock level after the orders simulated so far. `available` is negative if

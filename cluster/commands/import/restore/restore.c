@@ -10,7 +10,7 @@
 #include "base/quantities.h"
 #include "cli/pages.h"
 #include "commands/import/import.h"
-#include "commands/import/ledger_rules.h"
+#include "commands/import/rules/ledger_rules.h"
 #include "files/stock_keys.h"
 
 /* The commands that run before (`setup`) and after (`cleanup`) the caller's commands. */

@@ -9,7 +9,7 @@
 #include <stdio.h>
 
 #include "cli/subcommand.h"
-#include "commands/import/ledger_rules.h"
+#include "commands/import/rules/ledger_rules.h"
 #include "output/readable.h"
 #include "undo_report.h"
 

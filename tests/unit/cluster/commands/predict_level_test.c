@@ -4,7 +4,7 @@
  */
 #include "cmocka_test.h"
 
-#include "commands/import/predict/predict_level.h"
+#include "commands/import/rules/predict_level.h"
 
 #define AS_OF_MS INT64_C(1795160100000)
 

@@ -6,7 +6,7 @@
 #ifndef CLUSTER_PREDICT_LEVEL_H
 #define CLUSTER_PREDICT_LEVEL_H
 
-#include "commands/import/ledger_rules.h"
+#include "commands/import/rules/ledger_rules.h"
 #include "commands/stock/net_figure.h"
 
 /* The value of a mark that an observation does not state. */
