@@ -60,7 +60,7 @@ static void write_quoted(struct buffer *out, struct integer integer)
 /* Writes a floating-point number with the fewest digits that parse back to the same value. */
 static void write_real(struct buffer *out, double value, bool is_float)
 {
-    char text[32];
+    char text[40];
     if (isnan(value)) {
         put_string(out, "\"NaN\"");
         return;
