@@ -106,10 +106,15 @@ static enum ledger_verdict mark(struct model *model, const struct ledger_command
     bool is_gone =
         command->discard && from == LEDGER_SELLABLE &&
         observations_saw_leave(model, command, command->sku, warehouse, command->quantity);
-    int64_t unshown =
-        from == LEDGER_SELLABLE || command->discard
-            ? 0
-            : now->observed.marks[from == LEDGER_DAMAGED ? DAMAGED : INSPECTION].hidden;
+    int64_t unshown = 0;
+    if (from != LEDGER_SELLABLE) {
+        const struct mark_state *state =
+            &now->observed.marks[from == LEDGER_DAMAGED ? DAMAGED : INSPECTION];
+        bool is_earlier =
+            command->occurred_at_ms != 0 && command->occurred_at_ms <= now->observed.assumed_ms;
+        unshown =
+            (command->discard ? 0 : state->hidden) - (is_earlier ? lesser(state->assumed, 0) : 0);
+    }
     if (piles[from] + unshown < 0 && !is_gone && !needs_no_units) {
         return LEDGER_INSUFFICIENT_STOCK;
     }

@@ -21,17 +21,23 @@ static struct posting posting_of(struct ledger *ledger, const struct ledger_comm
     return posting;
 }
 
-/* Returns the units that the command can take from their condition. A forced sale can leave marks
- * beyond on_hand. They can be lifted or changed, but have no units to write off. */
+/* Returns the units that the command can take from their condition. */
 static int64_t units_to_take(const struct stock_record *stock, const struct ledger_command *command)
 {
     int64_t units = condition_units(stock, command->from_condition);
-    if (command->discard || command->from_condition <= LEDGER_SELLABLE) {
+    if (command->from_condition <= LEDGER_SELLABLE) {
         return units;
     }
     int mark =
         command->from_condition == LEDGER_DAMAGED ? STOCK_MARK_damaged : STOCK_MARK_inspection;
-    return units + stock->observed.marks[mark].hidden;
+    const struct mark_state *state = &stock->observed.marks[mark];
+    if (!command->discard) { /* a forced sale can leave marks that have no units to write off */
+        units += state->hidden;
+    }
+    if (command->occurred_at_ms != 0 && command->occurred_at_ms <= stock->observed.assumed_ms) {
+        units += larger(-state->assumed, 0); /* marks that a later observation removed */
+    }
+    return units;
 }
 
 static enum ledger_verdict check(struct ledger *ledger, const struct posting *posting,

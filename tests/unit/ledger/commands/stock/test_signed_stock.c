@@ -172,6 +172,13 @@ static const struct fixture_case cases[] = {
      "mark A 4 force from=damaged as=inspection occurred=-20m => OK 12/0 v1 inspection=12\n"
      "set A 12 import=f as-of=-10m => OK existed 12/0 v1 inspection=12\n"
      "mark A 3 force from=inspection as=damaged occurred=-30m => OK 12/0 v1 inspection=10\n"},
+    {"a late write-off can take the marks that a feed has removed",
+     "set A 200 as-of=-3h => OK 200/0 v1\n"
+     "mark A 120 as=damaged occurred=-150m => OK 200/0 v1 damaged=120\n"
+     "set A 80 as-of=-1h import=f => OK existed 80/0 v2 damaged=80\n"
+     "mark A 120 from=damaged discard occurred=-30m => INSUFFICIENT_STOCK 80/0 v2 damaged=80\n"
+     "mark A 121 from=damaged discard occurred=-2h => INSUFFICIENT_STOCK 80/0 v2 damaged=80\n"
+     "mark A 120 from=damaged discard occurred=-2h => OK 80/0 v4\n"},
 };
 
 int main(void)
