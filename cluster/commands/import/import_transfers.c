@@ -10,7 +10,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "commands/import/restore/restore.h"
+#include "commands/import/restore.h"
 #include "files/cell.h"
 #include "files/cell_time.h"
 #include "import.h"

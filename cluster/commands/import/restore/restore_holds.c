@@ -10,7 +10,7 @@
 #include <stdlib.h>
 
 #include "commands/import/import_holds.h"
-#include "restore.h"
+#include "commands/import/restore.h"
 
 /* The maximum numbers of steps and lines in a batch. A batch of one step may have more lines. */
 #define BATCH_STEPS 100
