@@ -6,7 +6,8 @@
  *                purge i64, request_id, actor, reason, remark, trace_id
  *   format 2     format 1, then from (index i64, sub u32), given, quantity i64, net_of u8,
  *                import_id, is_superseded u8
- *   format 3     format 2, then the command: length u32, bytes as in a log entry
+ *   format 3     format 2, then the command: length u32, bytes as in a log entry, then
+ *                orders_until i64
  *
  *   adjustments  last u64, waiting u32
  */
@@ -51,6 +52,7 @@ void adjustment_record_encode(struct buffer *out, const struct adjustment_record
     }
     if (adjustment->command.len != 0) {
         write_bytes32(out, adjustment->command);
+        write_i64(out, adjustment->orders_until_ms);
     }
 }
 
@@ -87,6 +89,7 @@ bool adjustment_record_decode(struct bytes value, struct adjustment_record *adju
     }
     if (format == COMMAND_FORMAT) {
         adjustment->command = read_bytes32(&in);
+        adjustment->orders_until_ms = read_within(&in, LIMIT_TIME_MS);
         in.failed = in.failed || adjustment->command.len == 0;
     }
     in.failed = in.failed || adjustment->sku.len == 0 || adjustment->sku.len > LIMIT_ID_BYTES ||

@@ -2,8 +2,8 @@
  * import_record.c - encodes and decodes the records of imports (record.c has the general rules).
  *
  *   import    flags u8 (1: undone, 2: the undo is done, 4: purging, 8: the undo is approved),
- *             purge i64, restored, skipped u64, next
- *   format 2  format 1, then largest_change i64, largest_level
+ *             purge i64, restored, skipped u64, next. With the flag 8, then approved_undo_index
+ * u64. format 2  format 1, then largest_change i64, largest_level
  *
  *   level     `numbers` as sparse numbers (sparse.h)
  *   format 2  format 1, then the extension of `before` (stock_parts.h). With the flag
@@ -30,7 +30,7 @@ enum {
 void import_record_encode(struct buffer *out, const struct import_record *import)
 {
     write_u8(out, import->largest_change != 0 ? EXTENDED_FORMAT : RECORD_FORMAT);
-    write_u8(out, (uint8_t)((import->is_undo_approved ? IMPORT_UNDO_APPROVED : 0) |
+    write_u8(out, (uint8_t)((import->approved_undo_index != 0 ? IMPORT_UNDO_APPROVED : 0) |
                             (import->is_undone ? IMPORT_UNDONE : 0) |
                             (import->undo.done ? IMPORT_DONE : 0) |
                             (import->is_purging ? IMPORT_PURGING : 0)));
@@ -38,6 +38,9 @@ void import_record_encode(struct buffer *out, const struct import_record *import
     write_u64(out, import->undo.restored);
     write_u64(out, import->undo.skipped);
     write_bytes16(out, import->next);
+    if (import->approved_undo_index != 0) {
+        write_u64(out, import->approved_undo_index);
+    }
     if (import->largest_change != 0) {
         write_i64(out, import->largest_change);
         write_bytes16(out, import->largest_level);
@@ -56,12 +59,15 @@ bool import_record_decode(struct bytes value, struct import_record *import, stru
     import->is_undone = (flags & IMPORT_UNDONE) != 0;
     import->undo.done = (flags & IMPORT_DONE) != 0;
     import->is_purging = (flags & IMPORT_PURGING) != 0;
-    import->is_undo_approved = (flags & IMPORT_UNDO_APPROVED) != 0;
     import->purge_ms = read_time(&in);
     import->undo.restored = read_u64(&in);
     import->undo.skipped = read_u64(&in);
     import->next = read_bytes16(&in);
     in.failed = in.failed || import->next.len >= sizeof((struct ledger_key *)0)->data;
+    if ((flags & IMPORT_UNDO_APPROVED) != 0) {
+        import->approved_undo_index = read_u64(&in);
+        in.failed = in.failed || import->approved_undo_index == 0;
+    }
     if (format == EXTENDED_FORMAT) {
         struct stock_key level;
         import->largest_change = read_i64(&in);

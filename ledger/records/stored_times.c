@@ -270,6 +270,7 @@ static void convert_adjustment(const struct time_record *times, conversion conve
 {
     record->asked_ms = convert(times, record->asked_ms);
     record->given_ms = convert(times, record->given_ms);
+    record->orders_until_ms = convert(times, record->orders_until_ms);
 }
 
 bool stored_adjustment_decode(const struct time_record *times, struct bytes value,

@@ -155,6 +155,7 @@ static void add_pending(struct model *model, const struct ledger_command *comman
         struct adjustment_record *record = find(model, model->last_adjustment);
         record->from = observations_here(model);
         record->given_ms = command->as_of_ms + command->occurred_at_ms; /* it has only one */
+        record->orders_until_ms = command->orders_until_ms;
         record->quantity = record->is_set ? greater(command->quantity, 0) : 0;
         record->net_of = observations_net_of(command);
         record->import_id = state_text(model, command->import_id);
@@ -303,10 +304,15 @@ static void approve(struct model *model, const struct ledger_command *command,
         bool moves = !record.is_set && asked.kind != LEDGER_UNDO_IMPORT;
         asked.adjustment = command->adjustment;
         asked.as_of_ms = record.is_set ? record.given_ms : 0;
+        asked.orders_until_ms = record.orders_until_ms;
         asked.pending_since_ms = moves ? time_of(&record) : 0;
         bool keeps_time = asked.pending_since_ms != record.asked_ms ||
                           (asked.kind == LEDGER_MARK_STOCK && record.given_ms != 0);
         asked.occurred_at_ms = keeps_time ? asked.pending_since_ms : 0;
+    }
+    struct import *import = imports_find(model, imports_tag(&asked));
+    if (asked.kind == LEDGER_UNDO_IMPORT && import != NULL) {
+        import->approved_undo_index = (uint64_t)record.from.index;
     }
     const struct ledger_command *sent = model->sent;
     model->sent = &asked;

@@ -211,6 +211,7 @@ struct import {
     int64_t tag;
     int64_t purge_ms;
     bool is_undone;
+    uint64_t approved_undo_index; /* the log entry that requested an approved undo, or 0 */
     struct undo_totals undo;
     struct want largest; /* its largest correction */
 };

@@ -278,6 +278,7 @@ static void fix_stocks(struct model *model, const struct leap *rewind)
     for (uint32_t i = 0; i < model->adjustments.count; i++) {
         fix(rewind, &model->adjustments.items[i].record.asked_ms);
         fix(rewind, &model->adjustments.items[i].record.given_ms);
+        fix(rewind, &model->adjustments.items[i].record.orders_until_ms);
     }
     for (uint32_t i = 0; i < model->countings.count; i++) {
         struct counting *counting = &model->countings.items[i];

@@ -91,13 +91,15 @@ static struct balance replay(const struct stock *stock, const struct imported_le
     return balance;
 }
 
-/* The units of the late returns that only the withdrawn observations offset. */
-static int64_t offset_returns(const struct stock *stock, const struct imported_level *did)
+/* The change of on_hand by the late rows of this kind, from the log entry `index` on, that only the
+ * withdrawn observations offset. */
+static int64_t offset_units(const struct stock *stock, const struct imported_level *did,
+                            enum history_op op, uint64_t index)
 {
     int64_t units = 0;
     for (uint32_t i = 0; i < stock->changes.count; i++) {
         const struct history_record *row = &stock->changes.items[i].row;
-        if (row->op == HISTORY_RETURN && observations_is_from(row, did->from) &&
+        if (row->op == op && row->index >= index && observations_is_from(row, did->from) &&
             row->occurred_ms > greater(did->before.time_ms, did->before.basis_ms) &&
             row->occurred_ms <= lesser(stock_basis_ms(state_stock_now(stock)), row->time_ms - 1)) {
             units += observations_change(row).on_hand;
@@ -132,9 +134,14 @@ struct withdrawn undo_plan(struct model *model, const struct imported *level)
     if (llabs(balance.quantity) > LIMIT_QUANTITY) {
         return (struct withdrawn){.verdict = LEDGER_OVERFLOW, .stock = now};
     }
-    int64_t returned = offset_returns(stock, &chain.oldest);
+    int64_t returned = offset_units(stock, &chain.oldest, HISTORY_RETURN, 0);
+    uint64_t requested = imports_find(model, level->tag)->approved_undo_index;
+    int64_t unseen = requested == 0
+                         ? 0
+                         : offset_units(stock, &chain.oldest, HISTORY_TRANSFER_IN, requested) +
+                               offset_units(stock, &chain.oldest, HISTORY_TRANSFER_OUT, requested);
     if (limits_need_approval(model)
-            ? returned > model->settings.largest_adjustment
+            ? greater(returned, llabs(unseen)) > model->settings.largest_adjustment
             : returned > LIMIT_SMALLEST_ALLOWANCE && 2 * returned > balance.quantity) {
         return (struct withdrawn){.verdict = LEDGER_LIMIT_EXCEEDED, .stock = now};
     }

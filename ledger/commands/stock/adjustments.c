@@ -424,6 +424,7 @@ static struct adjustment_record record_of(struct ledger *ledger,
     }
     if (ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT)) {
         record.command = encode_command(ledger, command);
+        record.orders_until_ms = command->orders_until_ms;
     }
     return record;
 }

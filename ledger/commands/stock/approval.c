@@ -111,6 +111,7 @@ static void load_requested_command(struct approval *approval)
     /* The times come from the record, because only those follow a correction of ledger time. */
     if (record->is_set) {
         requested->as_of_ms = record->given_ms;
+        requested->orders_until_ms = record->orders_until_ms;
     } else if (requested->kind != LEDGER_UNDO_IMPORT) {
         /* A forced MarkStock needs its time, even one that is not in the past (mark_stock.c). */
         bool needs_time = requested->kind == LEDGER_MARK_STOCK && record->given_ms != 0;

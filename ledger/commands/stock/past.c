@@ -69,6 +69,8 @@ const char *ledger_visit_dated(struct ledger *ledger, const struct stock_slot *l
             !stored_history_decode(&ledger->times, value, &row, &ledger->error)) {
             return PURGED;
         }
+        row.index = (uint64_t)at.index;
+        row.sub = (uint32_t)at.sub;
         if (!visit(context, &row)) {
             return TOO_MANY;
         }

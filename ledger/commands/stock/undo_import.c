@@ -69,7 +69,7 @@ static void save_edits(struct undo *undo, struct stock_slot *level,
 static void count_against_limit(const struct undo *undo, const struct stock_slot *level,
                                 const struct withdrawal *withdrawal)
 {
-    if (!undo->import.record.is_undo_approved) {
+    if (undo->import.record.approved_undo_index == 0) {
         limits_count_adjustment(undo->ledger, undo->command, level->key, withdrawal->signed_change);
     }
 }
@@ -157,7 +157,7 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
     }
     struct withdrawal withdrawal = {.verdict = LEDGER_OK};
     if ((imported.flags & IMPORTED_STOCK) != 0) {
-        withdrawal = ledger_plan_withdrawal(ledger, tag, level, &imported);
+        withdrawal = ledger_plan_withdrawal(ledger, &undo->import, level, &imported);
         if (withdrawal.verdict == LEDGER_OK) {
             restore_observation(undo, level, &withdrawal);
         }
@@ -200,7 +200,7 @@ static void check_largest_change(const struct undo *undo)
         ledger_load_imported(ledger, undo->import.tag, level).record;
     if ((imported.flags & IMPORTED_STOCK) != 0) {
         const struct withdrawal withdrawal =
-            ledger_plan_withdrawal(ledger, undo->import.tag, level, &imported);
+            ledger_plan_withdrawal(ledger, &undo->import, level, &imported);
         count_against_limit(undo, level, &withdrawal);
     }
 }
@@ -236,7 +236,8 @@ static struct bytes apply(struct undo *undo)
     }
     assert(!import->is_purging);
     if (undo->command->approved_by.len != 0) {
-        import->is_undo_approved = true;
+        import->approved_undo_index =
+            (uint64_t)ledger_load_adjustment(ledger, undo->command->adjustment)->record.from.index;
     }
     bool is_first_page = !import->is_undone && undo->command->sku.len == 0;
     if (is_first_page && ledger_has(ledger, FEATURE_COMPLETE_UNDO)) {

@@ -104,16 +104,30 @@ struct dated_rows {
     uint32_t capacity;
     int64_t restored_basis_ms;
     int64_t withdrawn_basis_ms;
-    int64_t returned; /* the units of the returns between those two times, which were offset */
+    uint64_t approved_undo_index;
+    /* Sums of the late movements between the two basis times, which the undo stops offsetting. */
+    int64_t returned;
+    int64_t transferred_since_request; /* of an approved undo; arrivals minus departures */
 };
+
+static void sum_offset_movement(struct dated_rows *rows, const struct history_record *row)
+{
+    bool is_transfer = row->op == HISTORY_TRANSFER_IN || row->op == HISTORY_TRANSFER_OUT;
+    if (row->op == HISTORY_RETURN) {
+        rows->returned += history_change(row).on_hand;
+    } else if (is_transfer && rows->approved_undo_index != 0 &&
+               row->index >= rows->approved_undo_index) {
+        rows->transferred_since_request += history_change(row).on_hand;
+    }
+}
 
 static bool collect_dated_row(void *context, const struct history_record *row)
 {
     struct dated_rows *rows = context;
     rows->sum = quantities_add(rows->sum, history_change(row));
-    if (row->op == HISTORY_RETURN && row->occurred_ms > rows->restored_basis_ms &&
+    if (row->occurred_ms > rows->restored_basis_ms &&
         row->occurred_ms <= rows->withdrawn_basis_ms && row->occurred_ms < row->time_ms) {
-        rows->returned += history_change(row).on_hand;
+        sum_offset_movement(rows, row);
     }
     if (!history_op_is_correction(row->op)) {
         rows->movements =
@@ -137,21 +151,28 @@ static bool is_within_bounds(const struct signed_stock *stock)
     return is_within;
 }
 
-/* A return that the import offset has used no allowance (limits.h). If the restored observation
- * still offsets its sale, the undo would create its units. */
-static bool restocks_too_much(const struct ledger *ledger, int64_t returned, int64_t quantity)
+/* Two steps that were both offset have used no allowance (limits.h). If the undo makes only one of
+ * them count, it creates or destroys their units. An approval of the undo covers the transfers that
+ * were booked before its request. It never covers returns, which users without the role `stock`
+ * can book. */
+static bool exceeds_allowance(const struct ledger *ledger, const struct dated_rows *rows,
+                              int64_t quantity)
 {
-    return returned > (ledger_limits_effects(ledger)
-                           ? ledger->state.settings.largest_adjustment
-                           : larger(quantity - returned, LIMIT_SMALLEST_ALLOWANCE));
+    if (!ledger_limits_effects(ledger)) {
+        return rows->returned > larger(quantity - rows->returned, LIMIT_SMALLEST_ALLOWANCE);
+    }
+    int64_t limit = ledger->state.settings.largest_adjustment;
+    return rows->returned > limit || llabs(rows->transferred_since_request) > limit;
 }
 
-static enum ledger_verdict replay(struct ledger *ledger, const struct stock_slot *level,
+static enum ledger_verdict replay(struct ledger *ledger, const struct import_slot *import,
+                                  const struct stock_slot *level,
                                   const struct imported_level *oldest, struct signed_stock *stock)
 {
     struct dated_rows rows = {.restored_basis_ms =
                                   larger(oldest->before.basis_ms, oldest->before.time_ms),
-                              .withdrawn_basis_ms = stock_basis_ms(&level->record)};
+                              .withdrawn_basis_ms = stock_basis_ms(&level->record),
+                              .approved_undo_index = import->record.approved_undo_index};
     const char *refusal = ledger_visit_dated(ledger, level, oldest->from, collect_dated_row, &rows);
     *stock = signed_stock_from(quantities_subtract(stock_quantities_of(&level->record), rows.sum),
                                &oldest->before, oldest->before.time_ms);
@@ -166,17 +187,16 @@ static enum ledger_verdict replay(struct ledger *ledger, const struct stock_slot
     if (left != 0 || llabs(stock->quantity) > LIMIT_QUANTITY) {
         return LEDGER_OVERFLOW;
     }
-    return restocks_too_much(ledger, rows.returned, stock->quantity) ? LEDGER_LIMIT_EXCEEDED
-                                                                     : LEDGER_OK;
+    return exceeds_allowance(ledger, &rows, stock->quantity) ? LEDGER_LIMIT_EXCEEDED : LEDGER_OK;
 }
 
-static void plan(struct ledger *ledger, const struct stock_slot *level, int64_t skipped_ms,
-                 struct withdrawal *withdrawal)
+static void plan(struct ledger *ledger, const struct import_slot *import,
+                 const struct stock_slot *level, int64_t skipped_ms, struct withdrawal *withdrawal)
 {
     const struct stock_record *record = &level->record;
     struct stock_quantities after = stock_quantities_of(record);
     struct signed_stock stock;
-    withdrawal->verdict = replay(ledger, level, &withdrawal->oldest, &stock);
+    withdrawal->verdict = replay(ledger, import, level, &withdrawal->oldest, &stock);
     if (withdrawal->verdict != LEDGER_OK) {
         return;
     }
@@ -238,18 +258,18 @@ static void legacy_plan(struct ledger *ledger, const struct stock_slot *level,
     }
 }
 
-struct withdrawal ledger_plan_withdrawal(struct ledger *ledger, int64_t tag,
+struct withdrawal ledger_plan_withdrawal(struct ledger *ledger, const struct import_slot *import,
                                          const struct stock_slot *level,
                                          const struct imported_level *imported)
 {
     assert((imported->flags & IMPORTED_STOCK) != 0);
-    if (level->record.observed.import != tag) {
+    if (level->record.observed.import != import->tag) {
         return (struct withdrawal){.verdict = LEDGER_COUNT_STALE};
     }
     struct withdrawal withdrawal = {.oldest = *imported};
     int64_t skipped_ms = find_oldest(ledger, level, &withdrawal);
     if (ledger_has(ledger, FEATURE_COMPLETE_UNDO)) {
-        plan(ledger, level, skipped_ms, &withdrawal);
+        plan(ledger, import, level, skipped_ms, &withdrawal);
     } else {
         legacy_plan(ledger, level, &withdrawal);
     }

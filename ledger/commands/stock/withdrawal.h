@@ -23,9 +23,9 @@ struct withdrawal {
     struct imported_level oldest; /* the level record of the oldest withdrawn observation */
 };
 
-/* `imported` is the level record of the import with this tag, and has IMPORTED_STOCK. Writes
+/* `imported` is the level record of `import`, and has IMPORTED_STOCK. Writes
  * nothing. */
-struct withdrawal ledger_plan_withdrawal(struct ledger *ledger, int64_t tag,
+struct withdrawal ledger_plan_withdrawal(struct ledger *ledger, const struct import_slot *import,
                                          const struct stock_slot *level,
                                          const struct imported_level *imported);
 

@@ -718,6 +718,8 @@ struct adjustment_record {
     /* The encoded command, if it was requested at ledger version 5 or later. Before that, only
      * SetStock and AdjustStock could wait, and the members above describe them fully. */
     struct bytes command;
+    int64_t
+        orders_until_ms; /* the command's; kept here so that it follows a rewind of ledger time */
 };
 
 /* Returns when the adjustment's quantity was observed, or its movement occurred. */
@@ -743,9 +745,9 @@ struct import_record {
     struct undo_totals undo;
     struct bytes next; /* the key of the imported_level at which the undo or purge resumes */
     /* From ledger version 5 on: */
-    bool is_undo_approved;
-    int64_t largest_change;     /* the import's largest correction, with its sign */
-    struct bytes largest_level; /* the STOCK key of that correction */
+    uint64_t approved_undo_index; /* the log entry that requested an approved undo, or 0 */
+    int64_t largest_change;       /* the import's largest correction, with its sign */
+    struct bytes largest_level;   /* the STOCK key of that correction */
 };
 
 enum {

@@ -156,6 +156,13 @@ static const struct fixture_case cases[] = {
                            "sell p A=2 => OK DEDUCTED\n"
                            "rewind 2d\n"
                            "set A 20 as-of=-5m => OK 18/0 v5\n"},
+    {"a rewind also moves the orders_until of a pending observation",
+     OLD_LEDGER JUMP("2d") "settings largest_adjustment=50 larger_adjustments_wait=1 => OK\n"
+                           "wait 10m\nreserve unknown A=4 confirm => OK ACTIVE\nwait 1m\n"
+                           "set A 100 as-of=0s net-confirmed orders-until=-5m actor=tom => "
+                           "AWAITS_APPROVAL #1 10/4 v1 confirmed=4\n"
+                           "rewind 2d\n"
+                           "approve 1 actor=mia => OK 100/4 v2 confirmed=4\n"},
     {"an unconfirmed jump expires no token, and a rewind restores its expiry",
      "user ann => OK\ntoken ann 1 ttl=1m => OK\ntoken ann 2 ttl=1h => OK\ntoken ann 3 => OK\n"
      "wait 2m\ntick\nwait 2d\ncredit 2d\ntick\n"

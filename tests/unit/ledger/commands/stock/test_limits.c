@@ -356,6 +356,31 @@ static const struct fixture_case cases[] = {
      "sell o F=51 occurred=-100m till => OK DEDUCTED\n"
      "return o occurred=-60m till => OK RETURNED\n"
      "approve 1 actor=mia => OK restored=0 skipped=1 | F 200>200 LIMIT_EXCEEDED\n"},
+    {"an approved undo covers the offset transfers from before its request",
+     "set F 10 as-of=-90m => OK 10/0 v1\n"
+     "set F 200 as-of=-30m import=wrong => OK existed 200/0 v2\n"
+     "set F@2 0 => OK 0/0 v1\n"
+     "settings largest_adjustment=50 larger_adjustments_wait=1 => OK\n"
+     "transfer 1 F@2=51 occurred=-60m => OK\n"
+     "undo wrong actor=tom => AWAITS_APPROVAL #1\n"
+     "approve 1 actor=mia => OK restored=1 skipped=0\n"
+     "stock F => 61/0 v5\n"},
+    {"but not those that were booked while it waited",
+     "set F 10 as-of=-90m => OK 10/0 v1\n"
+     "set F 200 as-of=-30m import=wrong => OK existed 200/0 v2\n"
+     "set F@2 0 => OK 0/0 v1\n"
+     "settings largest_adjustment=50 larger_adjustments_wait=1 => OK\n"
+     "undo wrong actor=tom => AWAITS_APPROVAL #1\n"
+     "transfer 1 F@2=51 occurred=-60m => OK\n"
+     "approve 1 actor=mia => OK restored=0 skipped=1 | F 200>200 LIMIT_EXCEEDED\n"},
+    {"nor such transfers out of the stock level",
+     "set F 10 as-of=-90m => OK 10/0 v1\n"
+     "set F 200 as-of=-30m import=wrong => OK existed 200/0 v2\n"
+     "set F@2 0 => OK 0/0 v1\n"
+     "settings largest_adjustment=50 larger_adjustments_wait=1 => OK\n"
+     "undo wrong actor=tom => AWAITS_APPROVAL #1\n"
+     "transfer 2 F=51 occurred=-60m => OK\n"
+     "approve 1 actor=mia => OK restored=0 skipped=1 | F 200>200 LIMIT_EXCEEDED\n"},
 };
 
 int main(void)
