@@ -20,6 +20,9 @@ bool cell_is_name(struct bytes cell, const char *name);
 /* The placeholder text for a formula whose result is not stored in the workbook. */
 #define CELL_UNCALCULATED "#UNCALCULATED"
 
+/* The character that separates the decimals from the whole part of a number. */
+enum decimal_mark { DECIMAL_UNKNOWN, DECIMAL_POINT, DECIMAL_COMMA };
+
 /* Parses an integer such as 12, -12, (12), 12-, 12.0, 1.2E+01, 1,200.00 or 1 200. Rejects 1,000 and
  * 1.000, which may mean one or a thousand. Also rejects 1.2E+05, which may have lost digits. */
 bool cell_number(struct bytes cell, int64_t min, int64_t max, int64_t *number, struct error *error);

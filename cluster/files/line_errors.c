@@ -5,7 +5,19 @@
 
 #include "output/readable.h"
 
+static void free_error(struct line_error *error)
+{
+    free(error->text);
+    remedies_free(&error->remedies);
+}
+
 void line_errors_add(struct line_errors *line_errors, uint64_t line, const char *text)
+{
+    line_errors_add_with(line_errors, line, text, NULL);
+}
+
+void line_errors_add_with(struct line_errors *line_errors, uint64_t line, const char *text,
+                          struct remedies *offered)
 {
     size_t kept = line_errors->count < LINE_ERRORS_SHOWN ? line_errors->count : LINE_ERRORS_SHOWN;
     size_t at = kept;
@@ -18,14 +30,19 @@ void line_errors_add(struct line_errors *line_errors, uint64_t line, const char 
         at--;
     }
     if (at == LINE_ERRORS_SHOWN) {
+        remedies_free(offered);
         return;
     }
     if (kept == LINE_ERRORS_SHOWN) {
-        free(line_errors->first[--kept].text);
+        free_error(&line_errors->first[--kept]);
     }
     memmove(&line_errors->first[at + 1], &line_errors->first[at],
             (kept - at) * sizeof line_errors->first[0]);
-    line_errors->first[at] = (struct line_error){line, memory_strdup(text)};
+    line_errors->first[at] = (struct line_error){.line = line, .text = memory_strdup(text)};
+    if (offered != NULL) {
+        line_errors->first[at].remedies = *offered;
+        *offered = (struct remedies){0};
+    }
 }
 
 void line_errors_print(const struct cli *cli, const struct line_errors *line_errors)
@@ -46,7 +63,7 @@ void line_errors_print(const struct cli *cli, const struct line_errors *line_err
 void line_errors_free(struct line_errors *line_errors)
 {
     for (size_t i = 0; i < line_errors->count && i < LINE_ERRORS_SHOWN; i++) {
-        free(line_errors->first[i].text);
+        free_error(&line_errors->first[i]);
     }
     *line_errors = (struct line_errors){0};
 }

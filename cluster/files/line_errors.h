@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "cli/cli.h"
+#include "remedies.h"
 
 /* The number of messages that are kept, chosen to fit on one screen. */
 #define LINE_ERRORS_SHOWN 20
@@ -18,12 +19,16 @@ struct line_errors {
     struct line_error {
         uint64_t line;
         char *text;
+        struct remedies remedies;
     } first[LINE_ERRORS_SHOWN]; /* sorted by line */
 };
 
 /* Adds an error. `text` must already name the file and the line, as the errors of table_file.h
  * do. */
 void line_errors_add(struct line_errors *line_errors, uint64_t line, const char *text);
+/* Like line_errors_add, and moves the remedies in `offered` to the error. `offered` may be NULL. */
+void line_errors_add_with(struct line_errors *line_errors, uint64_t line, const char *text,
+                          struct remedies *offered);
 /* Prints the kept messages to stderr, unless they were already printed, followed by the number of
  * further errors. */
 void line_errors_print(const struct cli *cli, const struct line_errors *line_errors);

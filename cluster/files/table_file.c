@@ -350,11 +350,16 @@ static struct table_file *open_source(text_source source, void *user, const char
     return file;
 }
 
-static struct table_file *open_path(const char *path, const struct table_layout *const *layouts,
+static const char *name_of_path(const char *path)
+{
+    return strcmp(path, "-") == 0 ? "standard input" : path;
+}
+
+static struct table_file *open_path(const char *path, const char *name,
+                                    const struct table_layout *const *layouts,
                                     const struct table_column *columns,
                                     const struct table_form *form, struct error *error)
 {
-    const char *name = strcmp(path, "-") == 0 ? "standard input" : path;
     struct input_file *input = input_file_open(path, error);
     if (input == NULL) {
         error_wrap(error, "%.300s", name);
@@ -387,13 +392,14 @@ struct table_file *table_file_open_any_source(text_source source, void *user, co
 struct table_file *table_file_open(const char *path, const struct table_column *columns,
                                    const struct table_form *form, struct error *error)
 {
-    return open_path(path, NULL, columns, form, error);
+    return open_path(path, name_of_path(path), NULL, columns, form, error);
 }
 
-struct table_file *table_file_open_any(const char *path, const struct table_layout *const *layouts,
-                                       const struct table_form *form, struct error *error)
+struct table_file *table_file_open_as(const char *path, const char *name,
+                                      const struct table_layout *const *layouts,
+                                      const struct table_form *form, struct error *error)
 {
-    return open_path(path, layouts, NULL, form, error);
+    return open_path(path, name, layouts, NULL, form, error);
 }
 
 void table_file_close(struct table_file *file)

@@ -29,6 +29,8 @@
 #ifndef CLUSTER_TABLE_FILE_H
 #define CLUSTER_TABLE_FILE_H
 
+#include "id_table.h"
+#include "remedies.h"
 #include "table_header.h"
 
 /* Options for reading a file. A zeroed struct selects the defaults. */
@@ -41,6 +43,13 @@ struct table_form {
     bool guarded_ids; /* strip the apostrophe that exports add to ids in CSV (see cell.h) */
     struct column_choices choices;
     const char *sheet; /* the sheet of a workbook; NULL selects the only one whose header fits */
+    bool unquoted;     /* quotes are ordinary text */
+    int decimal_mark;  /* enum decimal_mark (cell.h); if unknown, each column's values decide */
+
+    /* Outputs, which may be NULL. A function that refuses something adds the options that continue
+     * to `offered`, and the next row empties it. */
+    struct remedies *offered;
+    struct id_table *headings; /* receives the names in the header, or in the line closest to one */
 };
 
 /* Option table rows for --encoding and --exact-ids, which apply to every input file. */
@@ -56,28 +65,6 @@ struct table_form {
          .target = &(form).exact_ids,                                                              \
          .help =                                                                                   \
              "Read ids exactly as written, including surrounding spaces and values like 536366.0"}
-
-/* Option table rows for --map, --ignore and --sheet, for subcommands that report how they read a
- * file. */
-#define COLUMN_OPTION_TABLE(form)                                                                  \
-    {.kind = OPTION_TEXT,                                                                          \
-     .name = "map",                                                                                \
-     .target = &(form).choices.map,                                                                \
-     .value_name = "COLUMN=NAME,...",                                                              \
-     .max = 4096,                                                                                  \
-     .help = "Names of columns in the file, such as sku=Article"},                                 \
-        {.kind = OPTION_TEXT,                                                                      \
-         .name = "ignore",                                                                         \
-         .target = &(form).choices.ignore,                                                         \
-         .value_name = "NAME,...",                                                                 \
-         .max = 4096,                                                                              \
-         .help = "Columns of the file that are not to be read"},                                   \
-        {.kind = OPTION_TEXT,                                                                      \
-         .name = "sheet",                                                                          \
-         .target = &(form).sheet,                                                                  \
-         .value_name = "NAME",                                                                     \
-         .max = 255,                                                                               \
-         .help = "Sheet to read, if an .xlsx file has several tables"}
 
 enum table_outcome {
     TABLE_FILE_ROW,
@@ -99,9 +86,10 @@ struct table_file *table_file_open_source(text_source source, void *user, const 
                                           const struct table_form *form, struct error *error);
 /* Like table_file_open, for a file that may have any of several layouts. `layouts` is
  * NULL-terminated and must outlive the file. table_file_layout returns the layout that was
- * chosen. */
-struct table_file *table_file_open_any(const char *path, const struct table_layout *const *layouts,
-                                       const struct table_form *form, struct error *error);
+ * chosen. `name` is the file name in error messages. */
+struct table_file *table_file_open_as(const char *path, const char *name,
+                                      const struct table_layout *const *layouts,
+                                      const struct table_form *form, struct error *error);
 struct table_file *table_file_open_any_source(text_source source, void *user, const char *name,
                                               const struct table_layout *const *layouts,
                                               const struct table_form *form, struct error *error);

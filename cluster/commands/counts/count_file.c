@@ -1,8 +1,7 @@
 /*
  * count_file.c - submits the counted quantities in a file. See count_file.h.
  *
- * A SKU that is stored in several places may have several rows. Their quantities are summed, and
- * the earliest time applies. Rows with the same time are sent in one command. Its request id is
+ * Rows with the same time are sent in one command. Its request id is
  * derived from the rows, so submitting the same file again changes nothing. Each row therefore
  * needs a time, because a recount with the same quantities would otherwise look like a retry.
  *
@@ -18,40 +17,12 @@
 
 #include "base/limits.h"
 #include "cli/change.h"
-#include "commands/import/import.h"
 #include "commands/import/import_send.h"
-#include "commands/import/shop_columns.h"
+#include "count_list.h"
 #include "counted_time.h"
-#include "files/cell.h"
-#include "files/cell_time.h"
-#include "files/id_table.h"
 #include "output/readable.h"
 #include "output/summary.h"
 #include "output/table.h"
-
-enum column { COLUMN_SKU, COLUMN_COUNTED, COLUMN_COUNTED_AT, COLUMN_WAREHOUSE };
-
-/* The aliases are also listed in docs/reference/file-formats.md. */
-static const struct table_column columns[] = {
-    [COLUMN_SKU] = {.name = "sku", .also = COLUMN_NAMES(SKU_NAMES), SHOP_COLUMN(RARE_SKU_NAMES)},
-    [COLUMN_COUNTED] = {.name = "counted",
-                        .also = COLUMN_NAMES("quantity", "qty", "count", "counted_quantity",
-                                             "counted_qty")},
-    [COLUMN_COUNTED_AT] = {.name = "counted_at", .optional = true, .also = COLUMN_NAMES("time")},
-    [COLUMN_WAREHOUSE] = SHOP_WAREHOUSE,
-    {.name = NULL},
-};
-static const struct table_layout layout = {
-    .name = "a count", .columns = columns, .kind = FILE_COUNT};
-static const struct table_layout *const layouts[] = {&layout, NULL};
-
-struct row {
-    uint32_t sku; /* the index in run.skus */
-    uint64_t line;
-    int64_t counted;
-    int64_t counted_at_ms;
-    uint32_t warehouse; /* 0 if the row has none */
-};
 
 /* The rows of one command. They start at index `first` and have the same time. */
 struct part {
@@ -61,11 +32,8 @@ struct part {
 
 struct run {
     const struct counted_file *file;
-    struct import import; /* for the import functions that read rows and report errors */
-    struct id_table skus;
-    struct row *rows;
-    size_t row_count;
-    size_t capacity;
+    const struct import *import;
+    struct count_list list;
     hf_line *lines; /* one for each row */
     struct part *parts;
     size_t part_count;
@@ -77,84 +45,16 @@ struct run {
 
 /* ---- reading ---- */
 
-static bool take_moment(const struct run *run, const struct table_file *file, int64_t *moment_ms,
-                        struct error *error)
-{
-    struct error why;
-    struct bytes cell = table_file_text(file, COLUMN_COUNTED_AT);
-    *moment_ms = run->file->counted_at_ms;
-    if (cell.len == 0) {
-        return *moment_ms != 0 ||
-               table_file_refuse(
-                   file, COLUMN_SKU, error,
-                   "has no count time; use --counted-at TIME or add a counted_at column");
-    }
-    return cell_time(cell, moment_ms, &why) ||
-           table_file_refuse(file, COLUMN_COUNTED_AT, error, "%s", why.text);
-}
-
-static bool take_row(void *user, const struct table_file *file, struct error *error)
-{
-    struct run *run = user;
-    struct row row = {.line = table_file_line(file)};
-    struct bytes sku;
-    if (!table_file_id(file, COLUMN_SKU, &sku, error) ||
-        !table_file_number(file, COLUMN_COUNTED, 0, LIMIT_QUANTITY, &row.counted, error) ||
-        !locations_read(run->import.locations, file, COLUMN_WAREHOUSE, &row.warehouse, error) ||
-        !take_moment(run, file, &row.counted_at_ms, error)) {
-        return false;
-    }
-    if (cell_is_total(table_file_text(file, COLUMN_SKU)) && !run->file->form.exact_ids) {
-        return table_file_refuse(
-            file, COLUMN_SKU, error,
-            "looks like a total row; remove it, or use --exact-ids if it is a SKU");
-    }
-    row.sku = id_table_add(&run->skus, sku);
-    /* SKUs are numbered in the order of `rows`, so this SKU already has a row. Merge into it. */
-    if (row.sku < run->row_count) {
-        struct row *first = &run->rows[row.sku];
-        if (row.warehouse != 0 && first->warehouse != 0 && row.warehouse != first->warehouse) {
-            return table_file_refuse(file, COLUMN_WAREHOUSE, error,
-                                     "differs from line %" PRIu64 "; a count is for one warehouse",
-                                     first->line);
-        }
-        if (row.warehouse != 0) {
-            first->warehouse = row.warehouse;
-        }
-        if (row.counted > LIMIT_QUANTITY - first->counted) {
-            return table_file_refuse(file, COLUMN_COUNTED, error,
-                                     "exceeds the maximum quantity when added to line %" PRIu64,
-                                     first->line);
-        }
-        first->counted += row.counted;
-        if (row.counted_at_ms < first->counted_at_ms) {
-            first->counted_at_ms = row.counted_at_ms;
-        }
-        return true;
-    }
-    if (run->row_count == run->capacity) {
-        run->capacity = run->capacity == 0 ? 1024 : run->capacity * 2;
-        run->rows = memory_realloc(run->rows, run->capacity * sizeof *run->rows);
-    }
-    run->rows[run->row_count++] = row;
-    return true;
-}
-
 static bool read_file(struct run *run)
 {
-    struct error error;
     struct line_errors bad = {0};
-    struct table_file *file =
-        table_file_open_any(run->file->path, layouts, &run->file->form, &error);
+    struct table_file *file = table_input_open_or_fail(run->file->input, count_layouts);
     if (file == NULL) {
-        return cli_fail(run->file->cli, EXIT_CODE_USAGE, "%s", error.text);
+        return false;
     }
-    import_report_columns(&run->import, file, NULL);
-    bool good = import_read_rows(&run->import, file, take_row, run, &bad);
-    if (good) {
-        locations_report(run->import.locations);
-    } else {
-        import_refuse_file(&run->import, &bad);
+    bool good = count_list_read(&run->list, run->import, file, &bad);
+    if (!good) {
+        import_refuse_file(run->import, &bad);
     }
     line_errors_free(&bad);
     table_file_close(file);
@@ -165,13 +65,13 @@ static bool read_file(struct run *run)
 
 static bool check_warehouses(const struct run *run)
 {
-    for (size_t i = 0; i < run->row_count; i++) {
-        const struct row *row = &run->rows[i];
+    for (size_t i = 0; i < run->list.row_count; i++) {
+        const struct count_row *row = &run->list.rows[i];
         if (row->warehouse != 0 && row->warehouse != run->warehouse) {
             return cli_fail(run->file->cli, EXIT_CODE_USAGE,
                             "%s: line %" PRIu64 " is for warehouse %" PRIu32
                             ", but the count is for warehouse %" PRIu32 "; nothing was submitted",
-                            run->import.name, row->line, row->warehouse, run->warehouse);
+                            run->import->name, row->line, row->warehouse, run->warehouse);
         }
     }
     return true;
@@ -203,8 +103,8 @@ static bool check_count(struct run *run)
 
 static int compare_by_time(const void *left, const void *right)
 {
-    const struct row *a = left;
-    const struct row *b = right;
+    const struct count_row *a = left;
+    const struct count_row *b = right;
     if (a->counted_at_ms != b->counted_at_ms) {
         return a->counted_at_ms < b->counted_at_ms ? -1 : 1;
     }
@@ -216,19 +116,19 @@ static bool fits_last_part(const struct run *run, size_t row)
 {
     const struct part *last = &run->parts[run->part_count - 1];
     return last->count < LIMIT_LINES &&
-           run->rows[last->first].counted_at_ms == run->rows[row].counted_at_ms;
+           run->list.rows[last->first].counted_at_ms == run->list.rows[row].counted_at_ms;
 }
 
 static void make_parts(struct run *run)
 {
-    if (run->row_count > 1) {
-        qsort(run->rows, run->row_count, sizeof *run->rows, compare_by_time);
+    if (run->list.row_count > 1) {
+        qsort(run->list.rows, run->list.row_count, sizeof *run->list.rows, compare_by_time);
     }
-    run->lines = memory_zalloc((run->row_count + 1) * sizeof *run->lines);
-    run->parts = memory_zalloc((run->row_count + 1) * sizeof *run->parts);
-    for (size_t i = 0; i < run->row_count; i++) {
-        run->lines[i] =
-            (hf_line){id_table_text(&run->skus, run->rows[i].sku), 0, run->rows[i].counted};
+    run->lines = memory_zalloc((run->list.row_count + 1) * sizeof *run->lines);
+    run->parts = memory_zalloc((run->list.row_count + 1) * sizeof *run->parts);
+    for (size_t i = 0; i < run->list.row_count; i++) {
+        run->lines[i] = (hf_line){id_table_text(&run->list.skus, run->list.rows[i].sku), 0,
+                                  run->list.rows[i].counted};
         if (run->part_count > 0 && fits_last_part(run, i)) {
             run->parts[run->part_count - 1].count++;
         } else {
@@ -247,7 +147,7 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
     request->command.lines = &run->lines[part->first];
     request->command.line_count = part->count;
     request->count_id = file->count_id;
-    request->counted_at_ms = run->rows[part->first].counted_at_ms;
+    request->counted_at_ms = run->list.rows[part->first].counted_at_ms;
     request->add = file->add;
     const int64_t parameters[] = {request->counted_at_ms, file->add, (int64_t)part->count};
     struct hash128 content_hash =
@@ -266,13 +166,13 @@ static void drop_line(struct run *run, struct part *part, size_t at, const char 
 {
     struct buffer name = {0};
     append_name(&name, bytes_of_string(run->lines[at].sku));
-    import_add_error(&run->import, &run->refused, run->rows[at].line, "%.*s%s", (int)name.len,
+    import_add_error(run->import, &run->refused, run->list.rows[at].line, "%.*s%s", (int)name.len,
                      (const char *)name.data, why);
     buffer_free(&name);
     part->count--;
     size_t last = part->first + part->count;
     run->lines[at] = run->lines[last];
-    run->rows[at].line = run->rows[last].line;
+    run->list.rows[at].line = run->list.rows[last].line;
 }
 
 /* Drops the lines that the ledger refused. The result has only one message, which explains stale
@@ -308,9 +208,9 @@ static bool drop_ambiguous_lines(struct run *run)
     bool answered = true;
     for (size_t i = 0; answered && i < run->part_count; i++) {
         struct part *part = &run->parts[i];
-        answered = counted_time_find_moved(run->file->cli, run->rows[part->first].counted_at_ms,
-                                           run->opened_at_ms, run->warehouse,
-                                           run->lines + part->first, part->count, moved);
+        answered = counted_time_find_moved(
+            run->file->cli, run->list.rows[part->first].counted_at_ms, run->opened_at_ms,
+            run->warehouse, run->lines + part->first, part->count, moved);
         /* Iterate backwards, because drop_line moves the last line into the gap. */
         for (size_t k = part->count; answered && k > 0; k--) {
             if (moved[k - 1]) {
@@ -349,7 +249,7 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
         drop_failed(run, part, result);
         return part->count == 0;
     }
-    import_add_error(&run->import, &run->refused, run->rows[part->first].line,
+    import_add_error(run->import, &run->refused, run->list.rows[part->first].line,
                      "%zu %s refused: %s: %s", part->count,
                      readable_plural(part->count, "SKU was", "SKUs were"),
                      hf_verdict_name(result->verdict), result->message);
@@ -374,7 +274,7 @@ static void print_summary(struct run *run)
     struct cli *cli = run->file->cli;
     char count[READABLE_BYTES];
     const struct statistic statistics[] = {
-        {"skus", (double)run->row_count, 0},
+        {"skus", (double)run->list.row_count, 0},
         {"submitted", (double)run->submitted, 0},
         {"refused", (double)run->refused.count, 0},
     };
@@ -391,13 +291,7 @@ static void print_summary(struct run *run)
 
 void count_file_submit(const struct counted_file *file)
 {
-    struct locations locations = {.cli = file->cli};
-    struct run run = {
-        .file = file,
-        .import = {.cli = file->cli,
-                   .form = &file->form,
-                   .locations = &locations,
-                   .name = strcmp(file->path, "-") == 0 ? "standard input" : file->path}};
+    struct run run = {.file = file, .import = &file->input->import};
     if (read_file(&run) && cli_connect(file->cli) && check_count(&run)) {
         make_parts(&run);
         if (drop_ambiguous_lines(&run) && send_parts(&run)) {
@@ -405,9 +299,7 @@ void count_file_submit(const struct counted_file *file)
         }
     }
     line_errors_free(&run.refused);
-    locations_free(&locations);
-    id_table_free(&run.skus);
-    free(run.rows);
+    count_list_free(&run.list);
     free(run.lines);
     free(run.parts);
 }

@@ -5,15 +5,12 @@
 #ifndef CLUSTER_COUNT_FILE_H
 #define CLUSTER_COUNT_FILE_H
 
-#include "cli/cli.h"
-#include "files/table_file.h"
+#include "commands/import/table_input.h"
 
 struct counted_file {
     struct cli *cli;
-    const char *path;
+    struct table_input *input; /* after table_input_begin */
     const char *count_id;
-    struct table_form form;
-    int64_t counted_at_ms; /* the time for rows without their own; if 0, every row needs one */
     bool add;
     const hf_command *command; /* the common fields of all commands, such as actor and reason */
 };

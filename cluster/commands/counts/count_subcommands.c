@@ -156,9 +156,9 @@ static void submit_operands(struct cli *cli)
 
 static const char *path;
 static const char *counted_at_text;
-static struct table_form form = {.guarded_ids = true};
+static struct table_input input = TABLE_INPUT_DEFAULTS;
 
-static void run_submit(struct cli *cli)
+static void submit(struct cli *cli)
 {
     bool has_lines = cli->arguments.operand_count > 1;
     if (!take_counted_time(cli, counted_at_text, &request.counted_at_ms)) {
@@ -174,14 +174,22 @@ static void run_submit(struct cli *cli)
         }
         submit_operands(cli);
     } else {
+        input.import.as_of_ms = request.counted_at_ms;
         count_file_submit(&(struct counted_file){.cli = cli,
                                                  .command = &request.command,
-                                                 .path = path,
-                                                 .form = form,
+                                                 .input = &input,
                                                  .count_id = request.count_id,
-                                                 .counted_at_ms = request.counted_at_ms,
                                                  .add = request.add});
     }
+}
+
+static void run_submit(struct cli *cli)
+{
+    /* This comes first, because --zone and --dates also apply to --counted-at. */
+    if (table_input_begin(&input, cli, path != NULL ? path : "")) {
+        submit(cli);
+    }
+    table_input_end(&input);
 }
 
 const struct subcommand count_submit_subcommand = {
@@ -202,14 +210,15 @@ const struct subcommand count_submit_subcommand = {
     .examples = "holdfast count submit aisle-7 apple=96 pear=0 --counted-at 14:05:30\n"
                 "holdfast count submit year-end --file counted.csv\n",
     .options = OPTIONS(
-        TEXT_OPTION("file", &path, "FILE", 4096,
-                    "Read the quantities from a CSV or JSON lines file; - means standard input"),
+        TEXT_OPTION(
+            "file", &path, "FILE", 4096,
+            "Read the quantities from a CSV, JSON lines or .xlsx file; - means standard input"),
         TEXT_OPTION(
             "counted-at", &counted_at_text, "TIME", 64,
             "Time of counting, such as 14:05, 14:05:30 or \"2026-11-20 14:05\" (default: now)"),
         FLAG_OPTION("add", &request.add,
                     "Add to the quantities already submitted, such as for another shelf"),
-        COLUMN_OPTION_TABLE(form), FORM_OPTION_TABLE(form)),
+        TABLE_INPUT_OPTIONS(input)),
     .id = {"the count id", &request.count_id},
     .sends = HF_SUBMIT_COUNT,
     .run = run_submit,

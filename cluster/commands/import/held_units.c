@@ -54,11 +54,12 @@ bool held_units_read(struct held_units *held, const struct import *import, const
     form.columns = NULL; /* these options apply only to the stock list */
     form.choices.map = NULL;
     form.sheet = NULL;
+    form.headings = NULL;
     as_holds.form = &form;
     *held = (struct held_units){.name = path};
-    struct table_file *file = table_file_open_any(path, hold_layouts, &form, &error);
+    struct table_file *file = table_file_open_as(path, path, hold_layouts, &form, &error);
     if (file == NULL) {
-        line_errors_add(line_errors, 0, error.text);
+        line_errors_add_with(line_errors, 0, error.text, form.offered);
         return false;
     }
     if (hold_list_read(&list, &as_holds, file, line_errors)) {

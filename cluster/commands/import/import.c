@@ -13,9 +13,8 @@
 #include <limits.h>
 
 #include "base/limits.h"
-#include "cli/moment.h"
 #include "cli/subcommand.h"
-#include "files/cell_time.h"
+#include "table_input.h"
 
 /* Stock lists come first, so that a header that matches no layout is reported as a faulty stock
  * list. */
@@ -30,10 +29,11 @@ static const struct import_kind {
     [FILE_ITEMS] = {item_layouts, import_items},
 };
 
-#define LAYOUTS_MAX 32
+#define LAYOUTS_MAX 48
 
-static void list_layouts(const struct table_layout *layouts[LAYOUTS_MAX + 1])
+const struct table_layout *const *import_layouts(void)
 {
+    static const struct table_layout *layouts[LAYOUTS_MAX + 1];
     size_t count = 0;
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
         for (const struct table_layout *const *each = kinds[i].layouts; *each != NULL; each++) {
@@ -42,6 +42,7 @@ static void list_layouts(const struct table_layout *layouts[LAYOUTS_MAX + 1])
         }
     }
     layouts[count] = NULL;
+    return layouts;
 }
 
 /* Returns the name of a given option that applies only to stock lists, or NULL if there is none. */
@@ -52,7 +53,6 @@ static const char *stock_option(const struct import *import)
         const char *name;
     } options[] = {
         {import->held != NULL, "--held"},
-        {import->skip_empty, "--skip-empty"},
         {import->negative_as_zero, "--negative-as-zero"},
         {import->as_of_ms != 0, "--as-of"},
         {import->net.confirmed || import->net.unsellable, "--net-of"},
@@ -66,19 +66,8 @@ static const char *stock_option(const struct import *import)
     return NULL;
 }
 
-static void run(struct import *import, const char *path, const struct table_form *form)
+static void import_file(const struct import *import, struct table_file *file)
 {
-    const struct table_layout *layouts[LAYOUTS_MAX + 1];
-    struct error error;
-    list_layouts(layouts);
-    import->name = strcmp(path, "-") == 0 ? "standard input" : path;
-    import->now_ms = clock_wall_ms();
-    import->form = form;
-    struct table_file *file = table_file_open_any(path, layouts, form, &error);
-    if (file == NULL) {
-        cli_fail(import->cli, EXIT_CODE_USAGE, "%s", error.text);
-        return;
-    }
     const struct table_layout *layout = table_file_layout(file);
     if (layout->kind != FILE_STOCK && stock_option(import) != NULL) {
         cli_fail(import->cli, EXIT_CODE_USAGE,
@@ -87,66 +76,31 @@ static void run(struct import *import, const char *path, const struct table_form
     } else {
         kinds[layout->kind].run(import, file);
     }
-    table_file_close(file);
 }
 
-static struct locations locations;
-static struct import import = {.ttl_ms = DEFAULT_TTL_MINUTES * INT64_C(60000),
-                               .locations = &locations};
-static struct table_form form = {.guarded_ids = true};
-static const char *zone;
-static int date_order;
-static const char *as_of;
-static struct net_options net_options;
+static struct table_input input = TABLE_INPUT_DEFAULTS;
 
 static bool check_zeroing_options(struct cli *cli)
 {
-    if (import_zeroing_option(&import) != NULL || (!import.force && import.sku_prefix == NULL)) {
+    const struct import *import = &input.import;
+    if (import_zeroing_option(import) != NULL || (!import->force && import->sku_prefix == NULL)) {
         return true;
     }
-    return cli_usage_error(cli, import.force
+    return cli_usage_error(cli, import->force
                                     ? "--force requires --zero-missing or --complete"
                                     : "--sku-prefix requires --zero-missing or --complete");
 }
 
-/* Parses --as-of. Must run after --zone and --dates have been applied, because they affect it. */
-static bool take_as_of(struct cli *cli)
-{
-    struct error error;
-    int64_t now_ms = clock_wall_ms();
-    if (as_of == NULL) {
-        return true;
-    }
-    bool good = moment_parse(as_of, MOMENT_PAST, now_ms, &import.as_of_ms, &error);
-    if (good && import.as_of_ms > now_ms + IMPORT_AHEAD_MS) {
-        good = error_set(&error, "is in the future; check the time zone (--zone)");
-    }
-    int64_t start_ms;
-    int64_t end_ms;
-    if (good && moment_parse_day(as_of, now_ms, &start_ms, &end_ms)) {
-        moment_report_date(cli, "--as-of", as_of, import.as_of_ms);
-        cli_note(cli,
-                 "warning: that day's sales and deliveries count twice if the file includes them; "
-                 "give --as-of the time of the export");
-    }
-    return good || cli_fail(cli, EXIT_CODE_USAGE, "--as-of \"%s\" %s", as_of, error.text);
-}
-
 static void run_import(struct cli *cli)
 {
-    struct error error;
-    import.cli = cli;
-    locations.cli = cli;
-    cell_time_set_date_order((enum date_order)date_order);
-    if (zone != NULL && !cell_time_set_zone(zone, &error)) {
-        cli_fail(cli, EXIT_CODE_USAGE, "--zone: %s", error.text);
-    } else if (!locations_check_given(locations.given, &error)) {
-        cli_fail(cli, EXIT_CODE_USAGE, "%s", error.text);
-    } else if (check_zeroing_options(cli) && take_as_of(cli) &&
-               net_figure_parse(cli, &net_options, &import.net)) {
-        run(&import, cli->arguments.operands[0], &form);
+    if (check_zeroing_options(cli) && table_input_begin(&input, cli, cli->arguments.operands[0])) {
+        struct table_file *file = table_input_open_or_fail(&input, import_layouts());
+        if (file != NULL) {
+            import_file(&input.import, file);
+        }
+        table_file_close(file);
     }
-    locations_free(&locations);
+    table_input_end(&input);
 }
 
 const struct subcommand import_subcommand = {
@@ -199,47 +153,27 @@ const struct subcommand import_subcommand = {
                 "holdfast import erp.csv --as-of \"2026-11-20 11:00\" --complete\n"
                 "holdfast import holds.csv --ttl 30m\n",
     .options = OPTIONS(
-        FLAG_OPTION("dry-run", &import.dry_run,
+        FLAG_OPTION("dry-run", &input.import.dry_run,
                     "Show what would be done without changing anything"),
-        FLAG_OPTION("overwrite", &import.overwrite,
+        FLAG_OPTION("overwrite", &input.import.overwrite,
                     "Overwrite existing stock levels or warehouses"),
-        TEXT_OPTION("as-of", &as_of, "TIME", 64,
-                    "Apply a stock list as a feed that was observed at this time"),
-        NET_FIGURE_OPTIONS(net_options),
-        FLAG_OPTION("marks", &import.marks, "Read the columns damaged and inspection in a feed"),
-        FLAG_OPTION("complete", &import.complete,
+        IMPORT_ROW_OPTIONS(input),
+        FLAG_OPTION("complete", &input.import.complete,
                     "Set stock levels that are not in the feed to 0, in the feed's warehouses, and "
                     "keep older feeds from creating them",
                     .requires = "as-of"),
-        FLAG_OPTION("zero-missing", &import.zero_missing,
+        FLAG_OPTION("zero-missing", &input.import.zero_missing,
                     "Set SKUs that are in no row of the feed to 0, in the feed's warehouses",
                     .requires = "as-of"),
-        ID_OPTION("sku-prefix", &import.sku_prefix, "TEXT",
+        ID_OPTION("sku-prefix", &input.import.sku_prefix, "TEXT",
                   "Limit --complete and --zero-missing to SKUs with this prefix"),
-        FLAG_OPTION("force", &import.force,
+        FLAG_OPTION("force", &input.import.force,
                     "Allow --complete and --zero-missing to empty a large share of the stock"),
-        DURATION_OPTION("ttl", &import.ttl_ms, 1, LIMIT_TTL_DAYS *INT64_C(86400000),
-                        "Duration of holds that have no expiry in the file"),
         TEXT_OPTION(
-            "held", &import.held, "FILE", PATH_MAX,
+            "held", &input.import.held, "FILE", PATH_MAX,
             "File of open holds whose units are added, if the stock list has only available "
             "quantities"),
-        COLUMN_OPTION_TABLE(form),
-        TEXT_OPTION("location", &locations.given, "NAME=N,...", 16384,
-                    "Warehouse numbers for the file's locations (default: match by name)"),
-        FLAG_OPTION("skip-empty", &import.skip_empty, "Skip stock rows without a quantity"),
-        FLAG_OPTION("negative-as-zero", &import.negative_as_zero,
-                    "Import a negative stock quantity as 0"),
-        CHOICE_OPTION("dates", &date_order, "ORDER",
-                      COLUMN_NAMES("unambiguous", "day-first", "month-first"),
-                      "Order of day and month in dates such as 01/02/2026"),
-        TEXT_OPTION("columns", &form.columns, "NAME,...", 4096,
-                    "Column names for a file without a header"),
-        TEXT_OPTION(
-            "zone", &zone, "ZONE", 64,
-            "Time zone for times without one, such as UTC, +08:00 or Asia/Shanghai (default: "
-            "local)"),
-        FORM_OPTION_TABLE(form)),
+        TABLE_INPUT_OPTIONS(input)),
     .timeout_ms = 30000, /* long enough for the cluster to elect a new leader */
     .run = run_import,
 };

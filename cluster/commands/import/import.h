@@ -23,7 +23,10 @@ struct import {
     const char *name; /* the file name, for messages */
     bool overwrite;   /* update records that already exist */
     bool dry_run;
-    bool skip_empty;       /* skip rows without a quantity */
+    bool skip_empty; /* skip rows without a quantity */
+    bool skip_no_sku;
+    const char *skip_rows; /* the texts in the SKU column of rows to skip; may be NULL */
+    bool sum_duplicates;   /* add up the rows of one stock level */
     bool negative_as_zero; /* import a negative quantity as 0 */
     int64_t as_of_ms;      /* the time of feed rows without their own; 0 if not given */
     struct net_figure net; /* the units that a feed's quantities leave out */
@@ -80,6 +83,8 @@ extern const struct table_layout *const hold_layouts[];
 extern const struct table_layout *const warehouse_layouts[];
 extern const struct table_layout *const transfer_layouts[];
 extern const struct table_layout *const item_layouts[];
+/* Returns all of these in one array. */
+const struct table_layout *const *import_layouts(void);
 
 /* Each function imports the rows of an open file, reports the outcome and sets the exit code. */
 void import_stocks(const struct import *import, struct table_file *file);

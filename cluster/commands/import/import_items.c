@@ -1,107 +1,79 @@
 /*
  * import_items.c - the import of items. An item that exists with another name or barcode is
- * reported, and changed only with --overwrite.
+ * reported, and changed only with --overwrite. A missing name or barcode is filled in without it.
  */
 #include <holdfast/messages.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
 #include "cli/pages.h"
-#include "import.h"
+#include "commands/import/rules/ledger_rules.h"
 #include "import_send.h"
+#include "item_list.h"
+#include "output/readable.h"
 #include "output/summary.h"
 
-enum column { COLUMN_SKU, COLUMN_NAME, COLUMN_BARCODE };
+/* The first ledger version that has items. */
+#define ITEMS_VERSION 4
 
-static const struct table_column columns[] = {{.name = "sku"},
-                                              {.name = "item_name"},
-                                              {.name = "barcode"},
-                                              {.name = "log_index"},
-                                              {.name = NULL}};
-static const struct table_layout layout = {.name = "a list of items",
-                                           .columns = columns,
-                                           .kind = FILE_ITEMS,
-                                           .is_own = true,
-                                           .marks = COLUMN_NAMES("item_name", "log_index")};
-const struct table_layout *const item_layouts[] = {&layout, NULL};
-
-struct item_row {
-    uint64_t line;
-    char *name;
-    char *barcode;
-    enum { ITEM_NEW, ITEM_SAME, ITEM_DIFFERENT } found;
-};
+/* How a row compares with the ledger, in ascending order of the difference. */
+enum comparison { ITEM_SAME, ITEM_NEW, ITEM_INCOMPLETE, ITEM_DIFFERENT, ITEM_COMPARISONS };
 
 struct items_import {
     const struct import *import;
-    struct id_table skus;  /* in the order of `rows` */
-    struct buffer rows;    /* struct item_row */
-    struct buffer to_send; /* the uint32_t indexes of the rows to send */
-    uint64_t counts[3];    /* the number of rows that were not refused, indexed by `found` */
+    const struct item_list *list;
+    enum comparison *found;            /* one for each row */
+    struct buffer to_send;             /* the uint32_t indexes of the rows to send */
+    uint64_t counts[ITEM_COMPARISONS]; /* the number of rows that were not refused */
     struct line_errors refused;
 };
 
-static struct item_row *row_at(const struct items_import *run, uint32_t number)
+/* ---- comparing ---- */
+
+static enum comparison compare_text(const char *wanted, const char *present)
 {
-    return (struct item_row *)(void *)run->rows.data + number;
+    if (wanted == NULL || strcmp(wanted, present) == 0) {
+        return ITEM_SAME;
+    }
+    return *present == '\0' ? ITEM_INCOMPLETE : ITEM_DIFFERENT;
 }
 
-static bool take_text(const struct table_file *file, size_t column, char **text,
-                      struct error *error)
+static void compare_item(struct items_import *run, const hf_v1_item *item)
 {
-    struct bytes cell = table_file_free_text(file, column);
-    *text = memory_zalloc(cell.len + 1);
-    if (cell.len > 0) {
-        memcpy(*text, cell.data, cell.len);
+    uint32_t number;
+    if (id_table_find(&run->list->skus, bytes_of_string(item->sku), &number)) {
+        const struct item_row *row = item_list_row(run->list, number);
+        enum comparison name = compare_text(row->name, item->name);
+        enum comparison barcode = compare_text(row->barcode, item->barcode);
+        run->found[number] = name > barcode ? name : barcode;
     }
-    return cell.len <= LIMIT_TEXT_BYTES ||
-           table_file_refuse(file, column, error, "is longer than %d bytes", LIMIT_TEXT_BYTES);
 }
 
-static bool take_row(void *user, const struct table_file *file, struct error *error)
-{
-    struct items_import *run = user;
-    struct bytes sku;
-    uint32_t previous_count = run->skus.count;
-    if (!table_file_id(file, COLUMN_SKU, &sku, error)) {
-        return false;
-    }
-    uint32_t number = id_table_add(&run->skus, sku);
-    if (number < previous_count) {
-        return table_file_refuse(file, COLUMN_SKU, error, "is a duplicate of line %" PRIu64,
-                                 row_at(run, number)->line);
-    }
-    buffer_append(&run->rows, &(struct item_row){.line = table_file_line(file)},
-                  sizeof(struct item_row));
-    return take_text(file, COLUMN_NAME, &row_at(run, number)->name, error) &&
-           take_text(file, COLUMN_BARCODE, &row_at(run, number)->barcode, error);
-}
-
-static bool find_existing(struct items_import *run)
+/* Fills `found`. Returns false after reporting a failed call. */
+static bool compare_all(struct items_import *run)
 {
     struct cli *cli = run->import->cli;
     struct pages pages = pages_of(cli, NULL);
     bool is_read = true;
-    while (pages_next(&pages)) {
+    run->found = memory_alloc((run->list->skus.count + 1) * sizeof *run->found);
+    for (uint32_t i = 0; i < run->list->skus.count; i++) {
+        const struct item_row *row = item_list_row(run->list, i);
+        run->found[i] = row->name != NULL || row->barcode != NULL ? ITEM_NEW : ITEM_SAME;
+    }
+    while (run->list->skus.count > 0 && pages_next(&pages)) {
         const hf_v1_search_items_request all = {
             .size = sizeof all, .page_size = LIMIT_PAGE_ROWS, .page_token = pages.token};
         hf_v1_search_items_response *page;
         hf_verdict verdict = CLI_CALL(cli, hf_v1_search_items(cli->client, &all, NULL, &page));
         is_read = pages_accept(&pages, verdict, page);
         for (size_t i = 0; is_read && i < page->count; i++) {
-            const hf_v1_item *item = page->items[i];
-            uint32_t number;
-            if (id_table_find(&run->skus, bytes_of_string(item->sku), &number)) {
-                struct item_row *row = row_at(run, number);
-                row->found =
-                    strcmp(row->name, item->name) == 0 && strcmp(row->barcode, item->barcode) == 0
-                        ? ITEM_SAME
-                        : ITEM_DIFFERENT;
-            }
+            compare_item(run, page->items[i]);
         }
     }
     return is_read;
 }
+
+/* ---- sending ---- */
 
 static uint32_t number_of(const struct items_import *run, struct attempt attempt)
 {
@@ -114,10 +86,11 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
 {
     const struct items_import *run = user;
     uint32_t number = number_of(run, attempt);
-    request->command = (hf_command){
-        .kind = HF_PUT_ITEM, .sku = id_table_text(&run->skus, number), .reason = IMPORT_REASON};
-    request->name = row_at(run, number)->name;
-    request->barcode = row_at(run, number)->barcode;
+    request->command = (hf_command){.kind = HF_PUT_ITEM,
+                                    .sku = id_table_text(&run->list->skus, number),
+                                    .reason = IMPORT_REASON};
+    request->name = item_list_row(run->list, number)->name;
+    request->barcode = item_list_row(run->list, number)->barcode;
     return hash128_of_pair(bytes_of(&run->import->now_ms, sizeof run->import->now_ms),
                            bytes_of_string(request->command.sku));
 }
@@ -125,27 +98,28 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
 static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
     struct items_import *run = user;
-    const struct item_row *row = row_at(run, number_of(run, attempt));
+    uint32_t number = number_of(run, attempt);
     if (result->verdict == HF_OK) {
-        run->counts[row->found]++;
+        run->counts[run->found[number]]++;
     } else {
-        import_add_error(run->import, &run->refused, row->line, "was refused: %s: %s",
-                         hf_verdict_name(result->verdict), result->message);
+        import_add_error(run->import, &run->refused, item_list_row(run->list, number)->line,
+                         "the item was refused: %s: %s", hf_verdict_name(result->verdict),
+                         result->message);
     }
     return true;
 }
 
-static void run_import(struct items_import *run)
+/* Returns false after reporting a failed call. */
+static bool send_differences(struct items_import *run)
 {
     const struct import *import = run->import;
-    for (uint32_t i = 0; i < run->skus.count; i++) {
-        const struct item_row *row = row_at(run, i);
-        if (row->found == ITEM_DIFFERENT && !import->overwrite) {
-            import_add_error(import, &run->refused, row->line,
+    for (uint32_t i = 0; i < run->list->skus.count; i++) {
+        if (run->found[i] == ITEM_DIFFERENT && !import->overwrite) {
+            import_add_error(import, &run->refused, item_list_row(run->list, i)->line,
                              "the item already exists with another name or barcode; to change it, "
                              "use --overwrite");
-        } else if (row->found == ITEM_SAME || import->dry_run) {
-            run->counts[row->found]++;
+        } else if (run->found[i] == ITEM_SAME || import->dry_run) {
+            run->counts[run->found[i]]++;
         } else {
             buffer_append(&run->to_send, &i, sizeof i);
         }
@@ -156,36 +130,95 @@ static void run_import(struct items_import *run)
                                     .user = run,
                                     .make = make,
                                     .handle_result = handle_result};
-    if (sending.count == 0 || sending_run(&sending)) {
-        const struct statistic statistics[] = {
-            {"lines", (double)run->skus.count, 0},
-            {"created", (double)run->counts[ITEM_NEW], 0},
-            {"changed", (double)run->counts[ITEM_DIFFERENT], 0},
-            {"unchanged", (double)run->counts[ITEM_SAME], 0},
-            {"refused", (double)run->refused.count, 0},
-        };
-        summary_print(import->cli, statistics, sizeof statistics / sizeof *statistics);
-    }
-    import_report_refused(import, &run->refused);
+    return sending.count == 0 || sending_run(&sending);
+}
+
+static uint64_t changed_items(const struct items_import *run)
+{
+    return run->counts[ITEM_INCOMPLETE] + run->counts[ITEM_DIFFERENT];
+}
+
+static void free_run(struct items_import *run)
+{
+    free(run->found);
+    buffer_free(&run->to_send);
+    line_errors_free(&run->refused);
+}
+
+/* ---- a list of items ---- */
+
+static void print_summary(const struct items_import *run)
+{
+    const struct statistic statistics[] = {
+        {"lines", (double)run->list->skus.count, 0},
+        {"created", (double)run->counts[ITEM_NEW], 0},
+        {"changed", (double)changed_items(run), 0},
+        {"unchanged", (double)run->counts[ITEM_SAME], 0},
+        {"refused", (double)run->refused.count, 0},
+    };
+    summary_print(run->import->cli, statistics, sizeof statistics / sizeof *statistics);
 }
 
 void import_items(const struct import *import, struct table_file *file)
 {
-    struct items_import run = {.import = import};
+    struct item_list list;
+    struct items_import run = {.import = import, .list = &list};
     struct line_errors bad = {0};
-    import_report_columns(import, file, NULL);
-    if (!import_read_rows(import, file, take_row, &run, &bad)) {
+    if (!item_list_read(&list, import, file, &bad)) {
         import_refuse_file(import, &bad);
-    } else if (cli_connect(import->cli) && (run.skus.count == 0 || find_existing(&run))) {
-        run_import(&run);
+    } else if (cli_connect(import->cli) && compare_all(&run)) {
+        if (send_differences(&run)) {
+            print_summary(&run);
+        }
+        import_report_refused(import, &run.refused);
     }
-    for (uint32_t i = 0; i < run.skus.count; i++) {
-        free(row_at(&run, i)->name);
-        free(row_at(&run, i)->barcode);
-    }
-    id_table_free(&run.skus);
-    buffer_free(&run.rows);
-    buffer_free(&run.to_send);
+    item_list_free(&list);
     line_errors_free(&bad);
-    line_errors_free(&run.refused);
+    free_run(&run);
+}
+
+/* ---- the items of a stock list ---- */
+
+static void report_stock_items(const struct items_import *run)
+{
+    const struct import *import = run->import;
+    char count[READABLE_BYTES];
+    uint64_t set = run->counts[ITEM_NEW] + changed_items(run);
+    line_errors_print(import->cli, &run->refused);
+    if (run->refused.count > 0) {
+        cli_note(import->cli, "warning: the name or barcode of %s %s is not imported",
+                 readable_number((int64_t)run->refused.count, count),
+                 readable_plural(run->refused.count, "SKU", "SKUs"));
+    }
+    if (set > 0) {
+        cli_note(import->cli, "the name or barcode of %s %s %s set",
+                 readable_number((int64_t)set, count), readable_plural(set, "SKU", "SKUs"),
+                 import->dry_run ? "would be" : "was");
+    }
+}
+
+void import_stock_items(const struct import *import, const struct item_list *list)
+{
+    struct cli *cli = import->cli;
+    struct items_import run = {.import = import, .list = list};
+    struct ledger_rules rules = {0};
+    if (list->skus.count == 0) {
+        return;
+    }
+    stdout_flush();
+    ledger_rules_read_version(&rules, cli);
+    if (!ledger_rules_have(&rules, ITEMS_VERSION)) {
+        cli_note(cli,
+                 "warning: names and barcodes are not imported; they require ledger version %d",
+                 ITEMS_VERSION);
+        return;
+    }
+    enum exit_code before = cli->exit_code;
+    if (compare_all(&run) && send_differences(&run)) {
+        report_stock_items(&run);
+    } else if (cli->exit_code == exit_code_of(HF_DENIED)) {
+        cli->exit_code = before;
+        cli_note(cli, "warning: the stock is imported without names and barcodes");
+    }
+    free_run(&run);
 }

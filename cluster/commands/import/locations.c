@@ -30,8 +30,9 @@ static bool next_mapping(const char **list, struct bytes *name, uint32_t *wareho
     return name->len > 0 && number >= 1 && number <= UINT32_MAX && (*end == ',' || *end == '\0');
 }
 
-bool locations_check_given(const char *given, struct error *error)
+bool locations_check_options(const struct locations *locations, struct error *error)
 {
+    const char *given = locations->given;
     struct bytes name;
     uint32_t warehouse;
     while (given != NULL && *given != '\0') {

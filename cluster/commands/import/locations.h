@@ -12,7 +12,8 @@
 /* Initialize `cli` and `given`, and zero the other members. Free it with locations_free. */
 struct locations {
     struct cli *cli;
-    const char *given; /* the value of --location, such as "North=1,South=2"; or NULL */
+    const char *given;     /* the value of --location, such as "North=1,South=2"; or NULL */
+    const char *for_empty; /* the value of --empty-warehouse, or NULL */
 
     /* private */
     struct id_table seen;
@@ -20,7 +21,7 @@ struct locations {
     bool assumed_first;       /* true if the first name was assumed to be warehouse 1 */
 };
 
-bool locations_check_given(const char *given, struct error *error);
+bool locations_check_options(const struct locations *locations, struct error *error);
 
 /*
  * Resolves a location name from the file's current row. An unknown name gives an error of the kind

@@ -164,7 +164,7 @@ bool import_read_rows(const struct import *import, struct table_file *file, row_
             line_errors->count + 1 < ERRORS_MAX) {
             cli_note(import->cli, "%s", error.text);
         }
-        line_errors_add(line_errors, table_file_line(file), error.text);
+        line_errors_add_with(line_errors, table_file_line(file), error.text, import->form->offered);
     }
     line_errors->is_partial = stop;
     unread_columns_free(&unread);
@@ -185,7 +185,7 @@ void import_add_error(const struct import *import, struct line_errors *line_erro
         error_wrap(&text, "line %" PRIu64, line);
     }
     error_wrap(&text, "%s", import->name);
-    line_errors_add(line_errors, line, text.text);
+    line_errors_add_with(line_errors, line, text.text, import->form->offered);
 }
 
 void import_refuse_file(const struct import *import, const struct line_errors *line_errors)

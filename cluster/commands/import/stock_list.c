@@ -686,6 +686,7 @@ void stock_list_free(struct stock_list *list)
     id_table_free(&list->keys);
     id_table_free(&list->skus);
     id_table_free(&list->skipped);
+    item_list_free(&list->items);
     free(list->rows);
     *list = (struct stock_list){.rows = NULL};
 }

@@ -10,6 +10,7 @@
 #include "commands/import/rules/import_policy.h"
 #include "files/stock_keys.h"
 #include "import.h"
+#include "item_list.h"
 
 struct stock_row {
     uint64_t line; /* the file line; 0 for the row of a missing stock level */
@@ -40,6 +41,7 @@ struct stock_list {
     struct id_table skipped; /* with --complete: the stock levels of skipped rows */
     /* The line of the first row whose SKU is unreadable, or 0. */
     uint64_t unidentified_line;
+    struct item_list items; /* the names and barcodes in the file; empty for a feed */
     uint64_t left_out;      /* the number of skipped rows */
     struct hash128 content; /* a hash of the rows, independent of their order and format */
 };

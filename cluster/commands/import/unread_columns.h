@@ -13,7 +13,15 @@
 #include "files/table_file.h"
 
 /* The `kind` of a layout. */
-enum file_kind { FILE_STOCK, FILE_HOLDS, FILE_WAREHOUSES, FILE_TRANSFERS, FILE_ITEMS, FILE_COUNT };
+enum file_kind {
+    FILE_STOCK,
+    FILE_HOLDS,
+    FILE_WAREHOUSES,
+    FILE_TRANSFERS,
+    FILE_ITEMS,
+    FILE_COUNT,
+    FILE_COSTS
+};
 
 /* Must be zero-initialized. All members are private. */
 struct unread_columns {

@@ -7,6 +7,7 @@
  */
 #include <inttypes.h>
 
+#include "commands/import/table_input.h"
 #include "files/stock_keys.h"
 #include "in_transit.h"
 #include "output/readable.h"
@@ -14,7 +15,7 @@
 #include "unit_costs.h"
 
 static const char *costs_path;
-static struct table_form form = {.guarded_ids = true};
+static struct table_input input = TABLE_INPUT_DEFAULTS;
 static int64_t at_ms;
 static struct unit_costs costs;
 
@@ -242,6 +243,22 @@ static void write_levels(struct report_output *output, void *context)
     }
 }
 
+static bool read_costs(void)
+{
+    struct line_errors bad = {0};
+    struct table_file *file = table_input_open_or_fail(&input, cost_layouts);
+    if (file == NULL) {
+        return false;
+    }
+    bool good = unit_costs_read(&costs, &input.import, file, &bad);
+    if (!good) {
+        import_refuse_file(&input.import, &bad);
+    }
+    line_errors_free(&bad);
+    table_file_close(file);
+    return good;
+}
+
 static void run(struct cli *cli)
 {
     static const struct report_column columns[] = {{"sku", "SKU"},
@@ -252,12 +269,10 @@ static void run(struct cli *cli)
                                                    {"in_transit", "?>IN TRANSIT"},
                                                    {"in_transit_value", "?>TRANSIT VALUE"},
                                                    {NULL, NULL}};
-    struct error error;
-    if (unit_costs_read(&costs, costs_path, &form, &error)) {
+    if (table_input_begin(&input, cli, costs_path) && read_costs()) {
         report_output_run(cli, columns, write_levels, NULL);
-    } else {
-        cli_fail(cli, EXIT_CODE_USAGE, "%s", error.text);
     }
+    table_input_end(&input);
     unit_costs_free(&costs);
 }
 
@@ -281,7 +296,7 @@ const struct subcommand report_value_subcommand = {
         ID_OPTION("sku-prefix", &report_options.request.sku_prefix, "TEXT",
                   "Only SKUs with this prefix"),
         FLAG_OPTION("totals", &report_options.totals_only, "Show only the row of totals"),
-        FORM_OPTION_TABLE(form)),
+        TABLE_INPUT_OPTIONS(input)),
     .timeout_ms = REPORT_TIMEOUT_MS,
     .reads = true,
     .run = run,

@@ -5,8 +5,24 @@
 
 #include <ctype.h>
 
+#include "commands/import/shop_columns.h"
+
 enum { DECIMALS = 6, SHOWN_DECIMALS = 2, WHOLE_DIGITS = 12 };
 enum { COLUMN_SKU, COLUMN_COST };
+
+/* The aliases are also listed in docs/reference/file-formats.md. */
+static const struct table_column columns[] = {
+    [COLUMN_SKU] = {.name = "sku", .also = COLUMN_NAMES("variant_sku")},
+    [COLUMN_COST] = {.name = "unit_cost", .also = COLUMN_NAMES("cost", "cost_per_item")},
+    {.name = NULL},
+};
+static const struct table_layout plain_layout = {
+    .name = "unit costs", .columns = columns, .kind = FILE_COSTS};
+static const struct table_layout shopify_layout = {.name = "the costs in a Shopify product export",
+                                                   .columns = columns,
+                                                   .kind = FILE_COSTS,
+                                                   .marks = COLUMN_NAMES("cost per item")};
+const struct table_layout *const cost_layouts[] = {&plain_layout, &shopify_layout, NULL};
 
 static size_t count_digits(struct bytes text, size_t from)
 {
@@ -55,8 +71,9 @@ static uint64_t cost_at(const struct unit_costs *costs, uint32_t number)
     return ((const uint64_t *)(const void *)costs->costs.data)[number];
 }
 
-static bool take_row(struct unit_costs *costs, const struct table_file *file, struct error *error)
+static bool take_row(void *user, const struct table_file *file, struct error *error)
 {
+    struct unit_costs *costs = user;
     struct bytes sku;
     uint64_t cost = 0;
     uint32_t number;
@@ -76,30 +93,16 @@ static bool take_row(struct unit_costs *costs, const struct table_file *file, st
     return true;
 }
 
-static bool take_rows(struct unit_costs *costs, struct table_file *file, struct error *error)
+bool unit_costs_read(struct unit_costs *costs, const struct import *import, struct table_file *file,
+                     struct line_errors *line_errors)
 {
-    for (;;) {
-        enum table_outcome outcome = table_file_next(file, error);
-        if (outcome != TABLE_FILE_ROW) {
-            return outcome == TABLE_FILE_END;
-        }
-        if (!take_row(costs, file, error)) {
-            return false;
-        }
+    *costs = (struct unit_costs){0};
+    import_report_columns(import, file, NULL);
+    if (!import_read_rows(import, file, take_row, costs, line_errors)) {
+        unit_costs_free(costs);
+        return false;
     }
-}
-
-bool unit_costs_read(struct unit_costs *costs, const char *path, const struct table_form *form,
-                     struct error *error)
-{
-    const struct table_column columns[] = {
-        [COLUMN_SKU] = {.name = "sku", .also = COLUMN_NAMES("variant_sku")},
-        [COLUMN_COST] = {.name = "unit_cost", .also = COLUMN_NAMES("cost", "cost_per_item")},
-        {.name = NULL}};
-    struct table_file *file = table_file_open(path, columns, form, error);
-    bool is_read = file != NULL && take_rows(costs, file, error);
-    table_file_close(file);
-    return is_read;
+    return true;
 }
 
 bool unit_costs_find(const struct unit_costs *costs, const char *sku, money *cost)

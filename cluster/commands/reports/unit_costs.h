@@ -5,8 +5,7 @@
 #ifndef CLUSTER_UNIT_COSTS_H
 #define CLUSTER_UNIT_COSTS_H
 
-#include "files/id_table.h"
-#include "files/table_file.h"
+#include "commands/import/import.h"
 
 __extension__ typedef unsigned __int128 money;
 
@@ -18,10 +17,12 @@ struct unit_costs {
     struct buffer costs; /* a uint64_t for each SKU */
 };
 
-/* Reads the costs from a file, skipping rows without a cost. Returns false if the file cannot be
- * read, a cost is malformed, or a SKU has two different costs. */
-bool unit_costs_read(struct unit_costs *costs, const char *path, const struct table_form *form,
-                     struct error *error);
+extern const struct table_layout *const cost_layouts[];
+
+/* Reads the costs, skipping rows without one. Fails if a cost is malformed, or a SKU has two
+ * different costs. It then adds the errors to `line_errors`, and leaves nothing to free. */
+bool unit_costs_read(struct unit_costs *costs, const struct import *import, struct table_file *file,
+                     struct line_errors *line_errors);
 bool unit_costs_find(const struct unit_costs *costs, const char *sku, money *cost);
 void unit_costs_free(struct unit_costs *costs);
 

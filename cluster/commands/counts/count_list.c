@@ -1,0 +1,115 @@
+/* count_list.c - see count_list.h. */
+#include "count_list.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "commands/import/shop_columns.h"
+#include "files/cell.h"
+#include "files/cell_time.h"
+
+enum column { COLUMN_SKU, COLUMN_COUNTED, COLUMN_COUNTED_AT, COLUMN_WAREHOUSE };
+
+/* The aliases are also listed in docs/reference/file-formats.md. */
+static const struct table_column columns[] = {
+    [COLUMN_SKU] = {.name = "sku", .also = COLUMN_NAMES(SKU_NAMES), SHOP_COLUMN(RARE_SKU_NAMES)},
+    [COLUMN_COUNTED] = {.name = "counted",
+                        .also = COLUMN_NAMES("quantity", "qty", "count", "counted_quantity",
+                                             "counted_qty")},
+    [COLUMN_COUNTED_AT] = {.name = "counted_at", .optional = true, .also = COLUMN_NAMES("time")},
+    [COLUMN_WAREHOUSE] = SHOP_WAREHOUSE,
+    {.name = NULL},
+};
+static const struct table_layout layout = {
+    .name = "a count", .columns = columns, .kind = FILE_COUNT};
+const struct table_layout *const count_layouts[] = {&layout, NULL};
+
+struct reader {
+    struct count_list *list;
+    const struct import *import;
+};
+
+static bool take_moment(const struct reader *reader, const struct table_file *file,
+                        int64_t *moment_ms, struct error *error)
+{
+    struct error why;
+    struct bytes cell = table_file_text(file, COLUMN_COUNTED_AT);
+    *moment_ms = reader->import->as_of_ms;
+    if (cell.len == 0) {
+        return *moment_ms != 0 ||
+               table_file_refuse(
+                   file, COLUMN_SKU, error,
+                   "has no count time; use --counted-at TIME or add a counted_at column");
+    }
+    return cell_time(cell, moment_ms, &why) ||
+           table_file_refuse(file, COLUMN_COUNTED_AT, error, "%s", why.text);
+}
+
+static bool take_row(void *user, const struct table_file *file, struct error *error)
+{
+    const struct reader *reader = user;
+    struct count_list *list = reader->list;
+    struct count_row row = {.line = table_file_line(file)};
+    struct bytes sku;
+    if (!table_file_id(file, COLUMN_SKU, &sku, error) ||
+        !table_file_number(file, COLUMN_COUNTED, 0, LIMIT_QUANTITY, &row.counted, error) ||
+        !locations_read(reader->import->locations, file, COLUMN_WAREHOUSE, &row.warehouse, error) ||
+        !take_moment(reader, file, &row.counted_at_ms, error)) {
+        return false;
+    }
+    if (cell_is_total(table_file_text(file, COLUMN_SKU)) && !reader->import->form->exact_ids) {
+        return table_file_refuse(
+            file, COLUMN_SKU, error,
+            "looks like a total row; remove it, or use --exact-ids if it is a SKU");
+    }
+    row.sku = id_table_add(&list->skus, sku);
+    /* SKUs are numbered in the order of `rows`, so this SKU already has a row. Merge into it. */
+    if (row.sku < list->row_count) {
+        struct count_row *first = &list->rows[row.sku];
+        if (row.warehouse != 0 && first->warehouse != 0 && row.warehouse != first->warehouse) {
+            return table_file_refuse(file, COLUMN_WAREHOUSE, error,
+                                     "differs from line %" PRIu64 "; a count is for one warehouse",
+                                     first->line);
+        }
+        if (row.warehouse != 0) {
+            first->warehouse = row.warehouse;
+        }
+        if (row.counted > LIMIT_QUANTITY - first->counted) {
+            return table_file_refuse(file, COLUMN_COUNTED, error,
+                                     "exceeds the maximum quantity when added to line %" PRIu64,
+                                     first->line);
+        }
+        first->counted += row.counted;
+        if (row.counted_at_ms < first->counted_at_ms) {
+            first->counted_at_ms = row.counted_at_ms;
+        }
+        return true;
+    }
+    if (list->row_count == list->capacity) {
+        list->capacity = list->capacity == 0 ? 1024 : list->capacity * 2;
+        list->rows = memory_realloc(list->rows, list->capacity * sizeof *list->rows);
+    }
+    list->rows[list->row_count++] = row;
+    return true;
+}
+
+bool count_list_read(struct count_list *list, const struct import *import, struct table_file *file,
+                     struct line_errors *line_errors)
+{
+    struct reader reader = {.list = list, .import = import};
+    *list = (struct count_list){.rows = NULL};
+    import_report_columns(import, file, NULL);
+    if (!import_read_rows(import, file, take_row, &reader, line_errors)) {
+        count_list_free(list);
+        return false;
+    }
+    locations_report(import->locations);
+    return true;
+}
+
+void count_list_free(struct count_list *list)
+{
+    id_table_free(&list->skus);
+    free(list->rows);
+    *list = (struct count_list){.rows = NULL};
+}

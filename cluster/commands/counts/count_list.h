@@ -1,0 +1,36 @@
+/*
+ * count_list.h - the validated rows of a count sheet.
+ *
+ * A SKU that is stored in several places may have several rows in the file. Their quantities are
+ * summed, and the earliest time applies.
+ */
+#ifndef CLUSTER_COUNT_LIST_H
+#define CLUSTER_COUNT_LIST_H
+
+#include "commands/import/import.h"
+
+struct count_row {
+    uint32_t sku; /* the index in count_list.skus */
+    uint64_t line;
+    int64_t counted;
+    int64_t counted_at_ms;
+    uint32_t warehouse; /* 0 if the row has none */
+};
+
+struct count_list {
+    struct id_table skus;
+    struct count_row *rows; /* one for each SKU */
+    size_t row_count;
+    size_t capacity;
+};
+
+extern const struct table_layout *const count_layouts[];
+
+/* Reads and validates the file. import->as_of_ms is the time of rows without their own; if it is 0,
+ * every row needs one. On failure, adds the errors to `line_errors` and returns false, with nothing
+ * left to free. */
+bool count_list_read(struct count_list *list, const struct import *import, struct table_file *file,
+                     struct line_errors *line_errors);
+void count_list_free(struct count_list *list);
+
+#endif

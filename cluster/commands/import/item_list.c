@@ -1,0 +1,124 @@
+/* item_list.c - the layouts of lists of items, and their rows. See item_list.h. */
+#include "item_list.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "shop_columns.h"
+
+enum column { COLUMN_SKU, COLUMN_NAME, COLUMN_BARCODE };
+
+static const struct table_column export_columns[] = {{.name = "sku"},
+                                                     {.name = "item_name"},
+                                                     {.name = "barcode"},
+                                                     {.name = "log_index"},
+                                                     {.name = NULL}};
+static const struct table_layout export_layout = {.name = "a list of items",
+                                                  .columns = export_columns,
+                                                  .kind = FILE_ITEMS,
+                                                  .is_own = true,
+                                                  .marks = COLUMN_NAMES("item_name", "log_index")};
+const struct table_layout *const item_layouts[] = {&export_layout, NULL};
+
+/* ---- cells ---- */
+
+static char *copy_text(struct bytes text)
+{
+    char *copy = memory_zalloc(text.len + 1);
+    memcpy(copy, text.data, text.len);
+    return copy;
+}
+
+static bool take_name(const struct table_file *file, size_t column, char **name,
+                      struct error *error)
+{
+    struct bytes cell = table_file_free_text(file, column);
+    if (cell.len == 0 || *name != NULL) {
+        return true;
+    }
+    if (cell.len > LIMIT_TEXT_BYTES) {
+        return table_file_refuse(file, column, error, "is longer than %d bytes", LIMIT_TEXT_BYTES);
+    }
+    *name = copy_text(cell);
+    return true;
+}
+
+/* A barcode is read like a SKU, because spreadsheets damage it in the same ways. */
+static bool take_barcode(const struct table_file *file, size_t column, char **barcode,
+                         struct error *error)
+{
+    struct bytes cell;
+    if (table_file_free_text(file, column).len == 0 || *barcode != NULL) {
+        return true;
+    }
+    if (!table_file_id(file, column, &cell, error)) {
+        return false;
+    }
+    *barcode = copy_text(cell);
+    return true;
+}
+
+/* ---- rows ---- */
+
+static struct item_row *find_or_add(struct item_list *list, struct bytes sku, uint64_t line)
+{
+    uint32_t previous_count = list->skus.count;
+    uint32_t number = id_table_add(&list->skus, sku);
+    if (number == previous_count) {
+        const struct item_row row = {.line = line};
+        buffer_append(&list->rows, &row, sizeof row);
+    }
+    return item_list_row(list, number);
+}
+
+bool item_list_take(struct item_list *list, struct bytes sku, const struct table_file *file,
+                    size_t first, struct error *error)
+{
+    if (table_file_free_text(file, first).len == 0 &&
+        table_file_free_text(file, first + 1).len == 0) {
+        return true;
+    }
+    struct item_row *row = find_or_add(list, sku, table_file_line(file));
+    bool has_valid_name = take_name(file, first, &row->name, error);
+    bool has_valid_barcode = take_barcode(file, first + 1, &row->barcode, error);
+    return has_valid_name && has_valid_barcode;
+}
+
+static bool take_row(void *user, const struct table_file *file, struct error *error)
+{
+    struct item_list *list = user;
+    struct bytes sku;
+    uint32_t number;
+    if (!table_file_id(file, COLUMN_SKU, &sku, error)) {
+        return false;
+    }
+    if (id_table_find(&list->skus, sku, &number)) {
+        return table_file_refuse(file, COLUMN_SKU, error, "is a duplicate of line %" PRIu64,
+                                 item_list_row(list, number)->line);
+    }
+    find_or_add(list, sku, table_file_line(file));
+    return item_list_take(list, sku, file, COLUMN_NAME, error);
+}
+
+bool item_list_read(struct item_list *list, const struct import *import, struct table_file *file,
+                    struct line_errors *line_errors)
+{
+    *list = (struct item_list){0};
+    import_report_columns(import, file, NULL);
+    if (!import_read_rows(import, file, take_row, list, line_errors)) {
+        item_list_free(list);
+        return false;
+    }
+    return true;
+}
+
+void item_list_free(struct item_list *list)
+{
+    for (uint32_t i = 0; i < list->skus.count; i++) {
+        free(item_list_row(list, i)->name);
+        free(item_list_row(list, i)->barcode);
+    }
+    id_table_free(&list->skus);
+    buffer_free(&list->rows);
+    *list = (struct item_list){0};
+}

@@ -1,0 +1,96 @@
+/*
+ * table_input.h - the options and the state for reading one table, whatever its kind: stock, holds,
+ * items, a count or unit costs.
+ *
+ *     static struct table_input input = TABLE_INPUT_DEFAULTS;   // with TABLE_INPUT_OPTIONS(input)
+ *     if (table_input_begin(&input, cli, path)) {
+ *         struct table_file *file = table_input_open(&input, count_layouts, &errors);
+ *         good = file != NULL && count_list_read(&list, &input.import, file, &errors);
+ *         table_file_close(file);
+ *     }
+ *     table_input_end(&input);
+ */
+#ifndef CLUSTER_TABLE_INPUT_H
+#define CLUSTER_TABLE_INPUT_H
+
+#include "import.h"
+
+struct table_input {
+    struct import import;
+    struct table_form form;
+    struct locations locations;
+    struct id_table headings; /* see table_form */
+    const char *path;
+
+    /* private: the options that table_input_begin parses */
+    const char *zone;
+    int date_order;
+    const char *as_of;
+    struct net_options net_options;
+    struct remedies offered;
+};
+
+#define TABLE_INPUT_DEFAULTS                                                                       \
+    {                                                                                              \
+        .import = {.ttl_ms = DEFAULT_TTL_MINUTES * INT64_C(60000)}, .form = {.guarded_ids = true } \
+    }
+
+/* The options of every subcommand that reads a table. */
+#define TABLE_INPUT_OPTIONS(input)                                                                 \
+    TEXT_OPTION("map", &(input).form.choices.map, "COLUMN=NAME,...", 4096,                         \
+                "Names of columns in the file, such as sku=Article"),                              \
+        TEXT_OPTION("ignore", &(input).form.choices.ignore, "NAME,...", 4096,                      \
+                    "Columns of the file that are not to be read"),                                \
+        TEXT_OPTION("columns", &(input).form.columns, "NAME,...", 4096,                            \
+                    "Column names for a file without a header"),                                   \
+        TEXT_OPTION("sheet", &(input).form.sheet, "NAME", 255,                                     \
+                    "Sheet to read, if an .xlsx file has several tables"),                         \
+        TEXT_OPTION("location", &(input).locations.given, "NAME=N,...", 16384,                     \
+                    "Warehouse numbers for the file's locations (default: match by name)"),        \
+        TEXT_OPTION("empty-warehouse", &(input).locations.for_empty, "N|above", 16,                \
+                    "Warehouse of rows whose warehouse cell is empty: a number, or that of the "   \
+                    "row above"),                                                                  \
+        FLAG_OPTION("skip-empty", &(input).import.skip_empty, "Skip rows without a quantity"),     \
+        FLAG_OPTION("skip-no-sku", &(input).import.skip_no_sku, "Skip rows without a SKU"),        \
+        TEXT_OPTION("skip-rows", &(input).import.skip_rows, "TEXT,...", 16384,                     \
+                    "Skip rows with one of these texts in place of a SKU, such as Total"),         \
+        FLAG_OPTION("sum-duplicates", &(input).import.sum_duplicates,                              \
+                    "Add up the rows of one SKU and warehouse, such as its lots or shelves"),      \
+        CHOICE_OPTION("decimal", &(input).form.decimal_mark, "MARK",                               \
+                      COLUMN_NAMES("detect", "point", "comma"),                                    \
+                      "Decimal mark in numbers such as 1.200"),                                    \
+        CHOICE_OPTION("dates", &(input).date_order, "ORDER",                                       \
+                      COLUMN_NAMES("unambiguous", "day-first", "month-first"),                     \
+                      "Order of day and month in dates such as 01/02/2026"),                       \
+        TEXT_OPTION("zone", &(input).zone, "ZONE", 64,                                             \
+                    "Time zone for times without one, such as UTC, +08:00 or Asia/Shanghai "       \
+                    "(default: local)"),                                                           \
+        FLAG_OPTION("unquoted", &(input).form.unquoted,                                            \
+                    "Read quotes in the file as ordinary text"),                                   \
+        FORM_OPTION_TABLE((input).form)
+
+/* The further options for the rows of stock lists, feeds and holds. */
+#define IMPORT_ROW_OPTIONS(input)                                                                  \
+    TEXT_OPTION("as-of", &(input).as_of, "TIME", 64,                                               \
+                "Apply a stock list as a feed that was observed at this time"),                    \
+        NET_FIGURE_OPTIONS((input).net_options),                                                   \
+        FLAG_OPTION("marks", &(input).import.marks,                                                \
+                    "Read the columns damaged and inspection in a feed"),                          \
+        FLAG_OPTION("negative-as-zero", &(input).import.negative_as_zero,                          \
+                    "Import a negative stock quantity as 0"),                                      \
+        DURATION_OPTION("ttl", &(input).import.ttl_ms, 1, (INT64_C(86400000) * LIMIT_TTL_DAYS),    \
+                        "Duration of holds that have no expiry in the file")
+
+/* Checks and applies the options. The path "-" means standard input. Returns false after reporting
+ * a usage error. */
+bool table_input_begin(struct table_input *input, struct cli *cli, const char *path);
+/* Opens the file and finds its header. On failure, adds an error and returns NULL. */
+struct table_file *table_input_open(struct table_input *input,
+                                    const struct table_layout *const *layouts,
+                                    struct line_errors *line_errors);
+/* Like table_input_open, but reports a failure as a usage error. */
+struct table_file *table_input_open_or_fail(struct table_input *input,
+                                            const struct table_layout *const *layouts);
+void table_input_end(struct table_input *input);
+
+#endif

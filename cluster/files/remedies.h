@@ -1,0 +1,41 @@
+/*
+ * remedies.h - the options with which a user can continue after a file was refused.
+ *
+ * The error message names the same options for people. This form is for programs, such as the
+ * console, which offer them as choices.
+ */
+#ifndef CLUSTER_REMEDIES_H
+#define CLUSTER_REMEDIES_H
+
+#include "base/bytes.h"
+
+/* What the user must append to a remedy's value. */
+enum remedy_blank { REMEDY_COMPLETE, REMEDY_NEEDS_COLUMN, REMEDY_NEEDS_WAREHOUSE };
+
+struct remedy {
+    const char *option; /* without dashes, such as "map" */
+    char *value;        /* such as "warehouse=Store"; NULL for a flag */
+    enum remedy_blank blank;
+};
+
+/* Complete remedies are alternatives. Remedies with a blank and the same option all need an answer.
+ * Must be zero-initialized. */
+struct remedies {
+    struct remedy *each;
+    size_t count;
+};
+
+/* Each of these adds a remedy, unless `remedies` is NULL or has it already. `option` must be a
+ * literal. `value` is NULL for a flag. */
+void remedies_add(struct remedies *remedies, const char *option, const char *value);
+void remedies_add_blank(
+    struct remedies *remedies, const char *option, struct bytes name,
+    enum remedy_blank blank); /* the value is "NAME=", or empty without a name */
+/* For an option that takes a comma-separated list. The value is "KEY=ITEM", or "ITEM" if `key` is
+ * NULL. Commas in `item` are left out. */
+void remedies_add_item(struct remedies *remedies, const char *option, const char *key,
+                       struct bytes item);
+
+void remedies_free(struct remedies *remedies); /* accepts NULL; leaves an empty list */
+
+#endif
