@@ -211,6 +211,7 @@ static bool read_number(struct parser *parser, struct edn_node *node, struct byt
     }
     if (at == token.len || (at + 1 == token.len && token.data[at] == 'N')) {
         node->kind = EDN_INTEGER;
+        /* Negating as unsigned also works for INT64_MIN. */
         node->number = negative ? (int64_t)(0 - number) : (int64_t)number;
         return true;
     }
@@ -223,6 +224,7 @@ static bool read_number(struct parser *parser, struct edn_node *node, struct byt
     char *end;
     double value = strtod(text, &end);
     bool exact = *end == 'M' && end[1] == '\0';
+    /* 9e18 is just below INT64_MAX. The negated form also rejects NaN. */
     if ((*end != '\0' && !exact) || !(value > -9e18 && value < 9e18)) {
         return parse_error(parser, "no number");
     }
@@ -249,6 +251,7 @@ static bool read_token(struct parser *parser, uint32_t *at)
         return parse_error(parser, "no value begins here");
     }
     uint8_t first = token.data[0];
+    /* The token is a number if its first byte after an optional sign is a digit. */
     uint8_t digit = token.len > 1 && (first == '-' || first == '+') ? token.data[1] : first;
     if (digit >= '0' && digit <= '9') {
         return read_number(parser, node, token);
@@ -402,6 +405,7 @@ uint32_t edn_get(const struct edn *edn, uint32_t map, const char *keyword)
     if (map == EDN_NONE || edn->nodes[map].kind != EDN_MAP) {
         return EDN_NONE;
     }
+    /* Keys and values alternate among the children, so the next key is two siblings ahead. */
     for (uint32_t key = edn->nodes[map].first; key != EDN_NONE;
          key = edn->nodes[edn->nodes[key].next].next) {
         if (has_name(edn, &edn->nodes[key], keyword, len)) {

@@ -1,6 +1,7 @@
 /* event.c - the EDN keywords for event types, functions and the API's enums. */
 #include "event.h"
 
+/* Returns table[number], or "unrecognised" if the table has no such entry. */
 #define NAME(table, number)                                                                        \
     ((size_t)(number) < sizeof(table) / sizeof *(table) && (table)[number] != NULL                 \
          ? (table)[number]                                                                         \

@@ -52,6 +52,7 @@
 
 enum event_type { EVENT_INVOKE, EVENT_OK, EVENT_FAIL, EVENT_INFO };
 
+/* The order matters: the function_is_ helpers below test ranges of these values. */
 enum event_function {
     FUNCTION_SET_STOCK,
     FUNCTION_ADJUST_STOCK,
@@ -88,7 +89,7 @@ enum event_function {
     FUNCTION_READ_EVENTS,  /* changes that a consumer received since its previous read */
     FUNCTION_READ_DIGEST,  /* reads the digest of one node's state */
     FUNCTION_FAULT,        /* an event of the nemesis */
-    FUNCTION_COUNT
+    FUNCTION_COUNT         /* the number of functions, not a stock count */
 };
 
 /* The condition of units before or after a command. */
@@ -101,7 +102,7 @@ enum event_condition {
     CONDITION_COUNT
 };
 
-/* Returns whether the function is a command, which has its own log position, and not a read. */
+/* Returns true for a command, which has its own log position, and false for a read or a fault. */
 static inline bool function_is_command(enum event_function function)
 {
     return function < FUNCTION_READ_STOCK;
@@ -207,7 +208,7 @@ struct event_failed_line {
 
 struct event_row {
     uint64_t log_index;
-    uint32_t sub;
+    uint32_t sub; /* orders the rows that have the same log index */
     hf_history_op op;
     int64_t on_hand_change;
     int64_t reserved_change;
@@ -265,8 +266,8 @@ struct event {
     bool resumed;         /* READ_EVENTS: a new stream resumed at the consumer's position */
     bool stale;           /* reads only */
     uint64_t min_index;
-    /* as_of or occurred_at in Unix milliseconds, or 0. It cannot be combined with an expected
-     * version. */
+    /* The time of a backdated command (as_of or occurred_at) in Unix milliseconds, or 0. A
+     * command cannot have both a time and an expected version. */
     int64_t at_ms;
     bool confirm;          /* Reserve only */
     bool net_of_confirmed; /* SetStock only */

@@ -22,6 +22,7 @@ static const char *function_name(int number)
     return event_function_name((enum event_function)number);
 }
 
+/* Parses a line of the form [stock quantity], or only a stock level if `stocks_only` is set. */
 static bool read_line(struct reading *reading, uint32_t node, bool stocks_only,
                       struct event_line *line)
 {
@@ -49,6 +50,7 @@ static bool read_lines(struct reading *reading, uint32_t value, const char *key,
     if (node == EDN_NONE) {
         return true;
     }
+    /* From here on, `node` is an element of the vector, starting with the first. */
     if (!reading_collection(reading, node, key, EDN_VECTOR, EVENT_LINES, &node)) {
         return false;
     }
@@ -332,6 +334,7 @@ static bool read_operation(struct reading *reading, uint32_t function, uint32_t 
         return error_set(reading->error, ":process is neither a number nor :nemesis");
     }
     event->process = (uint32_t)edn_at(edn, process)->number;
+    /* The functions of clients are the values below FUNCTION_FAULT. */
     if (!reading_keyword(reading, function, "f", FUNCTION_FAULT, function_name, &number)) {
         return false;
     }

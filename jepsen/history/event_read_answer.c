@@ -33,6 +33,8 @@ static bool read_stock_state(struct reading *reading, uint32_t node, struct even
            reading_integer(reading, node, "shortfall", INT64_MIN, &stock->shortfall);
 }
 
+/* Appends a stock level to the event. `name` is EDN_NONE for the :after of a command, whose
+ * request already names the stock level. */
 static bool add_stock(struct reading *reading, uint32_t name, uint32_t state)
 {
     struct event_stock stock = {.found = false};
@@ -53,6 +55,8 @@ static bool read_stocks(struct reading *reading, uint32_t value)
     if (node == EDN_NONE) {
         return error_set(reading->error, ":stocks is missing");
     }
+    /* A map has two children per entry: the key, and then the value. The call sets `node` to the
+     * first key. */
     if (!reading_collection(reading, node, "stocks", EDN_MAP, 2 * EVENT_LINES, &node)) {
         return false;
     }
@@ -106,6 +110,7 @@ static bool read_verdict(struct reading *reading, uint32_t map, const char *key,
 {
     uint32_t node = edn_get(reading->edn, map, key);
     return node == EDN_NONE ||
+           /* HF_IMPORT_NOT_FOUND is the highest verdict. */
            reading_keyword(reading, node, key, HF_IMPORT_NOT_FOUND + 1, verdict_name, verdict);
 }
 
@@ -159,6 +164,7 @@ static bool read_rows(struct reading *reading, uint32_t value)
             (stock == EDN_NONE && reading->event->function == FUNCTION_READ_EVENTS)) {
             return error_set(reading->error, "a row has no :op, or no :stock");
         }
+        /* HF_OP_LOST is the highest hf_history_op. */
         if (!reading_keyword(reading, op_node, "op", HF_OP_LOST + 1, op_name, &op) ||
             (stock != EDN_NONE && !reading_stock_name(reading, stock, &row.sku, &row.warehouse)) ||
             !reading_u64(reading, node, "log-index", &row.log_index) ||
@@ -216,6 +222,7 @@ bool reading_answer(struct reading *reading, uint32_t value)
         !reading_u32(reading, value, "attempts", &event->attempts)) {
         return false;
     }
+    /* Without a verdict there was no response, so there is nothing more to parse. */
     if (event->verdict == 0) {
         return event->type != EVENT_OK || error_set(reading->error, "an ok without a :verdict");
     }

@@ -19,6 +19,7 @@ struct reading {
     struct error *error;
 };
 
+/* Sets the error ":KEY is not WANTED", and returns false. */
 bool reading_fail(struct reading *reading, const char *key, const char *wanted);
 bool reading_integer(struct reading *reading, uint32_t map, const char *key, int64_t minimum,
                      int64_t *value);
@@ -29,6 +30,7 @@ bool reading_text(struct reading *reading, uint32_t map, const char *key, struct
 /* Parses a keyword as an enum value. `names` returns the keyword of each value below `count`. */
 bool reading_keyword(struct reading *reading, uint32_t node, const char *key, int count,
                      const char *(*names)(int), int *number);
+/* Parses a stock level's name: "SKU" for warehouse 1, or ["SKU" warehouse]. */
 bool reading_stock_name(struct reading *reading, uint32_t node, struct bytes *sku,
                         uint32_t *warehouse);
 /* Checks that `node` is a collection of the given kind with at most `max_count` children, and

@@ -26,6 +26,7 @@ bool reading_integer(struct reading *reading, uint32_t map, const char *key, int
 
 bool reading_u64(struct reading *reading, uint32_t map, const char *key, uint64_t *value)
 {
+    /* Start from the current value, so that a missing key leaves it unchanged. */
     int64_t number = (int64_t)*value;
     if (!reading_integer(reading, map, key, 0, &number)) {
         return false;
@@ -92,6 +93,8 @@ bool reading_stock_name(struct reading *reading, uint32_t node, struct bytes *sk
 {
     const struct edn *edn = reading->edn;
     *warehouse = 1;
+    /* The name is "SKU" or ["SKU" warehouse]. In the second form, read the warehouse and move
+     * `node` to the SKU. */
     if (edn_at(edn, node)->kind == EDN_VECTOR && edn_at(edn, node)->count == 2) {
         uint32_t number = edn_at(edn, edn_at(edn, node)->first)->next;
         if (edn_at(edn, number)->kind != EDN_INTEGER || edn_at(edn, number)->number < 1 ||
@@ -131,6 +134,7 @@ bool reading_warehouses(struct reading *reading, uint32_t value, const char *key
     if (node == EDN_NONE) {
         return true;
     }
+    /* From here on, `node` is an element of the vector, starting with the first. */
     if (!reading_collection(reading, node, key, EDN_VECTOR, max_count, &node)) {
         return false;
     }

@@ -11,7 +11,7 @@ static void write_text(struct buffer *out, const char *text)
 void event_write_string(struct buffer *out, struct bytes text)
 {
     buffer_append(out, "\"", 1);
-    size_t plain = 0;
+    size_t plain = 0; /* start of the bytes that are not written yet and need no escaping */
     for (size_t i = 0; i < text.len; i++) {
         uint8_t byte = text.data[i];
         if (byte != '"' && byte != '\\' && byte >= 0x20) {
@@ -240,6 +240,8 @@ static void write_stock(struct buffer *out, const struct event_stock *stock)
     write_text(out, "}");
 }
 
+/* Writes all stock levels of a READ_STOCK as :stocks. For a command, writes the one stock level
+ * in its response, if any, as :after. */
 static void write_stocks(struct buffer *out, const struct event *event)
 {
     if (event->function != FUNCTION_READ_STOCK) {

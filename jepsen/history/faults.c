@@ -45,6 +45,7 @@ struct fault_window *fault_windows(const struct history *history, uint32_t *coun
             name = strip_prefix(keyword, "stop-");
         }
         struct fault_window *previous = last_window_named(windows, *count, name);
+        /* Each stop or finish event moves the end of the window, so the last one counts. */
         if (stop) {
             if (previous != NULL) {
                 previous->until_ns = event->time_ns;
@@ -53,8 +54,10 @@ struct fault_window *fault_windows(const struct history *history, uint32_t *coun
             continue;
         }
         if (previous != NULL && !previous->ended) {
-            /* This is the second event of the pair, recorded after the nemesis acted. */
-            if (!start) { /* it ends a one-off action */
+            /* The nemesis records every action twice, before and after it acts. This is the
+             * second event, so it opens no new window. */
+            /* A one-off action ends here. A fault lasts until its stop event. */
+            if (!start) {
                 previous->ended = true;
                 previous->until_ns = event->time_ns;
             }

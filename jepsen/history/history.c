@@ -68,6 +68,8 @@ static uint32_t intern_text(struct history *history, struct bytes text)
     return text.len != 0 ? names_add(&history->texts, text) : NAME_NONE;
 }
 
+/* Returns the number of a stock level. Its name is the four bytes of the warehouse number,
+ * followed by the SKU. */
 static uint32_t intern_stock(struct history *history, struct bytes sku, uint32_t warehouse)
 {
     uint8_t key[sizeof warehouse + UINT8_MAX + 1];
@@ -117,6 +119,8 @@ static void add_request_lines(struct history *history, const struct event *event
     uint32_t count = count_warehouses(event);
     for (uint32_t i = 0; i < event->line_count; i++) {
         const struct event_line *line = &event->lines[i];
+        /* A line refers to the first source until the response reports which one the ledger
+         * chose. */
         uint32_t warehouse = event->source_count > 0 ? event->sources[0] : line->warehouse;
         LIST_ADD(&history->lines, (struct history_line){intern_stock(history, line->sku, warehouse),
                                                         line->quantity});
@@ -164,9 +168,12 @@ static bool add_invocation(struct history *history, const struct event *event, s
     if (history->operations.count == HISTORY_OPERATIONS) {
         return error_set(error, "more than %" PRIu32 " operations", HISTORY_OPERATIONS);
     }
-    if (count_warehouses(event) != 0 && event->line_count == 0) { /* the lines store them */
+    /* Warehouses are stored only as copies of the lines (see add_request_lines), so they would
+     * be lost without lines. */
+    if (count_warehouses(event) != 0 && event->line_count == 0) {
         return error_set(error, "a command with :to or :sources needs :lines");
     }
+    /* Store the index + 1, because 0 is PROCESS_IDLE. */
     *running = history->operations.count + 1;
     struct operation operation = {
         .invoked_ns = event->time_ns,
@@ -480,6 +487,7 @@ uint32_t operation_stock_at(const struct history *history, const struct operatio
                             uint32_t position, uint32_t line)
 {
     assert(position < operation->places && line < operation->asked_count);
+    /* The request's own lines come first, followed by one copy for each warehouse. */
     uint32_t line_offset = (position + 1) * operation->asked_count + line;
     return history->lines.items[operation->asked + line_offset].stock;
 }

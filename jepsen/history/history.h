@@ -155,8 +155,8 @@ struct history_failed_line {
 };
 struct history_row {
     uint64_t log_index;
-    uint32_t sub;
-    uint32_t op; /* hf_history_op */
+    uint32_t sub; /* orders the rows that have the same log index */
+    uint32_t op;  /* hf_history_op */
     int64_t on_hand_change;
     int64_t reserved_change;
     int64_t backordered_change;
@@ -222,14 +222,14 @@ static inline uint32_t history_stock_count(const struct history *history)
  * SetStock or the change of an AdjustStock. */
 int64_t operation_quantity(const struct history *history, const struct operation *operation);
 uint32_t operation_stock(const struct history *history, const struct operation *operation);
-/* Returns the stock level for the SKU of line `line` in one of the command's warehouses. `place` is
- * an index into those warehouses. A transfer or return has one, its destination. The warehouses of
- * an order are its sources. */
+/* A command can name extra warehouses, its "places": the destination of a transfer or return, or
+ * the sources of an order. Returns the stock level that has the SKU of line `line` and is in the
+ * place with index `place`. */
 uint32_t operation_stock_at(const struct history *history, const struct operation *operation,
                             uint32_t place, uint32_t line);
-/* Returns whether the ledger chooses the source warehouses of the command's lines. Unless a
- * response reports that choice, the lines refer to the first source, which is also the warehouse
- * that a refusal reports. */
+/* Returns whether the ledger chooses the source warehouses of the command's lines. If the
+ * response reports that choice, the lines refer to the chosen warehouses. Otherwise they refer
+ * to the first source, as do the failed lines of a refusal. */
 static inline bool operation_is_sourced(const struct operation *operation)
 {
     return operation->places > 0 && function_makes_order((enum event_function)operation->function);

@@ -11,6 +11,8 @@ static struct bytes text_of(const struct history *history, uint32_t name)
     return name != NAME_NONE ? names_text(&history->texts, name) : bytes_of(NULL, 0);
 }
 
+/* Copies operation->number, whose meaning depends on the function, to the matching field of the
+ * event. */
 static void set_number(struct event *event, const struct operation *operation)
 {
     if (operation->has_time) {
@@ -35,6 +37,7 @@ static void set_number(struct event *event, const struct operation *operation)
     case FUNCTION_READ_DIGEST:
         event->node = (uint32_t)operation->number;
         break;
+    /* Its number is part of the response (see fill_response). */
     case FUNCTION_UNDO_IMPORT:
         break;
     default:
@@ -65,6 +68,7 @@ void history_write_invocation(struct buffer *out, const struct history *history,
     struct event_line *lines = memory_zalloc((operation->asked_count + 1u) * sizeof *lines);
     for (uint32_t i = 0; i < operation->asked_count; i++) {
         const struct history_line *line = &history->lines.items[operation->asked + i];
+        /* If the ledger chooses the warehouses, the request's lines name none. */
         uint32_t warehouse =
             operation_is_sourced(operation) ? 0 : history_warehouse(history, line->stock);
         lines[i] =
@@ -275,6 +279,7 @@ void history_write_completion(struct buffer *out, const struct history *history,
         .log_position = operation->log_position,
         .state = (hf_order_state)operation->state,
         .attempts = operation->attempts,
+        /* operation->age_ms holds the age of a read, or the held_ms of a command. */
         .age_ms = operation_is_command(operation) ? 0 : operation->age_ms,
         .held_ms = operation_is_command(operation) ? operation->age_ms : 0,
     };

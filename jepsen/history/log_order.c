@@ -76,6 +76,8 @@ struct log_progress log_progress(const struct history *history)
 uint32_t log_progress_before(const struct history *history, const struct log_progress *progress,
                              int64_t time_ns)
 {
+    /* Binary search for the first command that completed at or after `time_ns`. The result is
+     * the one before it. */
     uint32_t low = 0;
     uint32_t high = progress->count;
     while (low < high) {

@@ -13,6 +13,7 @@
 #define LOG_INDEX_MAX UINT32_MAX
 #define KEY_NEVER     UINT64_MAX
 
+/* Returns the key that sorts after all commands of this log entry. */
 static inline uint64_t key_of_index(uint64_t log_index)
 {
     return log_index << 32 | UINT32_MAX;

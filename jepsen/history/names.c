@@ -9,6 +9,8 @@
 
 #define BLOCK_BYTES ((size_t)1 << 20)
 
+/* Copies the string into the last block, or into a new block if it does not fit. A string longer
+ * than BLOCK_BYTES gets a block of its own. */
 static struct bytes store_text(struct names *names, struct bytes text)
 {
     size_t block_size = text.len > BLOCK_BYTES ? text.len : BLOCK_BYTES;
@@ -61,6 +63,7 @@ uint32_t names_add(struct names *names, struct bytes text)
         names->items = memory_realloc(names->items, names->capacity * sizeof *names->items);
     }
     names->items[names->count] = store_text(names, text);
+    /* A slot holds the string's number + 1, because 0 marks an empty slot. */
     names->table[slot] = ++names->count;
     return names->count - 1;
 }

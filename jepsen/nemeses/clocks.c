@@ -27,8 +27,8 @@ static struct host_list pick_minority(struct nemesis_context *context)
     return nodes;
 }
 
-/* Returns a random offset in seconds. Its scale is seconds, minutes or hours, with equal
- * probability. */
+/* Returns a random offset in seconds, forward or backward. It is up to 10 seconds, up to 10
+ * minutes or up to 10 hours, with equal probability. */
 static double draw_offset_s(struct nemesis_context *context)
 {
     static const double scales_s[] = {1, 60, 3600};
@@ -37,6 +37,7 @@ static double draw_offset_s(struct nemesis_context *context)
     return nemesis_draw(context, 2) == 0 ? offset_s : -offset_s;
 }
 
+/* Sets the node's clock to `offset`, in libfaketime's syntax. NULL resets the clock. */
 static bool set_clock(struct nemesis_context *context, uint32_t id, const char *offset,
                       struct error *error)
 {

@@ -2,9 +2,9 @@
  * corruption.c - a nemesis that corrupts the state files of up to two nodes, but never of all
  * nodes. It also kills nodes while they detect and repair the damage.
  *
- * Unlike in flips.c, the nodes are not replaced. The scrubber has to find the damage, and no node
- * may exit. The fault is over when every corrupted file has been deleted and no node reports
- * damage. Each node must then pass a verification.
+ * Unlike in flips.c, the nodes are not replaced. Each node's background scrubber has to find the
+ * damage, and no node may exit. The repair deletes the corrupted files, so the fault is over
+ * when all of them are gone and no node reports damage. Each node must then pass a verification.
  */
 #include <glob.h>
 #include <inttypes.h>
@@ -19,8 +19,9 @@
 #include "flips.h"
 #include "nemesis_helpers.h"
 
-#define MAX_VICTIMS      2
-#define MAX_FILES        3 /* per victim */
+#define MAX_VICTIMS 2
+#define MAX_FILES   3 /* per victim */
+/* The average number of ticks until a node is killed, and until it is started again. */
 #define TICKS_PER_KILL   12
 #define TICKS_PER_START  4
 #define CALL_TIMEOUT_MS  10000
@@ -39,6 +40,7 @@ struct corruption {
 static char *pick_file(struct nemesis_context *context, uint32_t id)
 {
     static const char *const names[] = {"MANIFEST-*", "CURRENT", "[0-9]*.sst"};
+    /* 0 selects the MANIFEST, 1 selects CURRENT, and 2 to 7 select a table. */
     uint32_t drawn = nemesis_draw(context, 8);
     char pattern[PATH_MAX];
     glob_t found;
@@ -84,7 +86,8 @@ static bool corrupt_node(struct nemesis_context *context, struct corruption *cor
     if (client == NULL) {
         return false;
     }
-    /* A snapshot writes table files. It does not matter if the node cannot take one now. */
+    /* A snapshot writes table files to corrupt. It does not matter if the node cannot take one
+     * now. The `!` silences the warning about the unused result. */
     (void)!hf_take_snapshot(client, nodes_endpoint(context->nodes, id), &options, NULL);
     bool is_down = nemesis_draw(context, 3) == 0;
     bool ok = !is_down || nodes_kill(context->nodes, id, error);

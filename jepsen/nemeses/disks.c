@@ -1,17 +1,20 @@
 /*
- * disks.c - nemeses for full, failing and slow disks, and for power cuts. Bit flips are in flips.c.
+ * disks.c - nemeses for full, failing and slow disks, and for power cuts. Bit flips are in
+ * flips.c.
  *
  * None of these faults loses synced data, so they may hit all nodes at once. A node that cannot
  * write must log the error and exit. It is restarted after the fault, and must still have
  * everything that it acknowledged.
  *
- * The state of each nemesis is the list of affected nodes. After the fault, all of them run again
- * unless they are gone. A node that has seen an I/O error may still be about to exit when its disk
- * recovers. After injected errors, all affected nodes are therefore restarted. After a full disk,
- * which a node may survive, they get a moment to exit first.
+ * The state of each nemesis is the list of affected nodes. After the fault, all of them must run
+ * again, except those that have been wiped. A node that has seen an I/O error may still be about
+ * to exit when its disk recovers. This is handled in two ways:
+ * - After injected errors, all affected nodes are restarted.
+ * - A node may survive a full disk. The nemesis therefore waits briefly for nodes to exit, and
+ *   restarts only those that are down.
  *
- * The run ends with an error if a disk fault cannot be injected or removed, or if a node cannot be
- * started.
+ * The run ends with an error if a disk fault cannot be injected or removed, or if a node cannot
+ * be started.
  */
 #include "nemesis_helpers.h"
 
@@ -84,7 +87,7 @@ static bool restart_down_nodes(struct nemesis_context *context, const struct hos
 /* ---- errors and delays, injected by the preloaded library ---- */
 
 struct rule {
-    const char *call;
+    const char *call;        /* a class of system calls (see tests/lib/disk_faults.c) */
     const char *path_prefix; /* path prefix, relative to the data directory */
     const char *fault;       /* an errno name, or a delay in milliseconds */
 };

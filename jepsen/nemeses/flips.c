@@ -75,6 +75,7 @@ static uint32_t pick_found_file(struct nemesis_context *context)
         all_bytes += found.bytes[i];
     }
     assert(all_bytes > 0); /* collect_file skips empty files */
+    /* Pick a random byte among all files, and find the file that contains it. */
     uint64_t byte = random_next(&context->random) % all_bytes;
     while (byte >= found.bytes[drawn]) {
         byte -= found.bytes[drawn++];
@@ -154,6 +155,7 @@ struct flipped {
     uint32_t id; /* the victim, or 0 if there is no host for a replacement */
 };
 
+/* Picks the node to corrupt, and plans its replacement, which `finish` carries out. */
 static struct flipped *pick_victim(struct nemesis_context *context, struct buffer *value)
 {
     struct host_list nodes = nemesis_members(context);
@@ -208,7 +210,8 @@ static bool start_tables(struct nemesis_context *context, void **state, struct b
     if (client == NULL) {
         return false;
     }
-    /* It does not matter if the node cannot take a snapshot now. */
+    /* It does not matter if the node cannot take a snapshot now. The `!` silences the warning
+     * about the unused result. */
     (void)!hf_take_snapshot(client, nodes_endpoint(context->nodes, flipped->id), &options, NULL);
     return flip(context, flipped->id, ".sst", value, error);
 }

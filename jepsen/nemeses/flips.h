@@ -8,7 +8,8 @@
 
 #include "base/error.h"
 
-/* Inverts the bits of `mask` and syncs the file. A file that no longer exists is not an error. */
+/* Inverts the bits of `mask` in the byte at offset `at`, and syncs the file. A file that no
+ * longer exists is not an error. */
 bool flip_bits(const char *path, uint64_t at, uint8_t mask, struct error *error);
 
 #endif

@@ -23,6 +23,8 @@ struct bad_links {
     struct network_counts before;
 };
 
+/* Sets the link's fault, but keeps its `cut` flag, which belongs to partitions.c. A fault of
+ * {.cut = false} has no other member set, so it clears the link's fault. */
 static void set_link(struct nemesis_context *context, uint32_t from, uint32_t to,
                      struct network_fault fault)
 {
@@ -41,6 +43,8 @@ static bool is_affected(const struct bad_links *links, uint32_t from, uint32_t t
 static void set_links(struct nemesis_context *context, const struct bad_links *links,
                       struct network_fault fault)
 {
+    /* List the client hosts first and then the nodes, so that an index below client_count is a
+     * client. */
     struct host_list hosts = nemesis_client_hosts(context);
     uint32_t client_count = hosts.count;
     for (uint32_t id = 1; id <= nodes_last(context->nodes); id++) {
@@ -146,13 +150,14 @@ static bool start_rate_limited(struct nemesis_context *context, void **state, st
 }
 
 /*
- * links-late delays client requests for longer than the library's attempt timeout. A request then
- * reaches its node after the client has retried elsewhere and received a response. Up to about half
- * of the nodes are affected. The leader is always among them, because a client that knows the
- * leader sends to no other node.
+ * links-late delays client requests for longer than the library's attempt timeout. A request
+ * then reaches its node after the client has retried elsewhere and received a response. Up to
+ * about half of the nodes are affected. The leader is always among them, because a client that
+ * knows the leader sends to no other node.
  *
- * The fault turns on and off. A request written to a connection that is already stalled would
- * arrive together with its own cancellation.
+ * The fault turns on and off, so that connections can recover in between. On a connection that
+ * is already stalled, a request would arrive together with the client's cancellation of it, and
+ * would not act as a late request.
  */
 #define LATE_TICKS 6 /* length of each on and off phase, in ticks */
 

@@ -19,8 +19,8 @@
 
 struct members {
     struct member_plan plan;
-    uint32_t steps_during_fault; /* number of steps to attempt during the fault; the rest follow
-                                    after it */
+    /* The number of steps to attempt during the fault. The rest follow after it. */
+    uint32_t steps_during_fault;
 };
 
 static struct members *members_new(void)
@@ -81,6 +81,7 @@ static bool start_replace(struct nemesis_context *context, void **state, struct 
     return true;
 }
 
+/* Wipes a node's disk while the node is still a member, and plans its replacement. */
 static bool start_lost(struct nemesis_context *context, void **state, struct buffer *value,
                        struct error *error)
 {

@@ -60,7 +60,9 @@ static bool was_accepted(struct member_plan *plan, hf_verdict verdict, hf_member
 
 static const hf_call_options call_options = {.timeout_ms = CALL_TIMEOUT_MS};
 
-/* Attempts a join, and sets *done if it is complete. Returns false on a testbed error. */
+/* Attempts a join, and sets *done if it is complete. If *id is 0, first creates the node and
+ * stores its id. Returns false only on a testbed error. If the cluster refuses a call, returns
+ * true without setting *done, and the next attempt continues from there. */
 static bool try_join(struct nemesis_context *context, struct member_plan *plan, uint32_t *id,
                      bool *done, struct error *error)
 {
@@ -93,6 +95,7 @@ static bool try_join(struct nemesis_context *context, struct member_plan *plan, 
     return true;
 }
 
+/* Attempts a removal. The result and *done are as in try_join. */
 static bool try_leave(struct nemesis_context *context, struct member_plan *plan, uint32_t id,
                       bool *done, struct error *error)
 {

@@ -19,8 +19,9 @@
 struct partition {
     bool cut[NETWORK_HOSTS + 1][NETWORK_HOSTS + 1]; /* indexed by source and destination host */
     uint32_t count;
-    /* The switch's count of cut packets when the partition began. Only partitions cut links, and
-     * only one is active at a time, so any increase is due to this one. */
+    /* The number of packets that the network had dropped at cut links when this partition began.
+     * Only partitions cut links, and only one is active at a time, so any increase is due to
+     * this one. */
     uint64_t cut_packets_at_start;
 };
 
@@ -192,6 +193,7 @@ static bool start_one_way(struct nemesis_context *context, void **state, struct 
 {
     struct host_list nodes = nemesis_draw(context, 2) == 0 ? nemesis_members_leader_first(context)
                                                            : shuffled_members(context);
+    /* Side one gets from one node up to half of the nodes. */
     uint32_t side_one_count = 1 + (nodes.count > 2 ? nemesis_draw(context, nodes.count / 2) : 0);
     struct sides sides = split(&nodes, side_one_count);
     (void)error;
@@ -217,13 +219,17 @@ static bool start_ring(struct nemesis_context *context, void **state, struct buf
 {
     struct host_list nodes = shuffled_members(context);
     struct partition *partition = partition_new(context);
-    uint32_t reach = (nodes.count / 2 + 1) / 2; /* neighbours reachable in each direction */
+    /* Each node reaches this many neighbours in each direction. Together with the node itself,
+     * that is the smallest odd number of nodes that is a majority: 3 of 5, or 5 of 7. */
+    uint32_t reach = (nodes.count / 2 + 1) / 2;
     (void)error;
     /* In a ring this small every node would reach all others, so cut one link. */
     if (2 * reach + 1 >= nodes.count && nodes.count > 1) {
         cut_link(context, partition, nodes.ids[0], nodes.ids[1]);
         cut_link(context, partition, nodes.ids[1], nodes.ids[0]);
     }
+    /* Node i + k is k steps ahead and nodes.count - k steps behind. Cut the link to it if both
+     * distances exceed `reach`. */
     for (uint32_t i = 0; i < nodes.count; i++) {
         for (uint32_t k = reach + 1; k + reach < nodes.count; k++) {
             cut_link(context, partition, nodes.ids[i], nodes.ids[(i + k) % nodes.count]);
@@ -255,8 +261,8 @@ struct flapping {
     uint32_t flaps;
 };
 
-/* Heals the previous cuts. Two times in three, then cuts the links from one random node to some of
- * the others, and each reverse link half of the time. */
+/* Heals the previous cuts. Then, with probability 2/3, cuts the links from one random node to
+ * some of the others. Each such link is also cut in the reverse direction with probability 1/2. */
 static bool flap(struct nemesis_context *context, void *state, struct error *error)
 {
     struct flapping *flapping = state;

@@ -131,6 +131,8 @@ static bool restart_next_node(struct nemesis_context *context, void *state, stru
     if (rolling->restarted > 0) {
         rolling->ticks++;
     }
+    /* The first node is restarted at once. Each later one waits for a healthy cluster, but for
+     * at most ROLL_TICKS. */
     bool should_wait = rolling->restarted > 0 && rolling->ticks < ROLL_TICKS;
     if (rolling->left.count == 0 ||
         (should_wait && !nodes_wait_healthy(context->nodes, ROLL_HEALTH_WAIT_MS, &health_error))) {

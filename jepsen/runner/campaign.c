@@ -70,7 +70,9 @@ static enum run_status run_child(const struct run_options *options, struct run_r
     if (child == 0) {
         signal(SIGINT, SIG_DFL);
         signal(SIGTERM, SIG_DFL);
-        prctl(PR_SET_PDEATHSIG, SIGKILL); /* the child's death also ends the sandbox */
+        /* Die with the parent. The death of this process also ends the sandbox. */
+        prctl(PR_SET_PDEATHSIG, SIGKILL);
+        /* The parent may have died before the prctl call took effect. */
         if (getppid() != parent) {
             _exit((int)RUN_FAILED);
         }
@@ -154,6 +156,7 @@ static void print_nemesis_coverage(const struct totals *totals, const struct cha
 static void print_totals(const struct totals *totals, const struct chaos_options *options,
                          int64_t took_ms, enum run_status status)
 {
+    /* Indexed by enum run_status. */
     static const char *const summaries[] = {"all valid", "the last one invalid",
                                             "the last one could not run", "the last one unknown"};
     printf("\n%u runs in %" PRId64 " s: %" PRIu64 " operations, %" PRIu64 " answered, %" PRIu64
@@ -221,6 +224,7 @@ enum run_status campaign_execute(const struct chaos_options *given)
     for (uint32_t number = 0; more; number++) {
         status = run_one(&options, number, result, &retained);
         add_result(&totals, result);
+        /* The next run schedules first the nemeses that have run least often. */
         options.first_count = schedule_least_run(options.nemeses, totals.fault_counts,
                                                  options.nemesis_count, options.first);
         if (status != RUN_VALID || interrupted != 0) {

@@ -14,8 +14,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Distance from the highest applied index to the target index, in log entries. A leader appends up
- * to 1,024 empty entries to reach the target. */
+/* Distance from the highest applied index to the target index, in log entries. An idle cluster
+ * still reaches the target, because the leader appends up to 1,024 empty entries to get there. */
 #define TARGET_INDEX_DISTANCE 200
 
 struct query {

@@ -69,7 +69,7 @@ static void format_time(char out[64], int64_t add_ms)
 bool directory_make(const char *store, const char *name, char path[PATH_MAX], struct error *error)
 {
     char root[PATH_MAX];
-    char kind[PATH_MAX];
+    char kind[PATH_MAX]; /* STORE/<name> */
     char at[64];
     if (!ensure_directory(store, error)) {
         return false;
@@ -95,6 +95,7 @@ bool directory_make(const char *store, const char *name, char path[PATH_MAX], st
     if (!made) {
         return error_set(error, "%s: can't be made: %s", path, strerror(errno));
     }
+    /* Point STORE/<name>/latest at <time>, and STORE/latest at <name>/<time>. */
     return link_latest(kind, at, error) && join_path(target, name, at, error) &&
            link_latest(root, target, error);
 }

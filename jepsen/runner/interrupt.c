@@ -14,6 +14,8 @@
 
 #include "clock.h"
 
+/* One Ctrl-C can arrive twice, so a signal this soon after the first is ignored. A later one
+ * exits the process. */
 #define DUPLICATE_SIGNAL_NS INT64_C(250000000)
 
 static int wakeup_fd = -1;
@@ -23,6 +25,8 @@ static void on_signal(int number)
 {
     int saved = errno;
     long long previous_ns = 0;
+    /* If this is not the first signal, the exchange fails and stores the first signal's time in
+     * previous_ns. */
     bool is_first = atomic_compare_exchange_strong(&first_ns, &previous_ns, clock_now_ns());
     if (is_first) {
         uint64_t one = 1;

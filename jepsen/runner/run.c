@@ -80,6 +80,7 @@ static bool write_test(struct run *run, struct error *error)
     provenance_find(&provenance, run->programs.node, chaos->planted);
     chaos_options_write(&command_line, run->options->chaos, run->options->workload,
                         run->options->seed);
+    /* Appending "" with length 1 adds the terminating NUL. */
     buffer_append(&command_line, "", 1);
     for (uint32_t i = 0; i < chaos->nemesis_count; i++) {
         buffer_printf(&faults, "%s%s", i > 0 ? "," : "", chaos->nemeses[i]->name);
@@ -216,8 +217,9 @@ static bool read_digests(struct run *run, struct error *error)
                      responded, run->chaos.node_count);
 }
 
-/* Waits for the cluster to become healthy after all faults have stopped. Then lets the load run for
- * two more operations per client, so that the recovery from the last storm can be measured too. */
+/* Waits for the cluster to become healthy after all faults have stopped. Then lets the load run
+ * for two more operations per client, so that the history also shows the recovery from the last
+ * storm (group of overlapping faults). */
 static enum storm_end wait_for_recovery(struct run *run, struct error *error)
 {
     enum storm_end end = storm_wait_healthy(&run->storm, true, error);
@@ -247,8 +249,9 @@ static enum storm_end run_round(struct run *run, const struct schedule_choice *c
 static enum storm_end extend(struct run *run, struct error *error)
 {
     int64_t until_ms = clock_now_ms() + run->chaos.extend_ms;
-    /* The faults use the sequences from 1 upward (schedule.c), so take one that they never reach.
-     */
+    /* Generates the seeds of the extra rounds. schedule.c derives numbered generators from the
+     * same seed, one per fault and counting up from 1. The number UINT32_MAX cannot collide with
+     * those. */
     struct random seeds = random_sequence(run->options->seed, UINT32_MAX);
     enum storm_end end = STORM_OVER;
     while (end == STORM_OVER && !run->result->interrupted && clock_now_ms() < until_ms) {

@@ -38,9 +38,10 @@ struct run_options {
     uint64_t seed;
 };
 
-/* Executes a run. Returns in the process inside the sandbox, or in the calling process if the
- * sandbox was not entered. The caller must exit with the returned status. The cause of RUN_FAILED
- * is printed to stderr. */
+/* Executes a run and returns its status, with which the caller must exit. Entering the sandbox
+ * forks, so this function normally returns in the child process inside the sandbox. It returns
+ * in the calling process only if the sandbox was not entered. The cause of RUN_FAILED is printed
+ * to stderr. */
 enum run_status run_execute(const struct run_options *options, struct run_result *result);
 
 #endif

@@ -86,6 +86,8 @@ static const struct option {
 };
 #define OPTION_COUNT (sizeof option_table / sizeof *option_table)
 
+/* Parses a decimal number of at most `max`. The limit is tested before each multiplication, so
+ * the value cannot overflow. */
 static bool parse_digits(const char *text, size_t len, int64_t max, int64_t *out)
 {
     int64_t value = 0;
@@ -273,6 +275,7 @@ static bool parse_argument(struct chaos_options *options, int argc, char **argv,
     if (option == NULL) {
         return error_set(error, "there is no option '%.*s': see --help", (int)len + 2, argument);
     }
+    /* `seen` has one bit for each row of option_table. */
     uint64_t bit = UINT64_C(1) << (option - option_table);
     if ((*seen & bit) != 0) {
         return error_set(error, "--%s is given twice", option->name);
@@ -291,6 +294,8 @@ static bool parse_argument(struct chaos_options *options, int argc, char **argv,
     return parse_value(options, option, value, catalogue, error);
 }
 
+/* Returns the default --time in a soak test: an equal share of the soak time for each workload,
+ * less the overhead, limited to the range from TIME_MIN_MS to TIME_MS. */
 static int64_t soak_run_time_ms(const struct chaos_options *options)
 {
     int64_t time_ms = options->soak_ms / options->workload_count - RUN_OVERHEAD_MS;
@@ -432,6 +437,8 @@ static void write_option(struct buffer *out, const char *option, const char *tex
     }
     buffer_printf(out, "'");
     for (const char *at = text; *at != '\0'; at++) {
+        /* A single quote is written as '\'', which closes the quoting, adds an escaped quote,
+         * and reopens it. */
         buffer_append_bytes(out, *at == '\'' ? BYTES_LITERAL("'\\''") : bytes_of(at, 1));
     }
     buffer_printf(out, "'");

@@ -1,7 +1,11 @@
 /*
- * search_state.c - applies items to the search's configuration, and undoes them.
+ * search_state.c - applies items to the configuration of the linearizability search, and undoes
+ * them.
  *
- * A configuration consists of the stock level, its orders, and the set of linearized items.
+ * The search (search.c) looks for an order of items that explains every response about one stock
+ * level. An item is a command, an observation from a response, or an expiry. An optional item
+ * may never have taken effect. A configuration consists of the stock level, its orders, and the
+ * set of items linearized so far.
  */
 #include "search_state.h"
 
@@ -37,6 +41,7 @@ struct hash_pair search_hash_of_order(const struct search *search, uint32_t numb
 {
     const struct order_state *order = &search->orders[number];
     struct hash_pair hash = mix(number, number + 1u);
+    /* Pack the three small fields into one value. */
     mix_in(&hash,
            (uint64_t)order->state << 8 | (uint64_t)order->tombstone << 4 | order->line_count);
     for (uint32_t i = 0; i < order->line_count; i++) {
@@ -120,6 +125,8 @@ void search_toggle_used(struct search *search, uint32_t item)
     search_xor_hash(&search->linearized_hash, search->item_hashes[item]);
 }
 
+/* Replaces an order's state. orders_hash is the XOR of all orders' hashes, so the first XOR
+ * removes the old hash and the second adds the new one. */
 static void set_order(struct search *search, uint32_t number, const struct order_state *order)
 {
     search_xor_hash(&search->orders_hash, search_hash_of_order(search, number));
@@ -140,6 +147,8 @@ void search_unlink(struct search *search, uint32_t item)
     }
 }
 
+/* Undoes search_unlink. The entries are reinserted in the reverse order of their removal,
+ * because they may be neighbours. */
 static void relink_item(struct search *search, uint32_t item)
 {
     uint32_t both[] = {search->returns[item], search->calls[item]};
@@ -196,8 +205,8 @@ static bool is_stock_refusal(int verdict)
     return verdict == HF_INSUFFICIENT_STOCK || verdict == HF_SKU_NOT_FOUND;
 }
 
-/* Returns whether the stock level justifies the refusal and matches the response's failed lines. A
- * failed line counts units that the order already holds as available. */
+/* Returns whether the stock level justifies a refusal for lack of stock, and matches the
+ * response's failed lines. */
 static bool agrees_with_refusal(const struct search *search, const struct operation *command,
                                 const struct order_effects *effects)
 {
@@ -211,6 +220,8 @@ static bool agrees_with_refusal(const struct search *search, const struct operat
     for (uint32_t i = 0; i < command->answered_count; i++) {
         const struct history_failed_line *line =
             &search->history->failed.items[command->answered + i];
+        /* A failed line counts the units that the order already holds as available. There are
+         * `requested - need` of those. */
         if (line->reason == HF_SKU_NOT_FOUND) {
             if (search->stock.found) {
                 return false;
@@ -275,7 +286,7 @@ bool search_run_item(struct search *search, uint32_t at)
         return search->stock.found && available == item->number;
     case SEARCH_MISSING:
         return !search->stock.found;
-    case SEARCH_EXPIRE:
+    case SEARCH_EXPIRE: /* always optional, so search_run_optional applies it */
         return false;
     case SEARCH_COMMAND:
         break;
@@ -305,9 +316,12 @@ bool search_run_optional(struct search *search, uint32_t at)
     struct order_state order;
     struct order_answer expected;
     struct order_effects effects;
+    /* A stock command, which has no order. It had an effect if it changed the version. */
     if (number == NAME_NONE) {
         uint64_t version = search->stock.version;
         if (operation->function == FUNCTION_ADJUST_STOCK && !operation->has_expected_version) {
+            /* This may break the invariants for now. The caller checks them after the last of a
+             * sequence of optional items. */
             search->stock.on_hand += operation_quantity(search->history, operation);
             search->stock.version++;
             return search->stock.found;

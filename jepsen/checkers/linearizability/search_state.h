@@ -1,5 +1,10 @@
 /*
- * search_state.h - internal state of the linearizability search. search.c explains the algorithm.
+ * search_state.h - internal state of the linearizability search. search.c explains the
+ * algorithm.
+ *
+ * The search puts "items" (commands, observations and expiries) in an order that explains every
+ * response. A required item must appear in that order. An optional item, such as a command with
+ * an unknown outcome, may be left out.
  */
 #ifndef JEPSEN_SEARCH_STATE_H
 #define JEPSEN_SEARCH_STATE_H
@@ -27,6 +32,8 @@ struct entry {
     bool call;
 };
 
+/* The state before `item` was applied. The members from `state` to `line` are those of the
+ * item's order. */
 struct undo {
     struct stock_state stock;
     uint32_t item;
@@ -68,14 +75,14 @@ struct search {
     uint32_t order_count;
     struct entry *entries; /* entries[0] is the list head */
     uint32_t *calls;       /* item -> its call entry */
-    uint32_t *returns;
-    bool *used;
-    uint32_t *optional; /* the optional items, sorted by `begins` */
+    uint32_t *returns;     /* item -> its return entry */
+    bool *used;            /* item -> whether it is linearized */
+    uint32_t *optional;    /* the optional items, sorted by `begins` */
     uint32_t optional_count;
-    struct hash_pair *item_hashes; /* item -> its random value for Zobrist hashing */
-    struct hash_pair linearized_hash;
-    struct hash_pair orders_hash;
-    struct hash_pair *seen;
+    struct hash_pair *item_hashes;    /* item -> its random value for Zobrist hashing */
+    struct hash_pair linearized_hash; /* XOR of item_hashes over the linearized items */
+    struct hash_pair orders_hash;     /* XOR of the hashes of all orders */
+    struct hash_pair *seen;           /* hash set of the configurations explored so far */
     uint64_t seen_count;
     uint64_t seen_size;
     struct undo *undos;

@@ -73,8 +73,8 @@ int stock_run(struct stock_state *stock, const struct history *history,
         stock->retired = true;
         return HF_OK;
     }
-    /* `number` is the expected version. For a SetStock, 0 means that the stock level must be new.
-     */
+    /* `number` is the expected version. A SetStock that expects version 0 requires that the
+     * stock level does not exist yet. */
     if (command->has_expected_version && (uint64_t)command->number != stock->version) {
         return sets && command->number == 0 ? HF_ALREADY_EXISTS : HF_VERSION_MISMATCH;
     }

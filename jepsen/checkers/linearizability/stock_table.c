@@ -3,6 +3,8 @@
 
 #include "log_order.h"
 
+/* Stores the read `at` as the `reading` of its stock level, unless a read with a higher log
+ * index is already stored. */
 static void note_history_read(struct stock_facts *table, const struct history *history, uint32_t at)
 {
     const struct operation *read = &history->operations.items[at];
@@ -15,12 +17,15 @@ static void note_history_read(struct stock_facts *table, const struct history *h
 struct stock_facts *stock_table(const struct history *history)
 {
     uint32_t stocks = history_stock_count(history);
+    /* The extra entry avoids an allocation of zero bytes. */
     struct stock_facts *table = memory_zalloc((stocks + 1u) * sizeof *table);
     for (uint32_t i = 0; i < stocks; i++) {
         table[i].reading = NAME_NONE;
     }
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *operation = &history->operations.items[i];
+        /* history.lines holds the request's lines, followed by one copy of them for each source
+         * or destination warehouse (`places`). */
         uint32_t lines = (operation->places + 1u) * operation->asked_count;
         bool is_count = function_is_count((enum event_function)operation->function);
         if (operation->function == FUNCTION_READ_HISTORY && operation->verdict == HF_OK &&

@@ -8,14 +8,16 @@
 #include "check.h"
 
 struct stock_facts {
-    /* The linearizable read of its history rows with the highest log index, or NAME_NONE. */
+    /* The newest linearizable read of this stock level's history rows, as an index into
+     * history.operations. NAME_NONE if there is no such read. */
     uint32_t reading;
     /* An order may backorder this stock level, so the units that one order holds depend on other
      * orders. */
     bool may_be_backordered;
     /* It is part of a stock count, so it may have fewer units on hand than are reserved. */
     bool counted;
-    /* A command with a time names it, so corrections may offset any of its movements. */
+    /* A backdated command (as_of or occurred_at) names this stock level, so the ledger may have
+     * written corrections that offset its movements. */
     bool has_late_reports;
 };
 

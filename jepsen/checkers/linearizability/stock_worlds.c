@@ -1,12 +1,15 @@
 /*
  * stock_worlds.c - applies effects to the possible states of a stock level (see stock_worlds.h).
  *
- * If a world contradicts a response, open effects are placed immediately before that response to
- * explain it. Only minimal sets are placed, because any further effect can still be placed later.
- * Interchangeable effects form a group and are placed in the order of their deadlines, so the
- * search only chooses how many to take from each group.
+ * A "world" is one possible state. An "open" effect is a change that may or may not have
+ * happened yet. To "place" an effect is to apply it in one world.
  *
- * If a limit is exceeded, the least likely possibilities are dropped.
+ * If a world contradicts a response, open effects are placed immediately before that response to
+ * explain it. Only minimal sets are placed, because any further effect can still be placed
+ * later. Interchangeable effects form a group and are placed in the order of their deadlines, so
+ * the search only chooses how many to take from each group.
+ *
+ * If a limit is exceeded, the least likely possibilities are dropped and stocks->dropped is set.
  */
 #include "stock_worlds.h"
 
@@ -66,6 +69,8 @@ static bool may_exceed_setting(const struct stocks *stocks, const struct operati
            names_find(&stocks->history->texts, BYTES_LITERAL("largest_adjustment")) != NAME_NONE;
 }
 
+/* Runs the command `at` in the world, and returns whether the model reproduces its response.
+ * Refusals that the model cannot check are accepted without running the command. */
 static bool agrees_with_command(const struct stocks *stocks, struct world *world, uint32_t at)
 {
     const struct operation *command = &stocks->history->operations.items[at];
@@ -81,12 +86,15 @@ static bool agrees_with_command(const struct stocks *stocks, struct world *world
 }
 
 /*
- * Returns the units that the operation can take from the stock level.
+ * Returns the units that the operation `at` can take from the stock level.
  *
- * Safety stock, retirement and disabled warehouses do not restrict an adjustment, or units that an
- * order takes over from another order. They restrict a late Deduct only if its hold had ended,
- * which is unknown. All these commands are allowed every unreserved unit, which may be more than
- * the ledger allows.
+ * Normally, safety stock cannot be taken, and a retired stock level has nothing available. The
+ * same holds for a disabled warehouse, except for transfers. Three kinds of command may instead
+ * take every unreserved unit:
+ * - an adjustment, to which these restrictions do not apply;
+ * - a command that names a second order, because they do not apply to units taken over from it;
+ * - a Deduct, because they apply only if its hold had ended, which is unknown here.
+ * For these commands, the result may be more than the ledger allows.
  */
 static int64_t available_to(const struct stocks *stocks, const struct stock_state *stock,
                             uint32_t at)
@@ -206,6 +214,8 @@ void stocks_keep_world(struct stocks *stocks, const struct world *world)
 
 /* ---- explaining a response with open effects ---- */
 
+/* Returns whether the effect is an expiry that this replay places only in order of due time. All
+ * such expiries form one group. */
 static bool is_ordered_expiry(const struct stocks *stocks, const struct witness_effect *effect)
 {
     enum in_order expiries = stocks->effort->expiries;
@@ -230,6 +240,8 @@ static bool comes_later(const struct stocks *stocks, const struct witness_effect
     return is_ordered_expiry(stocks, a) ? a->due_ns > b->due_ns : a->until > b->until;
 }
 
+/* Adds the open effect in `slot` to its group, and creates the group if necessary. `kind` is the
+ * group's index. The final loop is an insertion sort that keeps the most urgent effect first. */
 static void add_to_group(struct stocks *stocks, uint32_t slot)
 {
     const struct witness_effect *effect = stocks_effect_in(stocks, slot);
@@ -300,8 +312,9 @@ static bool place_chosen(const struct stocks *stocks, struct world *world, enum 
     return true;
 }
 
-/* Tries the current choice of effects. Commands such as SetStock are placed either before or after
- * all additive effects. A position in between is equivalent to a different choice. */
+/* Tries the current choice, which takes the first stocks->chosen[g] effects of each group g.
+ * Commands such as SetStock are placed first before, and then after, all additive effects. A
+ * position in between need not be tried, because it is equivalent to a different choice. */
 static void try_chosen(struct stocks *stocks, const struct world *from)
 {
     static const enum effect_kind kinds[] = {EFFECT_COMMAND, EFFECT_ADD};
@@ -361,7 +374,9 @@ void stocks_explain(struct stocks *stocks, const struct world *from)
     memset(stocks->chosen, 0, sizeof stocks->chosen);
     stocks->found_count = 0;
     stocks->tries = 0;
-    /* Try ever larger sets. After the first explanation, go at most max_extra_effects further. */
+    /* Try sets of 1, 2, 3, ... effects. `last` is the largest size to try. When the first
+     * explanation is found, `last` is lowered once, to max_extra_effects more than the size of
+     * that explanation. */
     uint32_t last = open_total;
     for (uint32_t total = 1; total <= last && stocks->tries < stocks->effort->tries; total++) {
         choose(stocks, from, 0, total);

@@ -1,13 +1,14 @@
 /*
  * stock_worlds.h - the possible states of one stock level during the witness checker's replay.
  *
- * An effect is "open" while the replay is inside the range of keys in which it may have taken
- * place. A "world" is one state that agrees with all responses so far, together with the set of
- * open effects that have been applied ("placed") in it. witness_stocks.c explains the replay.
+ * An effect is a change to the stock level, and a key is a log position. An effect is "open"
+ * while the replay is inside the range of keys in which the effect may have taken place. A
+ * "world" is one state that agrees with all responses so far, together with the set of open
+ * effects that have been applied ("placed") in it. witness_stocks.c explains the replay.
  *
- * The numbers of worlds, open effects and combinations to try are limited. Skipping a possibility
- * sets `dropped`, because a failed replay then proves nothing. This header is internal to
- * stock_worlds.c and witness_stocks.c, and its functions are not thread-safe.
+ * The numbers of worlds, open effects and combinations to try are limited. Skipping a
+ * possibility sets `dropped`, because a failed replay then proves nothing. This header is
+ * internal to stock_worlds.c and witness_stocks.c, and its functions are not thread-safe.
  */
 #ifndef JEPSEN_STOCK_WORLDS_H
 #define JEPSEN_STOCK_WORLDS_H
@@ -20,7 +21,7 @@
 #define STOCK_GROUPS 24  /* maximum groups of interchangeable open effects */
 
 /* Which expiries are assumed to occur in the order of their due times, regardless of their
- * quantities: all of them, only those that are `sure`, or none. */
+ * quantities: all of them, only those that certainly took place (witness_effect.sure), or none. */
 enum in_order { IN_ORDER_ALL, IN_ORDER_SURE, IN_ORDER_NONE };
 
 /* Limits on one replay of a stock level. `tries` limits the combinations of open effects that are
@@ -39,8 +40,14 @@ struct world {
     uint32_t inversions; /* number of pairs of expiries that are placed out of due order */
 };
 
-/* Steps with the same key run in this order. STEP_RELEASE precedes STEP_APPLY so that a command can
- * take the units that it releases, as when one order replaces another. */
+/* The kinds of step in a replay:
+ * - STEP_OPEN and STEP_CLOSE begin and end the range of an effect whose exact key is unknown.
+ * - STEP_FACT compares the worlds with a response.
+ * - STEP_RELEASE applies an effect that only frees units, and STEP_APPLY any other certain
+ *   effect.
+ * - STEP_MAYBE applies an effect that took place either at this key or never.
+ * Steps with the same key run in the order of the enum. STEP_RELEASE precedes STEP_APPLY so that
+ * a command can take the units that it releases, as when one order replaces another. */
 enum step_kind { STEP_CLOSE, STEP_FACT, STEP_RELEASE, STEP_APPLY, STEP_MAYBE, STEP_OPEN };
 
 struct step {
@@ -60,19 +67,19 @@ struct stocks {
     const struct history *history;
     const struct witness_effect *effects; /* the effects that are being replayed */
     struct world worlds[STOCK_WORLDS];
-    struct world next[STOCK_WORLDS];
+    struct world next[STOCK_WORLDS]; /* the worlds that survive the current step */
     uint32_t count;
     uint32_t next_count;
     bool dropped;
     uint32_t open[STOCK_OPEN]; /* slot -> effect index + 1, or 0 if the slot is free */
     uint32_t open_count;
-    uint32_t open_commands;
+    uint32_t open_commands; /* open effects of kind EFFECT_COMMAND */
     const struct step *step;
     /* Scratch space of stocks_explain. */
     struct effect_group effect_group[STOCK_GROUPS];
     uint32_t group_count;
-    uint32_t chosen[STOCK_GROUPS];
-    uint32_t found[STOCK_WORLDS][STOCK_GROUPS];
+    uint32_t chosen[STOCK_GROUPS];              /* group -> number of its effects being tried */
+    uint32_t found[STOCK_WORLDS][STOCK_GROUPS]; /* values of `chosen` that explained the step */
     uint32_t found_count;
     uint32_t tries;
     uint64_t total_tries;

@@ -1,9 +1,12 @@
 /*
  * transfer_rules.c - models transfers between warehouses (see order_rules.h).
  *
- * Shipped units leave the source, and count as incoming at the destination until they are received
- * or the transfer is cancelled. A transfer exists only while it has units in transit. After that,
- * its id can be reused.
+ * Shipped units leave the source, and count as incoming at the destination until they are
+ * received or the transfer is cancelled. A transfer exists only while it has units in transit.
+ * After that, its id can be reused.
+ *
+ * A transfer is stored in a struct order_state. In each of its lines, `stock` is the source,
+ * `to` is the destination, and `reserved` is the number of units in transit.
  */
 #include "order_internal.h"
 
@@ -27,12 +30,13 @@ static void transfer_immediately(const struct history *history, const struct ope
 {
     for (uint32_t i = 0; i < command->asked_count; i++) {
         const struct history_line *line = &history->lines.items[command->asked + i];
+        /* A transfer's warehouse number 0 is its destination. */
         uint32_t to = operation_stock_at(history, command, 0, i);
         remove_from_source(effects, command, line->stock, line->quantity);
         order_add_effect(effects, (struct order_effect){.stock = to, .on_hand = line->quantity});
     }
     answer->verdict = HF_OK;
-    answer->on_stock = true;
+    answer->on_stock = true; /* the verdict holds only if the source has enough stock */
 }
 
 static void ship(struct order_state *transfer, const struct history *history,
@@ -121,6 +125,7 @@ bool transfer_apply(struct order_state *transfer, const struct history *history,
     if (command->function == FUNCTION_TRANSFER) {
         transfer_immediately(history, command, answer, effects);
     } else if (command->function == FUNCTION_SHIP_TRANSFER) {
+        /* Give up if the lines do not fit in the model. This is not a refusal. */
         if (!transfer->shipped && transfer->line_count + command->asked_count > ORDER_LINES) {
             return false;
         }

@@ -123,6 +123,8 @@ static void check_invocation(struct witness *witness, uint32_t at)
     }
 }
 
+/* Visits the events in real-time order. Checks each invocation, and records in witness->reached
+ * and witness->times_ns each completion that raises the largest key. */
 static void walk_real_time(struct witness *witness)
 {
     const struct history *history = witness->history;
@@ -212,6 +214,8 @@ void witness_add_failed_line(struct witness *witness, uint32_t at,
     }
 }
 
+/* Records the facts from a CheckStock: each failed line reports why it failed, and every other
+ * line had enough stock. */
 static void add_check_stock(struct witness *witness, uint32_t at)
 {
     const struct history *history = witness->history;
@@ -267,6 +271,7 @@ void check_witness(struct check *check, const struct history *history,
                    const struct check_options *options)
 {
     uint32_t count;
+    /* The size of the arrays below, which is never zero. */
     uint32_t operations = history->operations.count + 1;
     struct witness witness = {.check = check, .history = history, .options = options};
     if (history->operations.count == 0 || !keys_fit(&witness)) {

@@ -1,4 +1,7 @@
-/* witness.h - internal interface of the witness checker. witness.c explains the algorithm. */
+/* witness.h - internal interface of the witness checker. witness.c explains the algorithm.
+ *
+ * A "key" is a log position packed into 64 bits (see log_order.h). An "effect" is a change to a
+ * stock level, and a "fact" is what a response shows about one. */
 #ifndef JEPSEN_WITNESS_H
 #define JEPSEN_WITNESS_H
 
@@ -54,7 +57,8 @@ struct witness {
     const struct history *history;
     const struct check_options *options;
     struct stock_facts *stocks;
-    uint64_t *floors; /* the result of log_floors */
+    /* For each operation, the largest key that had completed when it was invoked. */
+    uint64_t *floors;
     /* For each operation, a lower bound on the time at which it entered the log. This is the latest
      * invocation time among the commands up to its log position. */
     int64_t *stamps_ns;
@@ -85,6 +89,7 @@ uint64_t witness_key_at_time(const struct witness *witness, int64_t time_ns);
 void witness_add_failed_line(struct witness *witness, uint32_t operation,
                              const struct history_failed_line *line, int64_t held);
 
+/* Fills in witness->uncheckable. */
 void witness_batches(struct witness *witness, const uint32_t *sorted, uint32_t count);
 /* Replays each order and transfer separately, and checks its responses against the model. Records
  * the resulting effects on stock levels and the facts about them. `sorted` lists the operations

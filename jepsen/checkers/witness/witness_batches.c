@@ -27,8 +27,9 @@ static bool names_stock(const struct history *history, const struct operation *c
     return false;
 }
 
-/* Returns whether the command's lines list every stock level that it changes. The lines of a
- * ReceiveTransfer do not, because they name the source and not the destination. */
+/* Returns whether the command's lines list every stock level that it changes. They do not if it
+ * has no lines, or if it also changes a second order (`other`). The lines of a ReceiveTransfer
+ * do not either, because they name the source and not the destination. */
 static bool lists_all_stocks(const struct operation *command)
 {
     return command->asked_count > 0 && command->other == NAME_NONE &&
@@ -58,6 +59,8 @@ void witness_batches(struct witness *witness, const uint32_t *sorted, uint32_t c
     const struct history *history = witness->history;
     for (uint32_t i = 0; i < count; i++) {
         const struct operation *command = &history->operations.items[sorted[i]];
+        /* Look only at the command that caused a batch to be refused. The other commands of that
+         * batch have the verdict HF_BATCH_REFUSED. */
         if (command->batch == NAME_NONE || command->verdict == HF_OK ||
             command->verdict == HF_BATCH_REFUSED) {
             continue;

@@ -12,8 +12,8 @@ bool orders_is_stock_refusal(int verdict)
            verdict == HF_WAREHOUSE_DISABLED;
 }
 
-/* Stores in `held` the units of this stock level that the order holds. Returns false if the worlds
- * disagree on that number. */
+/* Stores in `held` the units of this stock level that the order holds. Returns false if the
+ * order's possible pasts (orders->worlds) disagree on that number. */
 static bool held_units(const struct orders *orders, uint32_t stock, int64_t *held)
 {
     *held = order_held_units(&orders->worlds[0].order, stock);
@@ -32,7 +32,8 @@ static bool reuses_held_units(const struct orders *orders, const struct operatio
     return command->set_lines || orders_is_second_order(orders, command);
 }
 
-/* Records that the line's quantity was available, less any held units that the command reuses. */
+/* Records that the line's quantity was available, less any held units that the command reuses.
+ * Records nothing if the number of those units is uncertain, or if they cover the whole line. */
 static void add_need(struct orders *orders, uint32_t at, const struct history_line *line)
 {
     const struct operation *command = &orders->history->operations.items[at];
@@ -61,6 +62,7 @@ static void add_refusal(struct orders *orders, uint32_t at)
     }
     bool needs_stock = function_makes_order(function) || function == FUNCTION_TRANSFER ||
                        function == FUNCTION_SHIP_TRANSFER;
+    /* Whether the lines that the response does not list are known to have had enough. */
     bool reports_all =
         needs_stock && !command->add_lines && !command->split && command->answered_count > 0;
     for (uint32_t i = 0; reports_all && i < command->asked_count; i++) {
@@ -94,10 +96,12 @@ static uint32_t source_of(const struct history *history, const struct operation 
     return source;
 }
 
-/* Records that the sources before the chosen one did not have enough units for a line. The ledger
- * tries the sources in order, but may skip one because it lacks a different line. The fact
- * therefore follows only if the command has a single line, or if its lines came from several
- * sources. In both cases, each line comes from the first source that can supply it. */
+/* Records that the sources listed before the chosen one did not have enough units for a line.
+ *
+ * This does not always follow. If one source supplied all of several lines, an earlier source
+ * may have been skipped because it lacked a different line. It does follow if the command has a
+ * single line, or if its lines came from several sources. In both cases, each line comes from
+ * the first source that can supply it. */
 static void add_choice(struct orders *orders, uint32_t at)
 {
     const struct history *history = orders->history;

@@ -19,6 +19,8 @@ struct groups {
  * by id, and immediate transfers by request id. */
 enum { GROUP_ORDER, GROUP_SHIPPED_TRANSFER, GROUP_IMMEDIATE_TRANSFER, GROUP_KINDS };
 
+/* Returns the number of the operation's own group, or NAME_NONE. The number is the GROUP_ kind
+ * multiplied by `names`, plus the index of the id in history.texts. */
 static uint32_t group_of(const struct history *history, const struct operation *operation)
 {
     enum event_function function = (enum event_function)operation->function;
@@ -33,8 +35,9 @@ static uint32_t group_of(const struct history *history, const struct operation *
                                          : names + operation->order;
 }
 
-/* Advances `next` for each group of the operation `at`. The first pass only counts the members of
- * each group this way. The second pass sets `store`, and `next` then holds the free positions. */
+/* Handles the operation `at` for its own group, and for that of its second order if it has one.
+ * If `store` is false, only counts it in next[group]. If `store` is true, next[group] is the
+ * group's next free position in groups->items, and the operation is stored there. */
 static void add_to_groups(struct groups *groups, const struct history *history, uint32_t at,
                           uint32_t *next, bool store)
 {
@@ -52,7 +55,8 @@ static void add_to_groups(struct groups *groups, const struct history *history, 
     }
 }
 
-/* Groups the operations, and preserves their relative order within each group. */
+/* Groups the operations with a counting sort, which preserves their order within each group. An
+ * operation can be in two groups, so `items` has space for twice their number. */
 static struct groups group(const struct history *history, const uint32_t *operations,
                            uint32_t count)
 {
@@ -64,6 +68,7 @@ static struct groups group(const struct history *history, const uint32_t *operat
     for (uint32_t i = 0; i < count; i++) {
         add_to_groups(&groups, history, operations[i], next, false);
     }
+    /* Convert each group's size in `next` into its start position. */
     for (size_t i = 0; i < group_count; i++) {
         uint32_t size = next[i];
         groups.firsts[i] = next[i] = at;
@@ -83,6 +88,7 @@ static void free_groups(struct groups *groups)
     free(groups->items);
 }
 
+/* Groups the commands that may have taken effect at a log position that no response reports. */
 static struct groups group_indeterminate(const struct history *history)
 {
     uint32_t *indeterminate =

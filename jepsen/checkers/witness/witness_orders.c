@@ -56,6 +56,9 @@ static void set_expiry(const struct orders *orders, struct world *world,
     int64_t ttl_ms = reserve->number != 0 ? reserve->number : options->default_ttl_ms;
     bool holds = reserve->function == FUNCTION_RESERVE || reserve->function == FUNCTION_EXTEND ||
                  reserve->function == FUNCTION_RETURN_ORDER;
+    /* The default TTL applies only if no expiry time is set yet. expires_ns is the earliest time
+     * at which the hold can expire, allowing for a ledger clock that runs ahead. due_ns is the
+     * best estimate of that time. */
     if (holds && (world->expires_ns == 0 || reserve->number != 0)) {
         int64_t expires_ns =
             reserve->invoked_ns + (ttl_ms - options->expiry_slack_ms) * INT64_C(1000000);
@@ -86,6 +89,9 @@ static bool may_lack_stock(const struct orders *orders, const struct order_state
     return false;
 }
 
+/* Applies the command to `order`, and stores the model's answer and effects. Returns false if
+ * the model's limits are exceeded, which is not a refusal. answer->on_stock means that the
+ * command may also be refused for lack of stock. */
 static bool apply(const struct orders *orders, struct order_state *order,
                   const struct operation *command, uint32_t choice, struct order_answer *answer,
                   struct order_effects *effects)
@@ -156,6 +162,8 @@ static void try_choice(struct orders *orders, const struct world *world, uint32_
         orders->dropped = true;
         return;
     }
+    /* The command may have been granted. That needs a new world only if it changes the order or
+     * uses up a request id. */
     if (answer.verdict == HF_OK && (!answer.replayed || answer.is_first || request != 0)) {
         struct world granted;
         order_world_copy(&granted, &tried);
@@ -176,11 +184,13 @@ static void try_choice(struct orders *orders, const struct world *world, uint32_
     }
 }
 
-/* Tries the indeterminate operation `candidate` with every choice of sources. It is skipped if:
- * - the world has already executed it or stored its refusal;
- * - it was invoked too late to precede `key`;
- * - its request id is used up;
- * - it has a response that precedes `key`, or that is a refusal and this is its second order. */
+/* Tries the indeterminate operation `candidate` with every choice of sources. It is skipped in
+ * these cases, which are in the order of the conditions below:
+ * - The world has already executed it or stored its refusal.
+ * - It was invoked too late to precede `key`.
+ * - Its request id is used up.
+ * - It has a response that precedes `key`.
+ * - It was refused, and the current order is only its second order. */
 static void try_indeterminate(struct orders *orders, const struct world *world, uint32_t candidate,
                               uint64_t before, uint64_t key)
 {
@@ -195,6 +205,7 @@ static void try_indeterminate(struct orders *orders, const struct world *world, 
         return;
     }
     uint32_t choices = order_source_choices(command);
+    /* 0 means that there are too many choices to try. */
     orders->dropped |= choices == 0;
     for (uint32_t choice = 0; choice < choices; choice++) {
         try_choice(orders, world, candidate, choice, before, key);
@@ -330,11 +341,14 @@ static bool accepts_command(struct orders *orders, struct world *world, uint32_t
     if (command_replays_refusal(command)) {
         return is_among(orders, world->kept, at);
     }
+    /* The request id is already used, so the response must replay the earlier outcome: OK if it
+     * was granted, and any refusal otherwise. */
     if (((world->done | world->refused) & request) != 0) {
         expected->verdict = (world->done & request) != 0 ? HF_OK : 0;
         expected->replayed = true;
         return command->replayed && (command->verdict == HF_OK) == ((world->done & request) != 0);
     }
+    /* A refusal within a batch cannot be compared with the model, but it uses up the request id. */
     if (command->verdict == HF_BATCH_REFUSED || orders->witness->uncheckable[at]) {
         world->refused |= request;
         return !command->replayed;
@@ -412,6 +426,8 @@ static void report_mismatch(struct orders *orders, uint32_t position,
 static bool is_expired_version_of(const struct orders *orders, const struct world *expired,
                                   const struct world *active, uint64_t key)
 {
+    /* Effects form a linked list, newest first. Skip those of the expiry. The rest must be the
+     * list of `active`. */
     uint32_t at = expired->effects;
     while (at != NO_NODE && at != active->effects && orders->nodes.items[at].effect.expiry &&
            orders->nodes.items[at].effect.until == key) {
@@ -462,6 +478,7 @@ static bool replay_answers(struct orders *orders)
         struct order_answer expected;
         struct order_answer first = {0};
         uint32_t kept = 0;
+        /* Nothing can happen between two reads that have the same key. */
         if (key != before) {
             expand_worlds(orders, before, key);
         }

@@ -106,11 +106,14 @@ static void add_fact(const struct requests *requests, uint32_t at)
     }
 }
 
-/* Finds an indeterminate attempt that may have used the request id before the key `before`. `equal`
- * selects whether its content must equal or differ from that of `retry`. Returns the candidate with
- * the lowest floor (see log_floors) and stores that floor, or returns NAME_NONE. A call that was
- * refused with HF_IDEMPOTENCY_MISMATCH is not a candidate, because none of its attempts was
- * executed. */
+/* Finds an indeterminate attempt that may have used the request id before the key `before`. If
+ * `equal` is true, its content must equal that of `retry`, and otherwise it must differ.
+ *
+ * An attempt's "floor" is the key after which it must lie in the log (see log_floors). Returns
+ * the candidate with the lowest floor and stores that floor, or returns NAME_NONE.
+ *
+ * A call that was refused with HF_IDEMPOTENCY_MISMATCH is not a candidate, because none of its
+ * attempts was executed. */
 static uint32_t find_original(const struct requests *requests, const struct operation *retry,
                               bool equal, uint64_t before, uint64_t *floor)
 {
@@ -188,6 +191,13 @@ static void add_indeterminate_effects(const struct requests *requests)
     }
 }
 
+/* Checks the attempts with one request id. The first response in the log selects one of three
+ * cases:
+ * - It is not a replay. Then it is the original.
+ * - It is HF_IDEMPOTENCY_MISMATCH. Then the original is an indeterminate attempt with different
+ *   content, and its verdict is unknown.
+ * - It is a replay. Then the original is an indeterminate attempt with equal content, and had
+ *   the same verdict. */
 static void check_request_id(const struct requests *requests)
 {
     if (requests->answered_count == 0) {
@@ -251,6 +261,7 @@ void witness_requests(struct witness *witness, const uint32_t *sorted, uint32_t 
 {
     const struct history *history = witness->history;
     struct requests requests = {.witness = witness, .history = history};
+    /* A retried command with a response is listed twice: as answered, and as indeterminate. */
     struct attempt *attempts =
         memory_alloc((2u * history->operations.count + 1u) * sizeof *attempts);
     uint32_t found = 0;
@@ -265,6 +276,7 @@ void witness_requests(struct witness *witness, const uint32_t *sorted, uint32_t 
         const struct operation *operation = &history->operations.items[i];
         if (operation_is_command(operation) && command_needs_request(operation) &&
             operation_is_indeterminate(operation)) {
+            /* The attempt has no key, so its index serves as the sort key. */
             attempts[found++] = (struct attempt){operation->request, true, i, i};
         }
     }

@@ -99,6 +99,8 @@ static uint32_t first_of(const struct recorded_rows *recorded, uint32_t order, u
  * entry. */
 static bool move_to(struct witness_effect *effect, const struct history_row *row)
 {
+    /* The commands of the row's log entry have keys after `head` and up to `end`. `head` is the
+     * end of the previous entry. */
     uint64_t head = key_of_index(row->log_index - 1);
     uint64_t end = key_of_index(row->log_index);
     if (row->on_hand_change != effect->on_hand || row->reserved_change != effect->reserved ||
@@ -108,6 +110,8 @@ static bool move_to(struct witness_effect *effect, const struct history_row *row
     if (effect->from == effect->until) {
         return head < effect->from && effect->from <= end;
     }
+    /* An expiry moves to exactly `head`. If it does not fit, the caller discards this copy of
+     * the effect. */
     if (effect->expiry) {
         bool fits = effect->from <= head && head < effect->until;
         if (fits) {
@@ -146,10 +150,12 @@ static bool place_at_matching_row(struct recorded_rows *recorded, struct witness
             return true;
         }
     }
+    /* Without a matching row, an effect stays unchanged if it is certain, or if it lies after
+     * `end`, where the rows that were read stop. */
     if (effect->sure || effect->from >= end) {
         return true;
     }
-    /* No row matches, so the effect can only have taken place after the history was read. */
+    /* Otherwise the missing row shows that the effect did not take place up to `end`. */
     if (effect->until <= end) {
         return false;
     }

@@ -17,7 +17,9 @@
 
 #include "linearizability/stock_worlds.h"
 
-/* A replay that fails after dropping possibilities is repeated with the next limits. */
+/* A replay that fails after dropping possibilities is repeated with the next, more thorough
+ * limits. The columns are expiries, tries, max_extra_effects and total_tries (see struct
+ * effort). */
 static const struct effort efforts[] = {
     {IN_ORDER_ALL, 2000, 2, 500000},
     {IN_ORDER_SURE, 2000, 2, 500000},
@@ -140,7 +142,8 @@ static void step_all(struct stocks *stocks)
 static bool open_effect(struct stocks *stocks)
 {
     const struct witness_effect *effect = &stocks->effects[stocks->step->place];
-    /* Find a free slot. slot_of looks for UINT32_MAX + 1, which wraps to 0. */
+    /* Find a free slot, which holds 0. slot_of searches for its argument plus 1, and UINT32_MAX
+     * + 1 wraps to 0. */
     uint32_t slot = slot_of(stocks, UINT32_MAX);
     if (slot == STOCK_OPEN) {
         stocks->dropped = true;
@@ -178,6 +181,8 @@ static bool close_effect(struct stocks *stocks)
         if (ok && stock_is_sound(&world.stock)) {
             stocks_keep_world(stocks, &world);
         } else if (ok && sure) {
+            /* The effect is certain but breaks an invariant, so other open effects must have
+             * preceded it. */
             stocks_explain(stocks, &world);
         }
     }
@@ -191,6 +196,7 @@ static bool close_effect(struct stocks *stocks)
     return true;
 }
 
+/* Splits every world in two: one without the current step's effect, and one with it. */
 static void apply_optional_effect(struct stocks *stocks)
 {
     const struct witness_effect *effect = &stocks->effects[stocks->step->place];
@@ -397,6 +403,7 @@ static struct script make_script(const struct witness *witness,
     return script;
 }
 
+/* Selects the steps of `stock`. Must be called for every stock level, in ascending order. */
 static void seek(struct script *script, uint32_t stock)
 {
     script->first = script->end;
