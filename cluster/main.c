@@ -33,7 +33,8 @@ static bool asks_for_version(const char *word)
     return is_any_of(word, names);
 }
 
-/* Lists all subcommands, or only those of `noun` if it is not NULL. */
+/* Lists all subcommands, or only those of `noun` if it is not NULL. A noun is the first word of a
+ * two-word subcommand, such as "stock" in "stock get". */
 static void print_overview(FILE *out, const char *noun)
 {
     fprintf(out, "usage: holdfast %s%sCOMMAND [argument]... [option]...\n\n",
@@ -96,6 +97,8 @@ static int help(int argc, char **argv)
         char *const arguments[] = {option, NULL};
         return subcommand_run(entry, 1, (char **)arguments, NULL);
     }
+    /* The overview answers `help`, `help NOUN` and `help --help`. Anything else is an unknown
+     * command. */
     if (argc > 0 && !(argc == 1 && subcommands_have_noun(argv[0])) && !asks_for_help(argv[0])) {
         return fail_unknown_subcommand(argc, argv);
     }
@@ -119,6 +122,7 @@ static int run_without_subcommand(int argc, char **argv)
     }
     if (argc > 1 && subcommands_have_noun(argv[0]) &&
         (asks_for_help(argv[1]) || asks_for_version(argv[1]))) {
+        /* Treat `NOUN --help` as `help NOUN`, and `NOUN --version` as `--version`. */
         return asks_for_help(argv[1]) ? help(1, argv) : run_without_subcommand(1, argv + 1);
     }
     return fail_unknown_subcommand(argc, argv);
@@ -131,7 +135,7 @@ int main(int argc, char **argv)
     /* Ids are UTF-8 in every locale. The locale is used only for the display width of
      * characters. */
     setlocale(LC_CTYPE, "C.UTF-8");
-    int words;
+    int words; /* the number of arguments that make up the subcommand's name */
     const struct subcommand *entry = subcommand_find(argc - 1, argv + 1, &words);
     return entry != NULL ? (int)subcommand_run(entry, argc - 1 - words, argv + 1 + words, NULL)
                          : run_without_subcommand(argc - 1, argv + 1);

@@ -79,9 +79,9 @@ struct bench {
     uint64_t errors;
     hf_verdict first_error;
     struct error first_error_text;
-    uint64_t scheduled_calls; /* the number of calls scheduled so far, with --rate */
-    struct caller *waiting;   /* the queue of callers that are early, soonest first */
-    struct caller **waiting_end;
+    uint64_t scheduled_calls;    /* the number of calls scheduled so far, with --rate */
+    struct caller *waiting;      /* the queue of callers that are early, soonest first */
+    struct caller **waiting_end; /* the link at which the next caller is appended */
 };
 
 /* A sequence of calls. A caller sends one call at a time, and reuses its buffers for each call. */
@@ -158,15 +158,17 @@ static void on_checkouts_reserved(void *user, hf_results *results)
         if (results->items[i].verdict != HF_OK) {
             count_error(bench, results->items[i].verdict, results->items[i].message, 1);
         } else if (roll < CHECKOUT_PAID_PERCENT) {
+            /* `reacquire` lets the sale succeed even if the hold has expired. */
             caller->closing_commands[count++] = (hf_command){
                 .kind = HF_DEDUCT, .order_id = caller->order_ids[i], .reacquire = true};
         } else if (roll < CHECKOUT_PAID_PERCENT + CHECKOUT_CANCELLED_PERCENT) {
             caller->closing_commands[count++] =
                 (hf_command){.kind = HF_RELEASE, .order_id = caller->order_ids[i]};
         } else {
-            bench->acknowledged++;
+            bench->acknowledged++; /* abandoned: the checkout is complete without a second call */
         }
     }
+    /* If a second call follows, on_commands_done records the latency of both calls together. */
     if (count == 0) {
         histogram_record(&bench->latency, clock_now_ns() - caller->begin_ns);
     }
@@ -284,6 +286,7 @@ static bool schedule_call(struct caller *caller, uint64_t now_ns)
     struct bench *bench = caller->bench;
     double interval_ns = 1e9 * (double)bench->batch / (double)bench->rate;
     pthread_mutex_lock(&bench->completion.lock);
+    /* All callers share one schedule, in which call number n starts n intervals after the start. */
     caller->begin_ns = bench->start_ns + (uint64_t)((double)bench->scheduled_calls++ * interval_ns);
     bool is_early = caller->begin_ns > now_ns && caller->begin_ns < bench->end_ns;
     if (is_early) {
@@ -295,6 +298,7 @@ static bool schedule_call(struct caller *caller, uint64_t now_ns)
     return is_early;
 }
 
+/* Starts the caller's next call, either now or, with --rate, at its scheduled time. */
 static void caller_advance(struct caller *caller)
 {
     caller->begin_ns = clock_now_ns();
@@ -310,6 +314,8 @@ static uint64_t send_due_calls(struct bench *bench)
         uint64_t now_ns = clock_now_ns();
         pthread_mutex_lock(&bench->completion.lock);
         struct caller *caller = bench->waiting;
+        /* wait_ns becomes 0 only if the first caller in the queue is due. That caller is then
+         * removed from the queue. */
         uint64_t wait_ns = RATE_POLL_NS;
         if (caller != NULL) {
             wait_ns = caller->begin_ns > now_ns ? caller->begin_ns - now_ns : 0;
@@ -385,6 +391,8 @@ static void caller_init(struct caller *caller, struct bench *bench, size_t numbe
         .lines = memory_zalloc(batch * lines * sizeof *caller->lines),
         .skus = memory_zalloc(batch * lines * sizeof *caller->skus),
     };
+    /* The lines, keys and commands point into `skus` and `order_ids`. Each call only rewrites those
+     * strings. */
     for (size_t i = 0; i < batch * lines; i++) {
         caller->lines[i] = (hf_line){.sku = caller->skus[i], .quantity = 1};
     }

@@ -16,8 +16,9 @@ const char *const distribution_names[] = {"uniform", "zipf", "hot", NULL};
 
 __extension__ typedef unsigned __int128 uint128;
 
-/* Uses the high half of a 128-bit product (Lemire 2019), without the rejection step. For bounds
- * below 2^32, the bias is below 2^-32. */
+/* Scales a 64-bit random number to [0, bound) by computing number * bound / 2^64. This is Lemire's
+ * method (2019) without its rejection step, so it has a slight bias. For bounds below 2^32, the
+ * bias is below 2^-32. */
 uint64_t random_below(struct random *random, uint64_t bound)
 {
     assert(bound > 0);
@@ -48,6 +49,7 @@ static uint32_t draw_zipf(const struct distribution *distribution, struct random
     /* 53 random bits give a uniform value in [0, 1), which is always below the last cumulative
      * value, 1. */
     double point = (double)(random_next(random) >> 11) * 0x1p-53;
+    /* Find the first rank whose cumulative probability is above `point`. */
     uint32_t low = 0;
     uint32_t high = distribution->count - 1;
     while (low < high) {

@@ -9,7 +9,8 @@
 
 /* Returns the bucket of a value. A large value is shifted right until HISTOGRAM_SUB_BITS + 1 bits
  * remain. The shift selects a group of SUB_COUNT buckets, and the remaining bits select the bucket
- * in that group. */
+ * in that group. For example, with 7 sub-bits, 1000 has 10 bits and is shifted by 2, to 250. Its
+ * bucket is 2 * 128 + 250. */
 static uint64_t bucket_of(uint64_t value)
 {
     if (value < SUB_COUNT) {
@@ -26,6 +27,8 @@ static uint64_t bucket_top(uint64_t bucket)
     if (bucket < 2 * SUB_COUNT) {
         return bucket;
     }
+    /* This inverts bucket_of. The shifted value is between SUB_COUNT and 2 * SUB_COUNT - 1, so it
+     * adds 1 to the quotient. */
     unsigned shift = (unsigned)(bucket / SUB_COUNT) - 1;
     uint64_t top_bits = bucket - (uint64_t)shift * SUB_COUNT;
     return ((top_bits + 1) << shift) - 1;

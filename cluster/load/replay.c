@@ -118,6 +118,7 @@ static void print_plan(const struct replay *replay, const struct replay_existing
             *units += (double)plan->lines[invoice->first_line + line].quantity;
         }
     }
+    /* Each entry is a name, a value and the number of decimal places. */
     const struct statistic statistics[] = {
         {"lines", (double)replay->orders.row_count, 0},
         {"orders", orders, 0},

@@ -42,7 +42,7 @@ struct replay_existing {
     struct replay_found stocks;
     struct replay_found orders;
     const char *held_sku; /* a SKU with more units reserved than --stock, or NULL */
-    int64_t held;
+    int64_t held;         /* the reserved units of held_sku */
 };
 
 /* Finds the stock levels and orders that already exist. Changes nothing. */
@@ -55,9 +55,9 @@ bool replay_set_stocks(const struct replay *replay);
 /* ---- stage 2: the orders (replay_run.c) ---- */
 
 struct replay_outcome {
-    uint64_t granted;
-    uint64_t refused;
-    uint64_t reserve_lines;
+    uint64_t granted;       /* orders that were reserved */
+    uint64_t refused;       /* orders that were refused for insufficient stock */
+    uint64_t reserve_lines; /* the lines of all granted and refused orders */
     int64_t units_sold;
     int64_t returned_units;
     double seconds; /* from the start of the first call to the end of the last */

@@ -24,17 +24,19 @@ static struct grouping group_by_invoice(const struct orders *orders)
         .rows = memory_alloc(orders->row_count * sizeof *grouping.rows),
         .ends = memory_zalloc(orders->invoices.count * sizeof *grouping.ends),
     };
+    /* `ends` is reused in three steps. First it counts the rows of each invoice. */
     for (size_t i = 0; i < orders->row_count; i++) {
         grouping.ends[orders->rows[i].invoice]++;
     }
+    /* Then each count is replaced with the position at which the invoice's rows start. */
     size_t start = 0;
     for (uint32_t i = 0; i < orders->invoices.count; i++) {
         size_t count = grouping.ends[i];
         grouping.ends[i] = start;
         start += count;
     }
-    /* ends[i] holds the start of invoice i here. Each placed row advances it, so it finishes at the
-     * invoice's end. */
+    /* Finally each row is placed at its invoice's position, which then advances. That leaves
+     * ends[i] at the end of invoice i. */
     for (size_t i = 0; i < orders->row_count; i++) {
         grouping.rows[grouping.ends[orders->rows[i].invoice]++] = (uint32_t)i;
     }
@@ -44,7 +46,7 @@ static struct grouping group_by_invoice(const struct orders *orders)
 /* The line of a SKU in the current invoice. The entry is valid only if invoice_stamp matches that
  * invoice, so the table never needs clearing. */
 struct sku_slot {
-    uint32_t invoice_stamp; /* invoice number + 1 */
+    uint32_t invoice_stamp; /* invoice number + 1, so that a zeroed slot matches no invoice */
     size_t line;
 };
 
@@ -101,6 +103,8 @@ static bool plan_invoice(struct replay_plan *plan, const struct orders *orders, 
     }
     if (invoice.line_count == 0) {
         plan->skipped_count++;
+        /* A return with only positive quantities may be an order whose number happens to begin with
+         * C. Count it for a warning. */
         if (invoice.is_return && has_positive_quantity(orders, rows, row_count)) {
             if (plan->suspect_return_count == 0) {
                 plan->first_suspect_return = number;

@@ -157,6 +157,7 @@ static bool set_stock_batch(const struct replay *replay, uint32_t first)
     }
     hf_results *results;
     hf_verdict verdict = hf_execute(replay->cli->client, commands, count, NULL, &results);
+    /* If the call did not succeed, report the first command that has the call's verdict. */
     for (uint32_t i = 0; verdict != HF_OK && i < results->count; i++) {
         if (results->items[i].verdict == verdict) {
             progress_clear();

@@ -156,6 +156,8 @@ static void fill_deducts(struct worker *worker)
 
 /* ---- advancing a worker ---- */
 
+/* Assigns the next group of invoices to the worker. Returns false if none are left. The lock must
+ * be held. */
 static bool take_group(struct worker *worker)
 {
     const struct replay *replay = worker->replay;
@@ -186,6 +188,9 @@ static bool next_call(struct worker *worker)
         if (worker->command_count > 0) {
             return true;
         }
+        /* This phase has no commands left. Go from the group's Reserves to its Deducts, or from its
+         * Deducts to a new group. A new worker starts in PHASE_DONE, and so takes its first group
+         * here. */
         if (worker->phase == PHASE_RESERVE) {
             worker->phase = PHASE_DEDUCT;
             worker->invoice = worker->first;
@@ -249,6 +254,8 @@ static void record_failed_call(struct run *run, const char *id, const hf_result 
                    request_id != NULL ? request_id : "");
 }
 
+/* Returns true if the result of a Reserve shows that another client has created an order with this
+ * id. */
 static bool exists_already(const hf_result *result)
 {
     switch (result->verdict) {

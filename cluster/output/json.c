@@ -164,6 +164,8 @@ const char *time_text(int64_t time_ms, char out[TIME_TEXT_BYTES])
 {
     int64_t rest_ms = time_ms % 1000;
     int64_t seconds = time_ms / 1000;
+    /* C division rounds toward zero. For a time before 1970, round the seconds down instead, so
+     * that the milliseconds are positive. */
     if (rest_ms < 0) {
         rest_ms += 1000;
         seconds--;

@@ -47,6 +47,7 @@ void progress_line(const char *format, ...)
     va_end(arguments);
     if (strcmp(text, shown) != 0) {
         snprintf(shown, sizeof shown, "%s", text);
+        /* "\r" returns to the start of the line, and "\033[K" erases the rest of the old text. */
         fprintf(stderr, "\r%.*s\033[K", columns(), text);
         fflush(stderr);
     }
@@ -84,7 +85,7 @@ static void *tick(void *argument)
 {
     struct ticker *ticker = argument;
     uint64_t start_ns = clock_now_ns();
-    bool delayed = false;
+    bool delayed = false; /* true once INITIAL_DELAY_MS has passed */
     pthread_mutex_lock(&ticker->completion.lock);
     while (!completion_wait_ms(&ticker->completion, TICK_MS)) {
         uint64_t waited_ms = (clock_now_ns() - start_ns) / 1000000;

@@ -18,6 +18,8 @@ static const char *group_thousands(const char *digits, char out[READABLE_BYTES])
     size_t first = digits[0] == '-' ? 1 : 0; /* the position of the first digit */
     size_t len = 0;
     for (size_t i = 0; digits[i] != '\0' && len + 2 < READABLE_BYTES; i++) {
+        /* A comma goes before a digit if the digits from there to the decimal point form groups of
+         * three. */
         if (i > first && i < whole && (whole - i) % 3 == 0) {
             out[len++] = ',';
         }
@@ -88,6 +90,7 @@ const char *readable_time(int64_t time_ms, char out[READABLE_BYTES])
     if (format_local(time_ms, &local, out)) {
         size_t len = strlen(out);
         long minutes = labs(local.tm_gmtoff) / 60;
+        /* Append the UTC offset, such as " +01:00". The "% 100" limits the hours to two digits. */
         snprintf(out + len, READABLE_BYTES - len, " %c%02d:%02d", local.tm_gmtoff < 0 ? '-' : '+',
                  (int)(minutes / 60 % 100), (int)(minutes % 60));
     }

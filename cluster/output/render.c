@@ -35,7 +35,9 @@ void render_stock_item(struct json *json, const hf_stock_list *list, size_t at)
 void render_result(struct json *json, const hf_result *result, const hf_v1_command_result *message)
 {
     hf_v1_command_result shown = *message;
-    shown.message = result->message; /* the verdict's standard text if the node sent no message */
+    /* Use the library's message, which falls back to the verdict's standard text if the node sent
+     * none. */
+    shown.message = result->message;
     json_object_begin(json);
     render_command_result_fields(json, &shown);
     if (result->request_id != NULL) {
@@ -97,8 +99,8 @@ void render_status(struct json *json, const char *endpoint, const hf_status *sta
             json_key(json, "fetching");
             render_hf_fetching(json, status->fetching);
         }
-        /* Write null before the first comparison. A value of false would mean that the digests
-         * differ, and scripts need the key to be present. */
+        /* If the nodes' state digests have not been compared yet, write null. False would mean that
+         * they differ, and the key cannot be omitted because scripts rely on it. */
         json_key(json, "digests_agree");
         if (status->digest_compared_index != 0) {
             json_put_bool(json, status->digests_agree);
@@ -118,6 +120,7 @@ void render_status(struct json *json, const char *endpoint, const hf_status *sta
 void render_verification(struct json *json, uint64_t node_id, const char *endpoint,
                          const hf_verification *verification, const char *error)
 {
+    /* begin_node only tests for HF_OK, so HF_UNREACHABLE stands for any failure here. */
     begin_node(json, endpoint, error != NULL ? HF_UNREACHABLE : HF_OK, error);
     json_field_uint(json, "node_id", node_id);
     if (error == NULL) {

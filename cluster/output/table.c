@@ -51,6 +51,7 @@ void append_name(struct buffer *out, struct bytes name)
     }
     buffer_append(out, "\"", 1);
     for (size_t i = 0; i < name.len;) {
+        /* Copy the text up to the next quote, and then write that quote as \". */
         size_t plain = 0;
         while (i + plain < name.len && name.data[i + plain] != '"') {
             plain++;
@@ -92,6 +93,7 @@ void append_wrapped(struct buffer *out, size_t indent, size_t line_width, const 
         buffer_printf(out, "%s%.*s", column > indent ? " " : "", (int)len, text);
         column += column > indent ? width + 1 : width;
         text += len;
+        /* Keep a line break from the text. Indent the next line, unless it is empty. */
         if (*text == '\n') {
             buffer_printf(out, "\n%*s", text[1] != '\n' ? (int)indent : 0, "");
             column = indent;
@@ -131,6 +133,8 @@ static struct heading heading_of(const struct table *table, size_t column)
     return heading;
 }
 
+/* Returns the width of the terminal, or else $COLUMNS. Returns SIZE_MAX, for no limit, with --wide
+ * or if neither is known. */
 static size_t line_width_of(FILE *out)
 {
     struct winsize size;
@@ -168,6 +172,7 @@ void table_text(struct table *table, const char *text)
     if (width > table->widths[column]) {
         table->widths[column] = width;
     }
+    /* The first non-empty cell reveals a '?' column, unless that column also requires --wide. */
     if (width > 0 && !table->is_shown[column] &&
         (is_wide || !heading_of(table, column).only_wide)) {
         table->is_shown[column] = true;
@@ -219,6 +224,7 @@ void table_uint(struct table *table, uint64_t value)
     table_text(table, text);
 }
 
+/* Returns the position in the line, in characters, at which a column starts. */
 static size_t start_of(const struct table *table, size_t column)
 {
     size_t start = 0;
@@ -228,8 +234,8 @@ static size_t start_of(const struct table *table, size_t column)
     return start;
 }
 
-/* Returns true if `text` can be shown from column `start`, either on one line or wrapped to a
- * reasonable width. */
+/* Returns true if `text` can be shown from position `start` of the line. Either it fits without
+ * wrapping, or at least MIN_COLUMNS characters are left and its longest word fits. */
 static bool text_fits(const struct table *table, size_t start, const char *text)
 {
     size_t left = table->line_width > start ? table->line_width - start : 0;
@@ -255,11 +261,15 @@ static void write_wrapped(struct table *table, size_t column, const char *text)
         fputc('\n', table->out);
     }
     append_wrapped(&lines, indent, table->line_width, text);
+    /* Write the pending spaces, and then the text without its final newline, which write_cell
+     * adds. */
     fprintf(table->out, "%*s%.*s", (int)table->blanks, "", (int)lines.len - 1,
             (const char *)lines.data);
     buffer_free(&lines);
 }
 
+/* Writes a cell of a visible column. Gaps and padding collect in table->blanks, and are written
+ * only when more text follows. */
 static void write_shown(struct table *table, size_t column, const char *text)
 {
     struct heading heading = heading_of(table, column);

@@ -1,4 +1,9 @@
-/* tabulate.c - see tabulate.h. */
+/*
+ * tabulate.c - see tabulate.h.
+ *
+ * A heading may begin with flags: '+' shows the column only with --wide, '?' hides it while it is
+ * empty, '>' aligns it to the right, and '~' wraps it.
+ */
 #include "tabulate.h"
 
 #include <inttypes.h>
@@ -70,7 +75,8 @@ static const char *subcommand_of(const hf_v1_waiting_adjustment *adjustment)
         {"cancel_transfer", "transfer cancel"},
         {"undo_import", "undo"},
     };
-    if (adjustment->command[0] == '\0') { /* an older node */
+    /* An older node does not name the command. It has only these two kinds. */
+    if (adjustment->command[0] == '\0') {
         return adjustment->set ? "stock set" : "stock adjust";
     }
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
@@ -85,6 +91,7 @@ static const char *subcommand_of(const hf_v1_waiting_adjustment *adjustment)
 static void append_pending_command(struct buffer *out, const hf_v1_waiting_adjustment *adjustment)
 {
     bool has_import = adjustment->import_id[0] != '\0';
+    /* A SetStock with an import id was sent by `holdfast import`. */
     buffer_printf(out, "%s", has_import && adjustment->set ? "import" : subcommand_of(adjustment));
     const char *id = has_import ? adjustment->import_id : adjustment->transfer_id;
     if (*id != '\0') {
@@ -304,7 +311,9 @@ void tabulate_history_details(struct table *table, const hf_v1_history_row *row)
     char note[NOTE_BYTES];
     char hold_note[READABLE_BYTES + 16] = "";
     int64_t change = row->backordered_change;
-    if (change != 0 && change != -row->reserved_change) { /* skip a backorder that became a hold */
+    /* Note a change in backordered units, unless they only became held units. The HELD column
+     * already shows that. */
+    if (change != 0 && change != -row->reserved_change) {
         snprintf(hold_note, sizeof hold_note, "backordered %s", readable_number(change, number));
     }
     if (row->op == HF_OP_CONFIRM) {
@@ -354,7 +363,8 @@ static bool is_bidirectional(hf_history_op op)
 }
 
 /* Adds a cell such as "+5 -3" with the units added and removed. `units` is the sum of the two
- * amounts, and `change` is their difference. */
+ * amounts, and `change` is their difference: 8 and 2 in this example. The arithmetic is unsigned,
+ * because the intermediate values can exceed INT64_MAX. */
 static void tabulate_moved(struct table *table, int64_t units, int64_t change)
 {
     struct buffer text = {0};
@@ -401,6 +411,8 @@ void tabulate_kind_sum(struct table *table, const hf_v1_stock_movements *stock,
     tabulate_other_warehouse(table, stock->warehouse);
     table_text(table, hf_history_op_name(kind->op));
     table_int(table, (int64_t)kind->count);
+    /* Add the ON HAND and HELD cells. An operation that moves no units shows its labelled total
+     * under HELD. `mean` serves as a scratch buffer here. */
     if (what != NULL) {
         char units[READABLE_BYTES + 16];
         snprintf(units, sizeof units, "%s %s", readable_number(kind->units, mean), what);

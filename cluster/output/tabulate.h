@@ -32,14 +32,17 @@ void tabulate_transfer_source(struct table *table, const char *sku, uint32_t war
 void tabulate_transfer_line(struct table *table, const hf_v1_line *line);
 extern const char *const warehouse_headings[];
 void tabulate_warehouse(struct table *table, const hf_warehouse *warehouse);
-/* history_headings is for the history of one stock level. change_headings is for several stock
- * levels, and its rows need `with_stock`, which adds the SKU and warehouse. */
+/* Use history_headings for the history of one stock level, with `with_stock` false. Use
+ * change_headings for several stock levels, with `with_stock` true, which adds the SKU and
+ * warehouse to the row. */
 extern const char *const history_headings[];
 extern const char *const change_headings[];
 void tabulate_history_row(struct table *table, bool with_stock, const hf_v1_history_row *row);
 /* Adds one cell with the other details of a history row. Most rows have only an order id or a
  * reason. */
 void tabulate_history_details(struct table *table, const hf_v1_history_row *row);
+/* The table of `stock movements`. A row sums the changes that one kind of operation made to one
+ * stock level. */
 extern const char *const kind_sum_headings[];
 void tabulate_kind_sum(struct table *table, const hf_v1_stock_movements *stock,
                        const hf_v1_kind_sum *kind);

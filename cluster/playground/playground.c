@@ -74,6 +74,7 @@ static bool start_nodes(struct playground *playground, const char *program, stru
     struct playground_node *nodes = playground->nodes;
     int count = playground->layout.nodes;
     struct buffer options = {0};
+    /* Build " --initial-cluster 1=ADDRESS,2=ADDRESS,...". */
     for (int i = 0; i < count; i++) {
         buffer_printf(&options, "%s%d=%s", i > 0 ? "," : " --initial-cluster ", i + 1,
                       nodes[i].peer_address);
@@ -139,7 +140,8 @@ static bool cluster_is_ready(struct playground *playground)
         progress_clear();
         fail_denied(playground);
     } else if (probe->is_denied && !playground->has_noted_denial) {
-        /* The nodes may still be replaying the log entry that grants access. */
+        /* In a resumed playground, a denial can be temporary: the nodes may still be replaying the
+         * log entry that grants access. */
         progress_clear();
         cli_note(playground->cli, "access is denied (%s); retrying", probe->problem.text);
         playground->has_noted_denial = true;
@@ -297,6 +299,7 @@ static void run_until_stopped(struct playground *playground)
 {
     while (!playground->stopping) {
         struct buffer text = {0};
+        /* Wait, without a timeout, for a stop signal or for a process to exit. */
         playground->stopping = playground_wait_signal(&playground->processes, -1);
         for (struct playground_process *dead;
              (dead = playground_reap(&playground->processes, &text)) != NULL;) {
@@ -388,8 +391,9 @@ static bool find_programs(const struct playground_layout *layout,
 static void run(struct playground *playground, const char *given_directory,
                 const struct programs_given *given)
 {
-    /* The first checks use a copy with defaults. The layout itself gets its defaults only after the
-     * directory has supplied the values that it has recorded. */
+    /* In playground->layout, 0 means "not given". A resumed directory fills in such values from its
+     * saved layout, so the defaults can be applied only after it is opened. The checks before that
+     * use a copy with the defaults. */
     struct playground_layout requested = playground->layout;
     struct programs programs;
     struct error error;

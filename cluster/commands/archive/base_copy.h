@@ -1,7 +1,10 @@
 /*
  * base_copy.h - copies one base backup from one node into the archive.
  *
- * A file is not read from the node if the previous base backup has one with the same identity. Of
+ * A base backup is a full copy of a node's database files, which the archive stores in chunks.
+ *
+ * Each file has an identity, which identifies its contents. If the previous base backup has a file
+ * with the same identity, the two backups share that file, and it is not read from the node. Of
  * the other files, only chunks that the archive lacks are uploaded. All files, shared or not, are
  * then read back from the archive and verified. The base backup exists only once its manifest is
  * stored, which happens last.
@@ -14,12 +17,13 @@
 
 struct base_copy {
     struct archiver *archiver;
-    struct identity identity;
+    struct identity identity; /* identifies the cluster that is being archived */
     /* The last index that was archived before the copy began. The backup must include it. */
     uint64_t min_index;
     const char *endpoint;
-    /* The manifest of the previous base backup, which may be empty. The copy clears the identity of
-     * any file in it that turns out to be damaged. */
+    /* The manifest of the previous base backup, which may be empty. If a file listed there turns
+     * out to be damaged, base_copy_run clears that file's identity, so that it is no longer
+     * shared. */
     struct archive_manifest *previous;
     const struct archive_chunks *chunks; /* the chunks already in the archive */
 

@@ -2,12 +2,15 @@
  * bases.c - the thread that periodically reviews the archive, takes a base backup if one is due,
  * and prunes.
  *
- * A base backup is due if the latest one is older than --base-every, is damaged, or is not
- * connected to the end of the log. This rule also covers a new timeline, a gap in the log, and lost
- * objects.
+ * A timeline is the archived history of one cluster: its base backups and its log. A run is a
+ * sequence of archived log entries without a gap.
  *
- * Ages are measured as described in archive/ages.h. The wall clock can make a base backup due
- * earlier, but never later.
+ * A base backup is due if the latest one is older than --base-every or is damaged. One is also due
+ * if the latest run does not reach back to the latest backup. That happens on a new timeline,
+ * after a gap in the log, and when objects are lost.
+ *
+ * The age of a backup is measured with the monotonic clock (see archive/ages.h), and also with the
+ * wall clock. Either age can make a backup due, so a wrong wall clock cannot delay one.
  */
 #include <inttypes.h>
 
@@ -57,6 +60,8 @@ static void advance_ages(struct bases *bases)
     bases->ages_advanced_ms = now_ms;
 }
 
+/* Loads the ages of timeline `id` if it is not the timeline of the previous review. Otherwise
+ * advances the ages in memory and stores them. */
 static bool update_ages(struct bases *bases, uint64_t id, struct error *error)
 {
     struct archiver *archiver = bases->archiver;
@@ -83,6 +88,8 @@ static bool update_ages(struct bases *bases, uint64_t id, struct error *error)
 
 /* ---- reviewing ---- */
 
+/* Warns if another process has stored a segment since this one began to write. After a warning,
+ * first_written_index is reset, so that the same segments do not cause another warning. */
 static void warn_of_other_archiver(const struct bases *bases,
                                    const struct archive_timeline *timeline)
 {
@@ -110,8 +117,8 @@ static void note_divergence(const struct bases *bases, const struct archive_time
     struct error reason;
     bool has_diverged = !archive_require_default(&bases->catalog, &reason);
     if (!has_diverged && current != timeline) {
-        bool is_current_later =
-            current > timeline; /* the catalog's array is in order of creation */
+        /* Both point into the catalog's array, which is in order of creation. */
+        bool is_current_later = current > timeline;
         has_diverged = true;
         error_set(
             &reason,
@@ -164,6 +171,8 @@ static bool load_latest_base(struct bases *bases, const struct archive_timeline 
     return complete || error->kind == ERROR_DAMAGED;
 }
 
+/* Reads the archive's catalog, and updates the shared state to match what the archive really holds:
+ * its latest base backup and the start of its latest run. */
 static bool review(struct bases *bases, struct error *error)
 {
     struct archive_store *store = bases->archiver->base_store;
@@ -181,7 +190,8 @@ static bool review(struct bases *bases, struct error *error)
     }
     const struct archive_timeline *timeline = archive_catalog_find(&bases->catalog, id);
     /* If the timeline was deleted during an upload, that one segment may remain. A timeline with
-     * neither an origin nor a base backup therefore counts as deleted. */
+     * neither an origin record (its sequence is then 0) nor a base backup therefore counts as
+     * deleted. */
     if (timeline == NULL || (timeline->sequence == 0 && timeline->base_count == 0)) {
         return error_refuse(error, ERROR_DAMAGED,
                             "timeline %016" PRIx64 " has disappeared from %s; restart the archiver",
@@ -198,11 +208,14 @@ static bool review(struct bases *bases, struct error *error)
     note_divergence(bases, timeline);
     warn_of_other_archiver(bases, timeline);
     uint64_t run_first_index = timeline_run_first_index(timeline);
-    if (timeline->last_index < bases->state.run_last_index) { /* the last segments are lost */
+    /* If the archive ends before the last entry that was stored, its last segments are lost. The
+     * gapless run can then begin only with the next entry. */
+    if (timeline->last_index < bases->state.run_last_index) {
         run_first_index = bases->state.run_last_index + 1;
     }
     struct archiver_state *state = archiver_lock(bases->archiver);
     state->checked_ms = checked_ms;
+    /* The log thread may have switched to another timeline during the review. */
     if (state->identity.timeline == id) {
         state->base = base;
         if (timeline->base_count == 0) {
@@ -268,6 +281,8 @@ static void note_base(struct bases *bases, const struct base_copy *copy)
 static bool take_base(struct bases *bases, struct error *error)
 {
     const struct sources *sources = &bases->state.sources;
+    /* If this is true and the previous node fails, give up for now instead of trying the other
+     * nodes. See SAME_NODE_WAIT_MS. */
     bool waits_for_same_node = archiver_has_base(&bases->state) &&
                                (bases->failing_since_ms == 0 ||
                                 archiver_now_ms() - bases->failing_since_ms < SAME_NODE_WAIT_MS);
@@ -392,6 +407,8 @@ void *bases_run(void *argument)
         struct error error;
         next_ms = archiver_now_ms() + POLL_MS;
         archiver_copy_state(archiver, &bases.state);
+        /* Wait until the log is being copied, a first segment is stored, and a node has responded.
+         * Nodes that responded are sorted first. */
         bool is_ready = state->is_following && state->run_first_index != 0 &&
                         state->sources.items[0].node_id != 0;
         if (!is_ready || (!is_base_due(archiver, state) && archiver_now_ms() < review_ms)) {

@@ -1,8 +1,8 @@
 /* entry_times.c - computes the ledger time after each log entry. See entry_times.h. */
 #include "entry_times.h"
 
-/* Returns the ledger time after `entry`. The node reports it for its last applied entry. For
- * earlier entries, it is derived from the timestamps by the rules in entry_times.h. */
+/* Returns the ledger time after `entry`. The reply `log` states that time only for the node's last
+ * applied entry. For earlier entries, it is derived from their timestamps. */
 static int64_t time_after(const struct entry_times *times, const hf_log *log,
                           const hf_log_entry *entry, uint64_t index, bool has_previous)
 {
@@ -11,9 +11,15 @@ static int64_t time_after(const struct entry_times *times, const hf_log *log,
     if (index == log->applied_index) {
         return log->ledger_time_ms;
     }
+    /* An entry without a timestamp leaves ledger time unchanged. If the preceding entry was not
+     * read, the node's current ledger time is the best estimate. */
     if (!has_stamp) {
         return has_previous ? times->last_ms : log->ledger_time_ms;
     }
+    /* A lower timestamp normally leaves ledger time unchanged, because it may come from a new
+     * leader with a slower clock. Ledger time follows it down only if an operator set the time
+     * back. The signs of that are a drop within one term, or a drop in the ledger time that the
+     * node reports. */
     bool has_stamp_dropped =
         has_previous && entry->term == times->stamp_term && entry->time_ms < times->stamp_ms;
     bool is_set_back = has_stamp_dropped || has_node_time_dropped;

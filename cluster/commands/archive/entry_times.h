@@ -1,6 +1,7 @@
 /*
  * entry_times.h - computes the ledger time after each log entry, and detects steps. A step is an
- * entry at which an operator set ledger time back.
+ * entry at which an operator set ledger time back. Ledger time is the ledger's own clock, which
+ * the timestamps of log entries advance.
  *
  * Ledger time is not always the entry's timestamp. A new leader may write lower timestamps than the
  * previous leader, and ledger time then stays unchanged. A drop is a step only if it occurs within
@@ -13,9 +14,9 @@
 #include "holdfast/holdfast.h"
 
 struct entry_times {
-    int64_t last_ms;  /* ledger time after the last entry, or 0 if unknown */
-    int64_t stamp_ms; /* the last timestamp that was read, or 0 */
-    uint64_t stamp_term;
+    int64_t last_ms;     /* ledger time after the last entry, or 0 if unknown */
+    int64_t stamp_ms;    /* the last timestamp that was read, or 0 */
+    uint64_t stamp_term; /* the Raft term of the entry that had stamp_ms */
     struct buffer steps; /* array of struct archive_step; the caller stores and clears it */
 };
 

@@ -2,6 +2,10 @@
  * log_stream.c - the thread that copies the log. At each interval, it reads the new entries from
  * one node and stores them as a segment.
  *
+ * Terms: a timeline is the archived history of one cluster, and to attach is to choose the timeline
+ * to write to. A run is a sequence of archived entries without a gap. A step is an entry at which
+ * an operator set the ledger's clock back.
+ *
  * Every reply must come from the same cluster, and must continue the last entry by index, term and
  * checksum. While the destination is failing, the thread retries the same segment and reads nothing
  * more, and the nodes retain the log. If all nodes have trimmed the next entry anyway, the thread
@@ -67,7 +71,8 @@ static hf_verdict read_log(struct stream *stream, const char *endpoint, uint64_t
 {
     const struct archiver *archiver = stream->archiver;
     const hf_call_options options = {.timeout_ms = NODE_TIMEOUT_MS};
-    /* Ask the node to retain its log from the last stored entry, or else from this read. */
+    /* Ask the node to retain its log from the last stored entry. If this run has no stored entry
+     * yet, use the first index of this read. */
     const hf_log_hold hold = {archiver_reader_id(archiver, &stream->attachment.identity),
                               stream->batch.previous.index != 0 ? stream->batch.previous.index
                                                                 : from_index};
@@ -92,6 +97,8 @@ static enum outcome check_reply(const struct stream *stream, const char *endpoin
         node_call_failed(endpoint, log->verdict, log->message, error);
         return READ_FAILED;
     }
+    /* The reply describes the entry before from_index, unless previous_term is 0. That entry must
+     * be the last one that was read. */
     bool differs = last->index != 0 && log->previous_term != 0 &&
                    (log->previous_term != last->term || log->previous_checksum != last->crc);
     if (differs || is_other_cluster(&attachment->identity, known_index + 1, log)) {
@@ -133,6 +140,8 @@ static void add_entries(struct stream *stream, uint64_t from_index, const hf_log
         bool has_previous = stream->batch.last.index != 0;
         stream->ends_at_step =
             entry_times_is_step(&stream->times, log, log_entry, from_index + i, has_previous);
+        /* The step must be alone in its batch, so end this batch before it. The next round reads
+         * the step again. */
         if (stream->ends_at_step && stream->batch.count > 0) {
             break;
         }
@@ -159,6 +168,8 @@ static enum outcome process_reply(struct stream *stream, const char *endpoint, u
         /* The span of ledger time that is still unread. It is negative if ledger time was set back
          * among the unread entries. */
         int64_t unread_ms = stream->is_caught_up ? 0 : log->ledger_time_ms - stream->times.last_ms;
+        /* The node's state was age_ms old, and the entries read so far end unread_ms before that
+         * state. */
         int64_t complete_ms = requested_ms - (int64_t)log->age_ms - llabs(unread_ms);
         if (complete_ms > stream->complete_ms) {
             stream->complete_ms = complete_ms;
@@ -222,6 +233,9 @@ static void start_new_run(struct stream *stream)
     archiver_unlock(stream->archiver);
 }
 
+/* Called when a node has trimmed the next entry. Returns true if it is time to give up on that
+ * entry: all entries read so far are stored, and either all nodes have trimmed it or GAP_WAIT_MS
+ * has passed. The first call starts the wait. */
 static bool should_accept_gap(struct stream *stream, bool have_all_answered)
 {
     if (stream->trimmed_since_ms == 0) {
@@ -258,6 +272,7 @@ static bool read_from_any(struct stream *stream, struct error *error)
             stream->has_streamed = true;
             return true;
         }
+        /* A single bit is greater than the mask only if it is above every bit in the mask. */
         bool is_highest_so_far = bit_of(outcome) > seen;
         if (is_highest_so_far) {
             *error = why;
@@ -271,8 +286,9 @@ static bool read_from_any(struct stream *stream, struct error *error)
     if ((seen & bit_of(READ_OTHER_CLUSTER)) != 0) {
         stream->needs_attach = true;
     }
-    /* The list of nodes may be incomplete until a node has responded to sources.c, which discovers
-     * the other members. */
+    /* All nodes have answered if READ_TRIMMED is the only outcome, and the list of nodes is
+     * complete. The list may be incomplete until a node has responded to sources.c, which discovers
+     * the other members. A node that has responded is sorted first, and has a nonzero id. */
     bool have_all_answered = seen == bit_of(READ_TRIMMED) && state.sources.items[0].node_id != 0;
     if ((seen & bit_of(READ_TRIMMED)) != 0 && should_accept_gap(stream, have_all_answered)) {
         start_new_run(stream);
@@ -309,6 +325,8 @@ static void store_merged(struct stream *stream)
     stream->merged_parts = 0;
 }
 
+/* Adds the batch that was just stored to the pending merged segment. A merged segment holds only
+ * consecutive small batches, so a large batch, a step or a gap ends it. */
 static void add_to_merged(struct stream *stream)
 {
     const struct archive_batch *batch = &stream->batch;
@@ -374,6 +392,8 @@ static bool store_batch(struct stream *stream, struct error *error)
 
 /* ---- the thread ---- */
 
+/* Chooses the timeline again. If the timeline or its cluster has changed, resets the stream and the
+ * shared state, to continue at the end of that timeline's archived log. */
 static bool reattach(struct stream *stream, struct error *error)
 {
     struct attachment found;
@@ -428,6 +448,7 @@ static bool copy_once(struct stream *stream, struct error *error)
     if (stream->attachment.identity.timeline != 0 && !confirm_timeline(stream, error)) {
         return false;
     }
+    /* Retry the batch that the previous round could not store. */
     if (stream->batch.count > 0 && !store_batch(stream, error)) {
         return false;
     }
@@ -450,6 +471,7 @@ static bool copy_once(struct stream *stream, struct error *error)
              !atomic_load(&stream->archiver->is_cancelled));
     archiver_lock(stream->archiver)->is_following = is_read && stream->batch.last.index != 0;
     archiver_unlock(stream->archiver);
+    /* Store the entries that were read, even if the last read failed. */
     return store_batch(stream, error) && is_read;
 }
 

@@ -31,6 +31,8 @@ bool parse_timeline(struct cli *cli, const char *text, uint64_t *id)
 
 bool fail_with_archive_error(struct cli *cli, const struct error *error)
 {
+    /* Damage counts as a failed check. An unclassified error counts as an unreachable archive. All
+     * other kinds count as wrong usage. */
     enum exit_code code = EXIT_CODE_USAGE;
     if (error->kind == ERROR_DAMAGED) {
         code = EXIT_CODE_REFUSED;

@@ -60,6 +60,8 @@ static bool is_member(const hf_status *newest_status, const char *endpoint)
     return false;
 }
 
+/* Adds the members that are not sources yet. Their node_id stays 0 until they respond to a
+ * probe. */
 static void add_members(struct sources *sources, const hf_status *newest_status)
 {
     for (size_t i = 0; i < newest_status->member_count; i++) {
@@ -89,8 +91,8 @@ static enum rank rank_of(const struct source *source)
 }
 
 /* Rebuilds the list of sources from the probes, ordered by rank. The member with the highest commit
- * index supplies the membership. A node that is not a member is dropped, unless it was
- * configured. */
+ * index supplies the membership. A node that is not a member is dropped, unless the user
+ * configured its endpoint. */
 static void update_sources(struct archiver_state *state, struct probe *probes, size_t count)
 {
     const hf_status *newest_status = NULL;
@@ -101,6 +103,8 @@ static void update_sources(struct archiver_state *state, struct probe *probes, s
             log != NULL && !is_other_cluster(&state->identity, state->run_last_index, log);
         probe->source.node_id = is_ours ? log->node_id : 0;
         probe->source.is_leader = is_ours && probe->status->state == HF_SERVER_LEADER;
+        /* A successor is a cluster that was restored from the archived one. Only an endpoint that
+         * the user configured may lead to it. */
         state->has_successor |= log != NULL && probe->source.is_configured &&
                                 descends_from(log, state->identity.timeline);
         if (is_ours && log->applied_index > state->cluster_index) {
@@ -146,6 +150,7 @@ static void probe_all(struct archiver *archiver, struct probe *probes)
         hf_free(probes[i].log);
         hf_free(probes[i].status);
     }
+    /* The token may have been replaced since it was read. */
     if (is_denied) {
         cli_reload_token(archiver->cli);
     }

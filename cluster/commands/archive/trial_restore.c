@@ -23,9 +23,11 @@
 #include "playground/playground_program.h"
 
 #define DIRECTORY_PREFIX "holdfast-trial-"
-/* An unattended trial leaves this much free, for the reserve of a node on the same file system. It
- * also leaves a sixth of the usable space, because Kubernetes may evict pods below 15%. That share
- * does not apply on the archive's own file system, where refusing to prune would fill the disk. */
+/* Headroom is the disk space that must stay free during an unattended trial. It is the larger of
+ * two amounts. HEADROOM_BYTES protects the disk reserve of a node on the same file system. A sixth
+ * of the usable space avoids eviction by Kubernetes, which may evict pods when less than 15% is
+ * free. The sixth does not apply on the archive's own file system: old backups are pruned only
+ * after a trial, so refusing the trial would fill that disk. */
 #define HEADROOM_BYTES   (2 * DISK_RESERVE_BYTES)
 #define HEADROOM_DIVISOR 6
 /* The number of directories that nftw may keep open at once. */
@@ -130,7 +132,8 @@ static uint64_t restore_bytes(const struct archive_point *point)
     return 2 * bytes;
 }
 
-/* Returns false for a bucket, whose URL names no file. */
+/* Returns true if `directory` is on the same file system as the archive. For an archive in an
+ * object store, stat fails on the URL, so the result is false. */
 static bool holds_archive(const struct trial_restore *trial, const char *directory)
 {
     struct stat archive;
@@ -203,10 +206,12 @@ static bool restore_into(struct trial_restore *trial, const struct archive_point
     char *const argv[] = {
         program,  "--restore", destination, "--timeline", timeline,         "--until",        until,
         "--data", directory,   "--id",      "1",          "--peer-address", "127.0.0.1:7071", NULL};
-    /* Ctrl-C also reaches holdfastd. This process must survive it, to remove the copy of the
-     * ledger. */
+    /* Ctrl-C stops holdfastd, but this process must survive it, to remove the copy of the ledger.
+     * An empty handler is used because holdfastd would inherit SIG_IGN. */
     void (*previous_handler)(int) = signal(SIGINT, ignore_signal);
-    /* The headroom was checked for this base backup only, and an earlier one may be larger. */
+    /* If the base backup is damaged, holdfastd can fall back to an earlier one. Forbid that when
+     * headroom is required: it was checked for this base backup only, and an earlier one may be
+     * larger. */
     bool may_fall_back = !trial->needs_headroom;
     bool restored =
         backup_run_holdfastd(argv, trial->cancelled, may_fall_back, &trial->summary, error);

@@ -33,10 +33,10 @@ struct trial_restore {
 
 /* Fails with ERROR_ARGUMENT if holdfastd is needed and cannot be found. */
 bool trial_restore_is_possible(const struct trial_restore *trial, struct error *error);
-/* Restores the point, and then deletes the temporary directory. If holdfastd falls back to an
- * earlier base backup, the trial continues, unless needs_headroom is set: it then fails with
- * ERROR_DAMAGED. Fails with ERROR_ARGUMENT if holdfastd cannot be found, the directory cannot be
- * created, or the headroom is missing. */
+/* Restores the point, and then deletes the temporary directory. If the point's base backup cannot
+ * be restored, holdfastd falls back to an earlier one. With needs_headroom, such a fallback fails
+ * with ERROR_DAMAGED. Fails with ERROR_ARGUMENT if holdfastd cannot be found, the directory cannot
+ * be created, or there is too little free space. */
 bool trial_restore_run(struct trial_restore *trial, const struct archive_point *point,
                        struct error *error);
 /* Fails with ERROR_DAMAGED if the last trial_restore_run fell back to an earlier base backup. */

@@ -38,8 +38,9 @@ bool export_can_write(const struct export *export)
 
 hf_stock_filter export_filter = HF_STOCK_FILTER;
 
-/* Reads one page. A node of an older release rejects the request for retired stock levels. Such a
- * node has no retired levels, so the plain list is used instead. */
+/* Reads one page of stock levels. A node of an older release rejects hf_list_all_stock with
+ * HF_INVALID_ARGUMENT. Such a node has no retired stock levels, so hf_list_stock returns all that
+ * it has. */
 static hf_verdict list_stocks(struct export *export, const char *page_token, hf_stock_list **page)
 {
     hf_client *client = export->cli->client;

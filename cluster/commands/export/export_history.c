@@ -66,9 +66,10 @@ static const char *const history_columns[] = {"sku",
                                               NULL};
 
 struct history_export {
+    /* --done: record the finished export in the ledger, which allows the history to be purged. */
     bool done;
-    const char *after; /* the earlier export to continue from, or NULL */
-    struct history_position position;
+    const char *after;                /* the earlier export to continue from, or NULL */
+    struct history_position position; /* the last change in `after`, or all zero */
     /* Changes after `position` were purged up to this time; 0 if none were. */
     int64_t purged_until_ms;
 };
@@ -220,11 +221,13 @@ static bool write_histories(struct export *export, const hf_stock_list *page)
     size_t count = 0;
     bool good = true;
     for (size_t i = 0; i < page->count; i++) {
+        /* Fetch only the stock levels that have changed since the --after file. */
         if (page->items[i].stock.last_index > state->position.log_index) {
             histories[count++].stock = &page->items[i].stock;
         }
     }
     for (size_t i = 0; i < FETCH_THREADS; i++) {
+        /* Each thread gets an equal, consecutive share of the histories. */
         size_t first = count * i / FETCH_THREADS;
         fetchers[i] = (struct fetcher){.export = export,
                                        .histories = histories + first,
@@ -232,6 +235,8 @@ static bool write_histories(struct export *export, const hf_stock_list *page)
     }
     run_in_parallel(fetch_first_pages, fetchers, FETCH_THREADS, sizeof fetchers[0]);
     for (size_t i = 0; i < count; i++) {
+        /* A thread leaves its remaining pages NULL after a failed call. They are never used,
+         * because writing stops at that failure. */
         good = good && write_history(export, &histories[i]);
         hf_free(histories[i].page);
     }
@@ -293,6 +298,8 @@ static bool read_position(struct export *export)
 
 enum position_search { POSITION_KEEP_SEARCHING, POSITION_FOUND, POSITION_PURGED, POSITION_MISSING };
 
+/* Looks for the change at `position` in a page of history, whose rows are in log order.
+ * POSITION_PURGED means that the history of that time is gone, so the change cannot be checked. */
 static enum position_search search_page(const struct history_position *position,
                                         const hf_history *page)
 {
@@ -323,6 +330,7 @@ static bool check_position(struct export *export)
     hf_history *page = NULL;
     enum position_search search =
         position->log_index != 0 ? POSITION_KEEP_SEARCHING : POSITION_FOUND;
+    /* A lagging node must not answer, because the change would appear to be missing. */
     if (options.consistency == HF_STALE && options.min_log_index < position->log_index) {
         options.min_log_index = position->log_index;
     }

@@ -19,11 +19,13 @@ static const char *const columns[] = {
     "closed_at",       "actor",         "reason",        "log_index", "backordered", "confirmed_at",
     "backorder_index", "backorder_sub", "overcommitted", NULL};
 
-/* The overcommitted stock levels, and the units that each is short of. An import may overcommit a
- * level by the same amount. */
+/* The overcommitted stock levels, whose orders hold more units than are there. The export records
+ * the missing units of each level, so that an import of the file may overcommit the level by the
+ * same amount. */
 static struct id_table overcommitted_levels;
 static struct buffer overcommitted_units; /* an int64_t for each key in overcommitted_levels */
 
+/* Returns the overcommitted units of the line's stock level, or 0 if there are none. */
 static int64_t overcommitted(const hf_v1_order_line *line)
 {
     uint32_t number;
@@ -40,7 +42,8 @@ static void read_overcommitted(struct cli *cli)
         hf_verdict verdict =
             CLI_CALL(cli, hf_list_overcommitted(cli->client, LIMIT_PAGE_ROWS, pages.token,
                                                 &cli->reading.options, &page));
-        if (verdict == HF_INVALID_ARGUMENT) { /* the first release has no overcommitted levels */
+        /* A node of the first release rejects this call. It has no overcommitted stock levels. */
+        if (verdict == HF_INVALID_ARGUMENT) {
             hf_free(page);
             pages.more = false;
             continue;
@@ -102,6 +105,7 @@ static void write_all(struct export *export)
     struct pages pages = pages_of(cli, export->sheet.out);
     hf_order_list *page;
     read_overcommitted(cli);
+    /* Skip the loop if read_overcommitted has failed. */
     pages.more = cli->exit_code == EXIT_CODE_DONE;
     while (pages_next(&pages)) {
         export_show_progress(export);

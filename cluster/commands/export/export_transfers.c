@@ -46,6 +46,8 @@ static bool write_transfer(struct export *export, const char *id)
         export->rows++;
     }
     hf_free(reply);
+    /* A negative verdict is a failed call. A positive one is HF_OK or a refusal, such as for a
+     * closed transfer. */
     return verdict > 0;
 }
 

@@ -20,6 +20,7 @@ static const struct table_column columns[] = {
     {.name = NULL},
 };
 
+/* Copies the current row's SKU and warehouse into `position`, if the file has both columns. */
 static bool take_stock_level(const struct table_file *file, struct history_position *position,
                              struct error *error)
 {
@@ -73,6 +74,8 @@ static bool take_rows(struct table_file *file, struct history_position *position
 
 bool history_position_read(const char *path, struct history_position *position, struct error *error)
 {
+    /* Read SKUs byte for byte, but strip the apostrophe that an export adds to protect them from
+     * spreadsheets. */
     const struct table_form form = {.exact_ids = true, .guarded_ids = true};
     struct table_file *file = table_file_open(path, columns, &form, error);
     *position = (struct history_position){0};

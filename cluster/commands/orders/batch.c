@@ -57,6 +57,8 @@ static void free_batch(struct batch *batch)
 
 /* ---- parsing the file ---- */
 
+/* Receives the request that a line's subcommand built, and adds it to the batch. The request's
+ * arrays are valid only during this call, so they are copied. */
 static void collect_request(void *user, const hf_request *given)
 {
     struct batch *batch = user;
@@ -150,7 +152,9 @@ static bool read_commands(struct batch *batch)
         if (!read_command(batch, line)) {
             batch->bad_lines++;
         }
-        if (batch->cli->exit_code == EXIT_CODE_UNREACHED) { /* a lookup failed */
+        /* Parsing a line can call the cluster, for example to look up a warehouse name. Stop if the
+         * cluster did not answer. */
+        if (batch->cli->exit_code == EXIT_CODE_UNREACHED) {
             return false;
         }
         if (batch->bad_lines == MAX_BAD_LINES) {
@@ -220,6 +224,7 @@ static void print_table(const struct batch *batch, const hf_results *results)
     struct buffer line = {0};
     for (size_t i = 0; i < results->count; i++) {
         const hf_result *result = &results->items[i];
+        /* This verdict marks a command that was not applied because another one was refused. */
         if (result->verdict == HF_BATCH_REFUSED) {
             continue;
         }
@@ -256,6 +261,7 @@ static void report_failed_call(struct batch *batch, const hf_results *results)
         number = strtoul(at + strlen("commands["), &end, 10);
         has_line = *end == ']' && number < batch->count; /* not a range such as commands[0..3] */
         if (has_line) {
+            /* Keep only the reason that follows "]: ". */
             why = end + strspn(end, "]: ");
         }
     }

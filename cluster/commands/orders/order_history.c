@@ -2,9 +2,10 @@
  * order_history.c - `holdfast order history`: shows every change to one order, across all of its
  * stock levels.
  *
- * History rows that were written under ledger version 1 are added to the ledger-wide history only
- * some time after the upgrade. Until then, a query without a SKU misses them. The command therefore
- * also searches the history of each of the order's SKUs, starting at the order's creation.
+ * The command first queries the ledger-wide history for the order id. That history can be
+ * incomplete: rows from ledger version 1 are added to it only some time after an upgrade. If the
+ * reply reports such a gap, the command also searches the history of each of the order's SKUs,
+ * which does have those rows.
  */
 #include <assert.h>
 #include <stdlib.h>
@@ -38,6 +39,8 @@ static bool read_pages(struct order_run *run, const hf_history_filter *filter)
                                                pages.token, &run->cli->reading.options, &page));
         run->pages = memory_realloc(run->pages, (run->page_count + 1) * sizeof(hf_history *));
         run->pages[run->page_count++] = page;
+        /* pages_accept reports a failed call (a negative verdict), but not a refusal (a positive
+         * one). */
         if (!pages_accept(&pages, verdict, page) && verdict > 0) {
             cli_fail(run->cli, EXIT_CODE_REFUSED, "%s: %s", hf_verdict_name(verdict),
                      hf_verdict_text(verdict));
@@ -64,7 +67,7 @@ static bool read_sku_histories(struct order_run *run, int64_t until_ms)
         filter.warehouse = order->lines[i].warehouse;
         filter.order_id = run->order_id;
         filter.since_ms = order->created_at_ms;
-        filter.until_ms = until_ms + 1;
+        filter.until_ms = until_ms + 1; /* the filter's end is exclusive */
         good = read_pages(run, &filter);
         run->incomplete_until_ms = run->pages[run->page_count - 1]->incomplete_until_ms;
     }
@@ -121,6 +124,7 @@ static void run_history(struct cli *cli)
     hf_history_filter filter = HF_HISTORY_FILTER;
     filter.order_id = run.order_id;
     if (read_pages(&run, &filter)) {
+        /* The ledger-wide history may lack rows up to this time. 0 means that it is complete. */
         int64_t until_ms = run.pages[0]->incomplete_until_ms;
         if (until_ms == 0 || read_sku_histories(&run, until_ms)) {
             show_rows(&run);

@@ -10,6 +10,7 @@
 static const char *const states[] = {"any",     "active",   "deducted", "released",
                                      "expired", "returned", NULL};
 
+/* '>' aligns a column to the right, and '?' hides it while it is empty (see table.h). */
 static const char *const headings[] = {"ORDER", "STATE",   ">LINES",     ">HELD", "?>BACKORDERED",
                                        ">SOLD", "EXPIRES", "?CONFIRMED", NULL};
 
@@ -20,6 +21,7 @@ static void tabulate_order(struct table *table, const hf_v1_order *order)
     int64_t backordered = 0;
     int64_t sold = 0;
     for (size_t i = 0; i < order->lines_count; i++) {
+        /* `open` includes the backordered units, which are not held yet. */
         held += order->lines[i]->open - order->lines[i]->backordered;
         backordered += order->lines[i]->backordered;
         sold += order->lines[i]->deducted - order->lines[i]->returned;
@@ -30,6 +32,7 @@ static void tabulate_order(struct table *table, const hf_v1_order *order)
     table_int(table, held);
     table_nonzero(table, backordered);
     table_int(table, sold);
+    /* The EXPIRES column. A confirmed order does not expire. */
     if (order->state != HF_STATE_ACTIVE) {
         table_text(table, "");
     } else if (order->confirmed_at_ms != 0) {

@@ -23,8 +23,8 @@ static void look_up_range(void *item)
 {
     struct range *range = item;
     const struct order_search *search = range->search;
-    /* With a log index, a stale read is enough: any node that has applied the index has all orders
-     * that existed at that index. */
+    /* A stale read may be answered by any node. That is safe if the caller gave a log index,
+     * because min_log_index makes the node first catch up to that index. */
     const hf_call_options options = {.consistency =
                                          search->log_index != 0 ? HF_STALE : HF_LINEARIZABLE,
                                      .min_log_index = search->log_index};

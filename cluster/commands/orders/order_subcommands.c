@@ -61,6 +61,8 @@ static bool check_order_exists(struct cli *cli, const char *order_id, const char
     return verdict == HF_OK;
 }
 
+/* Resolves the warehouses in --sources. In interactive use, also checks that the order in
+ * --replaces exists. */
 static bool check_sources_and_replaces(struct cli *cli)
 {
     return resolve_sources(cli) &&
@@ -180,10 +182,11 @@ const struct subcommand order_deduct_subcommand = {
     .sends = HF_DEDUCT,
 };
 
+/* --unseen: accept the id of an order that the ledger does not know. */
 static bool unseen;
 
 /* In interactive use, refuses to release or cancel an unknown order without --unseen. The ledger
- * would accept the command and block the order id. */
+ * would accept the command and block the order id. A release of specific lines is not checked. */
 static bool check_unseen_option(struct cli *cli)
 {
     return request.command.line_count > 0 || unseen || !cli_is_interactive(cli) ||

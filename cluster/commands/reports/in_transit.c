@@ -20,7 +20,9 @@ static bool can_continue(const struct transit_search *search)
     return search->transit->is_known && search->cli->exit_code == EXIT_CODE_DONE;
 }
 
-/* Handles a failed call. The stock on hand can be valued even if the transfers cannot be read. */
+/* Handles the verdict of a call. If the caller may not read transfers, or the cluster does not
+ * support the query, the units in transit become unknown. That is not an error, because the report
+ * can still value the stock on hand. Any other failed call is reported. */
 static void check_call(struct transit_search *search, hf_verdict verdict, const char *message)
 {
     if (verdict == HF_DENIED || verdict == HF_UNSUPPORTED || verdict == HF_REFUSED) {
@@ -31,13 +33,14 @@ static void check_call(struct transit_search *search, hf_verdict verdict, const 
     }
 }
 
+/* Adds units in transit to the sum of a destination stock level. The sum saturates at INT64_MAX. */
 static void add_units(struct transit_search *search, const char *sku, uint32_t warehouse,
                       int64_t units)
 {
     struct in_transit *transit = search->transit;
     uint32_t count = transit->levels.count;
     uint32_t level = stock_keys_add(&transit->levels, bytes_of_string(sku), warehouse);
-    if (level == count) {
+    if (level == count) { /* the stock level is new, and got the next number */
         buffer_append(&transit->units, &units, sizeof units);
     } else {
         int64_t *sums = (void *)transit->units.data;
@@ -52,13 +55,16 @@ static bool is_selected(const struct transit_search *search, const char *sku)
 
 /* ---- a past time ---- */
 
-/* Returns the units that the transfer had taken from a stock level by the filter's time, less those
- * that it had brought there. */
+/* Returns the net units that the transfer had removed from one stock level by the filter's time.
+ * The result is positive for a source, and negative for the destination. */
 static int64_t units_taken(struct transit_search *search, const hf_v1_transfer_on_its_way *transfer,
                            const char *sku, uint32_t warehouse)
 {
     const struct transit_filter *filter = search->filter;
     struct cli *cli = search->cli;
+    /* The query selects rows by booking time. A change can be booked after it occurred, so with
+     * by_occurred the search runs until the transfer was closed. For an open transfer that time is
+     * 0, which means no limit. */
     int64_t last_ms = filter->by_occurred ? transfer->closed_at_ms : filter->at_ms;
     hf_v1_list_history_request query = {.size = sizeof query,
                                         .sku = sku,
@@ -79,6 +85,7 @@ static int64_t units_taken(struct transit_search *search, const hf_v1_transfer_o
         for (size_t i = 0; is_read && i < page->count; i++) {
             const hf_v1_history_row *row = page->items[i];
             int64_t time_ms = row->occurred_at_ms != 0 ? row->occurred_at_ms : row->time_ms;
+            /* The history row of a transfer has the transfer id in order_id. */
             if ((row->op == HF_OP_TRANSFER_OUT || row->op == HF_OP_TRANSFER_IN) &&
                 time_ms <= filter->at_ms && strcmp(row->order_id, transfer->transfer_id) == 0) {
                 units -= row->on_hand_change;
@@ -88,6 +95,8 @@ static int64_t units_taken(struct transit_search *search, const hf_v1_transfer_o
     return units;
 }
 
+/* Adds the units that were in transit at the filter's time. For each SKU, these are the units that
+ * had left all sources, minus those that had reached the destination. */
 static void add_past_lines(struct transit_search *search, const hf_v1_transfer_on_its_way *transfer)
 {
     int64_t units = 0;
@@ -97,7 +106,8 @@ static void add_past_lines(struct transit_search *search, const hf_v1_transfer_o
             continue;
         }
         units += units_taken(search, transfer, sku, transfer->progress[i]->warehouse);
-        /* The lines are sorted by SKU, and one SKU can have several sources. */
+        /* One SKU can have several sources, whose lines are adjacent. After the last of them,
+         * subtract the arrivals and record the SKU. */
         if (i + 1 == transfer->progress_count || strcmp(sku, transfer->progress[i + 1]->sku) != 0) {
             units += units_taken(search, transfer, sku, transfer->to_warehouse);
             add_units(search, sku, transfer->to_warehouse, units > 0 ? units : 0);
@@ -111,6 +121,8 @@ static void add_past_lines(struct transit_search *search, const hf_v1_transfer_o
 static bool may_be_in_transit(const struct transit_filter *filter,
                               const hf_v1_transfer_on_its_way *transfer)
 {
+    /* With by_occurred, the time of creation proves nothing, because the shipment may have occurred
+     * before it was booked. */
     bool was_shipped =
         filter->at_ms == 0 || filter->by_occurred || transfer->created_at_ms <= filter->at_ms;
     bool was_closed = transfer->closed_at_ms != 0 && transfer->closed_at_ms <= filter->at_ms;
@@ -168,7 +180,9 @@ bool in_transit_read(struct in_transit *transit, struct cli *cli,
 {
     struct transit_search search = {transit, cli, filter};
     transit->is_known = true;
-    /* The closed ones come first, so that a transfer that closes meanwhile cannot count twice. */
+    /* A transfer that is closed now may have been in transit at a past time. Read closed transfers
+     * before open ones, so that a transfer that closes between the two reads is not counted
+     * twice. */
     if (filter->at_ms != 0) {
         add_transfers(&search, true);
     }

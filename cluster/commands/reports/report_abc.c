@@ -38,6 +38,7 @@ static void explain(const hf_v1_get_report_response *page)
     }
 }
 
+/* Remembers the row's SKU for --open-count, unless the SKU has no stock level to count. */
 static void collect_sku(const hf_v1_report_row *row)
 {
     if (row->stock_levels > 0) {
@@ -84,6 +85,7 @@ static bool check(struct cli *cli)
 
 static void run(struct cli *cli)
 {
+    /* The characters '>', '?' and '~' in the headings are layout flags; see table.h. */
     static const struct report_column columns[] = {
         {"sku", "SKU"},          {"abc_class", "CLASS"}, {"net_sold", ">NET SOLD"},
         {"on_hand", ">ON HAND"}, {"name", "?~NAME"},     {NULL, NULL}};

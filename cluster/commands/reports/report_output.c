@@ -8,6 +8,8 @@
 #include "commands/export/export.h"
 #include "output/readable.h"
 
+/* The caller's callback, passed through export_run to write_sheet. A sheet is the output for CSV
+ * and JSON lines. */
 struct writer {
     void (*write)(struct report_output *output, void *context);
     void *context;
@@ -24,6 +26,7 @@ static void write_sheet(struct export *export)
 void report_output_run(struct cli *cli, const struct report_column *columns,
                        void (*write)(struct report_output *output, void *context), void *context)
 {
+    /* The only operand is FILE, which never receives a table. */
     bool as_table = cli->output == OUTPUT_TABLE && cli->arguments.operand_count == 0;
     const char *names[TABLE_COLUMNS + 1] = {0};
     for (size_t i = 0; columns[i].key != NULL; i++) {
@@ -82,6 +85,7 @@ void report_real(struct report_output *output, double value)
 {
     char text[READABLE_BYTES];
     if (output->table != NULL) {
+        /* Show two decimal places for a value below 10, and one otherwise. */
         readable_decimal(value, value < 10 ? 2 : 1, text);
     } else {
         snprintf(text, sizeof text, "%.4f", value);

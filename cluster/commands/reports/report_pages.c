@@ -29,6 +29,8 @@ bool report_check_basis(struct cli *cli, const hf_v1_get_report_response *page)
                     "the node is too old for --by occurred; upgrade it, or omit the option");
 }
 
+/* Returns the maximum number of rows to write, or UINT64_MAX for all rows. `--limit 0` means all
+ * rows. */
 static uint64_t wanted_rows(const struct report_output *output, const struct report_view *view)
 {
     if (report_options.totals_only) {
@@ -55,6 +57,7 @@ static void write_footer(struct report_output *output, const struct report_view 
 {
     char first[READABLE_BYTES];
     char second[READABLE_BYTES];
+    /* A table always ends with a row of totals. CSV and JSON have that row only with --totals. */
     if (output->table != NULL || report_options.totals_only) {
         report_text(output, output->table != NULL ? "(total)" : "");
         view->write(output, page->totals);
@@ -93,8 +96,8 @@ static void write_pages(struct report_output *output, void *context)
     uint64_t shown = 0;
     query->kind = view->kind;
     while (pages_next(&pages)) {
-        /* With --totals no rows are wanted, but one is requested, because the totals come with a
-         * page. */
+        /* With --totals, `wanted` is 0. Request one row anyway, because the totals arrive only as
+         * part of a page. */
         uint64_t left = wanted > shown ? wanted - shown : 1;
         hf_v1_get_report_response *page;
         query->max_rows = left < LIMIT_REPORT_ROWS ? (int32_t)left : LIMIT_REPORT_ROWS;

@@ -12,6 +12,8 @@
 /* On a large ledger, computing one page can take many seconds. */
 #define REPORT_TIMEOUT_MS 300000
 
+/* The values of --by, which selects the time of a change: when it was booked in the ledger, or when
+ * it occurred. report_time_bases has their names. */
 enum { REPORT_BY_BOOKED, REPORT_BY_OCCURRED };
 extern const char *const report_time_bases[];
 
@@ -54,8 +56,11 @@ struct report_view {
     bool needs_all_rows;
 };
 
+/* Copies --since, --until and --by into report_options.request. Returns false after reporting a
+ * usage error. */
 bool report_check_period(struct cli *cli);
-/* Returns false after reporting an error if the node has ignored `--by occurred`. */
+/* Checks that the node has honored `--by occurred`, which an older node ignores. Returns false
+ * after reporting an error. */
 bool report_check_basis(struct cli *cli, const hf_v1_get_report_response *page);
 /* Fetches and writes the report. Returns false after reporting an error, or if the output was
  * closed before all rows were written. */

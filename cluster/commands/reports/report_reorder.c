@@ -29,9 +29,11 @@ static struct {
     struct cli *cli;
 } changes;
 
+/* Returns true if the row's stock level has too little history for a forecast. Always returns false
+ * for the row of totals, which has no SKU. */
 static bool is_too_new(const hf_v1_report_row *row)
 {
-    return row->sku[0] != '\0' && row->reorder->short_history_levels > 0; /* not in the totals */
+    return row->sku[0] != '\0' && row->reorder->short_history_levels > 0;
 }
 
 static void write_row(struct report_output *output, const hf_v1_report_row *row)
@@ -93,8 +95,8 @@ static void collect_change(const hf_v1_report_row *row)
         return;
     }
     uint32_t previous_count = changes.levels.count;
-    /* Skip duplicates. A row can appear on two pages if a sale changes its rank between the
-     * requests. */
+    /* A new stock level gets the number previous_count. Any other number is a duplicate, which is
+     * skipped. A row can appear on two pages if a sale changes its rank between the requests. */
     if (stock_keys_add(&changes.levels, bytes_of_string(row->sku), row->warehouse) ==
         previous_count) {
         buffer_append(&changes.policies, &policy, sizeof policy);
@@ -104,6 +106,8 @@ static void collect_change(const hf_v1_report_row *row)
     }
 }
 
+/* Builds the SetPolicy command for one stock level. Returns the hash from which its request id is
+ * derived. The hash includes run_ms, so that a later run is not mistaken for a retry. */
 static struct hash128 make_command(void *user, struct attempt attempt, hf_request *command)
 {
     const struct import_policy *policies = (const void *)changes.policies.data;
@@ -118,6 +122,7 @@ static struct hash128 make_command(void *user, struct attempt attempt, hf_reques
     return hash128_of_pair(bytes_of(parts, sizeof parts), bytes_of_string(key.sku));
 }
 
+/* Counts refused policies. Always returns true, which means that the command is not sent again. */
 static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
     hf_stock_key key = stock_keys_at(&changes.levels, (uint32_t)attempt.item);
@@ -157,6 +162,7 @@ static void apply_changes(struct cli *cli)
     changes.cli = cli;
     changes.run_ms = clock_wall_ms();
     snprintf(id, sizeof id, "reorder-%" PRId64, changes.run_ms);
+    /* An undo needs an import id, which older ledger versions do not support. */
     bool can_undo = import_ledger_version(cli, IMPORT_ID_VERSION) >= IMPORT_ID_VERSION;
     const struct sending sending = {.cli = cli,
                                     .count = changes.levels.count,
@@ -182,7 +188,8 @@ static bool check(struct cli *cli)
         if (*end != '\0' || !(percent >= 50 && percent <= 99.99)) {
             return cli_usage_error(cli, "--service-level must be a percentage from 50 to 99.99");
         }
-        /* The maximum is written out, so that rounding in the division cannot exceed it. */
+        /* 99.99 / 100 could be rounded to just above the maximum of 0.9999, so that case uses the
+         * literal. */
         report_options.request.service_level = percent < 99.99 ? percent / 100 : 0.9999;
     }
     return report_check_period(cli);

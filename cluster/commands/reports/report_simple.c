@@ -1,6 +1,9 @@
 /*
  * report_simple.c - `holdfast report best-sellers|turnover|accuracy|rates`: the reports that print
  * the node's rows and take no further action.
+ *
+ * Each write_* function writes all cells of a row except the first, which report_show writes. The
+ * characters '>', '?' and '~' in the headings are layout flags; see table.h.
  */
 #include "report_pages.h"
 

@@ -40,7 +40,7 @@ static void add_amount(struct valuation *sum, struct amount *total, struct amoun
     sum->overflowed |= __builtin_add_overflow(total->units, amount.units, &total->units);
 }
 
-/* `amount` may be NULL. */
+/* Writes a cell with the amount, or an empty cell if `amount` is NULL. */
 static void write_money(struct report_output *output, const money *amount)
 {
     char text[MONEY_TEXT_BYTES];
@@ -64,6 +64,8 @@ static void write_transit(const struct valuation *sum, struct amount amount, boo
     write_money(output, has_cost ? &amount.value : NULL);
 }
 
+/* Values one stock level, which has `units` on hand. Adds it to the totals and writes its row. A
+ * stock level is skipped if it is filtered out, or has no units on hand or in transit. */
 static void add_level(struct valuation *sum, const char *sku, uint32_t warehouse, int64_t units)
 {
     const hf_v1_get_report_request *filter = &report_options.request;
@@ -141,6 +143,8 @@ static void add_page_by_occurrence(struct valuation *sum, struct pages *pages)
     hf_v1_get_report_response *page;
     query.kind = HF_V1_REPORT_KIND_STOCK;
     query.by_occurred = true;
+    /* The report gives the units on hand at the end of its period, so ask for the one millisecond
+     * at at_ms. */
     query.since_ms = at_ms;
     query.until_ms = at_ms + 1;
     query.max_rows = LIMIT_REPORT_ROWS;
@@ -207,7 +211,8 @@ static void add_levels(struct valuation *sum, bool by_occurred)
             table_flush(output->table);
         }
     }
-    /* Add the destinations that were not listed because they had nothing on hand. */
+    /* Add the stock levels that have units in transit but were not on any page. For those that
+     * were, add_level has already taken the units in transit, so this call does nothing. */
     for (uint32_t i = 0; i < sum->transit.levels.count && output->cli->exit_code == EXIT_CODE_DONE;
          i++) {
         hf_stock_key key = stock_keys_at(&sum->transit.levels, i);

@@ -7,6 +7,8 @@
 
 #include "commands/import/shop_columns.h"
 
+/* A cost is an integer in millionths, so it has DECIMALS decimal places. At least SHOWN_DECIMALS of
+ * them are printed. WHOLE_DIGITS is the maximum number of digits before the decimal point. */
 enum { DECIMALS = 6, SHOWN_DECIMALS = 2, WHOLE_DIGITS = 12 };
 enum { COLUMN_SKU, COLUMN_COST };
 
@@ -47,7 +49,8 @@ static bool read_cost(const struct table_file *file, uint64_t *cost, struct erro
                                  "is not a cost; write it like 1234.50, without a sign, a "
                                  "currency or thousands separators");
     }
-    /* A cost such as "1,234" is ambiguous. "0,234" and "1234,567" are not. */
+    /* In "1,234", the comma could be a decimal comma or a thousands separator. In "0,234" and
+     * "1234,567", it can only be a decimal comma. */
     if (decimals == 3 && text.data[whole] == ',' && whole <= 3 && text.data[0] != '0') {
         return table_file_refuse(file, COLUMN_COST, error,
                                  "may have a decimal comma or a thousands separator; write it "
@@ -123,11 +126,13 @@ const char *money_text(money amount, char text[MONEY_TEXT_BYTES])
 {
     char *at = text + MONEY_TEXT_BYTES - 1;
     int decimals = DECIMALS;
-    /* Drop trailing zeros, and then write the digits from right to left. */
+    /* Drop trailing zeros, but keep SHOWN_DECIMALS decimal places. */
     for (; decimals > SHOWN_DECIMALS && amount % 10 == 0; decimals--) {
         amount /= 10;
     }
     *at = '\0';
+    /* Write the digits from right to left: all decimal places, the point, and at least one digit
+     * before the point. */
     for (int digits = 0; digits <= decimals || amount > 0; digits++) {
         if (digits == decimals) {
             *--at = '.';

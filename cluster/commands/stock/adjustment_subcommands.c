@@ -56,8 +56,9 @@ static bool take_adjustment(struct cli *cli)
     return true;
 }
 
-/* Sets `import_id` if the pending adjustment is an undo. The approval's result does not name the
- * import. Returns false after reporting that the cluster cannot be reached. */
+/* If the adjustment to approve is the undo of an import, stores that import's id in `import_id`.
+ * The id must be looked up first, because the result of the approval does not include it. Returns
+ * false after reporting that the cluster cannot be reached. Other failures are ignored. */
 static bool find_undone_import(struct cli *cli, char import_id[LIMIT_ID_BYTES + 1])
 {
     struct pages pages = pages_of(NULL, NULL);
@@ -81,8 +82,9 @@ static bool find_undone_import(struct cli *cli, char import_id[LIMIT_ID_BYTES + 
     return is_reachable;
 }
 
-/* An approval undoes only the first stock levels of an import, and covers the commands that undo
- * the rest. Returns false if one of them fails. */
+/* Finishes an approved undo. The approval itself reverts only the first stock levels of the import.
+ * This function sends further undo commands for the rest, which need no new approval. Returns false
+ * if one of them fails. */
 static bool continue_undo(struct cli *cli, const char *import_id)
 {
     hf_request undo = HF_REQUEST(HF_UNDO_IMPORT);
@@ -102,13 +104,16 @@ static bool continue_undo(struct cli *cli, const char *import_id)
 static void run_approve(struct cli *cli)
 {
     char import_id[LIMIT_ID_BYTES + 1] = "";
+    /* A collector means that this is a line of `holdfast batch`, which needs no lookup. */
     if (cli->collector == NULL && !(cli_connect(cli) && find_undone_import(cli, import_id))) {
         return;
     }
+    /* Send the approval. Only the undo of a large import can be unfinished afterwards. */
     if (!change_run_request(cli, &request).is_unfinished ||
         (import_id[0] != '\0' && continue_undo(cli, import_id))) {
         return;
     }
+    /* The undo was not finished here, because its import id is unknown or a command failed. */
     struct buffer id = {0};
     append_name(&id, bytes_of_string(import_id[0] != '\0' ? import_id : "IMPORT_ID"));
     stdout_flush();

@@ -11,8 +11,9 @@ bool has_condition;
 int from_choice = -1;
 bool has_from;
 
-/* Converts an index in condition_names, which is in the order of the enum. An option that was not
- * given (-1) yields the unspecified condition, which precedes HF_V1_CONDITION_SELLABLE. */
+/* Converts an index in condition_names to an hf_v1_condition. The enum has the order unspecified,
+ * sellable, damaged, inspection. The index -1, for an option that was not given, therefore yields
+ * "unspecified". A value above HF_V1_CONDITION_SELLABLE means damaged or in inspection. */
 static hf_v1_condition condition_of(int choice)
 {
     return (hf_v1_condition)(HF_V1_CONDITION_SELLABLE + choice);
@@ -21,6 +22,7 @@ static hf_v1_condition condition_of(int choice)
 bool check_arrival(struct cli *cli)
 {
     request.condition = condition_of(condition_choice);
+    /* Returned units can be held again only if they go back to their own warehouse as sellable. */
     bool is_redirected =
         request.has_destination || request.discard || request.condition > HF_V1_CONDITION_SELLABLE;
     return request.hold_again == NULL || !is_redirected ||
@@ -30,7 +32,8 @@ bool check_arrival(struct cli *cli)
 bool check_departure(struct cli *cli)
 {
     (void)cli;
-    /* The default is not sent, because the field requires ledger version 5. */
+    /* Leave the field unset for sellable units, which is the default. Setting it would require
+     * ledger version 5. */
     if (condition_of(from_choice) > HF_V1_CONDITION_SELLABLE) {
         request.from_condition = condition_of(from_choice);
     }
@@ -41,12 +44,15 @@ static bool check_mark(struct cli *cli)
 {
     request.condition = condition_of(condition_choice);
     request.from_condition = condition_of(from_choice);
+    /* Read N, which is operand 1 and must be at least 1. */
     if (!take_quantity(cli, 1, 1, &request.command.quantity)) {
         return false;
     }
     if (!has_condition && !request.discard) {
         return cli_usage_error(cli, "--as or --discard is required");
     }
+    /* With --discard, request.condition is unspecified, so this covers both --discard and `--as
+     * sellable`. */
     if (from_choice < 0 && request.condition <= HF_V1_CONDITION_SELLABLE) {
         return cli_usage_error(cli, "--from is required with --as sellable and with --discard: "
                                     "specify the units' current condition");

@@ -8,7 +8,7 @@
 #include "cli/subcommand.h"
 
 extern const char *const condition_names[];
-/* The index of --as in condition_names; -1 if it was not given. */
+/* The value of --as, as an index in condition_names; -1 if the option was not given. */
 extern int condition_choice;
 extern bool has_condition;
 /* The same for --from. */
@@ -30,7 +30,8 @@ extern bool has_from;
 /* Validates ARRIVAL_OPTIONS and sets request.condition. Use it as the subcommand's `check`. */
 bool check_arrival(struct cli *cli);
 
-/* The arguments are further members of the option, such as .excludes. */
+/* The --from option. Any macro arguments are extra designated initializers for the option, such as
+ * `.excludes = "from-outside"`. */
 #define FROM_CONDITION_OPTION(...)                                                                 \
     CHOICE_OPTION("from", &from_choice, "CONDITION", condition_names,                              \
                   "Move units in this condition, which they keep: sellable (the default), "        \

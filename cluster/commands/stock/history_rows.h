@@ -11,7 +11,9 @@ struct history_rows {
     struct cli *cli;
     bool multiple_levels; /* true if the rows span stock levels, so each row names its SKU */
     struct table table;
-    int64_t incomplete_until_ms; /* from the page that was added last */
+    /* Rows up to this time may be missing; 0 if none are. Copied from the page that was added
+     * last. */
+    int64_t incomplete_until_ms;
 };
 
 void history_rows_begin(struct history_rows *rows, struct cli *cli, bool multiple_levels);

@@ -4,6 +4,7 @@
 #include "cli/subcommand.h"
 #include "output/render.h"
 
+/* A text option that also accepts an empty value, which clears the field. */
 #define FIELD_OPTION(name, target, value, help_text)                                               \
     OPTION_ROW(OPTION_ANY_TEXT, const char **, name, target, .value_name = (value),                \
                .max = LIMIT_TEXT_BYTES, .help = (help_text))
@@ -30,6 +31,7 @@ const struct subcommand item_put_subcommand = {
     .sends = HF_PUT_ITEM,
 };
 
+/* '?' hides a column while it is empty, and '~' wraps it (see table.h). */
 static const char *const headings[] = {"SKU", "?BARCODE", "~NAME", NULL};
 
 static void tabulate_item(struct table *table, const hf_v1_item *item)

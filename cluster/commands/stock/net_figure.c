@@ -12,6 +12,7 @@ static bool take_word(struct bytes word, struct net_figure *figure)
     if (bytes_equal(word, BYTES_LITERAL("confirmed"))) {
         figure->confirmed = true;
     } else if (bytes_equal(word, BYTES_LITERAL("backordered"))) {
+        /* "backordered" means confirmed orders together with their backorders. */
         figure->confirmed = true;
         figure->backordered = true;
     } else if (bytes_equal(word, BYTES_LITERAL("unsellable"))) {

@@ -1,6 +1,9 @@
 /*
  * net_figure.h - the options --net-of and --orders-until, which `stock set` and `import` share.
  * They describe the units that the sender of a quantity has already subtracted from it.
+ *
+ * For example, another system has 100 units on the shelf, of which 3 belong to confirmed orders,
+ * and reports 97. With `--net-of confirmed`, the ledger adds those 3 units back.
  */
 #ifndef CLUSTER_NET_FIGURE_H
 #define CLUSTER_NET_FIGURE_H
@@ -31,11 +34,12 @@ struct net_figure {
     int64_t orders_until_ms; /* 0 if it was not given */
 };
 
-/* Parses the options, in the current time zone. A date means the start of that day, which adds the
- * fewest units, and the chosen time is printed. Returns false after reporting a usage error. */
+/* Parses the options. --orders-until is read in the current time zone. If it is only a date, the
+ * start of that day is used and printed. That choice adds back the units of the fewest orders.
+ * Returns false after reporting a usage error. */
 bool net_figure_parse(struct cli *cli, const struct net_options *options, struct net_figure *out);
 
-/* Sets the corresponding fields of a SetStock. */
+/* Sets the corresponding fields of a SetStock request. */
 void net_figure_apply(const struct net_figure *figure, hf_request *set_stock);
 
 #endif

@@ -16,6 +16,7 @@ static void fail_missing(struct cli *cli, const hf_past_stock *stock)
 {
     char time[READABLE_BYTES];
     struct buffer name = {0};
+    /* A stock level without a creation time does not exist. */
     if (stock->created_at_ms == 0) {
         fail_missing_stock(cli, stock->sku, stock->verdict);
         return;
@@ -69,6 +70,8 @@ void show_past_stocks(struct cli *cli, int64_t at_ms, const hf_stock_key *keys, 
     size_t keys_sent = 0;
     table_begin(&table, stdout, past_stock_headings);
     while (pages_next(&pages)) {
+        /* The number of keys in this call. Without keys it is 0, and the page token drives the loop
+         * instead. */
         size_t part = count - keys_sent < LIMIT_PAGE_ROWS ? count - keys_sent : LIMIT_PAGE_ROWS;
         hf_verdict verdict = CLI_CALL(
             cli,

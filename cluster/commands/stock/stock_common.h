@@ -12,7 +12,8 @@ bool check_skus(struct cli *cli);
 /* Reports that a stock level does not exist, with a hint about other warehouses. */
 void fail_missing_stock(struct cli *cli, const char *sku, hf_verdict verdict);
 
-/* Reads an operand as a quantity of at least `min`. */
+/* Parses the operand with index `operand` as a quantity of at least `min`. Returns false after
+ * reporting a usage error. */
 bool take_quantity(struct cli *cli, int operand, int64_t min, int64_t *quantity);
 
 #endif

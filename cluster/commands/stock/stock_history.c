@@ -58,10 +58,13 @@ static void show_last(struct history_run *run)
     while (left > 0 && pages_next(&pages)) {
         kept = memory_realloc(kept, (count + 1) * sizeof(hf_history *));
         read_page(run, &pages, left < LIMIT_PAGE_ROWS ? left : LIMIT_PAGE_ROWS, &kept[count]);
+        /* Subtract the rows received, without going below 0. A failed call also yields a page, and
+         * ends the loop through `pages`. */
         left -= kept[count]->count < left ? kept[count]->count : left;
         count++;
     }
     for (size_t i = 0; i < count; i++) {
+        /* For oldest first, reverse both the order of the pages and the rows within each page. */
         size_t at = run->newest_first ? i : count - 1 - i;
         if (run->cli->exit_code == EXIT_CODE_DONE) {
             history_rows_add_page(&run->rows, kept[at], !run->newest_first);

@@ -24,7 +24,8 @@
 /* ---- set, adjust ---- */
 
 /* Parses the quantity of `stock set`. A sign is refused, because a user who writes "+7" wants to
- * add 7 units, not to set the level to 7. Only a quantity that is net of orders can be negative. */
+ * add 7 units, not to set the level to 7. The exception is a minus sign with --net-of confirmed or
+ * backordered: the sender has subtracted its orders, so the result can be negative. */
 static bool parse_absolute_quantity(struct cli *cli, const char *sku, int64_t *quantity)
 {
     const char *word = cli->arguments.operands[1];
@@ -40,8 +41,9 @@ static bool parse_absolute_quantity(struct cli *cli, const char *sku, int64_t *q
     return take_quantity(cli, 1, 0, quantity);
 }
 
-/* Keeps a user at a terminal from creating a SKU such as "apple@2", which is usually a mistake for
- * warehouse 2 (warehouse.h). Scripts are not checked. Returns false after reporting an error. */
+/* Refuses to create a SKU such as "apple@2" at a terminal, because the user probably means "apple"
+ * in warehouse 2. The name is accepted if that SKU already exists, if --warehouse is given, or in a
+ * script. Returns false after reporting an error. */
 static bool check_new_sku(struct cli *cli, const hf_command *command)
 {
     if (command->warehouse != 0 || !sku_has_warehouse_suffix(command->sku) ||
@@ -178,6 +180,7 @@ static void get_stocks(struct cli *cli, const hf_stock_key *keys, size_t count)
     hf_verdict verdict =
         CLI_CALL(cli, hf_get_stocks(cli->client, keys, count, &cli->reading.options, &list));
     if (reply_accept(cli, verdict, list)) {
+        /* The first stock level that was not found sets the exit code. */
         for (size_t i = 0; i < list->count && cli->exit_code == EXIT_CODE_DONE; i++) {
             cli->exit_code = exit_code_of(list->items[i].verdict);
         }
@@ -218,6 +221,7 @@ static void run_get(struct cli *cli)
     if (at_ms != 0) {
         show_past_stocks(cli, at_ms, keys, count, NULL);
     } else if (all_warehouses) {
+        /* The time 0 selects the current quantities. */
         show_stock_sums(cli, 0);
     } else {
         get_stocks(cli, keys, count);

@@ -27,6 +27,8 @@ static void render_sum(struct json *json, const hf_v1_stock_sum *sum,
 
 /* ---- tables ---- */
 
+/* '>' aligns a column to the right, '?' hides it while it is empty, and '~' wraps it (see table.h).
+ * The last column has remarks and no title. */
 static const char *const sum_headings[] = {"SKU",        ">WAREHOUSE", ">ON HAND", ">RESERVED",
                                            ">AVAILABLE", "~",          NULL};
 static const char *const promise_headings[] = {
@@ -42,7 +44,7 @@ static void append_units(struct buffer *out, int64_t units, const char *what)
 }
 
 /* Adds a row's last cell, with remarks that explain the quantities, such as safety stock or
- * incoming units. `place` is NULL for the total row. */
+ * incoming units. `place` is the SKU's stock in one warehouse, or NULL for the total row. */
 static void tabulate_remark(struct table *table, const hf_v1_stock_place *place, int64_t incoming,
                             int64_t overdue, int64_t undated, bool shows_promisable)
 {
@@ -92,6 +94,8 @@ static void tabulate_sum(struct table *table, const hf_v1_stock_sum *sum, bool s
     int64_t backordered = 0;
     for (size_t i = 0; i < sum->places_count; i++) {
         tabulate_place(table, sum->places[i], shows_promisable);
+        /* The reply has no total of backordered units, so sum them here, saturating at
+         * INT64_MAX. */
         if (__builtin_add_overflow(backordered, sum->places[i]->stock->backordered, &backordered)) {
             backordered = INT64_MAX;
         }

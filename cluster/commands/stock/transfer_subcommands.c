@@ -32,6 +32,7 @@ static void print_outstanding_lines(struct cli *cli, const char *transfer_id)
 {
     hf_transfer_list *list;
     hf_verdict verdict = CLI_CALL(cli, hf_get_transfer(cli->client, transfer_id, NULL, &list));
+    /* HF_TRANSFER_STATE means that nothing is in transit under this id. */
     if (verdict == HF_TRANSFER_STATE) {
         puts("the transfer is complete");
     } else if (verdict == HF_OK) {
@@ -79,6 +80,8 @@ const struct subcommand transfer_ship_subcommand = {
 
 static void run_receive(struct cli *cli)
 {
+    /* With JSON output or in `holdfast batch` (which sets a collector), only send the request. The
+     * rest of this function adds notes for a person. */
     if (cli->output != OUTPUT_TABLE || cli->collector != NULL) {
         change_run_request(cli, &request);
         return;
@@ -86,7 +89,9 @@ static void run_receive(struct cli *cli)
     if (!cli_connect(cli)) {
         return;
     }
-    /* Read an earlier transfer with this id first, because a complete receipt replaces it. */
+    /* If a closed transfer has the same id, this receipt may be a duplicate, which deserves a
+     * warning. Look for that transfer before sending the receipt, because a complete receipt
+     * replaces its record. */
     const hf_v1_get_transfer_request get = {
         .size = sizeof get, .transfer_id = request.transfer_id, .closed = true};
     hf_v1_get_transfer_response *earlier;
@@ -231,6 +236,7 @@ static void print_listed_closed(struct table *table, const void *page, size_t at
     print_closed(table, ((const hf_v1_list_transfers_response *)page)->items[at]);
 }
 
+/* Prints two tables: the totals of a closed transfer, and then its lines. */
 static void tabulate_closed_lines(const hf_v1_transfer_on_its_way *transfer)
 {
     struct table table;

@@ -18,6 +18,7 @@ static struct sku_parts split_sku(const char *text)
     struct sku_parts parts = {0};
     struct error ignored;
     const char *at = strrchr(text, '@');
+    /* The '@' must be followed directly by a digit, not by a sign. */
     if (at != NULL && at[1] >= '0' && at[1] <= '9' &&
         parse_number("", at + 1, 0, UINT32_MAX, &parts.warehouse, &ignored)) {
         parts.sku = bytes_of(text, (size_t)(at - text));

@@ -9,6 +9,7 @@
 #include "output/render.h"
 #include "output/tabulate.h"
 
+/* A text option that also accepts an empty value, which clears the field. */
 #define FIELD_OPTION(name, target, value, help_text)                                               \
     OPTION_ROW(OPTION_ANY_TEXT, const char **, name, target, .value_name = (value),                \
                .max = LIMIT_TEXT_BYTES, .help = (help_text))
@@ -17,6 +18,8 @@ static bool disable;
 
 static bool check_put(struct cli *cli)
 {
+    /* --enable sets request.enabled, and --disable leaves it false. With neither option, the field
+     * is not sent. */
     request.has_enabled = request.enabled || disable;
     return resolve_warehouse(cli, "the warehouse", cli->arguments.operands[0], 1,
                              &request.command.warehouse);

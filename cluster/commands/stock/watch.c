@@ -30,9 +30,8 @@ struct watch_run {
     hf_history_op ops[LIMIT_WATCHED];
     int64_t exit_after; /* the number of events to show; 0 means no limit */
     int64_t shown;
-    bool is_served; /* true while a node serves the feed; otherwise the outage began at
-                       outage_start_ns */
-    uint64_t outage_start_ns;
+    bool is_served;           /* true while a node serves the feed */
+    uint64_t outage_start_ns; /* when the outage began, while is_served is false */
     bool reported_outage;
     char *position; /* the position of the last event; "" before the first */
 };
@@ -98,6 +97,7 @@ static void tabulate_warehouse_change(struct table *table, const hf_v1_watch_eve
 static void show(struct watch_run *run, const hf_event *event)
 {
     const hf_v1_watch_event *message = hf_event_message(event);
+    /* A warehouse that is enabled or disabled is an event too, although it has no `op`. */
     bool is_event = event->op != 0 || (message != NULL && message->warehouse_change != NULL);
     bool position_changed = strcmp(run->position, event->position) != 0;
     if (position_changed) {
@@ -133,6 +133,8 @@ static void show(struct watch_run *run, const hf_event *event)
 static bool keep_waiting(struct watch_run *run, const hf_event *event)
 {
     uint64_t waited_ms = (clock_now_ns() - run->outage_start_ns) / 1000000;
+    /* The position is empty until a node has answered. After that, an outage is reported once it
+     * has lasted a second, and never ends the command. */
     if (run->position[0] == '\0' && waited_ms >= (uint64_t)run->cli->timeout_ms) {
         cli_fail_call(run->cli, event->verdict, event->message, NULL);
         return false;
@@ -235,6 +237,7 @@ static bool take_ops(struct watch_run *run, const char *text)
     for (const char *at = text; at != NULL;) {
         size_t len = strcspn(at, ",");
         int op = 1;
+        /* Find the operation whose name is the `len` characters at `at`. */
         while (op <= LAST_OP && (!is_op(op) || strlen(op_name(op)) != len ||
                                  strncasecmp(op_name(op), at, len) != 0)) {
             op++;
