@@ -54,6 +54,7 @@ static void print_faults(const struct history *history)
         }
     }
     printf("faults       %u", faults);
+    /* Print each name once, at its first occurrence, with the number of windows that have it. */
     for (uint32_t i = 0; i < count; i++) {
         const struct bytes name = windows[i].name;
         uint32_t times = 0;

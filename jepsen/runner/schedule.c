@@ -1,7 +1,12 @@
 /*
- * schedule.c - generates the fault schedule of a run. It fills the run with chapters, and each
- * chapter with storms (see schedule.h). Generation cannot fail. A schedule that violates an
- * invariant is a bug, and triggers an assertion.
+ * schedule.c - generates the fault schedule of a run (see schedule.h).
+ *
+ * A "storm" is a period with one or more overlapping faults, and is followed by a quiet period.
+ * A "chapter" is a series of storms that share limits on their length and number of faults. The
+ * run is filled with chapters, and each chapter with storms.
+ *
+ * Generation cannot fail. A schedule that violates an invariant is a bug, and triggers an
+ * assertion.
  */
 #include "schedule.h"
 
@@ -56,6 +61,8 @@ static void fill_bag(struct bag *bag, const struct nemesis *const *list, uint32_
     bag->left_count = 0;
     for (uint32_t i = 0; i < count; i++) {
         if (nemesis_is_among(list[i], bag->choice->among, bag->choice->count)) {
+            /* Insert at a random position, and move the entry that was there to the end. If that
+             * position is the end itself, the second assignment overwrites the first. */
             uint32_t at = (uint32_t)draw(random, 0, bag->left_count);
             bag->left[bag->left_count++] = bag->left[at];
             bag->left[at] = list[i];
@@ -63,6 +70,8 @@ static void fill_bag(struct bag *bag, const struct nemesis *const *list, uint32_
     }
 }
 
+/* Returns whether the nemesis may overlap those in `chosen`. Its kind must differ from theirs. A
+ * nemesis with `destroys` always runs alone, so only chosen[0] can be one. */
 static bool is_compatible(const struct nemesis *nemesis, const struct nemesis *const *chosen,
                           uint32_t count)
 {
@@ -176,6 +185,8 @@ void schedule_make(struct schedule *schedule, const struct schedule_choice *choi
     *schedule = (struct schedule){.acts = NULL};
     int64_t at_ms = FIRST_QUIET_MS;
     add_act(schedule, at_ms, ACT_DIGESTS, NULL);
+    /* The bag starts with only the nemeses that must run first. take_from_bag refills it with
+     * all of them. */
     fill_bag(&bag, choice->first, choice->first_count, &random);
     while (choice->count > 0) {
         int64_t length_ms = draw(&random, chapter.storm_ms / 2, chapter.storm_ms);

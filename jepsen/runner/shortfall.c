@@ -10,7 +10,8 @@ bool shortfall_find(struct shortfall *shortfall, const char *path,
     if (history == NULL) {
         return false;
     }
-    history->torn = false; /* a client may be writing the last line right now */
+    /* Ignore an incomplete last line, because a client may be writing it right now. */
+    history->torn = false;
 
     struct check enough;
     struct check recovery;
@@ -19,6 +20,7 @@ bool shortfall_find(struct shortfall *shortfall, const char *path,
     check_begin(&recovery, "recovery", history);
     check_recovery(&recovery, history, options);
 
+    /* Verdicts are ordered by severity: skipped, valid, unknown, invalid. */
     const struct check *worst = recovery.verdict > enough.verdict ? &recovery : &enough;
     int64_t answered = check_fact(&enough, "ok") + check_fact(&enough, "refused");
     *shortfall = (struct shortfall){

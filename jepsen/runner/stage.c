@@ -14,8 +14,10 @@
 #define CLIENT_HOSTS_MAX  8
 #define CLIENT_TIMEOUT_MS 3000
 #define DISK_BYTES        (UINT64_C(1) << 30) /* the image is a sparse file */
-#define ELECTION_MS       500 /* the default of 300 is too short when everything shares two cores */
+/* The election timeout. The default of 300 ms is too short if all processes share two cores. */
+#define ELECTION_MS 500
 
+/* Moves the calling thread into the network namespace of the client's host. */
 static bool enter(void *context, uint32_t client_number, struct error *error)
 {
     const struct stage *stage = context;
@@ -127,7 +129,7 @@ bool stage_end_nodes(struct stage *stage, struct error *error)
 void stage_close(struct stage *stage)
 {
     load_close(stage->load);
-    nodes_close(stage->nodes, true);
+    nodes_close(stage->nodes, true); /* true keeps the contents of the disks */
     network_close(stage->network);
 }
 

@@ -3,9 +3,13 @@
  * acts, it calls the periodic callback of each active fault. When the time is up, it stops all
  * faults that are still active.
  *
- * A slow act delays all later ones, and storms that would then begin after the end of the run are
- * skipped. A fault that has begun keeps its planned length, so that a busy machine does not make it
- * harmless.
+ * A slow act delays all later ones, and storms that would then begin after the end of the run
+ * are skipped. A fault that has begun keeps its planned length, so that a busy machine does not
+ * make it harmless.
+ *
+ * Each fault has its own random generator. It is copied into storm->context before each call of
+ * the nemesis, and copied back after `start` and `tick`. The functions here return STORM_OVER to
+ * mean that nothing went wrong.
  */
 #include "storm.h"
 
@@ -275,6 +279,7 @@ enum storm_end storm_run(struct storm *storm, const struct schedule *schedule, i
     for (uint32_t i = 0; end == STORM_OVER && i < schedule->count; i++) {
         const struct act *act = &schedule->acts[i];
         int64_t due_ms = act->at_ms + total_delay_ms;
+        /* After the end of the run, continue only to finish a storm that has begun. */
         if (due_ms > time_ms && storm->active_count == 0) {
             break;
         }

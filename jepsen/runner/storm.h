@@ -40,7 +40,8 @@ struct storm {
     /* Stopped faults whose `finish` must run before the next health check. */
     struct active_fault unfinished[8];
     uint32_t unfinished_count;
-    uint32_t exited_id; /* a node that exited without cause, or 0 */
+    /* A node that exited while no fault allowed that, or 0. */
+    uint32_t exited_id;
     int exited_status;
     int64_t exited_at_ms; /* time at which that exit was noticed */
 };

@@ -104,6 +104,8 @@ static int make_file(const char *path, uint64_t bytes, struct error *error)
     return fd;
 }
 
+/* Attaches `file` to a free loop device. `control` is the descriptor of LOOP_CONTROL. With
+ * LO_FLAGS_AUTOCLEAR, the device detaches itself when its last user closes it. */
 static bool attach(struct disk *disk, int control, int file, struct error *error)
 {
     const struct loop_config config = {.fd = (uint32_t)file, .info.lo_flags = LO_FLAGS_AUTOCLEAR};

@@ -43,8 +43,8 @@
 #define PACKET_BYTES (sizeof(struct virtio_net_hdr) + NETWORK_MTU)
 /* Maximum number of packets read from one host before the switch moves on to the next. */
 #define BATCH_PACKETS 64
-/* Memory limits for delayed packets. The limit per link is the most that ten connections can have
- * in flight. The total is what a test machine can spare. */
+/* Memory limits for delayed packets. The limit per link is about as much data as ten connections
+ * can have in flight. The total limit is the memory that a test machine can spare. */
 #define LINK_DELAYED_BYTES_MAX    ((size_t)16 << 20)
 #define NETWORK_DELAYED_BYTES_MAX ((size_t)256 << 20)
 /* Maximum queuing delay on a rate-limited link. A real router would not queue packets for longer,
@@ -108,6 +108,8 @@ static void heap_push(struct network *network, struct delayed_packet delayed_pac
     network->heap[at] = delayed_packet;
 }
 
+/* Removes and returns the earliest packet. The last packet then sinks from the root to its
+ * place. */
 static struct delayed_packet heap_pop(struct network *network)
 {
     struct delayed_packet first = network->heap[0];
@@ -274,6 +276,8 @@ static void *run_switch(void *argument)
     struct epoll_event events[NETWORK_HOSTS + 1];
     for (;;) {
         struct timespec timeout = {0};
+        /* Wake up when the earliest delayed packet is due. Only this thread uses the heap, so no
+         * lock is needed. */
         if (network->heap_count > 0) {
             uint64_t now = (uint64_t)clock_now_ns();
             uint64_t due = network->heap[0].due_ns;

@@ -81,6 +81,8 @@ static bool open_device(struct network_host *host, const char *device, struct er
     if (host->device_fd < 0) {
         return error_set(error, "%s: %s", TUN_DEVICE, strerror(errno));
     }
+    /* Each packet is preceded by a virtio header and nothing else. With checksum offloading
+     * (TUN_F_CSUM), the kernel then does not have to compute checksums. */
     request.ifr_flags = IFF_TUN | IFF_NO_PI | IFF_VNET_HDR;
     if (ioctl(host->device_fd, TUNSETIFF, &request) != 0 ||
         ioctl(host->device_fd, TUNSETOFFLOAD, (unsigned long)TUN_F_CSUM) != 0) {
@@ -99,6 +101,7 @@ static bool configure(const struct network_host *host, const char *device, uint3
     }
     request.ifr_mtu = (int)mtu;
     bool ok = ioctl(control, SIOCSIFMTU, &request) == 0;
+    /* ifr_mtu and ifr_qlen share a union, so they are set one after the other. */
     request.ifr_qlen = QUEUE_PACKETS;
     ok = ok && ioctl(control, SIOCSIFTXQLEN, &request) == 0 &&
          set_address(control, SIOCSIFADDR, device, host->address) &&

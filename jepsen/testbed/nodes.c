@@ -165,14 +165,15 @@ static bool wait_exit(struct nodes *nodes, struct node *node, int timeout_ms, in
     return got == node->pid;
 }
 
-/* Sends `signal` to a running or paused node, and waits for it to exit. Returns false on timeout.
- * The exit is noted in the node's log unless it is the expected result of the signal
- * `expected_signal`. */
+/* Sends `signal` to a running or paused node, and waits for it to exit. Returns false on
+ * timeout. The exit is judged as if `expected_signal` had been sent (see is_expected_exit), and
+ * an unexpected one is noted in the node's log. */
 static bool signal_and_wait(struct nodes *nodes, struct node *node, int signal, int expected_signal,
                             uint32_t timeout_ms)
 {
     (void)kill(node->pid, signal);
     if (node->process_state == NODE_PAUSED) {
+        /* A stopped process must resume before it can handle the signal. */
         (void)kill(node->pid, SIGCONT);
     }
     return wait_exit(nodes, node, (int)timeout_ms, expected_signal);
@@ -365,6 +366,7 @@ bool nodes_set_clock(struct nodes *nodes, uint32_t id, const char *offset, struc
 
 uint32_t nodes_max_id(const struct nodes *nodes)
 {
+    /* Node N runs on host N, and the last host is the operator's. */
     return nodes->operator_host - 1 < NODES_MAX ? nodes->operator_host - 1 : NODES_MAX;
 }
 

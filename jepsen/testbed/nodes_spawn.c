@@ -115,14 +115,17 @@ static void build_environment(const struct nodes *nodes, const struct node *node
         strings_add(strings, nodes_format("DISK_FAULTS=%s", node->disk_faults));
     }
     if (faketime != NULL) {
+        /* Reread the clock file every second, and leave the monotonic clock and file times
+         * alone. */
         strings_add(strings, nodes_format("FAKETIME_TIMESTAMP_FILE=%s", node->clock));
         strings_add(strings, memory_strdup("FAKETIME_CACHE_DURATION=1"));
         strings_add(strings, memory_strdup("FAKETIME_DONT_FAKE_MONOTONIC=1"));
         strings_add(strings, memory_strdup("NO_FAKE_STAT=1"));
     }
-    /* Limit the memory, because the nodes share this machine and larger write buffers would be
-     * flushed less often during a run. Use the environment, because an earlier release would reject
-     * the flag. */
+    /* Give each node its share of this machine's memory, but no more than
+     * FULL_BUFFERS_MEMORY_BYTES. More memory would mean larger write buffers, which a run would
+     * flush less often. The limit is passed in the environment, because an earlier release of
+     * holdfastd would reject the flag. */
     uint64_t memory = machine_default_memory(nodes->initial_members);
     if (memory > FULL_BUFFERS_MEMORY_BYTES) {
         memory = FULL_BUFFERS_MEMORY_BYTES;

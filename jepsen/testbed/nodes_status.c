@@ -47,6 +47,8 @@ const char *nodes_endpoints(struct nodes *nodes)
     pthread_mutex_lock(&nodes->mutex);
     if (nodes->endpoints == NULL) {
         nodes->endpoints = format_endpoints(nodes);
+        /* Other threads may still use the earlier lists, so every list is kept until
+         * nodes_close. */
         nodes->endpoint_lists =
             memory_realloc(nodes->endpoint_lists,
                            (nodes->endpoint_list_count + 1) * sizeof *nodes->endpoint_lists);
@@ -283,6 +285,7 @@ bool nodes_raise_ledger(struct nodes *nodes, uint32_t version, uint32_t timeout_
     hf_client *client = nodes_operator(nodes, error);
     while (client != NULL) {
         hf_upgrade *upgrade;
+        /* Version 0 asks for the highest version that all nodes support. */
         hf_verdict verdict = hf_raise_ledger_version(client, 0, NULL, &upgrade);
         bool is_raised = verdict == HF_OK && upgrade->ledger_version >= version;
         if (!is_raised) {

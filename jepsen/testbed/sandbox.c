@@ -99,6 +99,7 @@ static bool set_up(struct error *error)
 static void run_init(int channel, const sigset_t *signals_before)
 {
     struct error error = {.text = ""};
+    /* With no events requested, poll still reports POLLHUP if the parent's end is closed. */
     struct pollfd parent = {.fd = channel, .events = 0};
     if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || poll(&parent, 1, 0) < 0) {
         error_set(&error, "can't ask to end with the parent: %s", strerror(errno));
@@ -141,9 +142,10 @@ bool sandbox_enter(struct error *error)
     (void)fflush(NULL); /* otherwise both processes would write the buffered output */
     (void)sigprocmask(SIG_BLOCK, &set, &before);
 
-    /* Use clone rather than unshare and fork. After a failure, unshare would leave the caller
-     * unable to fork again. Init does not need the C library's fork handling, and it creates the
-     * run process with a normal fork. */
+    /* This is a fork whose child is the first process of a new PID namespace. unshare followed
+     * by fork is not used, because a failed setup would leave the caller unable to fork again.
+     * The raw system call skips the C library's fork handlers, which init does not need. Init
+     * creates the run process with a normal fork. */
     long init = syscall(SYS_clone, (unsigned long)(CLONE_NEWPID | SIGCHLD), NULL, NULL, NULL, 0UL);
     if (init == 0) {
         (void)close(channel[0]);
@@ -158,6 +160,8 @@ bool sandbox_enter(struct error *error)
             error_set(error, "the first process of the namespace ended before it had set it up");
         }
         int code = wait_for((pid_t)init);
+        /* An empty error means that the setup succeeded and the run has ended, so exit with its
+         * status. */
         if (error->text[0] == '\0') {
             _exit(code);
         }

@@ -95,6 +95,7 @@ static void continue_order(struct shop *shop, struct client *client, uint32_t cl
             shop_keep_open(shop, client_number, &order, 0);
         }
     } else if (draw < 65) {
+        /* Half of these partial Deducts are final, and so release the rest of the order. */
         shop_deduct_part(shop, client, client_number, &order, draw < 60);
     } else if (draw < 75) {
         edit(shop, client, client_number, order);

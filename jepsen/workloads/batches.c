@@ -31,6 +31,8 @@ static void *batches_open(const struct workload_options *options)
 
 enum batch_action { HOLD, SELL, RELEASE, CANCEL };
 
+/* Formats the id of one of the batch's three ledger orders. `order` describes the whole batch,
+ * and `part` is the index of a line in it. */
 static void format_part_id(char *name, const struct shop_order *order, uint32_t part)
 {
     snprintf(name, SHOP_NAME, "%.40s-%c", order->id, (char)('0' + part));
@@ -112,6 +114,7 @@ static void read_random(struct shop *shop, struct client *client)
         client_read_order(client, name, NULL, NULL);
         return;
     }
+    /* Round down to the first SKU of the group. */
     uint32_t first = shop_draw_sku(shop, random) / GROUP * GROUP;
     hf_line stocks[GROUP];
     uint32_t count = 0;
@@ -148,6 +151,8 @@ static bool batches_end(void *shared, struct client *client, uint32_t client_num
 {
     struct shop *shop = shared;
     uint64_t parts = shop_order_count(shop) * GROUP;
+    /* The clients take the ledger orders in turn. Number i is part i % GROUP of batch i / GROUP
+     * + 1, because batches are numbered from 1. */
     for (uint64_t i = client_number; i < parts; i += shop_client_count(shop)) {
         struct shop_order order;
         char name[SHOP_NAME];

@@ -28,8 +28,9 @@ static void *checkout_open(const struct workload_options *options)
     return shop_open(&shape, options);
 }
 
-/* Schedules the client's next step for the cart. For some carts it is due just before or after the
- * hold expires. Releases the cart if the client has too many open orders. */
+/* Schedules the client's next step for the cart. For 30% of the carts it is due within 300 ms of
+ * the hold's expiry, and otherwise within the first third of the TTL. Releases the cart if the
+ * client has too many open orders. */
 static void schedule_next_step(struct shop *shop, struct client *client, uint32_t client_number,
                                const struct shop_order *cart)
 {
@@ -109,6 +110,7 @@ static void continue_cart(struct shop *shop, struct client *client, uint32_t cli
     } else if (draw < 80) {
         pay(shop, client, client_number, cart);
     } else if (draw < 92) {
+        /* Half of the cancelled carts then receive a late payment. */
         if (shop_cancel(shop, client, client_number, cart) == CLIENT_OK && draw < 86) {
             pay(shop, client, client_number, cart);
         }

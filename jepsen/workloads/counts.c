@@ -1,12 +1,13 @@
 /*
- * counts.c - a workload of stock counts during sales. Each client occasionally counts two SKUs. It
- * opens a count, submits the counted quantities, and posts the count, with other work in between.
- * Meanwhile other clients sell, receive and count the same SKUs, so some counts are stale when they
- * are posted.
+ * counts.c - a workload of stock counts during sales. Each client occasionally counts two SKUs.
+ * It opens a count, submits the counted quantities, and posts the count, with other work in
+ * between. Meanwhile other clients sell, receive and count the same SKUs, so some counts are
+ * stale when they are posted.
  *
  * A counted quantity is often off by a unit or two, and sometimes half or all of the stock is
- * missing. The stock may then be overcommitted, and the orders that are paid first get the
- * remaining units. If more units were sold since than were found, deliveries repay the shortfall.
+ * missing. More units may then be reserved than are on hand, and the orders that are paid first
+ * get the remaining units. If more units were sold between the submission and the posting than
+ * the count found, later deliveries repay that shortfall.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -142,6 +143,7 @@ static void post(struct counts *counts, struct client *client, uint32_t client_n
     struct stock_count_task *task = &counts->tasks[client_number];
     hf_line lines[SKUS_PER_COUNT];
     fill_count_lines(counts, task, lines);
+    /* A PostCount may list its SKUs or omit them. Both forms are used. */
     enum client_outcome outcome =
         send_count_command(counts, client, client_number, (hf_request)HF_REQUEST(HF_POST_COUNT),
                            draw_permille(random, 500) ? lines : NULL);

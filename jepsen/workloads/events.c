@@ -24,8 +24,9 @@ static void *events_open(const struct workload_options *options)
     return shop_open(&shape, options);
 }
 
-/* Assigns the roles to pairs of clients. Every second client lets the library retry (load.h), so
- * both roles get clients with and without retries. */
+/* Clients 0 and 1 place orders, 2 and 3 consume, and so on. The roles alternate in pairs because
+ * only odd-numbered clients let the library retry (load.h). Each role thus has clients with and
+ * without retries. */
 static bool is_consumer(uint32_t client_number)
 {
     return client_number / 2 % 2 == 1;
@@ -61,8 +62,10 @@ static void events_step(void *shared, struct client *client, uint32_t client_num
     }
 }
 
-/* Reads the change feed to its end after all writes have stopped. The consumer has caught up when a
- * new stream has no more events, and reports a state that is newer than the start of this call. */
+/* Reads the change feed to its end after all writes have stopped. Each attempt opens a new
+ * stream. If the stream has no more events, it reports `age_ms`, and the consumer then has every
+ * change up to the time requested_ms - age_ms. The consumer has caught up once that time is not
+ * before the start of this call. */
 static bool catch_up(const struct shop *shop, struct client *client, uint32_t client_number,
                      struct error *error)
 {

@@ -24,8 +24,8 @@ static void *expiry_open(const struct workload_options *options)
     return shop_open(&shape, options);
 }
 
-/* Returns the time at which to return to an order. It is usually between 90% and 120% of the
- * TTL. */
+/* Returns the time at which to revisit an order. Four times in five, the wait is between 90% and
+ * 120% of the TTL. Otherwise it is anywhere below the TTL. */
 static int64_t draw_due_ns(struct random *random)
 {
     int64_t span_ms = TTL_MS / 10;

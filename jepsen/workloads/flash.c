@@ -26,6 +26,7 @@ static void flash_step(void *shared, struct client *client, uint32_t client_numb
     if (draw < 45) {
         trade_make_order(shop, client, client_number);
     } else if (draw < 75) {
+        /* The zeros mean no partial commands and no edits. */
         trade_finish_order(shop, client, client_number, 0, 0);
     } else if (draw < 90) {
         shop_adjust(shop, client, client_number, shop_draw_sku(shop, client_random(client)), 1,

@@ -78,8 +78,8 @@ static void fill_cart(struct shop *shop, struct client *client, uint32_t client_
     }
 }
 
-/* Returns the units of a shipped order and holds them for a second order, which is deducted at
- * once. */
+/* Simulates a failed shipment. Sends a ReturnOrder for the order's sold units, which also holds
+ * them for a second order. Then deducts the second order. */
 static void ship_again(struct shop *shop, struct client *client, uint32_t client_number,
                        const struct shop_order *order)
 {
@@ -123,6 +123,7 @@ static void continue_order(struct shop *shop, struct client *client, uint32_t cl
             shop_keep_open(shop, client_number, &bought, 0);
         }
     } else if (draw < 85) {
+        /* Some of the paid orders then have a failed shipment. */
         if (shop_deduct(shop, client, client_number, &order) == CLIENT_OK && draw < 60) {
             ship_again(shop, client, client_number, &order);
         }

@@ -68,6 +68,7 @@ static void holds_step(void *shared, struct client *client, uint32_t client_numb
     if (shop_resolve_in_doubt(holds->shop, client, client_number)) {
         return;
     }
+    /* Read a history in 2% of the steps, unless the client has used up its budget of rows. */
     if (draw_permille(client_random(client), 20) &&
         holds->rows[client_number] < ROWS_PER_OPERATION * client_operations(client)) {
         read_set(holds, client, client_number);

@@ -83,7 +83,8 @@ static void deduct_part(struct idempotency *idempotency, struct client *client,
     snprintf(request, sizeof request, "d%" PRIx64 "-%" PRIu64 "-%" PRIu32, idempotency->seed,
              order->number, part);
     hf_line line = order->lines[part % order->line_count];
-    /* The normal quantity is at most the line's, and the conflicting one is above it. */
+    /* A normal part takes from 1 unit up to the line's quantity. A conflicting one takes one
+     * unit more than the line's quantity, so the two always differ. */
     line.quantity = 1 + (conflicting ? line.quantity : part % line.quantity);
     hf_command deduct = {.kind = HF_DEDUCT, .lines = &line, .line_count = 1, .request_id = request};
     shop_command(idempotency->shop, client, client_number, order, deduct);
@@ -108,12 +109,15 @@ static void send_duplicate(struct idempotency *idempotency, struct client *clien
     } else if (draw < 75) {
         shop_release(shop, client, client_number, &order);
     } else {
+        /* About a third of these have conflicting contents. */
         deduct_part(idempotency, client, client_number, &order, draw >= 92);
     }
 }
 
 /* ---- restocks ---- */
 
+/* Sends the restock with this number. If `conflicting` is true, it has the same request id but
+ * one more unit. */
 static void restock(struct idempotency *idempotency, struct client *client, uint32_t client_number,
                     uint64_t number, bool conflicting)
 {

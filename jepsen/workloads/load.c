@@ -106,6 +106,7 @@ static bool run_steps(struct worker *worker)
     const struct load_options *options = &load->options;
     struct client *client = atomic_load(&worker->client);
     uint32_t rate = rate_of(options);
+    /* The time between two operations of one client. `rate` is the total over all clients. */
     int64_t interval_ns = rate > 0 ? INT64_C(1000000000) * options->client_count / rate : 0;
     /* Spread the first steps of the clients evenly over one interval. */
     int64_t due_ns = recorder_now_ns(options->recorder) +

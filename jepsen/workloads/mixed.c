@@ -23,6 +23,7 @@ static const struct part {
 };
 #define PARTS (sizeof parts / sizeof *parts)
 
+/* The shared state is an array that holds the shared state of each workload in `parts`. */
 static void *mixed_open(const struct workload_options *options)
 {
     void **shared = memory_alloc(PARTS * sizeof *shared);

@@ -1,10 +1,11 @@
 /*
- * queries.c - a workload that reads stock levels, availability, orders and histories while orders
- * are placed. Reads are linearizable or stale. Some set a minimum log index, which is either the
- * highest that the client has seen or slightly beyond it.
+ * queries.c - a workload that reads stock levels, availability, orders and histories while
+ * orders are placed. Reads are linearizable or stale. Some set a minimum log index, which is
+ * either the highest that the client has seen or slightly beyond it.
  *
- * Every third client only reads, and never sets a minimum index. A client that also writes would
- * block while its node is partitioned, and so would see few of that node's responses.
+ * Every third client only reads, and never sets a minimum index. These clients keep getting
+ * responses from a node that is partitioned from the others. A client that writes would block
+ * there, and so would record few of that node's responses.
  */
 #include "trade.h"
 
@@ -22,6 +23,7 @@ static void *queries_open(const struct workload_options *options)
     return shop_open(&shape, options);
 }
 
+/* Picks the consistency level and the minimum log index of a read. */
 static hf_call_options draw_freshness(struct client *client, bool is_read_only)
 {
     struct random *random = client_random(client);

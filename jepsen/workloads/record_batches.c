@@ -38,8 +38,9 @@ static void invoke(struct client *client, struct batch *batch, const hf_request 
     }
 }
 
-/* Records the completions in reverse order. The first command comes last, because an :info
- * completion for it changes the client's process number. */
+/* Records the completions, and returns the outcome of the whole batch. The order is reversed so
+ * that the first command comes last. That command runs under the client's own process number,
+ * which an :info completion changes. */
 static enum client_outcome complete(struct client *client, const struct batch *batch,
                                     const hf_request *requests, const hf_results *results)
 {
@@ -53,6 +54,8 @@ static enum client_outcome complete(struct client *client, const struct batch *b
             continue;
         }
         struct recording_storage storage;
+        /* The commands share one buffer for their lines, so the lines of `invocation` may have
+         * been overwritten. Convert the request again to restore them. */
         struct event with_lines = recording_invocation(client, &requests[i]);
         size_t placed_count;
         const hf_line *placed = hf_placed_lines_at(results, i, &placed_count);
@@ -60,6 +63,7 @@ static enum client_outcome complete(struct client *client, const struct batch *b
             recording_answer(client, &with_lines, result, placed, placed_count, &storage);
         outcome = recording_complete(client, invocation, &answer);
     }
+    /* A verdict above HF_OK is a refusal by the ledger. A negative one means no response. */
     return results->verdict > HF_OK ? CLIENT_REFUSED : outcome;
 }
 

@@ -101,7 +101,9 @@ static const char *name_of(const hf_request *request)
     return request->command.order_id;
 }
 
-/* Returns false for the commands that their order id alone makes idempotent. */
+/* Returns whether the command needs a request id to be idempotent. The order id alone is enough
+ * for a DeductNow, for a Reserve that is not an edit, and for a Deduct or Release of a whole
+ * order. */
 static bool needs_request_id(const hf_request *request)
 {
     switch (request->command.kind) {
@@ -184,6 +186,8 @@ struct event recording_invocation(struct client *client, const hf_request *reque
         .condition = request->discard || request->lost ? CONDITION_DISCARDED
                                                        : condition_of(request->condition),
     };
+    /* Most commands have lines. The others name a single stock level in their own fields, and
+     * the history stores that as one line. */
     if (!function_is_stock_command(invocation.function) &&
         invocation.function != FUNCTION_MARK_STOCK && !completes) {
         invocation.lines = recording_lines(client, command->lines, command->line_count);
@@ -251,6 +255,7 @@ struct event recording_answer(struct client *client, const struct event *invocat
     return answer;
 }
 
+/* Returns the total change of on_hand that an UndoImport reports. */
 static int64_t correction_of(const hf_result *result)
 {
     const hf_v1_command_result *message = hf_result_message(result);

@@ -71,6 +71,7 @@ static struct received receive_events(struct client *client, uint32_t wait_ms)
     while (more && received.verdict == HF_OK && received.count < EVENTS_MAX) {
         hf_event *event;
         int64_t left_ms = until_ms - clock_now_ms();
+        /* Wait at least 1 ms, because a timeout of 0 would select the client's default. */
         received.verdict =
             hf_watch_next(client->watch, left_ms > 1 ? (uint32_t)left_ms : 1, &event);
         if (received.verdict == HF_OK) {
@@ -79,6 +80,7 @@ static struct received receive_events(struct client *client, uint32_t wait_ms)
             received.age_ms = event->age_ms;
         }
         const hf_v1_watch_event *message = hf_event_message(event);
+        /* An event without any change means that the stream has nothing more for now. */
         more = message != NULL && (message->change != NULL || message->warehouse_change != NULL);
         /* Keep only events that have a history row, because the checkers compare the events with
          * the stock history. */
@@ -132,9 +134,11 @@ enum client_outcome client_read_events(struct client *client, const struct clien
         completion.log_index =
             received.count > 0 ? completion.rows[received.count - 1].log_index : 0;
         *age_ms = opens_stream ? received.age_ms : -1;
-        completion.age_ms = *age_ms + 1; /* 0 means that no age was reported */
+        /* The history uses 0 for "no age", so store the age plus 1. That turns -1 into 0. */
+        completion.age_ms = *age_ms + 1;
         outcome = recording_complete(client, &invocation, &completion);
     }
+    /* After HF_UNREACHABLE the stream can be read again. Any other error ends it. */
     bool has_ended = received.verdict != HF_OK && received.verdict != HF_UNREACHABLE;
     if (feed->killed || has_ended) {
         hf_watch_close(client->watch);

@@ -3,6 +3,9 @@
  *
  * A read with any response is recorded as :ok, even if the response is "order not found". A read
  * without a response is recorded as :fail. It is never :info, because reads have no effect.
+ *
+ * The library returns a positive verdict for a response, and a negative one if there was none.
+ * It allocates a result in both cases. client->answer owns that result until the next operation.
  */
 #include <assert.h>
 
@@ -181,6 +184,8 @@ enum client_outcome client_read_order(struct client *client, const char *order,
 
 #define PAGE_ROWS 1000
 
+/* Appends the page's rows. Each row gets only the length of its order id, and set_row_pointers
+ * fills in the pointer later. */
 static void append_rows(struct client *client, const hf_history *page)
 {
     for (size_t i = 0; i < page->count; i++) {

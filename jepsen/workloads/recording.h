@@ -1,9 +1,10 @@
 /*
  * recording.h - internal definitions of the recording client (recording_client.h).
  *
- * Between recording_invoke and recording_complete, a client keeps its process number and records no
- * other operations, except through recording_invoke_concurrent. After an :info completion, the
- * client takes a new process number.
+ * As in Jepsen, a "process" is a logical client in the history, with one operation at a time.
+ * Between recording_invoke and recording_complete, a client keeps its process number and records
+ * no other operations, except through recording_invoke_concurrent. After an :info completion
+ * (unknown outcome), the client takes a new process number.
  */
 #ifndef JEPSEN_RECORDING_H
 #define JEPSEN_RECORDING_H
@@ -50,12 +51,13 @@ enum client_outcome recording_no_response(struct client *client, const struct ev
 /* Converts a request to an invocation event. The event's lines are stored in the client's
  * buffer. */
 struct event recording_invocation(struct client *client, const hf_request *request);
-/* Storage for recording_answer, which converts a result to a completion event. The event points
- * into this struct and into the client's buffers. */
+/* Storage for the arrays of the event that recording_answer returns. */
 struct recording_storage {
     struct event_stock stock;
     uint32_t placed[EVENT_LINES];
 };
+/* Converts a result to a completion event. `placed` lists the lines with the warehouses that the
+ * ledger chose. The event points into `storage` and into the client's buffers. */
 struct event recording_answer(struct client *client, const struct event *invocation,
                               const hf_result *result, const hf_line *placed, size_t placed_count,
                               struct recording_storage *storage);

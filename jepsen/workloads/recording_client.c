@@ -150,6 +150,8 @@ enum client_outcome recording_complete(struct client *client, const struct event
         client->log_index = answer->log_index;
     }
     if (answer->type == EVENT_INFO) {
+        /* An unknown outcome ends its process. The client needs a new one, unless the operation
+         * ran under a single-use process. */
         if (invocation->process == client->process) {
             assign_process_number(client);
         }

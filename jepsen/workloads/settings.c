@@ -11,8 +11,8 @@
 
 #define HOUR_MS INT64_C(3600000)
 
-/* The settings that the workload changes. `minimum` and `maximum` are multiples of `unit`. `normal`
- * is the ledger's default. */
+/* The settings that the workload changes. A random value is `unit` times a number from `minimum`
+ * to `maximum`. `normal` is the ledger's default, and is not multiplied by `unit`. */
 static const struct setting_range {
     const char *name;
     int64_t unit;
@@ -130,8 +130,8 @@ static void settings_step(void *shared, struct client *client, uint32_t client_n
     }
 }
 
-/* Restores the default settings, because the cluster may remain in use, and does the final
- * reads. */
+/* Does the final reads. Client 0 first restores the default settings, because the cluster may
+ * remain in use. */
 static bool settings_end(void *shared, struct client *client, uint32_t client_number,
                          struct error *error)
 {

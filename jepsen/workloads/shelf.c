@@ -3,13 +3,19 @@
  * - Stock levels and movements are reported late and out of order.
  * - Orders are confirmed long before they ship.
  * - Returns and receipts arrive damaged, and goods are lost in transit.
- * - Tills and marketplaces sell units that the ledger does not have, and record that with `force`.
- * - Complete feeds cross with older reports.
+ * - Tills and marketplaces sell units that the ledger does not have, and record that with
+ *   `force`.
+ * - Complete feeds arrive before reports that are older than they are.
  * - Wrong feeds are undone, often after a dry run, and items are renamed.
  *
- * All clients share a few stock levels. Half of their SKUs are plentiful, and the others are often
- * oversold. Each split order and each complete feed has a SKU of its own.
- * check_shelf.c lists the assumptions that the checker makes about this workload.
+ * An "observation" is a SetStock that reports the quantity at a given time. A "complete feed" is
+ * an import that lists all stock under a SKU prefix, so any stock level that it omits had 0
+ * units. A "split order" takes one line from two warehouses. To "mark" units is to set them
+ * aside as damaged or under inspection.
+ *
+ * All clients share a few stock levels. Half of their SKUs are plentiful, and the others are
+ * often oversold. Each split order and each complete feed has a SKU of its own. check_shelf.c
+ * lists the assumptions that the checker makes about this workload.
  *
  * Each client takes one order or transfer at a time through its stages, and retries each request
  * until it gets a response.
@@ -25,8 +31,9 @@ enum {
     /* Initial quantity of each plentiful stock level. */
     UNITS = 1000000,
     SCARCE_UNITS = 6,
-    /* Each client sends its complete feeds to its own warehouse, from this number on. A warehouse
-     * keeps only its newest cutoffs, so other clients could displace a slow client's. */
+    /* Each client sends its complete feeds to its own warehouse, from this number on. A
+     * warehouse remembers only its newest complete feeds, so in a shared one, other clients
+     * could displace the feed of a slow client. */
     FIRST_FEED_WAREHOUSE = 100,
     /* Minimum age of a report, so that none is in the future for a slow ledger clock. */
     LAG_MS = 10000,
@@ -184,7 +191,9 @@ static hf_request *prepare_with_line(struct task *task, hf_command_kind kind, en
     return request;
 }
 
-/* Scarce goods are never marked, because an observation would then remove marks. */
+/* Picks the condition in which returned or received units arrive: discarded (draw 0), sellable
+ * (1), damaged (2) or under inspection (3). Scarce goods get only the first two, because an
+ * observation of fewer units than are marked would remove marks. */
 static void draw_condition(const struct task *task, struct random *random, hf_request *request)
 {
     uint32_t draw = draw_below(random, task->is_scarce ? 2 : 4);
@@ -279,9 +288,10 @@ static void start_task(struct shelf *shelf, struct task *task, struct random *ra
     }
 }
 
-/* Prepares the next request after a complete feed. A report of the stock level that the feed left
- * out arrives, and is dated just before, at or just after the feed. The feed may be undone before
- * or after that. */
+/* Prepares the next request after a complete feed. At most two requests follow the feed, in
+ * either order: a report about the stock level that the feed omitted, and an undo of the feed.
+ * The report is dated 1 ms before, at, or 1 ms after the feed. `is_last` means that one of the
+ * two has already been sent. */
 static void continue_complete_feed(struct task *task, struct random *random)
 {
     bool is_last = task->stage != COMPLETED;
@@ -314,6 +324,7 @@ static void continue_split(struct shelf *shelf, struct task *task, struct random
         request->command.warehouse = sources[1];
         request->command.quantity = 2 + draw_below(random, 8);
         request->as_of_ms = next_report_time(shelf);
+        /* The order will ask for the units of both sources, less 0 to 3, and name no warehouse. */
         task->line.quantity += request->command.quantity - draw_below(random, 4);
         task->line.warehouse = 0;
         break;
@@ -374,8 +385,8 @@ static void continue_task(struct shelf *shelf, struct task *task, struct random 
         request = prepare(task, HF_MARK_STOCK, IDLE);
         request->from_condition = task->condition;
         request->condition = HF_V1_CONDITION_SELLABLE;
-        request->occurred_at_ms =
-            task->started_ms; /* next_report_time might return an earlier time */
+        /* Reuse the time of the mark, because next_report_time might return an earlier one. */
+        request->occurred_at_ms = task->started_ms;
         return;
     case PAID:
         if (draw_permille(random, 300)) {
@@ -416,7 +427,10 @@ static void send_request(struct task *task, struct client *client)
     if (task->is_unanswered) {
         return;
     }
-    if (outcome == CLIENT_OK || task->next >= COMPLETED) { /* a stale report ends no feed */
+    /* A refusal normally ends the task. There are two exceptions. The stages of a complete feed
+     * continue, because a report that is older than the feed may be refused. A refused Confirm
+     * means that the cart has expired. */
+    if (outcome == CLIENT_OK || task->next >= COMPLETED) {
         task->stage = task->next;
     } else {
         task->stage = task->request.command.kind == HF_CONFIRM ? EXPIRED : IDLE;

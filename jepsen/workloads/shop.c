@@ -114,6 +114,8 @@ uint64_t shop_order_count(const struct shop *shop)
     return atomic_load(&shop->orders);
 }
 
+/* Gives the order one line for each SKU of a random group, all with the same quantity. The
+ * division rounds down to the group's first SKU. */
 static void draw_group(const struct shop *shop, struct random *random, struct shop_order *order)
 {
     uint32_t first = shop_draw_sku(shop, random) / shop->shape.group * shop->shape.group;

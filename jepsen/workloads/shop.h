@@ -21,8 +21,8 @@
 
 #define SHOP_LINES      4  /* maximum number of lines in an order */
 #define SHOP_NAME       48 /* size of a buffer for a name */
-#define SHOP_OPEN       64
-#define SHOP_PARTS      4 /* maximum number of commands in a batch */
+#define SHOP_OPEN       64 /* upper bound for shop_shape.max_open */
+#define SHOP_PARTS      4  /* maximum number of commands in a batch */
 #define SHOP_WAREHOUSES 4
 
 struct shop_shape {
@@ -90,7 +90,8 @@ enum client_outcome shop_deduct(struct shop *shop, struct client *client, uint32
                                 const struct shop_order *order);
 enum client_outcome shop_release(struct shop *shop, struct client *client, uint32_t client_number,
                                  const struct shop_order *order);
-/* Deducts a random part of one random line. */
+/* Deducts a random part of one random line. If `final` is true, the rest of the order is
+ * released. */
 enum client_outcome shop_deduct_part(struct shop *shop, struct client *client,
                                      uint32_t client_number, const struct shop_order *order,
                                      bool final);

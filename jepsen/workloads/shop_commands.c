@@ -75,6 +75,7 @@ static bool resolve_order(struct shop *shop, struct client *client,
         draw_permille(client_random(client), release_permille)) {
         hf_command release = {.kind = HF_RELEASE, .order_id = order.id};
         enum client_outcome outcome = client_command(client, &release, NULL);
+        /* If this Release is in doubt too, only read from now on. */
         unresolved_command->must_read_first = outcome == CLIENT_UNKNOWN;
         return has_response(outcome);
     }
@@ -93,8 +94,9 @@ static enum client_outcome send_saved(struct client *client,
     return client_request(client, &request, NULL);
 }
 
-/* Resends the saved request, and returns true if there was a response. After a retry with an
- * unknown outcome, only reads an arbitrary SKU until the cluster responds again. */
+/* Resends the saved request, and returns true if there was a response. If a retry also has an
+ * unknown outcome, the following calls only read SKU 0 until the cluster responds again. That
+ * keeps unknown outcomes from piling up during an outage. */
 static bool resolve_by_retry(const struct shop *shop, struct client *client,
                              struct unresolved_command *unresolved_command)
 {
@@ -249,6 +251,8 @@ enum client_outcome shop_send_requests(struct shop *shop, struct client *client,
                                        uint32_t count, const char *request_id)
 {
     struct shop_client *shop_client = shop_client_of(shop, client_number);
+    /* Save the request as if it were in doubt, and send the saved copy. A retry is then
+     * identical. */
     struct unresolved_command *unresolved_command = add_unresolved(shop, client_number);
     assert(count >= 1 && count <= SHOP_PARTS);
     if (request_id != NULL) {

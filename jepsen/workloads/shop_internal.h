@@ -24,9 +24,10 @@ struct saved_request {
 };
 
 struct unresolved_command {
-    uint64_t order;     /* number of the order in doubt, or 0 if `saved_request` must be retried */
-    bool creates_order; /* true if the command creates the order, so a read alone cannot resolve it
-                         */
+    uint64_t order; /* number of the order in doubt, or 0 if `saved_request` must be retried */
+    /* True for a Reserve or DeductNow. A read that does not find the order cannot resolve such a
+     * command, because it may still arrive. */
+    bool creates_order;
     /* True if the attempt to resolve this command also had an unknown outcome. The client then only
      * reads until it gets a response. Otherwise a long outage would pile up unknown commands on one
      * order. */
@@ -43,7 +44,7 @@ struct shop_client {
         int64_t due_ns;
     } open[SHOP_OPEN];
     uint32_t open_count;
-    uint32_t requests;
+    uint32_t requests; /* number of request ids generated so far */
 };
 
 struct shop {

@@ -22,6 +22,7 @@ static void *torn_open(const struct workload_options *options)
 static void read_group(struct shop *shop, struct client *client)
 {
     struct random *random = client_random(client);
+    /* Round down to the first SKU of the group. */
     uint32_t sku = shop_draw_sku(shop, random) / GROUP * GROUP;
     hf_line lines[GROUP];
     uint32_t count = 0;
@@ -30,6 +31,8 @@ static void read_group(struct shop *shop, struct client *client)
         count++;
     }
     hf_call_options options = {.consistency = HF_STALE, .min_log_index = client_log_index(client)};
+    /* 50% linearizable reads, 30% stale reads, and 10% each of linearizable and stale
+     * availability checks. */
     uint32_t draw = draw_below(random, 10);
     if (draw < 5) {
         client_read_stock(client, lines, count, NULL, NULL);

@@ -21,8 +21,9 @@ static void sell_without_hold(struct shop *shop, struct client *client, uint32_t
     shop_sell(shop, client, client_number, &order);
 }
 
-/* Deducts or releases part of one line, and then the rest of the order. Sometimes also returns the
- * order. */
+/* Finishes the order in one of three ways: a final partial Deduct, which releases the rest; a
+ * partial Deduct and then a full one, sometimes followed by a return; or a partial Release and
+ * then a full one. An unknown outcome ends the sequence. */
 static void finish_with_partial_commands(struct shop *shop, struct client *client,
                                          uint32_t client_number, const struct shop_order *order)
 {
@@ -86,6 +87,8 @@ static void race(struct shop *shop, struct client *client, uint32_t client_numbe
     if (!shop_recent_order(shop, random, &order)) {
         return;
     }
+    /* A second random number decides whether the command is partial. `draw` then selects the
+     * command. */
     uint32_t draw = draw_below(random, 100);
     if (draw_below(random, 100) < parts / 2) {
         if (draw < 50) {

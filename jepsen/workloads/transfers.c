@@ -81,7 +81,8 @@ static struct transfer transfer_of(const struct transfers *transfers, uint64_t n
     }
     for (uint32_t i = 0; i < transfer.line_count; i++) {
         transfer.lines[i].sku = shop_sku(transfers->shop, i == 0 ? sku : other);
-        /* The source is any warehouse but the destination. */
+        /* The source is 1 to WAREHOUSES - 1 steps after the destination, wrapping around, so it
+         * is never the destination. */
         transfer.lines[i].warehouse =
             1 + (transfer.to + draw_below(&random, WAREHOUSES - 1)) % WAREHOUSES;
         transfer.lines[i].quantity = 1 + draw_below(&random, 6);
@@ -125,6 +126,8 @@ static void end(struct transfers *transfers, struct client *client, uint32_t cli
     bool use_derived_id = draw_permille(random, 600);
     hf_request request = HF_REQUEST(cancels ? HF_CANCEL_TRANSFER : HF_RECEIVE_TRANSFER);
     one.quantity = 1;
+    /* A derived request id must always have the same contents, so only a new one may receive a
+     * single unit. */
     if (!cancels && !use_derived_id && draw_permille(random, 600)) {
         request.command.lines = &one;
         request.command.line_count = 1;
@@ -152,6 +155,8 @@ static void transfer_step(struct transfers *transfers, struct client *client,
         start_transfer(transfers, client, client_number, &transfer, kind_of(number));
         return;
     }
+    /* Pick a recent transfer, and either repeat its first command or end it. An immediate
+     * transfer can only be repeated. */
     uint64_t number = last - draw_below(random, RECENT);
     struct transfer transfer = transfer_of(transfers, number);
     if (draw < 55 || kind_of(number) == HF_TRANSFER) {

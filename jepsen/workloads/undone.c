@@ -35,8 +35,8 @@ enum {
 struct undone {
     struct shop *shop;
     uint64_t seed;
-    /* Indexed by order number modulo RECENT. Each entry encodes the order number and the number of
-     * actions sent so far. */
+    /* Indexed by order number modulo RECENT. Each entry is the order number times (ACTION_COUNT
+     * + 1), plus the number of actions sent so far, so that both are stored in one atomic write. */
     atomic_uint_fast64_t progress[RECENT];
 };
 
@@ -181,6 +181,9 @@ static void continue_order(struct undone *undone, struct client *client, uint32_
     }
     enum client_outcome outcome = send_next_action(undone, client, client_number, &order);
     uint32_t actions = progress_of(undone, order.number);
+    /* After an unknown outcome, retry the last action or send the next one, and then drop the
+     * order. Otherwise keep the order open if it has actions left. `actions` is 0 if another
+     * order has taken over its progress entry. */
     if (outcome == CLIENT_UNKNOWN && actions > 0) {
         if (draw_permille(random, 500)) {
             send_action(undone, client, client_number, &order, actions - 1);
