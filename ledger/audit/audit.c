@@ -99,6 +99,7 @@ static void cursor_free(struct cursor *cursor)
     buffer_free(&cursor->next_key);
 }
 
+/* Reads the page of records that follows the cursor's current key, or the first page. */
 static bool read_page(struct audit_run *run, struct cursor *cursor, struct error *error)
 {
     if (run->stop != NULL && atomic_load(run->stop)) {
@@ -152,6 +153,7 @@ static bool check_kind(struct audit_run *run, enum ledger_kind kind, audit_recor
     return ok;
 }
 
+/* Counts the stock levels, to size the Bloom filter of their keys. */
 static bool count_stock_levels(struct audit_run *run, struct error *error)
 {
     struct cursor cursor = cursor_init(LEDGER_KIND_STOCK);
@@ -378,6 +380,8 @@ static void check_sums(struct audit_run *run)
     }
 }
 
+/* The order matters. For example, the metadata and the change feed are read before the history
+ * that is compared with them, and stock levels before the records that refer to them. */
 static bool check_records(struct audit_run *run, struct error *error)
 {
     return check_kind(run, LEDGER_KIND_META, audit_meta, error) && count_stock_levels(run, error) &&
@@ -406,8 +410,9 @@ static bool check_records(struct audit_run *run, struct error *error)
            check_kind(run, LEDGER_KIND_PURGE, count_purge, error);
 }
 
-/* Runs one pass of the audit. On entry, `suspects` marks the buckets to examine in detail. On
- * return, it marks the buckets that another pass should examine. */
+/* Runs one pass of the audit. audit_balances.c hashes records into buckets, each of which must
+ * sum to 0. A "suspect" is a bucket that did not. On entry, `suspects` marks the buckets to
+ * examine record by record. On return, it marks the buckets that another pass should examine. */
 static bool run_once(struct ledger_store store, const atomic_bool *stop,
                      bool suspects[AUDIT_BUCKETS], bool *has_suspects, struct ledger_audit *audit,
                      struct error *error)

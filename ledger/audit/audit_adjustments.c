@@ -8,6 +8,8 @@
 #include "audit_run.h"
 #include "commands/shared_ids.h"
 
+/* Checks that the request that created the adjustment has a record, which names this adjustment
+ * and has the verdict LEDGER_AWAITS_APPROVAL. */
 static bool check_request(struct audit_run *run, uint64_t number,
                           const struct adjustment_record *adjustment, struct error *error)
 {
@@ -67,6 +69,8 @@ bool audit_adjustment(struct audit_run *run, struct bytes key, struct bytes valu
     if (!audit_due_row(run, &row, "the purge row", name, error)) {
         return false;
     }
+    /* A superseded adjustment is no longer pending. It stays until it is purged, but is not
+     * counted and has no index row. */
     if (adjustment.is_superseded) {
         return true;
     }
@@ -81,6 +85,8 @@ bool audit_adjustment(struct audit_run *run, struct bytes key, struct bytes valu
            check_request(run, number, &adjustment, error);
 }
 
+/* Only counts an index row. audit_adjustment looks up the row of each adjustment, so equal
+ * counts show that there are no stray rows. */
 bool audit_pending(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
 {
     (void)key;

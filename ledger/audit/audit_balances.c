@@ -29,6 +29,8 @@ static size_t bucket_of(struct hash128 hash)
     return hash.high % AUDIT_BUCKETS;
 }
 
+/* Marks the unbalanced buckets, until they hold an estimated AUDIT_SUSPECT_LEVELS stock levels.
+ * That limits the memory of the second run. */
 bool audit_select_suspects(const struct audit_run *run, bool suspects[AUDIT_BUCKETS])
 {
     uint64_t levels_per_bucket = run->audit->stocks / AUDIT_BUCKETS + 1;
@@ -42,8 +44,8 @@ bool audit_select_suspects(const struct audit_run *run, bool suspects[AUDIT_BUCK
 
 /* ---- rows ---- */
 
-/* Adds `factor` times the row's weight to its bucket, modulo 2^64. The weight is odd, so never 0.
- */
+/* Adds `factor` times the row's weight to its bucket, modulo 2^64. The weight is made odd, so
+ * that it is never 0. */
 static void add_row(struct audit_run *run, struct hash128 hash, uint64_t factor)
 {
     run->balances[bucket_of(hash)] += factor * (hash.low | 1);
@@ -68,6 +70,8 @@ void audit_due_row_found(struct audit_run *run, struct bytes value)
 
 /* ---- stock levels ---- */
 
+/* Returns the sum of the four quantities, each multiplied by its own odd weight. The sum is
+ * linear, so the sums of a level's orders and transfers add up to the sum of the level itself. */
 static uint64_t weighted_sum(struct hash128 hash, struct level_units units)
 {
     const uint64_t parts[] = {units.held, units.confirmed, units.backordered, units.incoming};
@@ -151,6 +155,7 @@ bool audit_refer_to_level(struct audit_run *run, struct stock_key level, struct 
     struct hash128 hash = hash128_of(key);
     run->balances[bucket_of(hash)] += weighted_sum(hash, units);
     if (!run->suspects[bucket_of(hash)]) {
+        /* The level probably exists if all of its bits are set in the Bloom filter. */
         return (filter_bits(hash) & ~*filter_word(run, hash)) == 0;
     }
     struct suspect_level *suspect = find_suspect(run, key);

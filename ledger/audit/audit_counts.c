@@ -25,12 +25,15 @@ static bool check_line(void *context, struct bytes key, struct bytes value)
     if (!ledger_key_read_count_line(key, &sku) || !count_line_decode(value, &line, &why)) {
         return true; /* audit_count reports this */
     }
+    /* A count holds no units, so this only tests that the stock level exists. */
     if (!audit_refer_to_level(check->run, (struct stock_key){sku, count->warehouse},
                               (struct level_units){0})) {
         audit_violation(check->run, "count %.*s: the stock level of %.*s is missing", (int)id.len,
                         (const char *)id.data, (int)sku.len, (const char *)sku.data);
     }
     bool is_unposted = line.is_counted && !line.is_posted;
+    /* A count stores where its scans begin. No line may sort before `lines_from`, and no line
+     * that is waiting to be posted before `waiting_from`, or a scan would miss it. */
     if (bytes_compare(sku, count->lines_from) < 0 ||
         (is_unposted && bytes_compare(sku, count->waiting_from) < 0)) {
         audit_violation(check->run,
@@ -93,6 +96,7 @@ bool audit_count(struct audit_run *run, struct bytes key, struct bytes value, st
         audit_violation(run, "count %.*s: %s", (int)key.len, (const char *)key.data, why.text);
         return true;
     }
+    /* A count has a closing time exactly if it is not open. */
     if ((count.state == COUNT_OPEN) != (count.closed_ms == 0)) {
         audit_violation(run, "count %.*s: state %d, closed at %" PRId64, (int)key.len,
                         (const char *)key.data, (int)count.state, count.closed_ms);

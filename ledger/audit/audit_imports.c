@@ -1,6 +1,10 @@
 /*
- * audit_imports.c - audits imports. Each import must have its purge row. Each level record must
- * belong to an existing import and an existing stock level.
+ * audit_imports.c - audits imports. An import has one record of its own, followed by a "level
+ * record" for each stock level that it set. All of their keys contain the import's tag, a number
+ * that identifies it.
+ *
+ * Each import must have its purge row, the index entry that schedules its deletion. Each level
+ * record must belong to an existing import and an existing stock level.
  */
 #include <inttypes.h>
 
@@ -25,7 +29,8 @@ static void check_level(struct audit_run *run, struct bytes key, struct bytes va
     }
 }
 
-/* An import's own record comes before those of its levels. */
+/* Checks an import's own record or a level record. The import's own record sorts first, so
+ * run->import_tag tells check_level which import the following level records must belong to. */
 bool audit_import(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
 {
     struct import_record import;
@@ -46,7 +51,9 @@ bool audit_import(struct audit_run *run, struct bytes key, struct bytes value, s
     return audit_due_row(run, &row, "the purge row of", BYTES_LITERAL("an import"), error);
 }
 
-/* A cutoff may outlive its import, so only the record itself is checked. */
+/* Checks a warehouse's list of cutoffs, which are the complete feeds that it has received. A
+ * cutoff may outlive its import, so the record only has to decode. The decoder returns 0 on
+ * failure. */
 bool audit_cutoffs(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
 {
     struct cutoff cutoffs[LIMIT_CUTOFFS];

@@ -11,7 +11,9 @@
 
 /* ---- orders ---- */
 
-/* Checks that a backordered line is in its stock level's backorder queue. */
+/* Checks that a backordered line is in its stock level's backorder queue. (waits_index,
+ * waits_sub) is the line's position in the queue. In a stock level, the same members mark the
+ * start of the queue, which no line may precede. */
 static bool check_queue_entry(struct audit_run *run, struct bytes id, const struct order_line *line,
                               struct error *error)
 {
@@ -117,6 +119,8 @@ static void check_order_consistency(struct audit_run *run, struct bytes id,
                         "order %.*s: closed in state %d, but no line has a quantity in that state",
                         (int)id.len, (const char *)id.data, (int)order->state);
     }
+    /* Neither a tombstone nor an order in a version 1 ledger may have the fields that version 2
+     * added. */
     if (has_version_2_fields &&
         (order->tombstone ||
          (run->has_clock && !version_has(run->clock.ledger_version, FEATURE_ORDER_REQUESTS)))) {
@@ -124,6 +128,8 @@ static void check_order_consistency(struct audit_run *run, struct bytes id,
                         (const char *)id.data,
                         order->tombstone ? "a tombstone" : "a version 1 record");
     }
+    /* Confirming and replacing orders need a ledger version that supports them, and a confirmed
+     * order never expires. */
     if ((order->confirmed_ms != 0 || order->replaced_by.len != 0) && run->has_clock &&
         (!version_has(run->clock.ledger_version, FEATURE_CONFIRMED_ORDERS) ||
          (order->confirmed_ms != 0 && order->state == ORDER_EXPIRED))) {
@@ -131,8 +137,9 @@ static void check_order_consistency(struct audit_run *run, struct bytes id,
                         "order %.*s: is confirmed and expired, or has fields of a later version",
                         (int)id.len, (const char *)id.data);
     }
-    /* A rewind of ledger time can map an older order's distinct timestamps to the same millisecond,
-     * so the comparison below skips orders created before the last rewind. */
+    /* An unconfirmed order must expire after its creation, and an expired order must have been
+     * closed after its expiry time. Orders created before the last rewind of ledger time are
+     * exempt, because a rewind can map their distinct timestamps to the same millisecond. */
     const struct time_record *times = &run->times;
     bool is_rewound = times->rewind_count != 0 && time_from_stored(times, order->created_ms) <=
                                                       times->rewinds[times->rewind_count - 1].to_ms;
@@ -161,6 +168,8 @@ bool audit_order(struct audit_run *run, struct bytes id, struct bytes value, str
         return true;
     }
     bool open = check_order_lines(run, id, &order) > 0;
+    /* An order with open lines is active, and has neither a closing time nor a purge time. For
+     * any other order, all three are the opposite. */
     if (open != (order.state == ORDER_ACTIVE) || open != (order.closed_ms == 0) ||
         open != (order.purge_ms == 0)) {
         audit_violation(run,

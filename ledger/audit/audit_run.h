@@ -30,6 +30,8 @@ struct level_units {
     uint64_t incoming;    /* in transit in transfers */
 };
 
+/* A stock level in a "suspect" bucket, whose balance was not 0 in the first run (see
+ * audit_balances.c). */
 struct suspect_level {
     size_t key_offset; /* offset in audit_run.keys */
     size_t key_len;
@@ -48,8 +50,8 @@ struct level_totals {
     uint64_t version;
     struct row_link last_dated;
     bool has_rows;
-    /* The number of units by which the stock level may be overcommitted during the log entry
-     * `index`. That entry wrote the last row checked. */
+    /* The limit on overcommitment (reserved minus sellable units) during the log entry `index`,
+     * which wrote the last row checked. See check_overcommitted. */
     int64_t overcommitted;
     uint64_t index;
     bool is_truncated; /* the level's oldest rows may have been purged */
@@ -59,11 +61,13 @@ struct level_totals {
      * after that row. */
     bool has_available;
     int64_t available;
+    /* Expands to the int64_t members `damaged` and `inspection`. */
     STOCK_MARKS(QUANTITY_MEMBER, )
 };
 
-/* Differences between the hashes in the purge summaries and the hashes of the records that they
- * describe. `rows` and `orders` end at 0 if the summaries are correct. */
+/* A purge summary stores the hash of records, so that they can be purged without being read.
+ * `rows` (for history rows) and `orders` are the differences between those stored hashes and the
+ * actual ones. Both end at 0 if the summaries are correct. */
 struct audit_summaries {
     struct hash128 rows;
     struct hash128 orders;

@@ -77,6 +77,9 @@ static void check_time_record(struct audit_run *run, struct bytes value)
         return;
     }
     int64_t now_ms = run->clock.time_ms - times->rewound_ms;
+    /* The ledger version must support this record. The unconfirmed jumps must not exceed the
+     * clock's credits_ms, which is the time that does not count toward the expiry of holds.
+     * Neither the last jump nor the last rewind may end after the current time. */
     if (run->clock.ledger_version < LEDGER_VERSION_CLOCKS ||
         times->uncounted_ms > run->clock.credits_ms ||
         (times->jump_count != 0 && times->jumps[times->jump_count - 1].to_ms > now_ms) ||
@@ -94,6 +97,8 @@ bool audit_meta(struct audit_run *run, struct bytes key, struct bytes value, str
         if (!clock_record_decode(value, &run->clock, &why)) {
             audit_violation(run, "%s", why.text);
         } else {
+            /* The clock record buffers the newest changes, which are not in a change-feed record
+             * yet. */
             (void)add_changes(run, run->clock.changes);
         }
     } else if (bytes_equal(key, BYTES_LITERAL(LEDGER_META_DIGEST))) {
@@ -160,6 +165,7 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
                         ", after the last applied index",
                         STOCK_KEY_ARGUMENTS(level), stock->last_index);
     }
+    /* Rows may have been purged if the level was created no later than the last purged row. */
     total->is_truncated = time_from_stored(&run->times, stock->created_ms) <=
                           time_from_stored(&run->times, run->purged_until_ms);
     total->low.is_known = !total->is_truncated;
@@ -177,10 +183,13 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
 
 /* ---- history ---- */
 
-/* Checks that only corrections, marks, write-offs, forced commands and holds that are booked late
- * make a stock level more overcommitted. The
- * comparison is with the start of the log entry, because one command may release units and hold
- * them again. */
+/* Checks that the row does not make the stock level more overcommitted, which means more
+ * reserved than sellable units.
+ *
+ * The limit, total->overcommitted, is the value at the start of the log entry and not that of
+ * the previous row, because one command may release units and hold them again. Only these rows
+ * may raise the limit: corrections, marks, write-offs, forced commands, and holds that are
+ * booked late. */
 static void check_overcommitted(struct audit_run *run, struct level_totals *total,
                                 struct stock_key level, uint64_t index,
                                 const struct history_record *row)
@@ -230,7 +239,8 @@ static void check_non_moving_row(struct audit_run *run, struct level_totals *tot
     }
 }
 
-/* Returns whether all marked quantities are equal. The macro expands to `true && a == b && ...`. */
+/* Returns whether the marked quantities are equal. The macro expands to `true && total->damaged
+ * == quantities.damaged`, and so on for each name in STOCK_MARKS. */
 static bool marks_match(const struct level_totals *total, struct stock_quantities quantities)
 {
 #define X(name, unused) &&total->name == quantities.name
@@ -314,8 +324,9 @@ static void check_history_row(struct audit_run *run, struct level_totals *total,
     total->confirmed = row->confirmed_after;
 }
 
-/* Checks that a dated row (past.h) links to the previous dated row. An undated correction restarts
- * the chain. */
+/* Checks that a dated row links to the previous dated row. A row is "dated" if it has
+ * occurred_ms, the time at which its change took place (past.h). That time cannot be after the
+ * time at which the row was booked. An undated correction restarts the chain. */
 static void check_dated(struct audit_run *run, struct level_totals *total, struct stock_key level,
                         struct ledger_position at, const struct history_record *row)
 {
@@ -339,6 +350,8 @@ static void check_dated(struct audit_run *run, struct level_totals *total, struc
     *last = (struct row_link){(int64_t)at.index, at.sub};
 }
 
+/* Checks that the stock level links to its last dated row. The link cannot be checked if no
+ * dated row remains and older rows may have been purged. */
 static void check_last_dated(struct audit_run *run, const struct level_totals *total,
                              struct stock_key level)
 {

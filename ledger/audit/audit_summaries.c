@@ -1,9 +1,13 @@
 /*
- * audit_summaries.c - audits the purge summaries. From ledger version 4 on, purging takes the
- * hashes of records from these summaries instead of reading the records. A wrong summary would
- * corrupt the digest, but not until its records are purged.
+ * audit_summaries.c - audits the purge summaries.
  *
- * Both sides of each comparison are sums of hashes, so no lookups are needed.
+ * Purging a record must subtract its hash from the ledger's digest. From ledger version 4 on,
+ * that hash comes from a stored summary, so the record is not read. A change-feed record has the
+ * summary of its history rows, and an order's purge row has that of the order. A wrong summary
+ * would corrupt the digest, but not until its records are purged.
+ *
+ * The audit adds the hashes from one side and subtracts those from the other. The result must be
+ * 0, and no lookups are needed.
  */
 #include "audit_run.h"
 
@@ -41,6 +45,8 @@ void audit_change_summary(struct audit_run *run, struct bytes record)
         reader.summary.last_ms > run->clock.time_ms) {
         audit_violation(run, "a summary in the change feed has an impossible time or version");
     }
+    /* Index 0 means that this is the first summary. Each later one extends the range of
+     * summarized rows. */
     if (sums->rows_from.index == 0) {
         sums->rows_from = first;
     }
@@ -88,8 +94,9 @@ bool audit_is_order_summary(const struct audit_run *run, struct bytes row_key, s
            kind == LEDGER_KIND_ORDER;
 }
 
-/* A purge row from before ledger version 4 has no summary, so its order is read to balance the
- * sum. */
+/* Subtracts the summary in an order's purge row from the sum to which audit_closed_order added
+ * the order. A purge row from before ledger version 4 has no summary, so one is computed from
+ * the order itself. */
 bool audit_order_summary(struct audit_run *run, struct bytes key, struct bytes value,
                          struct error *error)
 {
@@ -105,7 +112,8 @@ bool audit_order_summary(struct audit_run *run, struct bytes key, struct bytes v
         struct ledger_key order;
         enum store_result result = run->store.ops->get(run->store.store, kind, id, &value, error);
         if (result != STORE_FOUND) {
-            return result != STORE_ERROR; /* the check of the number of purge rows reports this */
+            /* A missing order is reported later, when the purge rows are counted. */
+            return result != STORE_ERROR;
         }
         summary.hash = ledger_record_hash(ledger_key_order(&order, id), value);
         summary.bytes = (uint32_t)value.len;
