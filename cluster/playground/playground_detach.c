@@ -46,7 +46,8 @@ bool playground_detach_fork(struct playground_detach *detach, struct cli *cli)
     if (child == 0) {
         close(sockets[0]);
         detach->parent = sockets[1];
-        /* getppid detects a parent that died before prctl. */
+        /* Ask for SIGTERM when the parent exits. If the parent has exited before this request, no
+         * signal will come, so check that it is still there. */
         return prctl(PR_SET_PDEATHSIG, SIGTERM) == 0 && getppid() == parent;
     }
     if (child < 0) {
@@ -78,8 +79,8 @@ bool playground_detach_prepare(struct playground_detach *detach, const char *dir
 
 void playground_detach_finish(struct playground_detach *detach)
 {
-    /* Close the inherited streams, because a script that captures the output waits until every copy
-     * of its pipes is closed. */
+    /* Replace the inherited standard streams. A script that captures the output would otherwise
+     * hang, because it waits until every copy of its pipes is closed. */
     int null_fd = open("/dev/null", O_RDONLY | O_CLOEXEC);
     if (null_fd >= 0) {
         dup2(null_fd, STDIN_FILENO);
@@ -89,6 +90,7 @@ void playground_detach_finish(struct playground_detach *detach)
     dup2(detach->log, STDERR_FILENO);
     close(detach->log);
     setsid();
+    /* Cancel the parent-death signal first, because the parent exits once it receives the byte. */
     prctl(PR_SET_PDEATHSIG, 0);
     send(detach->parent, "", 1, MSG_NOSIGNAL);
     close(detach->parent);

@@ -46,6 +46,8 @@ static bool read_layout(const struct playground_directory *directory, const char
 {
     char line[64];
     struct playground_layout recorded = {0};
+    /* A playground has 1 or 3 nodes. Each needs two consecutive ports, and the last port must be
+     * valid. */
     bool is_valid =
         fgets(line, sizeof line, file) != NULL &&
         sscanf(line, LAYOUT_FORMAT, &recorded.nodes, &recorded.port) == 2 /* NOLINT(cert-err34-c) */
@@ -118,7 +120,8 @@ static int remove_entry(const char *path, const struct stat *status, int kind, s
     return remove(path);
 }
 
-/* nftw visits a directory after its contents, follows no links, and opens up to 16 directories. */
+/* FTW_DEPTH visits a directory after its contents, so that it is empty when it is removed. FTW_PHYS
+ * does not follow symbolic links. 16 is the number of directories that nftw may keep open. */
 void playground_directory_close(const struct playground_directory *directory)
 {
     if (directory->is_temporary &&

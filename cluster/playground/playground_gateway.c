@@ -32,6 +32,7 @@ static bool create_configuration_if_missing(const char *path, struct error *erro
 bool playground_gateway_prepare(const struct playground_gateway *gateway, const char *program,
                                 const char *endpoints, struct bytes options, struct error *error)
 {
+    /* The path of gateway.conf also serves as the argument that identifies the process. */
     const char *configuration = gateway->process.identifying_arg;
     struct buffer command_line = {0};
     shell_append_quoted(&command_line, program);

@@ -12,7 +12,8 @@
 
 struct playground_gateway {
     char address[32];
-    struct playground_process process; /* identified by the configuration file's path */
+    /* The process's identifying_arg is the path of the configuration file. */
+    struct playground_process process;
 };
 
 void playground_gateway_init(struct playground_gateway *gateway, const char *directory, int port);

@@ -42,6 +42,7 @@ void playground_endpoints(const struct playground_node *nodes, int count, struct
 bool playground_node_prepare(const struct playground_node *node, const char *holdfastd,
                              struct bytes options, struct error *error)
 {
+    /* The path of the data directory also serves as the argument that identifies the process. */
     const char *data = node->process.identifying_arg;
     if (mkdir(data, 0700) != 0 && errno != EEXIST) {
         return error_set(error, "cannot create %s: %s", data, strerror(errno));

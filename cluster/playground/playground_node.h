@@ -13,7 +13,8 @@ struct playground_node {
     int id; /* counted from 1 */
     char client_address[32];
     char peer_address[32];
-    struct playground_process process; /* identified by the data directory's path */
+    /* The process's identifying_arg is the path of the data directory. */
+    struct playground_process process;
 };
 
 /* Sets the paths and addresses of `count` nodes. The client ports are base_port to base_port +

@@ -10,6 +10,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+/* Returns true if a server can listen on this loopback port. Otherwise *failure is the errno. */
 static bool is_free(int port, int *failure)
 {
     struct sockaddr_in address = {
@@ -30,6 +31,7 @@ static bool is_free(int port, int *failure)
 
 static int last_port(const struct playground_layout *layout)
 {
+    /* Each node needs a client port and a peer port. */
     return layout->port + 2 * layout->nodes - 1;
 }
 
@@ -45,6 +47,7 @@ static bool gateway_port_is_free(const struct playground_layout *layout, struct 
 {
     int port = layout->gateway_port;
     int failure;
+    /* The default gateway port is below --port, so it can be less than 1. */
     if (port < 1 || (port >= layout->port && port <= last_port(layout))) {
         return error_set(error,
                          "cannot use port %d for the gateway (the nodes use %d to %d); choose "

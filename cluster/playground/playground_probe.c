@@ -11,6 +11,8 @@ bool playground_probe_open(struct playground_probe *probe, struct cli *cli,
 {
     *probe = (struct playground_probe){.nodes = nodes, .count = count};
     for (int i = 0; i < count; i++) {
+        /* Let cli_open create a client for this node alone, and then take it over. Leader hints are
+         * disabled, so that the client is not redirected to another node. */
         cli->endpoints = nodes[i].client_address;
         if (!cli_open(cli)) {
             return false;
@@ -55,6 +57,7 @@ static bool node_serves(struct playground_probe *probe, int node, const hf_statu
     if (status->state != HF_SERVER_LEADER && status->leader_client_address[0] == '\0') {
         return error_set(&probe->problem, "node %d does not know the leader", id);
     }
+    /* Read one stock level, to prove that the node can serve a linearizable read. */
     hf_stock_list *list;
     hf_verdict verdict = hf_list_stock(probe->clients[node], 1, NULL, options, &list);
     bool serves = check_reply(probe, node, verdict, list->message);
@@ -91,6 +94,8 @@ bool playground_probe_is_ready(struct playground_probe *probe, bool is_new, uint
         ready =
             !is_member(leader, probe->nodes[i].id) || node_serves(probe, i, statuses[i], &options);
     }
+    /* A new cluster refuses newer commands until it has raised its ledger version to the highest
+     * one that the nodes know. */
     for (int i = 0; ready && is_new && i < probe->count; i++) {
         ready = statuses[i]->ledger_version == statuses[i]->ledger_version_known ||
                 error_set(&probe->problem, "node %d has not raised its ledger version",

@@ -54,6 +54,7 @@ void shell_append_quoted(struct buffer *out, const char *word)
     buffer_append(out, "'", 1);
     for (; *word != '\0'; word++) {
         if (*word == '\'') {
+            /* Close the quotes, write an escaped quote, and reopen them. */
             buffer_printf(out, "'\\''");
         } else {
             buffer_append(out, word, 1);
@@ -71,8 +72,9 @@ static void append_script(struct buffer *out, const struct playground_process *p
                   "pid=$(cat ",
                   process->title);
     shell_append_quoted(out, process->pid_file);
-    /* The script refuses to start a second instance, using a check like pid_matches_process. This
-     * protects the running instance's pid file, which the playground needs in order to stop it. */
+    /* The script exits if the pid file names a running instance. A second instance would overwrite
+     * that file, which the playground needs in order to stop the first. The grep options look for
+     * one NUL-separated argument (-z) that equals (-x) a fixed string (-F), silently (-q, -s). */
     buffer_printf(out, " 2>/dev/null)\nif grep -qszxF -e ");
     shell_append_quoted(out, process->identifying_arg);
     buffer_printf(out,
@@ -126,11 +128,12 @@ static void exec_script(const struct playground_process *process, pid_t parent)
     sigset_t none;
     sigemptyset(&none);
     char *const argv[] = {(char *)"sh", process->command, NULL};
-    bool ready = setpgid(0, 0) == 0 /* only the playground should receive Ctrl-C */
-                 && signal(SIGPIPE, SIG_DFL) != SIG_ERR &&
+    /* Start a new process group, so that only the playground receives Ctrl-C. Undo the
+     * playground's signal settings. Ask for SIGKILL when the playground exits, and check that it
+     * has not exited already. */
+    bool ready = setpgid(0, 0) == 0 && signal(SIGPIPE, SIG_DFL) != SIG_ERR &&
                  sigprocmask(SIG_SETMASK, &none, NULL) == 0 &&
-                 prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 &&
-                 getppid() == parent; /* detects a parent that died before prctl */
+                 prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent;
     if (ready) {
         execv("/bin/sh", argv);
     }
@@ -174,6 +177,7 @@ void playground_process_append_log_tail(const struct playground_process *process
     while (len > 0 && tail[len - 1] == '\n') {
         len--;
     }
+    /* Walk back to the start of the last LOG_TAIL_LINES lines. */
     size_t start = len;
     for (int lines = 0; start > 0; start--) {
         if (tail[start - 1] == '\n') {
@@ -207,6 +211,8 @@ static bool pid_matches_process(pid_t pid, const struct playground_process *proc
     }
     ssize_t len = read(fd, command_line, sizeof command_line);
     close(fd);
+    /* Arguments are NUL-terminated. Matching the NUL too keeps "node-1" from matching
+     * "node-1.log". */
     return len > 0 && memmem(command_line, (size_t)len, process->identifying_arg,
                              strlen(process->identifying_arg) + 1) != NULL;
 }

@@ -63,6 +63,8 @@ struct playground_process *playground_reap(struct playground_processes *processe
     return NULL;
 }
 
+/* Sets restarted[i] to a pidfd for the instance of process i that the user restarted, or to -1 if
+ * there is none. A pidfd becomes readable when its process exits. */
 static void open_restarted_pidfds(struct playground_processes *processes, struct pollfd *restarted)
 {
     for (int i = 0; i < processes->count; i++) {

@@ -8,9 +8,9 @@
 
 #include "base/bytes.h"
 
-/* For each program, the paths to try, relative to the running executable's directory: first the
- * installed location, then the build tree. The first path is the program's bare name, which is also
- * the name of the option that overrides the search. */
+/* The two paths to try for each program, relative to the directory of the running executable. Path
+ * 0 is for an installation, and path 1 for the build tree. Path 0 is also used as the program's
+ * name in the PATH search and in messages. */
 static const char *const relative_paths[][2] = {
     [PLAYGROUND_HOLDFASTD] = {"holdfastd", "../node/holdfastd"},
     [PLAYGROUND_GATEWAY] = {"holdfast-gateway", "../gateway/holdfast-gateway"},

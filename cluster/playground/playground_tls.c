@@ -18,7 +18,8 @@ static bool make_server_certificate(const char *certs, enum tls_holder holder, c
     static const char *const hosts[] = {"127.0.0.1", "localhost"};
     const struct tls_certificate_spec spec = {
         .holder = holder, .name = name, .hosts = hosts, .host_count = 2, .days = VALIDITY_DAYS};
-    /* The certificate is missing, so a key can only be left over from an interrupted start. */
+    /* Pass true to overwrite existing files. The caller has found no certificate, so any existing
+     * key is left over from an interrupted start. */
     return cert_files_make(certs, name, &spec, true, paths, error);
 }
 
