@@ -132,7 +132,7 @@ static bool read_arguments(int argc, char **argv, struct arguments *arguments)
 /* ---- the run ---- */
 
 /* Returns false if the cluster's ledger version is older than the checkers require. An unreachable
- * cluster passes this check, because the load reports it later. */
+ * cluster passes this check, because running the workload will report that problem. */
 static bool check_ledger_version(const struct arguments *arguments, struct error *error)
 {
     hf_options options;
@@ -191,6 +191,8 @@ static void block_signals(void)
     pthread_sigmask(SIG_BLOCK, &stop_signals, NULL);
 }
 
+/* Writes the run's parameters to test.edn. Each note is a key with either a text or, if the text is
+ * NULL, a number. */
 static bool write_test(const struct arguments *arguments, const struct workload *workload,
                        struct error *error)
 {

@@ -1,4 +1,9 @@
-/* plot.c - draws the parts that all plots share: the canvas, axes, legend and fault windows. */
+/*
+ * plot.c - draws the parts that all plots share: the canvas, axes, legend and fault windows.
+ *
+ * A fault window is the period in which a fault was active. It is shaded in the plot area, and
+ * drawn as a bar in a lane below it. Each kind of fault has its own lane. Sizes are in pixels.
+ */
 #include "plot.h"
 
 #include <math.h>
@@ -125,14 +130,15 @@ static uint32_t lane_of(const struct plot *plot, const struct fault_window *wind
 static void make_lanes(struct plot *plot)
 {
     for (uint32_t i = 0; i < plot->window_count; i++) {
+        /* lane_of returns the next free lane only for a new kind of fault. */
         if (lane_of(plot, &plot->windows[i]) == plot->lanes) {
             plot->kinds[plot->lanes++] = fault_kind(&plot->windows[i]);
         }
     }
 }
 
-/* Labels a fault's bar with its name, if the label fits. The kind prefix is omitted because the
- * lane already shows it. */
+/* Labels a fault's bar with its name, if the label fits. The lane already shows the kind of fault,
+ * so that prefix is omitted: "partition-halves" is labelled "halves". */
 static void label_window(struct plot *plot, const struct fault_window *window, double from,
                          double width, int top)
 {
@@ -228,6 +234,7 @@ static void draw_y_tick(struct plot *plot, double value, bool is_labelled)
 static void draw_y_axis(struct plot *plot, const char *unit)
 {
     if (plot->log) {
+        /* Label each power of ten, and draw unlabelled lines at 2 to 9 times that power. */
         for (int decade = 0;; decade++) {
             double power = plot->y_min * pow(10, decade);
             if (power > plot->y_max * AXIS_SLACK) {

@@ -1,7 +1,7 @@
 /*
  * plot.h - plots of a run over time, as self-contained SVG files. Each plot has labelled axes and a
- * legend. The periods with faults are shaded behind the curves, and labelled in lanes below the
- * plot.
+ * legend. The periods with faults are shaded behind the curves. They are also drawn as labelled
+ * bars below the plot, in one row (a "lane") for each kind of fault.
  *
  * The file size does not grow with the number of operations, because points that fall on the same
  * pixel are drawn only once.

@@ -27,6 +27,8 @@ static double latency_ceiling_ms(const struct history *history)
     return y_max;
 }
 
+/* Divides the range from 0 to 1 into `count` equal buckets, and returns the one that contains
+ * `fraction`. */
 static uint32_t bucket_index(double fraction, uint32_t count)
 {
     double bucket = fraction * count;
@@ -52,6 +54,7 @@ static void draw_points(struct plot *plot, enum operation_outcome outcome)
         double x = plot_x(plot, seconds);
         double y = plot_y(plot, latency);
         uint32_t column = bucket_index(seconds / plot->seconds, COLUMNS);
+        /* The argument is the point's distance from the top, as a fraction of the plot's height. */
         uint32_t row = bucket_index((y - plot_y(plot, plot->y_max)) /
                                         (plot_y(plot, plot->y_min) - plot_y(plot, plot->y_max)),
                                     ROWS);
@@ -67,6 +70,7 @@ static void draw_points(struct plot *plot, enum operation_outcome outcome)
                           outcome == OUTCOME_OK || outcome == OUTCOME_REFUSED ? "0.55" : "0.9");
             any = true;
         }
+        /* A line of length 0 with round caps is drawn as a dot. */
         buffer_printf(plot->out, "M%.1f %.1fh0", x, y);
     }
     if (any) {
@@ -127,7 +131,7 @@ static struct sample *take_samples(const struct plot *plot, uint32_t slices, uin
 static void draw_quantile(struct plot *plot, const struct sample *samples, uint32_t count,
                           uint32_t slices, double quantile, const char *colour)
 {
-    uint32_t last = UINT32_MAX;
+    uint32_t last = UINT32_MAX; /* the previous slice that had samples */
     buffer_printf(plot->out,
                   "<path fill=\"none\" stroke=\"%s\" stroke-width=\"1.8\" "
                   "stroke-linejoin=\"round\" stroke-linecap=\"round\" d=\"",
@@ -137,6 +141,8 @@ static void draw_quantile(struct plot *plot, const struct sample *samples, uint3
         while (end < count && samples[end].slice == samples[i].slice) {
             end++;
         }
+        /* samples[i] to samples[end - 1] are one time slice, sorted by latency. Take the sample
+         * nearest to the quantile, and draw it at the middle of the slice. */
         uint32_t at = i + (uint32_t)((double)(end - i - 1) * quantile + 0.5);
         double seconds = (samples[i].slice + 0.5) * plot->seconds / slices;
         /* In an SVG path, M starts a line and L continues it. "h0" makes a lone point visible. */

@@ -53,6 +53,8 @@ static int compare_counts(const void *left, const void *right)
  * *highest. */
 static double y_axis_max(const uint32_t *counts, uint32_t slices, uint32_t *highest)
 {
+    /* For each time slice, take the count of its most frequent outcome, which is the highest
+     * curve. */
     uint32_t *sorted = memory_alloc(slices * sizeof *sorted);
     for (uint32_t i = 0; i < slices; i++) {
         sorted[i] = 0;
@@ -79,6 +81,7 @@ void plot_rate(struct buffer *out, const struct history *history)
     struct plot plot = {.seconds = history->end_ns > 0 ? (double)history->end_ns / 1e9 : 1};
     uint32_t slices = slice_count(plot.seconds);
     double slice_seconds = plot.seconds / slices;
+    /* counts[outcome * slices + slice] is the number of operations that completed in that slice. */
     uint32_t *counts = memory_zalloc((size_t)OUTCOMES * slices * sizeof *counts);
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *operation = &history->operations.items[i];

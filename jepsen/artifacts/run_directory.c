@@ -110,6 +110,7 @@ bool store_write_test(const char *directory, const struct store_note *notes, uin
     buffer_printf(&out, ":skip [");
     const char *space = "";
     for (uint32_t i = 0; i < checker_count; i++) {
+        /* Bit i of `skip` disables checkers[i]. */
         if ((options->skip >> i & 1) != 0) {
             buffer_printf(&out, "%s:%s", space, checkers[i].name);
             space = " ";
@@ -161,6 +162,7 @@ static bool read_skip(const struct edn *edn, uint32_t list, struct check_options
 
 static bool read_options(const struct edn *edn, struct check_options *options, struct error *error)
 {
+    /* EDN nodes are identified by number, and node 0 is the top-level map. */
     uint32_t check = edn_get(edn, 0, "check");
     for (size_t i = 0; i < sizeof option_keys / sizeof *option_keys; i++) {
         uint32_t value = edn_get(edn, check, option_keys[i].key);

@@ -61,6 +61,7 @@ static void show_faults(struct timeline *timeline, uint32_t *remaining)
 {
     const struct history *history = timeline->history;
     for (uint32_t i = 0; *remaining > 0 && i < history->faults.count; i++) {
+        /* A fault event has no operation (NAME_NONE), so use the next event that has one. */
         uint32_t event = history->faults.items[i].event;
         while (event < history->events && history->event_operations.items[event] == NAME_NONE) {
             event++;
@@ -71,6 +72,8 @@ static void show_faults(struct timeline *timeline, uint32_t *remaining)
     }
 }
 
+/* Selects up to TIMELINE_MAX operations to show. Those around the checkers' findings come first,
+ * then those around faults, and then the first ones of the run. */
 static void select_operations(struct timeline *timeline)
 {
     const struct history *history = timeline->history;
@@ -109,8 +112,8 @@ static void assign_rows(struct timeline *timeline)
 static void assign_columns(struct timeline *timeline)
 {
     const struct history *history = timeline->history;
-    /* `columns` and `last` (the last shown operation) are per process; `taken` is per column. A
-     * column of UINT32_MAX means that none is assigned yet. */
+    /* columns[p] is the column of process p, or UINT32_MAX if it has none yet. last[p] is its last
+     * shown operation. taken[c] is true while column c is in use. */
     uint32_t *columns = memory_alloc((history->processes.count + 1u) * sizeof *columns);
     uint32_t *last = memory_zalloc((history->processes.count + 1u) * sizeof *last);
     bool *taken = memory_zalloc((history->processes.count + 1u) * sizeof *taken);
@@ -226,6 +229,7 @@ static void write_fault_links(struct timeline *timeline)
     uint32_t at = 0;
     buffer_printf(out, count > 0 ? "<p>" : "");
     for (uint32_t i = 0; i < count && i < MAX_FAULT_LINKS; i++) {
+        /* Find the fault event that starts this window. Its index is the link's target. */
         while (timeline->history->faults.items[at].time_ns < windows[i].from_ns) {
             at++;
         }
@@ -311,6 +315,7 @@ static void write_gaps(struct timeline *timeline)
 {
     const struct history *history = timeline->history;
     uint32_t missing = 0;
+    /* The extra iteration at the end marks a gap after the last shown operation. */
     for (uint32_t i = 0; i <= history->operations.count; i++) {
         bool shown = i < history->operations.count && timeline->shown[i];
         if (i < history->operations.count && !shown) {

@@ -15,7 +15,7 @@
 
 #define TIMELINE_FIRST  1000 /* number of operations shown from the start of the run */
 #define TIMELINE_AROUND 40   /* operations shown before and after each finding or fault */
-#define TIMELINE_MAX    8000
+#define TIMELINE_MAX    8000 /* maximum number of operations shown in total */
 
 void timeline_write(struct buffer *out, const struct history *history,
                     const struct analysis *analysis, const char *title);

@@ -33,6 +33,7 @@ static void add_reason(struct check *check, enum check_verdict verdict, struct c
 {
     char text[REASON_TEXT];
     struct buffer message = {0};
+    /* Verdicts are ordered by severity. Only the reasons for the most severe one are kept. */
     if (verdict < check->verdict) {
         return; /* an "unknown" reason adds nothing once the verdict is "invalid" */
     }

@@ -25,6 +25,7 @@
 #define CHECK_REASON_OPERATIONS 6  /* maximum operations that one reason refers to */
 #define CHECK_FACTS             24
 
+/* In order of increasing severity. */
 enum check_verdict { CHECK_SKIPPED, CHECK_VALID, CHECK_UNKNOWN, CHECK_INVALID };
 
 struct check_reason {
@@ -33,6 +34,7 @@ struct check_reason {
     uint32_t count;
 };
 
+/* A statistic that a checker reports, such as the number of reads that it compared. */
 struct check_fact {
     const char *name; /* a static string, written as an EDN keyword */
     int64_t value;
@@ -55,6 +57,8 @@ struct check_named {
     uint32_t operations[CHECK_REASON_OPERATIONS];
     uint32_t count;
 };
+/* Builds a struct check_named from a list of operation indexes, as in CHECK_NAMES(reserve,
+ * read). */
 #define CHECK_NAMES(...)                                                                           \
     ((struct check_named){{__VA_ARGS__},                                                           \
                           (uint32_t)(sizeof((uint32_t[]){__VA_ARGS__}) / sizeof(uint32_t))})

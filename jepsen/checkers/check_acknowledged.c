@@ -23,6 +23,8 @@ static const struct operation *operation_at(const struct acknowledged *acknowled
     return &acknowledged->history->operations.items[at];
 }
 
+/* Returns whether the operation `at`, which may be NAME_NONE, completed before the read was
+ * invoked. */
 static bool returned_before(const struct acknowledged *acknowledged, uint32_t at,
                             const struct operation *read)
 {
@@ -54,6 +56,9 @@ static bool has_lines(const struct acknowledged *acknowledged, const struct oper
     return true;
 }
 
+/* Checks a read of an order against the commands that were acknowledged before it. For a `partial`
+ * order, whose quantities may have changed since its Reserve, the checks of lines and of a Release
+ * do not apply. */
 static void check_read(struct acknowledged *acknowledged, uint32_t at)
 {
     struct check *check = acknowledged->check;
@@ -75,6 +80,7 @@ static void check_read(struct acknowledged *acknowledged, uint32_t at)
         read->state != HF_STATE_EXPIRED && !facts->partial) {
         check_invalid(check, CHECK_NAMES(facts->released, at), "an acknowledged release is lost");
     }
+    /* A cancelled order must be in one of these states, unless a late payment has sold it since. */
     bool is_cancelled = read->state == HF_STATE_RELEASED || read->state == HF_STATE_EXPIRED ||
                         read->state == HF_STATE_RETURNED;
     if (returned_before(acknowledged, facts->cancelled, read) && !is_cancelled &&
@@ -98,8 +104,10 @@ static bool was_executed(const struct operation *operation)
            !operation->replayed;
 }
 
-/* Duplicates are detected in separate namespaces. Each function from Reserve to DeductNow has one,
- * keyed by order id. The last namespace, BY_REQUEST_ID, is keyed by request id. */
+/* A command is a duplicate if it is executed twice under the same id. Most order commands are
+ * identified by their order id, which a Reserve and a Deduct may share. Each function from Reserve
+ * to DeductNow therefore has its own namespace of ids. All commands that are identified by request
+ * id share one more namespace, BY_REQUEST_ID. */
 #define NAMESPACES    (FUNCTION_DEDUCT_NOW - FUNCTION_RESERVE + 2u)
 #define BY_REQUEST_ID (NAMESPACES - 1)
 
@@ -109,6 +117,7 @@ static void check_duplicates(struct acknowledged *acknowledged)
 {
     const struct history *history = acknowledged->history;
     size_t texts = history->texts.count + 1u;
+    /* For each namespace and id: the first command that was executed. 0xff bytes make NAME_NONE. */
     uint32_t *firsts = memory_alloc(texts * NAMESPACES * sizeof *firsts);
     memset(firsts, 0xff, texts * NAMESPACES * sizeof *firsts);
     for (uint32_t i = 0; i < history->operations.count; i++) {
@@ -118,7 +127,9 @@ static void check_duplicates(struct acknowledged *acknowledged)
         uint32_t namespace_index =
             by_request ? BY_REQUEST_ID : operation->function - (uint32_t)FUNCTION_RESERVE;
         /* A retry of an order command cannot be told from a new command if it adds lines, may
-         * extend the hold, or belongs to an order that is changed in parts. */
+         * extend the hold, or belongs to an order that is changed in parts. Such commands are
+         * skipped. A Reserve may extend the hold if it has a TTL (`number`) or replaces an order
+         * (`other`). */
         bool may_extend_hold = operation->function == FUNCTION_RESERVE &&
                                (operation->number != 0 || operation->other != NAME_NONE);
         if (!was_executed(operation) || name == NAME_NONE ||

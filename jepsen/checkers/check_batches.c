@@ -14,6 +14,7 @@
 #include "check.h"
 #include "log_order.h"
 
+/* One command of a batch. */
 struct part {
     uint32_t batch;
     uint32_t operation;
@@ -97,6 +98,7 @@ static void check_answers_at(struct batches *batches, uint32_t first, uint32_t e
             CHECK_NAMES(batches->parts[first].operation, batches->parts[end - 1].operation),
             "%" PRIu32 " of a batch's %" PRIu32 " commands were done", succeeded, end - first);
     } else if (succeeded == 0 && reasons != answers && !request_refused) {
+        /* Each response must give a reason for exactly one command. */
         check_invalid(batches->check, CHECK_NAMES(batches->parts[first].operation),
                       "a batch was refused, and %" PRIu32 " of its commands say why", reasons);
     }
@@ -144,6 +146,7 @@ static void collect_rows(struct batches *batches)
         }
         uint32_t stock = operation_stock(history, read);
         uint64_t *end = &batches->read_up_to[stock];
+        /* Skip the rows up to *end, which an earlier read has already contributed. */
         for (uint32_t k = 0; k < read->answered_count; k++) {
             const struct history_row *row = &history->rows.items[read->answered + k];
             if (row->order != NAME_NONE && row->log_index > *end) {
@@ -178,6 +181,10 @@ static uint64_t first_index(const struct batches *batches, uint32_t order, uint3
                                                                                   : 0;
 }
 
+/* Finds the orders that only one batch can create, and stores that batch in `creators`. An order
+ * does not qualify if a command outside that batch can create it or names it as its second order.
+ * Nor does it qualify if its lines can be added, edited or placed in warehouses that the ledger
+ * chooses. */
 static void find_creators(struct batches *batches)
 {
     const struct history *history = batches->history;
@@ -217,8 +224,9 @@ static void check_batch(struct batches *batches, uint32_t first, uint32_t end)
 {
     const struct history *history = batches->history;
     struct latest_row seen = {.operation = NAME_NONE};
-    /* Pass 0 finds the latest first row. Pass 1 reports a line whose first row is elsewhere. A
-     * missing row (index 0) counts only if the stock level's history was read that far. */
+    /* Each order line has a first history row. Pass 0 finds the highest log index among these rows.
+     * Pass 1 reports a line whose first row has another index. A line without a row (index 0) is
+     * reported only if its stock level's history was read up to that highest index. */
     for (int pass = 0; pass < 2; pass++) {
         for (uint32_t i = first; i < end; i++) {
             uint32_t at = batches->parts[i].operation;

@@ -13,6 +13,8 @@
  * Uncertainty turns a sum into a range. For example, an order with an unknown outcome may hold its
  * units, may have sold them, or may not exist. A stock level is skipped if it has a SetStock with
  * an unknown outcome, or if it is part of a stock count or a transfer.
+ *
+ * A "key" is a position in the log (see log_order.h).
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -26,13 +28,14 @@ struct range {
     int64_t high;
 };
 
+/* The expected quantities of one stock level at its last read. */
 struct account {
     uint32_t read;   /* last linearizable read of the stock level, or NAME_NONE */
     uint32_t result; /* result of that read, as an index into history.stocks */
     uint64_t read_key;
     uint64_t set_key; /* key of the last SetStock before that read, or 0 */
     uint32_t set;     /* operation index of that SetStock */
-    bool uncertain;
+    bool uncertain;   /* the stock level is skipped */
     struct range on_hand;
     struct range reserved;
     int64_t sold;
@@ -146,6 +149,8 @@ static bool account_for_request(struct conservation *conservation, const struct 
     const struct operation *first = operation_at(conservation, request->first);
     uint32_t stock = operation_stock(conservation->history, success);
     struct account *account = &conservation->accounts[stock];
+    /* The request must have succeeded before the read, and its first call must have started after
+     * the SetStock completed. */
     if (stock != operation_stock(conservation->history, adjust) || account->read == NAME_NONE ||
         key_of(success) >= account->read_key ||
         (account->set_key != 0 &&
@@ -168,6 +173,7 @@ static void account_for_adjustment(struct conservation *conservation,
     int64_t quantity = operation_quantity(history, adjust);
     if (adjust->outcome == OUTCOME_UNKNOWN ||
         (operation_answered(adjust) && adjust->attempts > 1)) {
+        /* The adjustment may or may not have been applied, so the range covers both cases. */
         add_to_range(&account->on_hand, quantity < 0 ? quantity : 0, quantity > 0 ? quantity : 0);
     } else if (adjust->outcome == OUTCOME_OK && !adjust->replayed &&
                key_of(adjust) < account->read_key && key_of(adjust) > account->set_key) {
@@ -330,6 +336,8 @@ static void account_for_order_reads(struct conservation *conservation)
                 int64_t held = open - line->backordered;
                 int64_t sold = line->deducted - line->returned;
                 const struct order_facts *facts = &conservation->orders[order];
+                /* If the hold may have expired or a backorder may have been filled between the two
+                 * reads, the order held anything from 0 to all of its open and expired units. */
                 bool held_may_differ = !settled && (facts->uncertain || facts->may_backorder);
                 add_to_range(&account->on_hand, -sold, -sold);
                 add_to_range(&account->reserved, held_may_differ ? 0 : held,
@@ -354,6 +362,9 @@ static bool has_known_position(const struct conservation *conservation, uint32_t
     return at == NAME_NONE || !operation_at(conservation, at)->replayed;
 }
 
+/* Accounts for one line of an order, unless account_for_order_reads has done so. An order that is
+ * not fully known widens the ranges. Otherwise, at the time of the stock read, the order either did
+ * not exist yet, was sold, was released, or still held its units. */
 static void account_for_line(struct conservation *conservation, uint32_t order,
                              const struct history_line *line)
 {
@@ -376,6 +387,7 @@ static void account_for_line(struct conservation *conservation, uint32_t order,
         return;
     } else if (is_before(conservation, facts->deducted, key)) {
         account->sold += units;
+        /* A sale before the last SetStock is already part of the quantity that was set. */
         if (!is_before(conservation, facts->deducted, account->set_key)) {
             add_to_range(&account->on_hand, -units, -units);
         }
@@ -402,6 +414,8 @@ static void account_for_lines(struct conservation *conservation, const struct op
     for (uint32_t i = 0; i < reserve->asked_count; i++) {
         struct history_line line = history->lines.items[reserve->asked + i];
         if (source_unknown) {
+            /* The line itself names the first source (place 0), which is handled after this
+             * loop. */
             for (uint32_t place = 1; place < reserve->places; place++) {
                 line.stock = operation_stock_at(history, reserve, place, i);
                 account_for_line(conservation, created_order(reserve), &line);

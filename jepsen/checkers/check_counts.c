@@ -1,6 +1,9 @@
 /*
  * check_counts.c - checks stock counts that run concurrently with sales.
  *
+ * A count has two steps. A submission (SubmitCount) reports the counted quantity, and a posting
+ * (PostCount) later corrects the stock level.
+ *
  * Posting a count must correct a stock level by the counted quantity minus the quantity on hand at
  * the time of counting, so that later sales are preserved. A difference that another count has
  * corrected in the meantime must not be corrected again. The posting must be refused if the stock
@@ -10,7 +13,7 @@
  * The quantity on hand at each log index comes from the stock level's history rows, which
  * check_record.c verifies against all reads. A posting uses the last submission before it. A
  * submission with an unknown outcome may be at any log position after the operations that had
- * completed when it was sent.
+ * completed when it was sent. A log position is called a "key" (see log_order.h).
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -203,6 +206,8 @@ static bool explains_posting(const struct counts *counts, const struct submissio
     }
     /* Try each position at which the submission may have taken effect. */
     for (uint32_t i = row_at(counts, first); i <= since; i++) {
+        /* The posting must leave the counted quantity plus the units that have moved since the
+         * submission. Corrections are not movements. */
         int64_t moved = counts->on_hand[at] - counts->on_hand[i] - count_corrections(counts, i, at);
         int64_t corrected = submission->quantity + moved;
         int64_t expected = corrected > 0 ? corrected : 0; /* on hand is never negative */
@@ -218,6 +223,8 @@ static bool explains_posting(const struct counts *counts, const struct submissio
 static bool is_explained(const struct counts *counts, uint32_t first, uint32_t end,
                          uint64_t log_index, uint32_t at, int64_t after)
 {
+    /* Submissions up to the key `since` were certainly replaced by a later one before the
+     * posting. */
     uint64_t since = 0;
     for (uint32_t i = first; i < end; i++) {
         since = request_overwrite_cutoff(since, counts->submissions[i].request_span,
@@ -288,6 +295,8 @@ static void check_posting_without_row(struct counts *counts, uint32_t first, uin
         return; /* the submission may have come after the posting */
     }
     counts->posted++;
+    /* Other commands in the same log entry may have written rows, so try each position among
+     * them. */
     for (uint32_t i = row_at(counts, post->log_index); i <= to; i++) {
         if (is_explained(counts, first, end, post->log_index, i, counts->on_hand[i])) {
             return;
@@ -352,6 +361,7 @@ static void check_posting(struct counts *counts, uint32_t first, uint32_t end, u
 {
     const struct operation *post = operation_at(counts, at);
     uint32_t stock = counts->submissions[first].stock;
+    /* The history that was read does not reach this posting. */
     if (post->log_index > operation_at(counts, counts->reading)->log_index) {
         return;
     }
@@ -371,6 +381,7 @@ static void check_one_count(struct counts *counts, uint32_t first, uint32_t end)
 {
     uint32_t name = counts->submissions[first].count;
     bool has_rows = check_count_rows(counts, first, end);
+    /* Find the first posting of this count by binary search. */
     uint32_t low = 0;
     uint32_t high = counts->posting_count;
     while (low < high) {

@@ -2,8 +2,8 @@
  * check_digests.c - checks that all nodes report the same state digest at the same log index.
  *
  * A node that is asked for its digest also verifies all of its records. If the records violate an
- * invariant or do not match the node's stored digest, the history has a :not-sound nemesis event.
- * That event makes the history invalid even if all digests are equal.
+ * invariant or do not match the node's stored digest, the nemesis (the fault injector) records a
+ * :not-sound event. That event makes the history invalid even if all digests are equal.
  */
 #include <inttypes.h>
 #include <stdlib.h>

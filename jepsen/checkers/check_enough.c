@@ -11,7 +11,8 @@
 #include "edn.h"
 #include "faults.h"
 
-/* Counts the partitions whose stop event reports that they dropped no packet. */
+/* Counts the network partitions that had no effect. The event that ends a partition has an EDN map
+ * as its value, in which :packets is the number of packets that were dropped. */
 static int64_t count_ineffective(const struct history *history)
 {
     int64_t count = 0;
@@ -54,7 +55,7 @@ bool check_share_suffices(int64_t answered, int64_t all, const struct check_opti
 void check_enough(struct check *check, const struct history *history,
                   const struct check_options *options)
 {
-    int64_t outcomes[4] = {0};
+    int64_t outcomes[4] = {0}; /* indexed by enum operation_outcome */
     uint64_t commands = 0;
     for (uint32_t i = 0; i < history->operations.count; i++) {
         outcomes[history->operations.items[i].outcome]++;

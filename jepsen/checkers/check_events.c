@@ -92,6 +92,7 @@ static void find_reads(struct events *events)
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *read = operation_at(events, i);
         if (read->function == FUNCTION_READ_EVENTS && read->outcome == OUTCOME_OK) {
+            /* In a read of the change feed, `order` identifies the consumer. */
             events->reads[events->read_count++] = (struct read){read->order, i};
             if (read->resumed) {
                 events->resumptions++;
@@ -128,8 +129,9 @@ static void check_event(struct events *events, uint32_t at, const struct history
     const struct stock_facts *stock = &events->stocks[event->stock];
     const struct history_row *next =
         events->next < events->row_count ? events->rows[events->next] : NULL;
-    /* Negative if the expected row was skipped. Positive if the event is in no history that was
-     * read, which is a violation only if its stock level's history was read that far. */
+    /* Compare the position of the expected row with that of the event. If the row is earlier, the
+     * consumer has missed it. If the row is later, the event matches no known row. That is a
+     * violation only if the history of the event's stock level was read up to the event. */
     int compared = next != NULL ? compare_positions(next, event) : 1;
     if (events->last != NULL && compare_positions(events->last, event) >= 0) {
         report_violation(events, at, event, "told again, or not in order");
@@ -155,6 +157,7 @@ static void check_freshness(struct events *events, uint32_t at)
     int64_t cutoff_ns =
         read->invoked_ns - (read->age_ms + events->options->age_slack_ms) * INT64_C(1000000);
     uint32_t last_acknowledged = log_progress_before(events->history, &events->progress, cutoff_ns);
+    /* It is a violation if the next undelivered row had been acknowledged by the cutoff. */
     if (read->age_ms != 0 && last_acknowledged != NAME_NONE && events->next < events->row_count &&
         events->rows[events->next]->log_index <=
             operation_at(events, last_acknowledged)->log_index) {

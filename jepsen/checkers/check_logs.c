@@ -5,9 +5,11 @@
  * It reads every file NAME.log in the run's directory. It skips subdirectories, because they hold
  * the nodes' data, and the databases there also have .log files.
  *
- * A node that stops itself after a disk failure logs none of these messages. A node that stops
- * because its state has diverged does log one, and may have been replaced by the time digests are
- * compared. That message is therefore a violation, unless the run injected bit flips.
+ * A node whose state has diverged logs a message and stops. It may have been replaced by the time
+ * check_digests.c compares the nodes, so the message itself counts as a violation. The exception is
+ * a run that injected bit flips, in which states may diverge.
+ *
+ * A node that stops after a disk failure logs none of these messages, so that is not a violation.
  */
 #include <dirent.h>
 #include <errno.h>

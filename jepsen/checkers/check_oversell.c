@@ -14,10 +14,10 @@
 #include "log_order.h"
 
 struct tally {
-    int64_t max_on_hand; /* upper bound on units on hand, excluding may_have_received */
-    int64_t may_have_received;
-    int64_t min_held;
-    uint32_t set;   /* event number of the last SetStock completion */
+    int64_t max_on_hand;       /* upper bound on units on hand, excluding may_have_received */
+    int64_t may_have_received; /* units that may have arrived at an unknown log position */
+    int64_t min_held;          /* lower bound on units held */
+    uint32_t set;              /* event number of the last SetStock completion */
     bool uncertain; /* no upper bound is known, as after a transfer or an uncertain SetStock */
     bool reported;
 };
@@ -93,6 +93,8 @@ static void account_for_returns(struct oversell *oversell)
         for (uint32_t k = 0; k < reserve->asked_count; k++) {
             const struct history_line *line = &history->lines.items[reserve->asked + k];
             struct tally *tally = &oversell->tallies[line->stock];
+            /* Only an order that began before the last SetStock completed can have been sold before
+             * it. */
             tally->may_have_received += reserve->invoked < tally->set ? line->quantity : 0;
         }
     }
@@ -133,7 +135,8 @@ static void account_for_indeterminate(struct oversell *oversell)
             oversell->tallies[operation_stock(history, operation)].uncertain = true;
         } else if (operation->function == FUNCTION_ADJUST_STOCK) {
             struct tally *tally = &oversell->tallies[operation_stock(history, operation)];
-            /* replay_stock_command skips a retried receipt, so it is counted only here. */
+            /* Count only added units. If the call was retried, replay_stock_command skips them, so
+             * they are not counted twice. */
             int64_t quantity = operation_quantity(history, operation);
             tally->may_have_received += quantity > 0 ? quantity : 0;
         }
@@ -183,6 +186,7 @@ static void replay_order_command(struct oversell *oversell, uint32_t at)
             check_bound(oversell, at, history->lines.items[command->asked + i].stock);
         }
     } else if (!command->replayed && !sells && command->function != FUNCTION_RESERVE) {
+        /* A Deduct or a Release ends the hold. */
         change_held(oversell, facts->granted, -1, command->function == FUNCTION_DEDUCT);
     }
 }
@@ -200,6 +204,7 @@ static void replay_stock_command(struct oversell *oversell, uint32_t at)
     if (command->function == FUNCTION_SET_STOCK) {
         tally->max_on_hand = quantity;
     } else if (command->attempts == 1 || quantity < 0) {
+        /* Units that a retried call added are in may_have_received instead. */
         tally->max_on_hand += quantity;
     }
     check_bound(oversell, at, stock);

@@ -7,9 +7,10 @@
  * and sold units of each order. It follows that no units are created or lost.
  *
  * In addition, no row may do the following. The first two rules do not apply to stock levels with
- * late reports, whose quantities check_shelf.c checks.
+ * late reports (backdated commands), whose quantities check_shelf.c checks.
  * - Remove units that orders hold, unless the row comes from a stock count.
- * - Be a correction, unless it takes back units that have just arrived to repay a shortfall.
+ * - Be a correction, unless it takes back units that have just arrived to repay a shortfall. A
+ *   shortfall is the amount by which the quantity on hand would be negative.
  * - Fill a backorder ahead of one that has waited longer.
  * - Give a new order units that are needed for waiting backorders.
  *
@@ -33,7 +34,7 @@
 struct holder {
     int64_t sold; /* net of returns */
     int64_t held;
-    int64_t waiting;
+    int64_t waiting;         /* backordered units */
     uint64_t queue_position; /* the row, counted from 1, at which it joined the queue */
     /* `shrank_at_index` is the log index at which the order's backorder last shrank. `left` is the
      * number of units that were waiting before then. An order that replaces this one in the same
@@ -244,6 +245,9 @@ static void join_queue(struct record *record, const struct history_row *row, uin
 static void check_order_row(struct record *record, const struct history_row *row)
 {
     const struct holder *holder = &record->holders[row->order];
+    /* A new order may take only the free units that remain after the backorders of other orders. It
+     * takes units by holding them (reserved rises) or by selling them at once (on_hand falls).
+     * Selling units that it already holds takes none. */
     int64_t others = record->backordered - holder->waiting;
     int64_t units_taken = row->reserved_change - row->on_hand_change;
     bool is_new = (row->op == HF_OP_RESERVE || row->op == HF_OP_DEDUCT) &&
@@ -252,6 +256,7 @@ static void check_order_row(struct record *record, const struct history_row *row
         units_taken > record->on_hand - record->reserved - others) {
         report_violation(record, row, NAME_NONE, "has units that others wait for");
     }
+    /* A COVER row fills a backorder, which must be the first in the queue. */
     if (row->op != HF_OP_COVER) {
         return;
     }
@@ -299,8 +304,9 @@ static int64_t max_shortage(const struct record *record, const struct history_ro
     return takes_over && record->previous_shortage > before ? record->previous_shortage : before;
 }
 
-/* Only a stock level with nothing on hand can have a shortfall. A correction therefore cannot leave
- * fewer units than there were before the arrival that it follows. */
+/* Checks that a correction only repays a shortfall. A shortfall exists only while nothing is on
+ * hand, so the correction may remove at most the units that the previous row added to an empty
+ * stock level. */
 static void check_correction(struct record *record, const struct history_row *row)
 {
     if (row->on_hand_change >= 0 || -row->on_hand_change > record->repayable) {
@@ -352,6 +358,7 @@ static void replay(struct record *record, uint32_t at)
         apply_row(record, &rows[i], i + 1u);
     }
     compare_before(record, at, reading->log_index + 1);
+    /* Reset the orders for the next stock level. */
     for (uint32_t i = 0; i < reading->answered_count; i++) {
         if (rows[i].order != NAME_NONE) {
             record->holders[rows[i].order] = (struct holder){.held = 0};

@@ -5,17 +5,17 @@
  * from the end of a storm to the first response to a command that was invoked after it. A recovery
  * time above the limit makes the history invalid.
  *
- * Recovery cannot be measured if a fault was never stopped. Nor can it be measured if the next
- * fault starts, or the commands end, before both the first response and the limit. (A run ends with
- * only reads.) Such faults are counted as "unjudged". If all faults are unjudged, the verdict is
- * unknown.
+ * A measurement is cut short when the next fault starts, or when the clients stop sending commands
+ * near the end of the run. If by then there is no response and the limit has not passed, the
+ * storm's faults are counted as "unjudged". So are faults that were never stopped. If all faults
+ * are unjudged, the verdict is unknown.
  *
  * The cleanup after a fault ("finish-X") runs while no fault is active, so the same limit applies
  * from the start of the cleanup.
  *
- * The nemesis records a :not-healthy event if the cluster did not become healthy in time, for
- * example because a node is down, is not a voter, or lags behind. That event makes the history
- * invalid even if commands got responses.
+ * The nemesis (the fault injector) records a :not-healthy event if the cluster did not become
+ * healthy in time, for example because a node is down, is not a voter, or lags behind. That event
+ * makes the history invalid even if commands got responses.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -84,6 +84,7 @@ static uint32_t first_answered(const struct history *history, int64_t time_ns, i
     }
     for (uint32_t i = low; i < history->operations.count; i++) {
         const struct operation *operation = &history->operations.items[i];
+        /* Stop at the limit, or once operations start after the earliest response found so far. */
         if (operation->invoked_ns > limit_ns ||
             (found != NAME_NONE &&
              operation->invoked_ns > history->operations.items[found].completed_ns)) {

@@ -7,7 +7,7 @@
  *
  * The last linearizable read of each stock level's history is used. A command whose log position is
  * unknown explains any row of its order. If it has no order, it explains any row without an order
- * in its stock level. Expiries are left to the witness checker.
+ * in its stock level. Expiries are left to the witness checker (witness.c).
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -85,6 +85,9 @@ static bool may_write_op_for_other(const struct operation *command, uint32_t op)
     return op == (command->function == FUNCTION_RETURN_ORDER ? HF_OP_RESERVE : HF_OP_RELEASE);
 }
 
+/* Returns whether the command refers to the stock level, either in a line or as a source or
+ * destination. history.lines holds the command's lines, followed by a copy of them for each source
+ * or destination warehouse (`places`). */
 static bool names_stock(const struct history *history, const struct operation *command,
                         uint32_t stock)
 {
@@ -241,7 +244,9 @@ static void check_row_exists(struct rows *rows, uint32_t at, uint32_t stock, uin
     }
     uint32_t matches =
         count_matching_rows(rows, operation_at(rows, reading), command, op, on_hand, held);
-    bool once = command->order != NAME_NONE; /* one entry may hold two identical adjustments */
+    /* A command with an order id must have exactly one row. Without an id, more can match, because
+     * one log entry may hold two identical adjustments. */
+    bool once = command->order != NAME_NONE;
     if (matches == 0 || (once && matches > 1)) {
         check_invalid(rows->check, CHECK_NAMES(at, reading),
                       matches == 0 ? "acknowledged, but the history of the stock does not have it"
@@ -264,6 +269,8 @@ static void check_order_command(struct rows *rows, uint32_t at)
     for (uint32_t i = 0; i < reserve->asked_count; i++) {
         uint32_t stock = rows->history->lines.items[reserve->asked + i].stock;
         int64_t units = units_requested_by(rows->history, facts->granted, stock);
+        /* A Reserve holds the units. A Release frees them, and a Deduct frees and removes them. A
+         * DeductNow removes them without a hold. */
         int64_t on_hand_change = op_of(command) == HF_OP_DEDUCT ? -units : 0;
         int64_t held_change = -units;
         if (command->function == FUNCTION_RESERVE) {
@@ -314,6 +321,8 @@ static void check_command(struct rows *rows, uint32_t at)
 
 /* ---- entry point ---- */
 
+/* Marks every stock level that the command refers to. See names_stock for the layout of its
+ * lines. */
 static void mark_uncertain(struct rows *rows, const struct operation *command)
 {
     uint32_t count = (command->places + 1u) * command->asked_count;

@@ -99,6 +99,8 @@ static void mark_elements(struct set *set, uint32_t read_index)
             continue;
         }
         const struct order_facts *facts = &set->orders[row->order];
+        /* The order has already appeared in this read. That is legitimate only if it was edited,
+         * has backorders, or had a release taken back. */
         if (set->last_seen_in[row->order] == read_index + 1 && !facts->edited &&
             !facts->may_backorder && !set->may_be_held_again[row->order]) {
             check_invalid(set->check, CHECK_NAMES(read_index, set->orders[row->order].reserve),
@@ -148,7 +150,7 @@ static void classify_elements(struct set *set)
         } else if (element->seen == NAME_NONE ||
                    operation_at(set, element->seen)->invoked <
                        operation_at(set, element->last_missed)->invoked) {
-            set->lost++;
+            set->lost++; /* no read contained it after the last read that missed it */
             check_invalid(set->check, CHECK_NAMES(element->reserve, missed), "a hold is lost");
         } else {
             set->stale++;
@@ -195,8 +197,9 @@ static bool has_history_read(const struct set *set)
     return false;
 }
 
-/* A forced Deduct that is dated before its order's release first takes that release back, with a
- * second hold. Returns an array that marks such orders. The caller frees it. */
+/* Finds the orders that may legitimately be held twice. A forced Deduct can be backdated to before
+ * the order was released. The ledger then undoes the release by holding the units again. Returns an
+ * array indexed by order, which the caller frees. */
 static bool *find_late_shipments(const struct history *history)
 {
     bool *orders = memory_zalloc((history->texts.count + 1u) * sizeof *orders);

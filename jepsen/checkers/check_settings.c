@@ -17,6 +17,9 @@
  *
  * Commands before the first change of a setting are not checked, because the initial value is
  * unknown.
+ *
+ * A log position is called a "key" (see log_order.h). A change took effect after the key `from` and
+ * at or before the key `until` (see request_table.h).
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -107,6 +110,8 @@ static bool setting_may_satisfy(struct settings *settings, enum setting setting,
                                 bool (*fits)(int64_t value, int64_t asked), int64_t asked)
 {
     struct changes *changes = &settings->changes[setting];
+    /* Advance past the changes that certainly precede `key`. The cutoff then separates the changes
+     * that have certainly been overwritten from those that may still be in effect. */
     for (; changes->passed < changes->count && changes->items[changes->passed]->until < key;
          changes->passed++) {
         changes->known = true;
@@ -175,9 +180,7 @@ static void check_adjustment(struct settings *settings, uint32_t at)
     }
 }
 
-/* Checks an order command against the TTL and line limits. A command that has no TTL, is not a
- * replay and does not edit or replace an order must have created its order. If a command adds
- * lines, the order's existing lines count too, so any line limit can explain a refusal. */
+/* Checks an order command against the TTL and line limits. The caller has excluded replays. */
 static void check_order_command(struct settings *settings, uint32_t at)
 {
     const struct operation *command = operation_at(settings, at);
@@ -185,11 +188,15 @@ static void check_order_command(struct settings *settings, uint32_t at)
     int64_t ttl_ms = command->number;
     bool adds = command->add_lines || command->set_lines;
     int64_t lines = count_stocks(settings->history, command);
+    /* With no TTL, no line changes and no replaced order, the command cannot be an update of an
+     * existing order. */
     bool is_new = function_makes_order((enum event_function)command->function) && ttl_ms == 0 &&
                   !adds && command->other == NAME_NONE;
     if (command->verdict == HF_LIMIT_EXCEEDED) {
         bool too_long =
             ttl_ms != 0 && setting_may_satisfy(settings, LONGEST_TTL, key, is_less, ttl_ms);
+        /* Either limit can justify the refusal. If the command changes lines, the order's total is
+         * unknown, so it is taken as INT64_MAX, which exceeds any line limit. */
         if (!too_long &&
             !setting_may_satisfy(settings, MOST_LINES, key, is_less, adds ? INT64_MAX : lines)) {
             report_violation(settings, at, ttl_ms != 0 ? LONGEST_TTL : MOST_LINES);

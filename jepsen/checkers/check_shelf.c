@@ -2,12 +2,21 @@
  * check_shelf.c - checks late and forced stock reports, complete feeds, undo, confirmed and split
  * orders, unsellable units and item names.
  *
- * Every read of a stock level must equal the result of the requests that succeeded before it. Its
- * signed quantity is the newest observation that was not undone, plus the units that the
- * observation excludes, plus the movements that occurred after it. on_hand is the positive part,
- * and shortfall the negative part. The times of the requests decide this, not their order in the
- * log. confirmed, damaged, inspection and incoming are plain sums. The ledger's history rows are
- * not used. A read is skipped if a request on its stock level could be either before or after it.
+ * An observation states a stock level's quantity at some time, as SetStock does. A movement adds or
+ * removes units at some time. Either can be reported late. A key is a position in the log.
+ *
+ * Every read of a stock level must equal the result of the requests that succeeded before it:
+ *
+ *   signed quantity = the newest observation that was not undone
+ *                   + the confirmed or unsellable units that this observation excludes
+ *                   + the movements that occurred after it
+ *
+ * A positive result is on_hand, and a negative one is the shortfall. "Newest" and "after" refer to
+ * the times in the requests, not to their order in the log.
+ *
+ * The quantities confirmed, damaged, inspection and incoming are plain sums. The ledger's history
+ * rows are not used. A read is skipped if a request on its stock level could be either before or
+ * after it.
  *
  * No movement may be refused. An undo and its dry run must report the change of on_hand that the
  * undo makes. A read of an item must return a name that can be the latest one.
@@ -16,12 +25,12 @@
  * follow these rules:
  * - Every command has a request id, and every movement has a time.
  * - Every order and transfer has one line and is used by one client.
- * - Units that may be missing leave with `force`. Carts and marks are used only if stock is
- *   plentiful.
+ * - A command that removes units sets `force` if the units may be missing. Carts (unconfirmed
+ *   orders) and MarkStock are used only if stock is plentiful.
  * - An import has one row, and that row makes a correction.
  * - A split order has two sources, and uses private stock levels, which only its client changes.
- * - A complete feed has no rows. It covers one private stock level, which does not exist yet and
- *   whose SKU is the feed's prefix, so it counts as an observation of 0 units.
+ * - A complete feed (CompleteImport) has no rows, so it counts as an observation of 0 units. It
+ *   covers one private stock level, which does not exist yet and whose SKU is the feed's prefix.
  * - Only private stock levels get observations that have no time or are net of confirmed units. The
  *   only commands that may follow such an observation are Deduct and Release, because the history
  *   does not record when an order was confirmed.
@@ -32,12 +41,14 @@
 #include "check.h"
 #include "linearizability/request_table.h"
 
-/* Report times are at least 10 seconds old, so a request without a time is newer than all of them.
- * A Release without a time follows its stock level's observation. */
+/* Stand-in times for requests without a time. The workload's explicit times are at least 10 seconds
+ * in the past, so such a request is newer than all of them. The workload sends an undated Release
+ * only after its stock level's observation, so the Release gets the later time. */
 #define UNDATED_OBSERVATION_MS (INT64_MAX - 1)
 #define UNDATED_RELEASE_MS     INT64_MAX
 
-/* Except in a read, ON_HAND is the signed quantity, and SHORTFALL is unused. */
+/* In a STEP_READ, ON_HAND and SHORTFALL are the values that were read. Everywhere else, ON_HAND is
+ * the signed quantity and SHORTFALL is unused. */
 enum quantity { ON_HAND, SHORTFALL, CONFIRMED, DAMAGED, INSPECTION, INCOMING, QUANTITIES };
 static const char *const quantity_names[QUANTITIES] = {"on hand", "shortfall",     "confirmed",
                                                        "damaged", "in inspection", "incoming"};
@@ -114,7 +125,8 @@ static void add_to_condition(struct step *step, unsigned condition, int64_t unit
     step->units[INSPECTION] += condition == CONDITION_INSPECTION ? units : 0;
 }
 
-/* Units cannot come back to a stock level before they left it. */
+/* Makes `step` an arrival of the document's units. If they return to the stock level that they
+ * left, the arrival is dated no earlier than their departure. */
 static void receive_units(struct step *step, const struct document *document, unsigned condition,
                           int64_t units)
 {
@@ -169,6 +181,8 @@ static void add_order_command(struct shelves *shelves, const struct request_span
         struct step *step =
             add_step(shelves, request_span, part == 0 ? order->stock : order->second_stock);
         int64_t units = part == 0 ? order->units : order->second_units;
+        /* The units count as confirmed from the command that confirms the order until the next
+         * command, which sells or releases them. */
         if (is_confirmed != order->is_confirmed) {
             step->units[CONFIRMED] = is_confirmed ? units : -units;
         }
@@ -254,6 +268,8 @@ static void add_undo(struct shelves *shelves, const struct request_span *request
     shelves->dry_runs += command->dry_run;
 }
 
+/* Handles a refused request. Only two refusals are legitimate: a stale SetStock, which is checked
+ * during the replay, and a command on a cart that has expired. */
 static void add_refusal(struct shelves *shelves, const struct request_span *request_span,
                         const struct operation *command)
 {
@@ -401,6 +417,8 @@ static void compare_undo(struct shelves *shelves, const struct level *level, str
     if (undo->response == NAME_NONE || level->certain_from > undo->until) {
         return;
     }
+    /* Compute the quantity without the import: mark its observation as undone, and then unmark
+     * it. */
     struct level without = *level;
     mark_undone(first, undo, undo->until);
     recompute_on_hand(&without, first, undo);
@@ -415,6 +433,8 @@ static void compare_undo(struct shelves *shelves, const struct level *level, str
     }
 }
 
+/* Compares a read with the replayed state. Skips the read if a replayed step may have taken effect
+ * after it. */
 static void compare(struct shelves *shelves, const struct level *level, const struct step *read)
 {
     if (level->certain_from > read->until) {
@@ -437,6 +457,8 @@ static void compare(struct shelves *shelves, const struct level *level, const st
     }
 }
 
+/* Checks that a SetStock that was refused as stale has a newer observation. That observation may
+ * have taken effect before the refusal, and must not certainly have been undone by then. */
 static void check_stale_refusal(struct shelves *shelves, const struct level *level,
                                 const struct step *first, const struct step *refused,
                                 const struct step *end)

@@ -4,8 +4,9 @@
  * The check uses only log indexes and times.
  * - A linearizable read must include everything that any client had seen before the read was
  *   invoked.
- * - A stale read must include every command that was acknowledged at least `age_ms` before the read
- *   was invoked. The node measures the age after the invocation, so this bound is conservative.
+ * - A stale read reports the age of its data, `age_ms`. It must include every command that was
+ *   acknowledged at least that long before the read was invoked. The node measures the age later,
+ *   when it serves the read, so this bound favours the ledger.
  * - A read with min_index must be served at that log index or later.
  */
 #include <inttypes.h>
@@ -27,6 +28,8 @@ static bool is_read(const struct operation *operation)
            operation->function != FUNCTION_READ_EVENTS;
 }
 
+/* Checks the read `at`. Of the operations that had completed when it was invoked, `newest` has the
+ * highest log index. It is NAME_NONE if there are none. */
 static void check_read(struct check *check, const struct history *history, uint32_t at,
                        uint32_t newest, const struct log_progress *progress,
                        const struct check_options *options)
@@ -74,6 +77,7 @@ void check_stale(struct check *check, const struct history *history,
             continue;
         }
         const struct operation *operation = operation_at(history, at);
+        /* Each operation has two events. The code after this block handles the completion. */
         if (operation->invoked == event) {
             newest_at[at] = newest;
             continue;

@@ -19,7 +19,8 @@
 #include "linearizability/order_table.h"
 #include "log_order.h"
 
-/* A change to the lower and upper bounds of a SKU's total, which takes effect at `key`. */
+/* A change to the lower and upper bounds of a SKU's total. It takes effect at the log position
+ * `key` (see log_order.h). A key of 0 means from the start. */
 struct step {
     uint32_t sku;
     uint64_t key;
@@ -72,6 +73,7 @@ static void add_uncertain_step(struct transfers *transfers, uint32_t stock, int6
     int64_t upper = change > 0 ? change : 0;
     add_step(transfers, stock, 0, lower, upper);
     if (until != KEY_NEVER) {
+        /* Together with the first step, this moves both bounds by exactly `change`. */
         add_step(transfers, stock, until, change - lower, change - upper);
     }
 }
@@ -210,6 +212,8 @@ static void account_for_reserve(struct transfers *transfers, uint32_t at, uint32
     bool known = is_known(transfers, facts);
     uint32_t read = transfers->reads[order];
     bool settled = read != NAME_NONE && facts->last < operation_at(transfers, read)->invoked;
+    /* A fully known order changes the total only if it was sold. Count that once, for the Reserve
+     * that was granted. */
     if (known && (at != facts->granted || facts->deducted == NAME_NONE)) {
         return;
     }
@@ -220,8 +224,9 @@ static void account_for_reserve(struct transfers *transfers, uint32_t at, uint32
                      -line->quantity, -line->quantity);
             continue;
         }
-        /* The units may be sold at any position, so they reduce the lower bound from the start. A
-         * read after the last command ends that doubt: see account_for_order_read. */
+        /* The units may be sold at any position, so they reduce the lower bound from the start. If
+         * the order was read after its last command, that reduction is reversed at the read, where
+         * account_for_order_read subtracts the units that were really sold. */
         add_step(transfers, line->stock, 0, -line->quantity, 0);
         if (settled) {
             add_step(transfers, line->stock, key_of(operation_at(transfers, read)), line->quantity,
@@ -356,6 +361,7 @@ static void compare_all(struct transfers *transfers)
         for (uint32_t k = 0; k < read->answered_count; k++) {
             uint32_t stock = history->stocks.items[read->answered + k].stock;
             const struct sku *sku = &transfers->skus[transfers->sku_of[stock]];
+            /* Compare each SKU only once, at its first stock level in the response. */
             bool is_first = true;
             for (uint32_t other = 0; other < k; other++) {
                 is_first &=

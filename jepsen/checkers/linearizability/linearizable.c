@@ -24,6 +24,8 @@
 #include "search.h"
 #include "stock_table.h"
 
+/* The input of one search. Variables named `stock` below often hold an index into
+ * partition.parts. */
 struct part {
     uint32_t count;
     uint32_t capacity;
@@ -119,6 +121,8 @@ static void leave_out_tied(struct partition *partition)
         if (command->batch == NAME_NONE && command->other == NAME_NONE && command->places == 0) {
             continue;
         }
+        /* history.lines holds the command's lines, followed by a copy of them for each source or
+         * destination warehouse (`places`). */
         uint32_t count = (command->places + 1u) * command->asked_count;
         for (uint32_t k = 0; k < count; k++) {
             partition->parts[history->lines.items[command->asked + k].stock].left_out = true;
@@ -137,6 +141,7 @@ static uint32_t expiry_event(const struct partition *partition, const struct ope
 {
     const struct history *history = partition->history;
     const struct check_options *options = partition->options;
+    /* In a Reserve, `number` is the TTL, or 0 for the default. */
     int64_t ttl_ms = reserve->number != 0 ? reserve->number : options->default_ttl_ms;
     int64_t time_ns = reserve->invoked_ns + (ttl_ms - options->expiry_slack_ms) * INT64_C(1000000);
     uint32_t low = reserve->invoked;
@@ -144,10 +149,12 @@ static uint32_t expiry_event(const struct partition *partition, const struct ope
     if (time_ns > history->end_ns) {
         return HISTORY_NEVER;
     }
+    /* Search for the first event at or after time_ns. A fault event is treated as late enough,
+     * which can only make the result earlier, in the ledger's favour. */
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
         uint32_t at = history->event_operations.items[middle];
-        int64_t event_ns = time_ns; /* for a fault event, search the earlier half */
+        int64_t event_ns = time_ns;
         if (at != NAME_NONE) {
             const struct operation *operation = &history->operations.items[at];
             event_ns =
@@ -179,6 +186,7 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
 {
     const struct operation *command = &partition->history->operations.items[at];
     bool by_request = command_needs_request(command);
+    /* The search does not model these refusals. */
     bool outside_model = command->verdict == HF_IDEMPOTENCY_MISMATCH ||
                          command->verdict == HF_REQUEST_EXPIRED ||
                          command->verdict == HF_LIMIT_EXCEEDED || command->verdict == HF_OVERFLOW;
@@ -205,8 +213,9 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
     if (command_replays_refusal(command)) {
         return; /* none of its attempts was granted */
     }
-    /* A response that replays a request id adds no required item. The effect belongs to an earlier
-     * attempt that got no response. */
+    /* A response that is outside the model, or that replays a request id, adds no required item.
+     * The effect of a replay belongs to an earlier attempt. If this call was retried, that may be
+     * one of its own attempts. */
     if (outside_model || (by_request && command->replayed)) {
         if (command->attempts > 1 && !outside_model) {
             add_optional_attempt(partition, at, stock, NAME_NONE);
@@ -220,6 +229,8 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
                                   .begins = command->invoked,
                                   .ends = command->completed,
                                   .before = NAME_NONE});
+    /* An earlier attempt of this call may have taken effect too, before the one that got the
+     * response. */
     if (command->attempts > 1 && !by_request) {
         add_optional_attempt(partition, at, stock, item_index);
     }
@@ -238,6 +249,8 @@ static void add_read(struct partition *partition, uint32_t at, uint32_t stock,
                                   .before = NAME_NONE});
 }
 
+/* Adds the items for a CheckStock. A failed line shows the exact units available, or that the stock
+ * level is missing. Any other line shows that at least its quantity was available. */
 static void add_stock_check(struct partition *partition, uint32_t at)
 {
     const struct history *history = partition->history;

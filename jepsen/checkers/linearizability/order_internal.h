@@ -18,8 +18,9 @@ struct order_request_lines {
         int64_t quantity;
     } items[ORDER_LINES];
 };
-/* Fills `requested` with the command's lines. `choice` selects their sources (see
- * order_apply_choice). Returns false if there are more than ORDER_LINES stock levels. */
+/* Fills `requested` with the command's lines. If the ledger chose their source warehouses and no
+ * response reported them, `choice` selects one of the possibilities (see order_apply_choice).
+ * Returns false if there are more than ORDER_LINES stock levels. */
 bool order_merge_request_lines(struct order_request_lines *requested, const struct history *history,
                                const struct operation *command, uint32_t choice);
 
@@ -47,6 +48,8 @@ int order_closed_verdict(const struct order_state *order);
 /* Closes the order with the state `closed_state` (an hf_order_state) if it has no open units left.
  */
 void order_close_if_empty(struct order_state *order, uint8_t closed_state);
+/* Gives up all open units of the order. They count as expired if `expired` is true, and otherwise
+ * as released. */
 void order_release_open(struct order_state *order, bool expired, struct order_effects *effects);
 /* Releases or expires all open units, like order_release_open, and then closes the order. */
 void order_release_and_close(struct order_state *order, bool expired,

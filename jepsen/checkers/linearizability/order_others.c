@@ -19,12 +19,13 @@ static void replace(struct order_state *order, struct order_answer *answer,
     }
     answer->verdict = HF_OK;
     if (order->state == HF_STATE_NONE) {
-        order->tombstone = true;
+        order->tombstone = true; /* an unknown id is blocked, so that it cannot be reserved later */
         order->state = HF_STATE_RELEASED;
     } else if (order->state == HF_STATE_ACTIVE) {
         order_release_and_close(order, false, effects);
     }
-    /* A late payment cannot reacquire the units of a replaced order. */
+    /* `last` is the number of units that a late payment could take back. A replaced order has
+     * none. */
     for (uint32_t i = 0; i < order->line_count; i++) {
         order->lines[i].last = 0;
     }

@@ -10,6 +10,8 @@
  * calls with the same request id. */
 static uint32_t request_of(const struct history *history, const struct operation *command)
 {
+    /* Request ids are indexes into history.texts. A call without one gets a unique number above
+     * that range. */
     return command->request != NAME_NONE
                ? command->request
                : history->texts.count + (uint32_t)(command - history->operations.items);
@@ -151,7 +153,8 @@ bool order_reserve(struct order_state *order, const struct order_request_lines *
     answer->verdict = HF_OK;
     answer->replayed = effects->count == 0;
     answer->on_stock = needs_stock(effects);
-    /* Even if the lines are unchanged, the command may extend the hold or replace another order. */
+    /* Even if the lines are unchanged, the command may have an effect: it has a TTL (`number`) that
+     * may extend the hold, or it replaces another order (`other`). */
     answer->may_extend_hold =
         answer->replayed && (command->number != 0 || command->other != NAME_NONE);
     answer->is_first = true;
@@ -159,6 +162,8 @@ bool order_reserve(struct order_state *order, const struct order_request_lines *
     return note_request(order, history, command);
 }
 
+/* Creates an order that is sold at once. It adds the lines as holds, and then converts each hold
+ * into a sale. */
 static bool sell(struct order_state *order, const struct order_request_lines *requested,
                  struct order_effects *effects)
 {

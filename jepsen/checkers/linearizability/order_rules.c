@@ -3,6 +3,11 @@
  *
  * As in the specification, the order's state is checked first, then its lines, and then the stock
  * levels.
+ *
+ * A "late payment" is a Deduct with `reacquire` on an order that has expired or was released. It
+ * takes back the units that closing the order freed, which each line records in `last`. `whole`
+ * means that a command has no lines, and so applies to the whole order. The positional members of a
+ * struct order_effect are stock, on_hand, reserved, need and incoming.
  */
 #include "order_internal.h"
 
@@ -61,6 +66,7 @@ static void deduct(struct order_state *order, struct order_request_lines *reques
         answer->verdict = HF_ORDER_NOT_FOUND;
         return;
     }
+    /* A late payment is refused once all sold units have been returned. */
     if (command->reacquire && order_reported_state(order) == HF_STATE_RETURNED &&
         reacquirable_verdict(order) != 0) {
         answer->verdict = HF_ORDER_RETURNED;
@@ -68,6 +74,7 @@ static void deduct(struct order_state *order, struct order_request_lines *reques
     }
     int late_verdict = reacquirable_verdict(order);
     bool reacquire = late_verdict != 0 && command->reacquire;
+    /* The order is already sold and nothing is left to take back, so this is a replay. */
     if (whole && order->state == HF_STATE_DEDUCTED && late_verdict == 0) {
         answer->verdict = HF_OK;
         answer->replayed = true;
@@ -112,7 +119,8 @@ static void release(struct order_state *order, const struct order_request_lines 
 {
     answer->existed = order->state != HF_STATE_NONE && !order->tombstone;
     if (order->state == HF_STATE_NONE) {
-        /* Releasing the whole of an unknown order succeeds, and leaves a tombstone. */
+        /* Releasing the whole of an unknown order succeeds, and leaves a tombstone that blocks its
+         * id. */
         answer->verdict = whole ? HF_OK : HF_ORDER_NOT_FOUND;
         order->tombstone = whole;
         order->state = whole ? HF_STATE_RELEASED : HF_STATE_NONE;
@@ -163,7 +171,8 @@ static void return_units(struct order_state *order, struct order_request_lines *
             }
         }
     }
-    /* This refusal stands unless the last loop returns at least one line. */
+    /* Start with the refusal. It remains if there is nothing to return, or if the first loop finds
+     * a line that asks for too much. Otherwise the second loop replaces it with HF_OK. */
     answer->verdict = requested->count > 0 || order->state == HF_STATE_ACTIVE
                           ? HF_QUANTITY_EXCEEDS_OPEN
                           : order_closed_verdict(order);

@@ -42,8 +42,8 @@ struct order_state {
     /* An hf_order_state. NONE means that the order does not exist. For a closed order, this is the
      * action that closed it, and order_reported_state gives the reported state. */
     uint8_t state;
-    bool tombstone;
-    bool shipped;
+    bool tombstone;    /* the id was released or cancelled before any order had it */
+    bool shipped;      /* transfers only: units are in transit */
     bool from_outside; /* transfers only: the units come from outside the ledger */
     uint8_t line_count;
     uint8_t request_count;
@@ -69,10 +69,11 @@ struct order_effects {
     struct order_effect items[2 * ORDER_LINES];
 };
 
+/* The response that the model expects for a command. */
 struct order_answer {
     int verdict; /* hf_verdict */
     bool replayed;
-    bool existed;
+    bool existed;  /* Release and Cancel only: the order existed */
     bool on_stock; /* the verdict is OK only if the stock levels meet each effect's `need` */
     /* Set for an Extend, and for a successful Reserve that holds nothing new. The ledger reports
      * such a command as replayed unless its TTL extended the hold. That depends on ledger time,
@@ -104,8 +105,9 @@ static inline bool order_answer_matches_existed(const struct order_answer *answe
 bool order_apply(struct order_state *order, const struct history *history,
                  const struct operation *command, struct order_answer *answer,
                  struct order_effects *effects);
-/* Works like order_apply, for a command whose source warehouses the ledger chose but no response
- * reported. `choice` selects one possible choice, from 0 to order_source_choices() - 1. */
+/* Works like order_apply, for a command whose source warehouses are unknown: the ledger chose them,
+ * but no response reported them. The possible choices are numbered from 0 to order_source_choices()
+ * - 1, and `choice` selects one. */
 bool order_apply_choice(struct order_state *order, const struct history *history,
                         const struct operation *command, uint32_t choice,
                         struct order_answer *answer, struct order_effects *effects);

@@ -8,7 +8,9 @@ static bool has_unknown_source(const struct operation *command)
     return operation_is_sourced(command) && !command->placed;
 }
 
-/* Without `split`, one source supplies all lines. With it, each line can come from any source. */
+/* `places` is the number of possible source warehouses. Without `split`, one source supplies all
+ * lines, so there are `places` choices. With it, each line can come from any source, so there are
+ * `places` to the power of the number of lines. */
 uint32_t order_source_choices(const struct operation *command)
 {
     if (!has_unknown_source(command)) {
@@ -129,6 +131,7 @@ int order_closed_verdict(const struct order_state *order)
     }
 }
 
+/* Clears `last`, the units that a late payment could take back after the order was closed. */
 static void clear_reacquirable(struct order_state *order)
 {
     for (uint32_t i = 0; i < order->line_count; i++) {
@@ -136,6 +139,8 @@ static void clear_reacquirable(struct order_state *order)
     }
 }
 
+/* Freed units stay reacquirable only if freeing them closed the order. They are cleared if the
+ * order stays open, or if a Deduct closes it. */
 void order_close_if_empty(struct order_state *order, uint8_t closed_state)
 {
     for (uint32_t i = 0; i < order->line_count; i++) {
@@ -162,6 +167,7 @@ void order_release_open(struct order_state *order, bool expired, struct order_ef
                 line->released += open;
             }
             line->last = open;
+            /* The effect only lowers `reserved`. */
             order_add_effect(effects, (struct order_effect){line->stock, 0, -open, 0, 0});
         }
     }
@@ -294,6 +300,8 @@ static bool places_equal(const struct history *history, const struct operation *
 bool commands_equal(const struct history *history, const struct operation *a,
                     const struct operation *b)
 {
+    /* `number` is compared for three functions only, in which it is the TTL, the warehouse or the
+     * new setting. In a stock command it is the expected version, which is compared below. */
     if (a->function != b->function || a->order != b->order || a->other != b->other ||
         a->final != b->final || a->reacquire != b->reacquire || a->add_lines != b->add_lines ||
         a->set_lines != b->set_lines || a->disabled != b->disabled ||

@@ -16,6 +16,7 @@ static void keep_first_completed(const struct history *history, uint32_t at, uin
 static bool may_expire(const struct history *history, const struct operation *reserve,
                        const struct check_options *options)
 {
+    /* In a Reserve, `number` is the TTL, or 0 for the default. */
     int64_t ttl_ms = reserve->number != 0 ? reserve->number : options->default_ttl_ms;
     return reserve->invoked_ns + (ttl_ms - options->expiry_slack_ms) * INT64_C(1000000) <=
            history->end_ns;
@@ -47,6 +48,9 @@ static void summarize_command(struct order_facts *facts, const struct history *h
     facts->edited |= command->set_lines;
     facts->paid_late |= command->reacquire;
     facts->may_backorder |= command->allow_backorder;
+    /* An order is `partial` if its first Reserve does not determine its quantities. The causes are
+     * the flags above, source warehouses that were not reported, added lines, and commands on only
+     * some of its units. */
     facts->partial |= facts->returns || facts->edited || facts->paid_late || facts->may_backorder;
     facts->partial |= operation_is_sourced(command) && !command->placed && succeeded;
     facts->partial |= reserve ? command->add_lines : command->asked_count > 0 || command->final;
@@ -57,11 +61,13 @@ static void summarize_command(struct order_facts *facts, const struct history *h
         facts->possible |= indeterminate || succeeded;
         facts->uncertain |= function == FUNCTION_RESERVE && may_expire(history, command, options);
         if (succeeded && !command->replayed) {
-            /* Unless the order was edited, a second successful Reserve has extended the hold. */
+            /* A second successful Reserve that is not a replay has changed something. Unless it was
+             * an edit, it has extended the hold, so the order counts as uncertain. */
             facts->uncertain |= facts->granted != NAME_NONE && !facts->edited;
             keep_first_completed(history, at, &facts->granted);
         }
     }
+    /* A Deduct or Release without lines (asked_count == 0) applies to the whole order. */
     if (succeeded && (function == FUNCTION_DEDUCT_NOW ||
                       (function == FUNCTION_DEDUCT && command->asked_count == 0))) {
         keep_first_completed(history, at, &facts->deducted);

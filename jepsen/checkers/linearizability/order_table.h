@@ -18,8 +18,8 @@ struct order_facts {
     uint32_t released;  /* first full Release of an existing order to return successfully */
     uint32_t cancelled; /* first Cancel to return successfully */
     uint32_t last;      /* event after which no command can change the order, or HISTORY_NEVER */
-    bool uncertain; /* a command has an unknown outcome or was retried, or the hold may have expired
-                     */
+    /* A command has an unknown outcome or was retried, or the hold may have expired. */
+    bool uncertain;
     /* The order's quantities may differ from those of its first Reserve. Causes include commands on
      * some of its lines, edits, returns, late payments and backorders. */
     bool partial;

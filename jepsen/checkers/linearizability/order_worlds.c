@@ -1,6 +1,6 @@
 /*
  * order_worlds.c - maintains the possible states of an order, and merges their effects on stock
- * levels (see order_worlds.h).
+ * levels (see order_worlds.h). Each possible state, with the effects that led to it, is a "world".
  */
 #include "order_worlds.h"
 
@@ -16,6 +16,8 @@ void order_world_copy(struct world *to, const struct world *from)
     to->effects = from->effects;
 }
 
+/* Compares the lists of effects that start at the nodes `a` and `b`. Worlds share the older parts
+ * of their lists, so the comparison ends at the first common node. */
 static bool same_effects(const struct orders *orders, uint32_t a, uint32_t b)
 {
     while (a != b) {
@@ -74,6 +76,7 @@ void orders_add_effects(struct orders *orders, struct world *world,
             orders->nodes.items = memory_realloc(
                 orders->nodes.items, orders->nodes.capacity * sizeof *orders->nodes.items);
         }
+        /* Put the new node at the head of the world's list. */
         orders->nodes.items[orders->nodes.count] = (struct node){world->effects,
                                                                  {.from = from,
                                                                   .until = until,
@@ -137,6 +140,7 @@ void orders_merge_effects(struct orders *orders)
                 witness_add_effect(witness, *effect);
                 continue;
             }
+            /* Another world has the same effect. Widen its range of log positions to cover both. */
             if (effect->from < known->from) {
                 known->from = effect->from;
             }
@@ -148,6 +152,7 @@ void orders_merge_effects(struct orders *orders)
     if (orders->count <= 1) {
         return; /* the effects of a single world are all sure */
     }
+    /* An effect is sure only if every world has it. */
     for (uint32_t i = first; i < witness->effects.count; i++) {
         struct witness_effect *effect = &witness->effects.items[i];
         for (uint32_t k = 0; k < orders->count; k++) {

@@ -1,11 +1,14 @@
 /*
  * order_worlds.h - the possible states of one order during the witness checker's replay.
  *
- * A "world" is one possible past of the order. It consists of the order's state, the indeterminate
- * operations (see operation_is_hidden) that have taken effect, and the order's effects on stock
- * levels. witness_orders.c explains the replay.
+ * The witness checker replays an order's commands in log order (see witness_orders.c). A log
+ * position is called a "key". A command is "indeterminate" if it may have taken effect at a
+ * position that no response reports, so the order can have several possible pasts.
  *
- * The number of worlds is limited. Discarding a world sets `dropped`, because the replay then
+ * A "world" is one such past. It consists of the order's state, the indeterminate operations that
+ * have taken effect, and the order's effects on stock levels.
+ *
+ * The number of worlds is limited. If one has to be discarded, `dropped` is set, and the replay
  * proves nothing. This header is internal to the witness checker, and its functions are not
  * thread-safe.
  */
@@ -39,7 +42,7 @@ struct orders {
     struct witness *witness;
     const struct history *history;
     struct world worlds[ORDER_WORLDS];
-    struct world next[ORDER_WORLDS];
+    struct world next[ORDER_WORLDS]; /* scratch space for computing the next set of worlds */
     uint32_t count;
     bool dropped;
     /* The order or transfer that is being replayed. */

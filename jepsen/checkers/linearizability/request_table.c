@@ -28,6 +28,7 @@ struct request_span *request_table(const struct history *history)
         struct request_span *request_span = &table[command->request];
         if (request_span->first == NAME_NONE) {
             request_span->first = i;
+            /* The request follows everything that had completed when its first call was sent. */
             request_span->from = floors[i];
         }
         if (is_answer(command) && key_of(command) < request_span->until) {
@@ -35,7 +36,8 @@ struct request_span *request_table(const struct history *history)
             request_span->until = key_of(command);
         }
     }
-    /* A response that is not a replay gives the exact position of its request. */
+    /* A response that is not a replay gives the exact position of its request. The range excludes
+     * `from`, so until - 1 leaves only that position. */
     for (uint32_t i = 0; i < texts; i++) {
         struct request_span *request_span = &table[i];
         if (request_span->first_response != NAME_NONE &&

@@ -3,7 +3,7 @@
  *
  * All calls with the same request id take effect at most once. This table bounds the log position
  * at which that happened. The helpers then determine which of several requests can be the latest
- * one at a given position.
+ * one at a given position. A log position is called a "key" (see log_order.h).
  *
  * It is used by checkers that compare a command with a value written by another command, such as a
  * setting or a counted quantity.
@@ -34,9 +34,10 @@ static inline bool request_may_have_succeeded(const struct history *history,
             history->operations.items[request_span->first_response].verdict == HF_OK);
 }
 
-/* Computes a cutoff for requests that overwrite the same value. At position `key`, every request
- * that took effect at or before the cutoff has certainly been overwritten. Start with a `since` of
- * 0, and call this once for each request, passing in the previous result. */
+/* Computes a cutoff among requests that overwrite the same value, as seen from position `key`. A
+ * request that certainly precedes `key` has overwritten all requests up to its own `from`. The
+ * cutoff is the largest such `from`. To compute it, call this once for each request. Pass 0 as
+ * `since` in the first call, and the previous result after that. */
 static inline uint64_t
 request_overwrite_cutoff(uint64_t since, const struct request_span *request_span, uint64_t key)
 {

@@ -1,6 +1,9 @@
 /*
  * search.c - the depth-first search for a linearization (see search.h).
  *
+ * An item is a command, a read or an expiry. A required item got a response, and must be part of
+ * the linearization. An optional item may be left out.
+ *
  * A configuration is the set of items linearized so far, plus the resulting state of the stock
  * level and its orders. An item can be linearized next if it was invoked before the earliest return
  * among the remaining items. Configurations are memoized by a 128-bit hash, so that none is
@@ -91,6 +94,8 @@ static bool advance(struct search *search, struct frame *frame, const struct cha
     return ok;
 }
 
+/* Records the deepest point that the search has reached. The operation with the earliest remaining
+ * return is reported as the one at which it got stuck. */
 static void note_progress(struct search *search)
 {
     if (search->depth >= search->report->furthest) {
@@ -104,6 +109,10 @@ static void note_progress(struct search *search)
     }
 }
 
+/* Runs the depth-first search, with one frame per linearized required item. Each frame goes through
+ * the possible next calls twice. The first pass tries each call alone. The second pass
+ * (`explaining`) tries each call after a chain of optional items. If both fail, the search
+ * backtracks. */
 static enum search_outcome walk(struct search *search, int64_t deadline_ns)
 {
     uint64_t *examined = &search->report->configurations;
@@ -183,7 +192,8 @@ static void make_list(struct search *search)
         }
     }
     qsort(endpoints, count, sizeof *endpoints, by_event);
-    /* Entry 0 is the list head, so endpoint i becomes entry i + 1. */
+    /* Entry 0 is the list head, so endpoint i becomes entry i + 1. The members of an entry are
+     * previous, next, event, item and call. */
     search->entries[0] = (struct entry){NO_ENTRY, count > 0 ? 1 : NO_ENTRY, 0, NAME_NONE, false};
     for (uint32_t i = 0; i < count; i++) {
         search->entries[i + 1] =
@@ -203,9 +213,12 @@ static void list_optional(struct search *search)
         if (!item->optional || item->never) {
             continue;
         }
+        /* An optional SetStock or version check commutes with nothing, so sorted chains can miss a
+         * valid sequence, however high the limits are. */
         search->retry_is_futile |=
             search->order_of[i] == NAME_NONE &&
             (operation->function == FUNCTION_SET_STOCK || operation->has_expected_version);
+        /* Insert the item, keeping the array sorted by `begins`. */
         uint32_t at = search->optional_count++;
         for (; at > 0 && search->items[search->optional[at - 1]].begins > item->begins; at--) {
             search->optional[at] = search->optional[at - 1];
@@ -311,7 +324,8 @@ static enum search_outcome run_once(const struct history *history, const struct 
         search->item_hashes[i].low = random_next(&random);
         search->item_hashes[i].high = random_next(&random);
     }
-    /* Aim for 256 memo slots per item, as a power of two. Up to 8 items share the minimum size. */
+    /* The memo table's size is a power of two, with at least 256 slots per item, up to 2^SEEN_BITS.
+     * A search of up to 8 items gets only 256 slots in total. */
     search->seen_size = 256;
     while (search->seen_size < 256ull * count && count > 8 &&
            search->seen_size < UINT64_C(1) << SEEN_BITS) {

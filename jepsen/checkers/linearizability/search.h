@@ -23,6 +23,8 @@ enum search_kind {
     SEARCH_MISSING     /* the stock level did not exist */
 };
 
+/* One event that the search must place in the sequence: a command, an expiry, or what a read
+ * observed. */
 struct search_item {
     enum search_kind kind;
     uint32_t operation;

@@ -1,6 +1,11 @@
 /*
  * search_chains.c - finds chains of optional items that explain the response of a required item.
  *
+ * A required item is an operation with a response. An optional item, such as a command with an
+ * unknown outcome, may never have taken effect. A chain is a sequence of optional items. It
+ * explains a required item if the model reproduces that item's response after the chain. "Order"
+ * always means a customer order.
+ *
  * Chains are enumerated by increasing length. A chain is discarded if it only adds items of
  * unrelated orders to a shorter chain, because those items can be linearized later. If the required
  * item depends only on its order, only optional items of that order are tried. If it depends on the
@@ -94,7 +99,8 @@ static void keep_chain(struct search *search, struct frame *frame)
 }
 
 /* Extends the current chain by `left` items in every possible way, and keeps the chains that
- * explain `item`. Restores the state before it returns. */
+ * explain `item`. Uses only items that begin before the event `before`. Restores the state before
+ * it returns. */
 static void extend_chain(struct search *search, struct frame *frame, uint32_t item, uint32_t before,
                          uint32_t left)
 {
@@ -112,8 +118,9 @@ static void extend_chain(struct search *search, struct frame *frame, uint32_t it
         if (optional->begins >= before) {
             break;
         }
-        /* Skip an item that is used or cannot help, an attempt whose final attempt is already
-         * linearized, an item that would leave the chain unsorted, and a duplicate choice. */
+        /* Skip the item if it is already used or cannot help. Skip an earlier attempt of a call
+         * whose final attempt is already linearized. Also skip it if the chain would no longer be
+         * sorted by rank, or if an interchangeable item comes first. */
         if (search->used[other] || !may_help(search, other, order) ||
             (optional->before != NAME_NONE && search->used[optional->before]) ||
             (search->current_chain.count > 0 &&
@@ -206,6 +213,8 @@ static void enumerate_chains(struct search *search, struct frame *frame, uint32_
         uint32_t known = frame->chain_count;
         uint32_t work = search->work;
         extend_chain(search, frame, item, before, length);
+        /* The first `known` chains are from shorter lengths. Drop each new chain that only adds
+         * postponable items to one of them. */
         uint32_t kept = known;
         for (uint32_t i = known; i < frame->chain_count; i++) {
             bool redundant = false;
@@ -221,6 +230,7 @@ static void enumerate_chains(struct search *search, struct frame *frame, uint32_
         if (search->work == work) {
             return; /* there are no items left to add */
         }
+        /* chains[0] is the shortest chain found. */
         if (known > 0 && length > frame->chains[0].count + search->effort->max_extra_length) {
             search->incomplete = true; /* longer chains are not tried */
             return;

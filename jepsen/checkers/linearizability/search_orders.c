@@ -1,6 +1,9 @@
 /*
  * search_orders.c - narrows the optional items by analyzing each order before the main search.
  *
+ * A required item is an operation with a response. An optional item, such as a command with an
+ * unknown outcome, may never have taken effect. "Order" always means a customer order.
+ *
  * The evidence about an optional item may come thousands of operations after the point at which the
  * main search must decide on it. For example, an order's last read may show that a Reserve with an
  * unknown outcome never took effect. This pass therefore enumerates all linearizations of each
@@ -65,6 +68,7 @@ static bool try_item(struct order_search *order_search, const struct search_item
         order_search->given_up = true;
         return false;
     }
+    /* An optional item has no response to match. It is worth placing only if it has an effect. */
     if (item->optional) {
         order_copy(order, &after);
         return expected.verdict == HF_OK && (!expected.replayed || expected.is_first);
@@ -72,6 +76,8 @@ static bool try_item(struct order_search *order_search, const struct search_item
     if (!order_answer_matches_replayed(&expected, operation)) {
         return false;
     }
+    /* A refusal for lack of stock leaves the order unchanged. It is possible only if the command
+     * needed stock. */
     if (is_stock_refusal(operation->verdict)) {
         return expected.on_stock;
     }
@@ -169,9 +175,11 @@ static void narrow(struct order_search *order_search)
             if (other->optional) {
                 continue;
             }
+            /* Item i never precedes the required item k, so it cannot begin before k does. */
             if ((order_search->before[k] >> i & 1) == 0 && other->begins > item->begins) {
                 item->begins = other->begins;
             }
+            /* Item i always precedes k, so it must have ended when k ends. */
             if ((order_search->always >> i & 1) != 0 && (order_search->after[k] >> i & 1) == 0 &&
                 other->ends < item->ends) {
                 item->ends = other->ends;
@@ -239,6 +247,7 @@ void search_refine(const struct history *history, struct search_item *items, uin
                 order_search->required_count++;
             }
         }
+        /* Skip an order that is too large, or has no optional items. */
         if (end - i <= MAX_ITEMS && order_search->required_count < order_search->count) {
             refine_order(order_search);
         }
