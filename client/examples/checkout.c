@@ -68,12 +68,15 @@ static hf_verdict close_order(hf_client *client, hf_command_kind kind, const cha
     return hf_call_all(client, &request, NULL, NULL);
 }
 
+/* The two request ids under which a refund may have been booked. late_id is used only if the ledger
+ * refuses request_id as too old. */
 struct refund {
     char request_id[ID_BYTES];
     char late_id[ID_BYTES];
     bool is_in_history;
 };
 
+/* Visits one history row. Returns false, which stops the iteration, once the refund is found. */
 static bool look_for_refund(void *user, const hf_v1_history_row *row)
 {
     struct refund *refund = user;
@@ -82,14 +85,17 @@ static bool look_for_refund(void *user, const hf_v1_history_row *row)
     return !refund->is_in_history;
 }
 
-/* Returns the refunded lines to stock once, however often and however late the event is delivered.
- * A real service verifies the provider's signature first. */
+/* Handles a payment provider's refund event by returning its lines to stock. The lines are returned
+ * only once, even if the event arrives late or several times. A real service would verify the
+ * provider's signature first. */
 static hf_verdict restock(hf_client *client, json_t *event)
 {
     const char *id;
     json_int_t created;
     hf_request request = HF_REQUEST(HF_RETURN_ORDER);
     struct refund refund = {0};
+    /* The event needs an id and a creation time in Unix seconds. The request ids are derived from
+     * the event's id, so every delivery of the event uses the same ones. */
     if (json_unpack(event, "{s:s, s:I, s:s}", "id", &id, "created", &created, "order_id",
                     &request.command.order_id) != 0 ||
         id[0] == '\0' || created <= 0 || created > INT64_MAX / 1000 ||
@@ -98,7 +104,8 @@ static hf_verdict restock(hf_client *client, json_t *event)
         return HF_INVALID_ARGUMENT;
     }
     hf_line lines[MAX_LINES];
-    /* hf_call_lines refuses a count of 0, so invalid lines never return the whole order. */
+    /* If the lines are invalid, the count is 0. hf_call_lines refuses that count, so an invalid
+     * event cannot return the whole order by accident. */
     size_t count = parse_lines(event, lines);
     request.command.request_id = refund.request_id;
     request.command.requested_at_ms = created * 1000;
@@ -107,7 +114,8 @@ static hf_verdict restock(hf_client *client, json_t *event)
         return verdict;
     }
 
-    /* The event is too old for its request id to detect a duplicate, but the history still can. */
+    /* The ledger remembers request ids only for a limited time, and this event is older. Search the
+     * order's history to find out whether the refund was already booked. */
     hf_v1_list_history_request history = {.size = sizeof history,
                                           .order_id = request.command.order_id};
     verdict = hf_v1_list_history_iter(client, &history, NULL, look_for_refund, &refund);
@@ -116,7 +124,7 @@ static hf_verdict restock(hf_client *client, json_t *event)
     }
     /* The ledger has recorded the refusal under the first id, so this attempt needs a new id. */
     request.command.request_id = refund.late_id;
-    request.command.requested_at_ms = 0;
+    request.command.requested_at_ms = 0; /* 0 means now */
     return hf_call_lines(client, &request, lines, count, NULL, NULL);
 }
 
@@ -163,7 +171,8 @@ static unsigned status_of(hf_verdict verdict)
     if (hf_ok(verdict)) {
         return MHD_HTTP_OK;
     }
-    /* After a 503 the caller repeats its request, which is safe even if the outcome is unknown. */
+    /* Negative verdicts are errors, and positive ones are the ledger's decisions. After a 503 the
+     * caller repeats its request, which is safe even if the outcome is unknown. */
     if (verdict < 0) {
         return verdict == HF_INVALID_ARGUMENT ? MHD_HTTP_BAD_REQUEST : MHD_HTTP_SERVICE_UNAVAILABLE;
     }

@@ -47,7 +47,8 @@ static void print_refusal(const hf_result *result)
     }
 }
 
-/* HF_OK may be the replayed result of an earlier attempt, so check the order's current state. */
+/* Returns the verdict that matches the order's current state. A repeated Reserve returns the first
+ * result again, so it can be HF_OK although the order has since been sold, released or expired. */
 static hf_verdict current_verdict(const hf_result *result)
 {
     if (result->verdict != HF_OK) {
@@ -77,6 +78,7 @@ static hf_verdict sell(hf_client *client, const char *order_id)
      * repeated runs hold the units only once. */
     hf_result *result = NULL;
     hf_verdict verdict = hf_reserve(client, order_id, lines, 2, INT64_C(900000), &result);
+    /* A positive verdict is the ledger's decision. A negative one is an error. */
     verdict = verdict > 0 ? current_verdict(result) : verdict;
     if (verdict == HF_ORDER_DEDUCTED) { /* sold by an earlier run: do not charge again */
         printf("%s: sold already\n", order_id);
@@ -111,7 +113,8 @@ static void print_stock(hf_client *client, const char *sku)
         printf("%s: %" PRId64 " on hand, %" PRId64 " held, %" PRId64 " available\n", sku,
                stock->on_hand, stock->reserved, stock->available);
     }
-    hf_free(list); /* set for every verdict; hf_free also accepts NULL */
+    /* The list is allocated even if the read fails. */
+    hf_free(list);
 }
 
 int main(int argc, char **argv)

@@ -62,7 +62,9 @@ struct background {
 
 /* A thread that is blocked on a call. The struct is on that thread's stack. */
 struct waiter {
-    uv_sem_t ended; /* a semaphore needs one futex and no mutex */
+    /* Posted when the call ends. A semaphore is used because, unlike a condition variable, it needs
+     * no mutex. */
+    uv_sem_t ended;
     hf_verdict verdict;
 };
 
@@ -229,6 +231,8 @@ static bool refuse(struct request *request, hf_verdict verdict)
     return false;
 }
 
+/* Removes the request from the client's `preparing` count, unless that is already done.
+ * hf_client_close waits for this count, so the client may be freed afterwards. */
 static void end_preparing(struct request *request)
 {
     if (!request->preparing) {
@@ -369,6 +373,7 @@ static bool append_to_queue(struct request *request)
         call->next = NULL;
         *client->queue_end = call;
         client->queue_end = &call->next;
+        /* If the queue was not empty, an earlier call has already woken the loop. */
         if (was_empty) {
             int rc = uv_async_send(&client->wake);
             assert(rc == 0);
@@ -421,7 +426,9 @@ static hf_verdict wait_for_end(struct request *request, const char *path,
     if (!post_call(request, path, options)) {
         uv_sem_destroy(&waiter.ended);
         end_preparing(request);
-        last_error = request->error; /* a rejected batch may have no result to hold the message */
+        /* Also report the message through hf_last_error, because a rejected batch may have no
+         * result that could hold it. */
+        last_error = request->error;
         decode_failure(
             call->shape, request->object,
             &(struct reply_failure){.verdict = request->refusal, .message = request->error.text});
@@ -438,7 +445,8 @@ hf_verdict request_wait(struct request *request, const char *path, const hf_call
 {
     hf_verdict verdict = wait_for_end(request, path, options);
     if (out != NULL) {
-        /* `out` may point to any type of object pointer, so use memcpy. */
+        /* This is `*out = request->object`. It uses memcpy because the type of *out differs between
+         * callers. */
         memcpy(out, &request->object, sizeof(request->object));
     } else {
         object_free(request->object);

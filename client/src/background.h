@@ -62,14 +62,15 @@ struct hf_client {
 /* The state of one public API call while the application thread prepares it. */
 struct request {
     struct background *client;
-    struct call *call; /* NULL once the call is queued */
-    void *object;
+    struct call *call;  /* NULL once the call is queued */
+    void *object;       /* the reply object that the application receives, such as an hf_result */
     hf_verdict refusal; /* the reason why the call is not sent; HF_OK if there is none yet */
-    bool preparing;
+    bool preparing;     /* true while the request counts in the client's `preparing` */
     bool takes_read_options; /* true if the options may set consistency and min_log_index */
     struct error error;      /* the message for `refusal` */
 };
 
+/* Whether the caller blocks until the reply arrives, or receives it in a callback. */
 enum request_mode { REQUEST_WAITS, REQUEST_SUBMITS };
 
 /*

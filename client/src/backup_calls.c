@@ -13,8 +13,9 @@
 
 #define REPLY_ARENA_BYTES 512
 
-/* Packs `message`, which contains backup_id. The id is its only field of unbounded size, so an
- * oversized message means that the id is too long. */
+/* Packs `message` into the request. The caller has already stored backup_id in it; the id is passed
+ * here only to be checked for NULL. An oversized message is reported as an overlong id, because no
+ * other field has an unbounded size. */
 static bool encode(struct request *request, const char *backup_id, const ProtobufCMessage *message)
 {
     struct buffer *out = &request->call->request;
@@ -38,6 +39,7 @@ static void fill_backup(hf_incremental_backup *incremental, struct arena *arena,
     for (size_t i = 0; i < reply->n_files; i++) {
         files[i] =
             (hf_backup_file){decode_text(arena, reply->files[i]->name), reply->files[i]->size};
+        /* A file that can still change has no identity, and keeps the all-zero value. */
         if (reply->files[i]->identity.len == sizeof identities[i].bytes) {
             memcpy(identities[i].bytes, reply->files[i]->identity.data, sizeof identities[i].bytes);
         }
@@ -155,6 +157,7 @@ static hf_verdict decode_finish(void *object, struct bytes reply, uint32_t attem
     return verdict;
 }
 
+/* Decodes the reply to hf_abandon_backup, which carries no data. */
 static hf_verdict decode_nothing(void *object, struct bytes reply, uint32_t attempts,
                                  struct error *error)
 {

@@ -6,9 +6,10 @@
  *                                v  |
  *                               PAUSING
  *
- * A call has one owner at a time: first the thread that prepares it, then the queue, then the loop
- * thread. The loop thread ends each call exactly once. It fills in the reply object, which goes to
- * the application, and passes ownership of the call to the `ended` callback.
+ * A call has one owner at a time: first the thread that prepares it, then the queue, then the
+ * thread that runs the client's event loop. That loop thread ends each call exactly once. To end a
+ * call, it fills in the reply object for the application and invokes the `ended` callback, which
+ * then owns the call.
  *
  * Times are uv_hrtime in milliseconds. The loop's uv_now reads the same clock.
  */
@@ -69,10 +70,13 @@ struct call {
     /* If true, the call is not retried after an attempt that may have been executed. */
     bool at_most_once;
     enum gathered_as gathered_as;
-    uint32_t command_number; /* for a single command, its field number in the Command message */
-    bool is_unbatched;       /* true after its batch was refused; the call is then sent alone */
-    /* The encoded request. Every attempt sends these bytes, and thus the same request id. Only the
-     * `resent` field may be appended. */
+    /* For a single command: the field number of its kind in the protobuf message Command. Needed to
+     * embed the command in a batch. */
+    uint32_t command_number;
+    bool is_unbatched; /* true after its batch was refused; the call is then sent alone */
+    /* The encoded request. Every attempt sends these bytes, and thus the same request id. The only
+     * change is that a retry may append the protobuf field `resent`, which tells the ledger that an
+     * earlier attempt may have been executed. */
     struct buffer request;
     bool is_resent;    /* true once `resent` has been appended */
     size_t held_bytes; /* the request's initial size, as counted in the client's request_bytes */

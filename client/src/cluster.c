@@ -76,6 +76,7 @@ hf_verdict hf_transfer_leadership(hf_client *client, uint64_t node_id,
             HOLDFAST__V1__TRANSFER_LEADERSHIP_REQUEST__INIT;
         message.node_id = node_id;
         pack(&request, &message.base);
+        /* Node id 0 lets the leader choose the target. A retry would transfer leadership again. */
         request.call->at_most_once = node_id == 0;
     }
     return request_wait(&request, METHOD_PATH(transfer_leadership), options, out);

@@ -16,6 +16,7 @@
 /* Allows a single command to be batched with other calls (gather.h). */
 static void allow_batching(struct call *call, const struct given_commands *given)
 {
+    /* The kind is 0 if the commands already form a batch, which is always sent on its own. */
     call->command_number = (uint32_t)encode_single_kind(given);
     call->gathered_as = call->command_number != 0 ? GATHERED_COMMANDS : GATHERED_NEVER;
 }
@@ -57,11 +58,15 @@ static const char *encode_batch(struct request *request, const struct given_comm
     return encoded ? encode_commands_path(given) : NULL;
 }
 
+/* A list of one command is sent with that command's own RPC method, whose reply differs from a
+ * batch's. */
 static const struct reply_shape *shape_of(size_t count)
 {
     return count == 1 ? &REPLY_RESULTS_OF_ONE : &REPLY_RESULTS;
 }
 
+/* Returns the initial arena size for `count` results. The count has not been validated yet, so it
+ * is capped here. */
 static size_t arena_bytes_for(size_t count)
 {
     return (count < LIMIT_BATCH_COMMANDS ? count : LIMIT_BATCH_COMMANDS) *

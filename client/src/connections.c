@@ -1,5 +1,6 @@
 /*
- * connections.c - see connections.h.
+ * connections.c - creates a client's connections and keeps them in its table of endpoints. See
+ * connections.h.
  */
 #include "connections.h"
 
@@ -16,9 +17,10 @@ size_t connections_find_or_add(struct connections *connections, const char *addr
                                enum endpoint_origin origin, struct error *error)
 {
     uint64_t now_ms = uv_now(connections->loop);
-    void *dropped = NULL;
+    void *dropped = NULL; /* the connection of an entry that is evicted to make space */
     size_t index = endpoints_lookup(&connections->endpoints, address);
     if (index == ENDPOINT_NONE) {
+        /* Create the connection first, so that an invalid address does not evict an entry. */
         struct rpc_client *connection = connections_open(connections, address, error);
         if (connection == NULL) {
             return ENDPOINT_NONE;
@@ -36,5 +38,7 @@ size_t connections_find_or_add(struct connections *connections, const char *addr
         }
         return index;
     }
+    /* The address is already known. This call returns the same index, but also upgrades the entry's
+     * origin if the new one is more trusted. */
     return endpoints_find_or_add(&connections->endpoints, address, origin, now_ms, &dropped);
 }

@@ -1,8 +1,9 @@
 /*
- * connections.h - a client's connections to its endpoints. Calls, streams and the probes that
- * verify leader hints all share these connections.
+ * connections.h - a client's connections to the nodes. Calls and streams share these connections
+ * with the probes that check a reported leader address (hints.h).
  *
- * Used only on the loop thread. There are at most LIMIT_CLIENT_ENDPOINTS connections.
+ * Used only on the thread of the client's event loop. There are at most LIMIT_CLIENT_ENDPOINTS
+ * connections.
  */
 #ifndef CLIENT_CONNECTIONS_H
 #define CLIENT_CONNECTIONS_H

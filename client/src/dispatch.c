@@ -13,8 +13,8 @@
  *   caused the refusal.
  *
  * `may_have_executed` becomes true after the first attempt with an unknown outcome, and stays true.
- * Later attempts of a command set `resent`, so that a refusal by the ledger also applies to any
- * delayed earlier attempt.
+ * That attempt may still be on its way, so later attempts of a command set the request's `resent`
+ * field. If the ledger refuses such a retry, it also refuses the earlier attempt when it arrives.
  */
 #include "dispatch.h"
 
@@ -32,8 +32,8 @@
 /* The maximum time for which a call is held back. */
 #define GATHER_WAIT_MS 2
 
-/* The number of attempts that is enough to outlast an election, and the maximum pause between those
- * attempts. */
+/* During a leader election, a call retries quickly: the pauses after its first ELECTION_ATTEMPTS
+ * attempts are at most ELECTION_PAUSE_MS. Together, those attempts outlast an election. */
 #define ELECTION_ATTEMPTS 10
 #define ELECTION_PAUSE_MS 200
 
@@ -143,9 +143,10 @@ static void on_timer(uv_timer_t *timer)
     }
 }
 
-/* Decides from a reply whether reads may be batched. Reads are not batched if the user has rate
- * limits, because a node would count a batch as one call of a different method. Replies to
- * delegated calls are ignored, because each delegated caller has its own limits. */
+/* Decides from a reply whether reads may be batched. A node marks its reply if the user has rate
+ * limits. That user's reads are not batched, because the node would count many GetStock calls as
+ * one BatchGetStock call. Replies to delegated calls (call->guest) are ignored, because each
+ * delegated caller has its own limits. */
 static void update_read_batching(const struct call *call, const struct rpc_outcome *outcome)
 {
     if (call->gathered_as != GATHERED_NEVER && call->guest == NULL) {
@@ -171,9 +172,9 @@ static void update_endpoint_health(struct dispatch *dispatch, const struct call 
     }
 }
 
-/* Returns true if the pause should be capped because an election may be in progress. A longer pause
- * would delay a failover by more than the election takes. The cap does not apply if the application
- * has configured its own backoff. */
+/* Returns true if the pause should be capped because an election may be in progress. Without the
+ * cap, the call could still be waiting long after a new leader was elected. The cap does not apply
+ * if the application has configured its own backoff. */
 static bool awaits_election(const struct call *call, struct attempt_end last)
 {
     struct retry_backoff backoff = call->dispatch->backoff;
@@ -185,6 +186,8 @@ static void retry_or_end(struct call *call, struct attempt_end last, const char 
                          const char *cause)
 {
     struct dispatch *dispatch = call->dispatch;
+    /* There is no retry after a permanent error, for a call to one specific node, if a retry could
+     * repeat an at-most-once call, or if the application wants overload to fail immediately. */
     bool final = last.class == ATTEMPT_REFUSED || call->only_endpoint != NULL ||
                  (call->at_most_once && call->may_have_executed) ||
                  (last.class == ATTEMPT_OVERLOADED && dispatch->fail_when_overloaded);
@@ -241,6 +244,7 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
     hf_verdict verdict = HF_VERDICT_UNSPECIFIED;
     if (last.class == ATTEMPT_ANSWERED) {
         verdict = decode_reply(call->shape, call->object, outcome->body, call->attempts, &error);
+        /* The reply is malformed, so the outcome of the attempt is unknown. */
         if (verdict == HF_VERDICT_UNSPECIFIED) {
             last.class = ATTEMPT_UNKNOWN;
             cause = error.text;
@@ -264,7 +268,8 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
         }
         update_read_batching(call, outcome);
     }
-    /* This comes after the updates above, because the entry may be evicted once it is idle. */
+    /* Release the endpoint only after the updates above. Once it has no calls in flight, a new
+     * leader hint may evict its entry. */
     endpoints_end(&dispatch->connections.endpoints, call->endpoint);
 
     if (last.class == ATTEMPT_ANSWERED) {
@@ -359,7 +364,9 @@ static void on_batch_done(void *context, const struct rpc_outcome *outcome)
     for (struct call *call = call_batch.first, *next; call != NULL; call = next) {
         struct rpc_outcome part = *outcome;
         next = call->next;
-        part.body = bytes_of(NULL, 0); /* stays empty if the number of results is wrong */
+        /* Each call gets the batch's status and its own result. If the number of results is wrong,
+         * the body stays empty, which the call treats as a malformed reply. */
+        part.body = bytes_of(NULL, 0);
         if (is_refused) {
             retry_unbatched(call);
             continue;
@@ -429,6 +436,8 @@ static bool send_held_back(struct dispatch *dispatch, uint32_t max_in_flight)
     return any_held_back;
 }
 
+/* The held-back calls have waited long enough. Sends all of them, however many requests are in
+ * flight. */
 static void on_gather_timer(uv_timer_t *timer)
 {
     send_held_back(timer->data, UINT32_MAX);
@@ -506,6 +515,7 @@ bool dispatch_open(struct dispatch *dispatch, uv_loop_t *loop, const struct disp
     if (!endpoints_init(endpoints, config->endpoints, random_next(&dispatch->random), error)) {
         return false;
     }
+    /* The sum is 0 only if both calls succeed. */
     int rc = uv_timer_init(loop, &dispatch->timer) + uv_timer_init(loop, &dispatch->gather_timer);
     assert(rc == 0); /* uv_timer_init cannot fail */
     dispatch->timer.data = dispatch;

@@ -8,8 +8,8 @@
  *                          +---- on_timer <--- pause <------+
  *
  * While earlier requests are in flight, single commands are held back and then sent as one batch
- * (gather.h). Reads of a single stock level are batched in the same way. The first call is never
- * delayed, and no call is delayed for longer than GATHER_WAIT_MS.
+ * (gather.h). Reads of a single stock level are batched in the same way. A call is not held back
+ * if nothing is in flight, and never for longer than GATHER_WAIT_MS.
  *
  * The dispatcher owns a call from dispatch_begin until it invokes call->ended. Every call ends with
  * a verdict, even if no node replies. There are at most LIMIT_CLIENT_ENDPOINTS connections. The

@@ -171,9 +171,12 @@ void endpoints_failed(struct endpoints *endpoints, size_t index, uint64_t began_
 {
     assert(index < endpoints->count);
     struct endpoint *entry = &endpoints->items[index];
+    /* An attempt that began before the last recorded failure belongs to the same outage. Count that
+     * outage only once. */
     if (entry->failures > 0 && began_at_ms <= entry->failed_at_ms) {
         return;
     }
+    /* The endpoint is avoided for a period that doubles with each consecutive failure. */
     uint64_t suspect_ms = CLIENT_SUSPECT_MIN_MS;
     for (uint32_t i = 0; i < entry->failures && suspect_ms < CLIENT_SUSPECT_MAX_MS; i++) {
         suspect_ms *= 2;
@@ -185,6 +188,7 @@ void endpoints_failed(struct endpoints *endpoints, size_t index, uint64_t began_
     entry->failed_at_ms = now_ms;
     entry->suspect_until_ms = now_ms + suspect_ms;
     if (index == endpoints->preferred) {
+        /* The entry is now suspect, so this picks another one if there is a better choice. */
         endpoints->preferred = endpoints_choose(endpoints, now_ms);
     }
 }

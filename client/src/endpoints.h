@@ -6,12 +6,13 @@
  * leader, or when the preferred endpoint fails.
  *
  * An endpoint that has failed is suspect for a period that doubles with each consecutive failure. A
- * suspect endpoint is chosen only if there is no alternative. A leader hint does not make it
- * preferred, because nodes keep naming a leader for a short time after it has died.
+ * suspect endpoint is chosen only if there is no alternative. It does not become preferred even if
+ * a reply names it as the leader (a leader hint), because nodes keep naming a dead leader for a
+ * short time.
  *
- * Every node accepts every call, so a wrong choice only costs an extra hop. That is true only
- * within one cluster, so an address from a leader hint is not chosen until it is verified
- * (hints.h).
+ * Every node of the cluster accepts every call, so choosing a follower only costs an extra hop. But
+ * an address from a leader hint might belong to another cluster, so it is not chosen until it has
+ * been verified (hints.h).
  *
  * Invariants: `preferred` is always a valid index, configured endpoints are never evicted, and
  * there are at most LIMIT_CLIENT_ENDPOINTS entries. The table is not thread-safe. Times are
@@ -94,7 +95,8 @@ void endpoints_begin(struct endpoints *endpoints, size_t index, uint64_t now_ms)
 /* Records a reply, which clears the endpoint's failures. */
 void endpoints_answered(struct endpoints *endpoints, size_t index);
 /* Records a failed attempt, and makes the endpoint suspect. An attempt that began before the last
- * recorded failure is ignored, so that one outage counts once however many calls it ends. */
+ * recorded failure is ignored. One outage therefore counts as one failure, even if it fails many
+ * calls. */
 void endpoints_failed(struct endpoints *endpoints, size_t index, uint64_t began_at_ms,
                       uint64_t now_ms);
 void endpoints_end(struct endpoints *endpoints, size_t index);

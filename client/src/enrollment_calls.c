@@ -60,6 +60,8 @@ static void fail_enrollment(void *object, const struct reply_failure *failure)
     enrollment->cluster_id = "";
 }
 
+/* The two shapes differ only in their second member, is_read. It is false for the calls that change
+ * the node, which can therefore end with HF_OUTCOME_UNKNOWN. */
 static const struct reply_shape REPLY_ENROLLMENT = {sizeof(hf_enrollment), true, decode_enrollment,
                                                     fail_enrollment, .marks_resent = false};
 static const struct reply_shape REPLY_ENROLLMENT_CHANGE = {

@@ -35,6 +35,8 @@ hf_verdict hf_stock_sums_verdict(const hf_stock_sums *sums)
     return verdict;
 }
 
+/* Copies the application's request into this library's version of hf_request. The two may differ in
+ * size if the application was built with another release. */
 static bool copy_request(hf_request *copy, const hf_request *request, struct error *error)
 {
     *copy = (hf_request){0};
@@ -48,8 +50,8 @@ static bool copy_request(hf_request *copy, const hf_request *request, struct err
     return true;
 }
 
-/* Checks that the command is of a kind for which omitting the lines means all lines, and that its
- * lines are not set. */
+/* Checks two things. The command must be of a kind that applies either to given lines or, if there
+ * are none, to all lines. And it must not have lines yet. */
 static bool check_selects_lines(const hf_command *command, struct error *error)
 {
     hf_command_kind kind = command->kind;
@@ -66,6 +68,7 @@ hf_verdict hf_call_lines(hf_client *client, const hf_request *request, const hf_
 {
     struct error error;
     hf_request copy;
+    /* error_set returns false, so `condition || error_set(...)` is a check with its message. */
     bool is_valid =
         copy_request(&copy, request, &error) && check_selects_lines(&copy.command, &error) &&
         ((lines != NULL && line_count > 0) ||

@@ -23,13 +23,16 @@ void gather_init(struct gather *gather)
 
 bool gather_accepts(const struct gather *gather, const struct call *call, uint64_t now_ms)
 {
-    /* A batch times out at the earliest deadline of its calls, so a call with little time left is
-     * sent alone. The margin is stricter for calls that are not retried, because a timeout of the
-     * batch ends them. */
+    /* A batch times out at the earliest deadline of its calls, so a call with little time left
+     * would shorten the attempt of the others. To join, a call needs half of its attempt timeout
+     * left. A call that is never retried needs 15/16, because a timeout of the batch would end
+     * it. */
     uint32_t min_left_ms = call->attempt_timeout_ms / 2;
     if (call->at_most_once) {
         min_left_ms = call->attempt_timeout_ms - call->attempt_timeout_ms / 16;
     }
+    /* The call must not come from a refused batch, and must be small enough. It must also have the
+     * same attempt timeout and the same delegated caller as the calls in the queue. */
     return !call->is_unbatched && call->request.len <= GATHER_BYTES &&
            call->deadline_ms >= now_ms + min_left_ms &&
            (gather->first == NULL ||
@@ -48,6 +51,8 @@ void gather_add(struct gather *gather, struct call *call)
 struct call *gather_take(struct gather *gather, size_t *count)
 {
     struct call *first = gather->first;
+    /* Advance `end` to the link after the batch's last call. The batch always takes the first call,
+     * and then as many as fit within GATHER_CALLS and GATHER_BYTES. */
     struct call **end = &gather->first;
     size_t bytes = 0;
     for (*count = 0; *end != NULL && *count < GATHER_CALLS; (*count)++) {
@@ -57,6 +62,7 @@ struct call *gather_take(struct gather *gather, size_t *count)
         }
         end = &(*end)->next;
     }
+    /* The rest of the list stays in the queue. Clearing *end then cuts the batch off from it. */
     gather->first = *end;
     gather->count -= *count;
     if (gather->first == NULL) {
@@ -66,6 +72,7 @@ struct call *gather_take(struct gather *gather, size_t *count)
     return first;
 }
 
+/* Writes the tag and the length that precede a nested message. head_bytes returns their size. */
 static void put_head(struct buffer *out, uint32_t number, size_t len)
 {
     uint8_t head[2 * VARINT_BYTES];
@@ -87,6 +94,7 @@ const char *gather_encode(const struct call *first, struct buffer *out)
         if (are_stocks) {
             put_head(out, FIELD_KEYS, len);
         } else {
+            /* Two levels: a Command message, and within it the field for this kind of command. */
             put_head(out, FIELD_COMMANDS, head_bytes(call->command_number, len) + len);
             put_head(out, call->command_number, len);
         }
@@ -128,6 +136,8 @@ bool gather_next_result(struct bytes *response, struct bytes *result)
 {
     uint64_t head;
     while (response->len > 0 && read_varint(response, &head)) {
+        /* A field's tag is its number, followed by 3 bits for its wire type. Skip all fields other
+         * than the results. */
         if (head != (FIELD_RESULTS << 3 | WIRE_BYTES)) {
             uint64_t wire_type = head & 7;
             if (!skip(response, wire_type)) {

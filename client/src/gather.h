@@ -21,15 +21,15 @@
 /* A queue of calls of one kind that wait to be batched, oldest first. */
 struct gather {
     struct call *first;
-    struct call **end;
+    struct call **end; /* the link in which the next call is stored */
     size_t count;
     uint32_t in_flight; /* number of requests from this queue that are in flight */
 };
 
 void gather_init(struct gather *gather);
-/* Returns true if the call may join the queued calls. They must all have the same attempt timeout.
- * They must also have the same delegated caller, because a request is authorized by a single
- * token. */
+/* Returns true if the call may join the queued calls. All calls in a batch must have the same
+ * attempt timeout. They must also be made for the same caller (call->guest), because a request
+ * carries only one token. */
 bool gather_accepts(const struct gather *gather, const struct call *call, uint64_t now_ms);
 void gather_add(struct gather *gather, struct call *call);
 /* Removes one batch from the front of the queue. Returns its calls, linked by `next`, and stores

@@ -30,9 +30,9 @@ char *authorization_of(const char *token, struct error *error)
     struct buffer text = {0};
     if (check_token(token, error)) {
         buffer_printf(&text, "Bearer %s", token);
-        buffer_append(&text, "", 1);
+        buffer_append(&text, "", 1); /* the terminating NUL */
     }
-    return (char *)text.data;
+    return (char *)text.data; /* NULL if the token is invalid */
 }
 
 static bool check_address(const char *address, struct error *error)

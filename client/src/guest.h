@@ -33,7 +33,7 @@ void guest_release(struct guest *guest); /* this function and guest_retain accep
 /* Fills in the authentication metadata for an attempt, and returns the number of fields. If `guest`
  * is NULL, uses the client's own `authorization`, which may also be NULL. The metadata points to
  * these strings and does not copy them. */
-#define GUEST_METADATA 2
+#define GUEST_METADATA 2 /* the maximum number of fields */
 size_t guest_metadata(const struct guest *guest, const char *authorization,
                       struct rpc_metadata *metadata);
 

@@ -1,6 +1,9 @@
 /*
- * hints.c - follows and verifies leader hints. See hints.h. No call waits for a probe, so a failed
- * probe only makes its endpoint suspect.
+ * hints.c - follows leader hints: the leader addresses that nodes include in their replies. A
+ * background probe first verifies that such an address belongs to the right cluster. See hints.h.
+ *
+ * No call waits for a probe. A failed probe only makes its endpoint suspect, which means that the
+ * endpoint is avoided for a while.
  */
 #include "hints.h"
 
@@ -17,9 +20,9 @@
 
 struct probe {
     struct hints *hints;
-    size_t target;
-    size_t source; /* the endpoint that sent the hint */
-    uint64_t generation;
+    size_t target;       /* the endpoint that is being verified */
+    size_t source;       /* the endpoint that sent the hint */
+    uint64_t generation; /* hints->generation when the probe began */
     uint64_t began_ms;
 };
 
@@ -54,6 +57,8 @@ static bool read_status_cluster_id(const struct rpc_outcome *outcome,
 
 /* ---- probes ---- */
 
+/* Returns false if the probe's result must be ignored, because the client is closing or the hints
+ * were invalidated after the probe began. */
 static bool is_current(const struct probe *probe)
 {
     return !probe->hints->connections->closing && probe->generation == probe->hints->generation;
@@ -107,10 +112,11 @@ static void on_health(void *context, const struct rpc_outcome *outcome)
     if (outcome->status != RPC_OK || !is_current(probe)) {
         end_probe(probe, false);
     } else if (entry_at(probe->hints, probe->target)->origin == ENDPOINT_CONFIGURED) {
-        end_probe(probe, true);
+        end_probe(probe, true); /* a configured endpoint only has to be reachable */
     } else if (cluster[0] != '\0') {
         end_probe(probe, is_expected(probe, cluster));
     } else {
+        /* The node runs an older release, which reports its cluster id only in Status. */
         request_status(probe, probe->target, on_target_status);
     }
 }
@@ -149,6 +155,7 @@ static void probe_if_due(struct hints *hints, size_t target, size_t source)
     entry->is_probing = true;
     endpoints_begin(&hints->connections->endpoints, target, now_ms);
     endpoints_begin(&hints->connections->endpoints, source, now_ms);
+    /* If the hint had no identity, first ask its sender which cluster to expect. */
     if (entry->origin != ENDPOINT_CONFIGURED && entry->identity[0] == '\0') {
         request_status(probe, source, on_source_status);
     } else {
@@ -170,6 +177,8 @@ static void invalidate_hints(struct hints *hints)
     }
 }
 
+/* A cluster is retired once another cluster has reported that it replaces it, as after a
+ * restore. */
 static bool is_retired(const struct hints *hints, const char *cluster)
 {
     return cluster[0] != '\0' && strstr(hints->retired, cluster) != NULL;
@@ -182,6 +191,7 @@ static void retire(struct hints *hints, const char *cluster)
     if (cluster[0] == '\0' || is_retired(hints, cluster)) {
         return;
     }
+    /* Each id takes one slot: its digits, and then a comma or the final NUL. */
     size_t slot = CLUSTER_ID_DIGITS + 1;
     bool is_first = hints->retired[0] == '\0';
     memmove(hints->retired + slot, hints->retired, sizeof hints->retired - slot);
@@ -203,6 +213,8 @@ static void follow_hint(struct hints *hints, size_t source, const struct rpc_out
     }
     struct endpoint *entry = entry_at(hints, index);
     const char *identity = read_id(outcome, RPC_LEADER_ID, ENDPOINT_IDENTITY_BYTES);
+    /* Unless the address is configured, it must be verified again if the hint gives it a different
+     * identity. */
     bool is_known =
         entry->is_verified && (identity[0] == '\0' || strcmp(identity, entry->identity) == 0);
     if (entry->origin != ENDPOINT_CONFIGURED && !is_known) {
@@ -235,6 +247,8 @@ void hints_learn(struct hints *hints, size_t index, const struct rpc_outcome *ou
     }
     if (entry->origin == ENDPOINT_CONFIGURED) {
         entry->is_verified = true;
+        /* Configured endpoints decide which cluster is the right one. If they report a new id, the
+         * addresses from earlier hints may belong to the wrong cluster. */
         if (cluster[0] != '\0' && strcmp(cluster, hints->cluster) != 0) {
             memcpy(hints->cluster, cluster, sizeof hints->cluster);
             invalidate_hints(hints);

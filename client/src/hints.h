@@ -1,6 +1,8 @@
 /*
  * hints.h - follows leader hints, and ensures that they never lead the client to another cluster.
  *
+ * A leader hint is the leader's address, which a node includes in its reply.
+ *
  * Configured endpoints are trusted. An address from a hint may be unreachable from here, or belong
  * to another cluster, so it gets no calls until a background probe has verified it:
  *
@@ -15,8 +17,8 @@
  * Every later call to the address also includes the expected identity. A hint that names a
  * configured endpoint needs only step 2, as a test of reachability.
  *
- * A restored cluster reports the id of its predecessor. From then on, every call lists the
- * predecessor as retired, so that the predecessor's nodes refuse the call.
+ * A cluster that was restored from another one reports the old cluster's id. The client then sends
+ * that id as "retired" with every call, so that any surviving node of the old cluster refuses it.
  *
  * Used only on the loop thread. Each endpoint has at most one probe in flight, and is not probed
  * while it is suspect.
@@ -39,7 +41,7 @@ struct hints {
 };
 
 /* Fills in the metadata for an attempt at the endpoint, and returns the number of fields. */
-#define HINTS_METADATA 2
+#define HINTS_METADATA 2 /* the maximum number of fields */
 size_t hints_metadata(const struct hints *hints, size_t index, struct rpc_metadata *metadata);
 
 /* Processes the leader hint and cluster ids in the outcome of an attempt. Call this before
@@ -47,6 +49,7 @@ size_t hints_metadata(const struct hints *hints, size_t index, struct rpc_metada
 void hints_learn(struct hints *hints, size_t index, const struct rpc_outcome *outcome,
                  bool has_failed);
 
+/* Stops or resumes following hints. Stopping also invalidates the addresses from earlier hints. */
 void hints_ignore(struct hints *hints, bool ignore);
 
 #endif

@@ -21,6 +21,7 @@ static void fill_log(hf_log *log, struct arena *arena, const Holdfast__V1__ReadL
                                     entry->data.len};
     }
     for (size_t i = 0; i < reply->n_registrations; i++) {
+        /* The reply has the incarnation, a node's random id, as hexadecimal text. */
         nodes[i] = (hf_registration){reply->registrations[i]->node_id,
                                      strtoull(reply->registrations[i]->incarnation, NULL, 16)};
     }
@@ -77,6 +78,7 @@ static void fail_log(void *object, const struct reply_failure *failure)
     log->attempts = failure->attempts;
 }
 
+/* The positional members are size, is_read, decode and set_failure. */
 static const struct reply_shape REPLY_LOG = {sizeof(hf_log), true, decode_log, fail_log,
                                              .marks_resent = false};
 

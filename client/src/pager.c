@@ -1,5 +1,5 @@
 /*
- * pager.c - see pager.h.
+ * pager.c - keeps the state of an iterator between the pages of a read. See pager.h.
  */
 #include "pager.h"
 
@@ -9,6 +9,7 @@ bool pager_begin(struct pager *pager, void *copy, size_t size, const void *given
                  const hf_call_options *options, bool has_visitor)
 {
     struct error *error = background_last_error();
+    /* Every request struct begins with a size_t that holds the struct's size. */
     size_t given_size = given != NULL ? *(const size_t *)given : 0;
     *pager = (struct pager){.verdict = HF_INVALID_ARGUMENT};
     if (options != NULL) {
@@ -24,7 +25,7 @@ bool pager_begin(struct pager *pager, void *copy, size_t size, const void *given
     if (!encode_copy_sized(copy, size, given, given_size, error)) {
         return false;
     }
-    *(size_t *)copy = size;
+    *(size_t *)copy = size; /* the copy has this library's size, not the application's */
     return true;
 }
 

@@ -13,9 +13,10 @@ struct pager {
     hf_verdict verdict;
 };
 
-/* Initializes the pager, and copies the application's request `given` into the zeroed struct
- * `copy`. The request begins with its size, which may differ from this library's `size`. Returns
- * false if an argument is invalid. */
+/* Initializes the pager, and copies the application's request `given` into `copy`, a zeroed struct
+ * of `size` bytes. The request's first member is its own size, which differs from `size` if the
+ * application was built with another release. has_visitor tells whether the application passed a
+ * callback for the items. Returns false if it did not, or if the request is invalid. */
 bool pager_begin(struct pager *pager, void *copy, size_t size, const void *given,
                  const hf_call_options *options, bool has_visitor);
 

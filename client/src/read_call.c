@@ -1,5 +1,5 @@
 /*
- * read_call.c - see read_call.h.
+ * read_call.c - runs one blocking read of the ledger. See read_call.h.
  */
 #include "read_call.h"
 
@@ -20,7 +20,7 @@ hf_verdict read_call(hf_client *client, const struct read_method *method, const 
 {
     struct request request;
     if (request_begin(&request, client, REQUEST_WAITS, shape, READ_ARENA_BYTES)) {
-        (void)read_encode(&request, method, message, options);
+        (void)read_encode(&request, method, message, options); /* request_wait reports a failure */
     }
     return request_wait(&request, method_path(method->descriptor), options, out);
 }
@@ -43,6 +43,8 @@ hf_verdict read_call_sized(hf_client *client, const struct read_method *method, 
 hf_verdict read_call_refuse(hf_client *client, const struct error *reason,
                             const struct reply_shape *shape, void *out)
 {
+    /* Begin a request and mark it as invalid. request_wait then sends nothing, but still creates a
+     * reply object with the error message. */
     struct request request;
     if (request_begin(&request, client, REQUEST_WAITS, shape, READ_ARENA_BYTES)) {
         request.error = *reason;

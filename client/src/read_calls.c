@@ -26,6 +26,8 @@ static bool check_count(const char *name, const void *items, size_t count, size_
 
 /* ---- stock levels ---- */
 
+/* Encodes a read of stock levels: a GetStock for one key, or a BatchGetStock for several. Returns
+ * the path of the RPC method. Invalid keys are recorded as a refusal in `request`. */
 static const char *encode_keys(struct request *request, const hf_stock_key *keys, size_t count,
                                const hf_call_options *options)
 {
@@ -40,7 +42,8 @@ static const char *encode_keys(struct request *request, const hf_stock_key *keys
     if (encoded) {
         decode_prepare_stocks(request->object, keys, count);
     }
-    /* A read is batched only if it is linearizable and has no min_log_index. */
+    /* Allow a read of one key to be combined with other calls into a batch (gather.h). A batch is
+     * always linearizable and has no min_log_index, so the read must be the same. */
     if (count == 1 && (options == NULL ||
                        (options->consistency == HF_LINEARIZABLE && options->min_log_index == 0))) {
         request->call->gathered_as = GATHERED_STOCKS;

@@ -80,10 +80,13 @@ uint64_t retry_pause_ms(struct retry_backoff backoff, uint32_t attempts, uint32_
     if (pause_ms > backoff.max_ms) {
         pause_ms = backoff.max_ms;
     }
-    pause_ms -= random % (pause_ms / 2 + 1);
-    if (pause_ms < wait_ms) { /* the jitter keeps throttled clients from retrying together */
+    pause_ms -= random % (pause_ms / 2 + 1); /* jitter: shorten the pause by up to half */
+    /* If the node asked for a longer pause, wait that long plus up to 25%. The random part keeps
+     * throttled clients from all retrying at once. */
+    if (pause_ms < wait_ms) {
         pause_ms = wait_ms + random % (wait_ms / 4 + 1);
     }
+    /* Leave enough time for one more attempt before the deadline. */
     uint64_t longest_ms = left_ms - RETRY_LAST_ATTEMPT_MS;
     return pause_ms < longest_ms ? pause_ms : longest_ms;
 }

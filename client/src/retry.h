@@ -47,8 +47,9 @@ struct retry_backoff {
     uint32_t max_ms;
 };
 
-/* The time that is reserved for the last attempt of a call. With less time, the attempt would
- * probably time out, and so turn a definite failure into an unknown outcome. */
+/* The minimum time that must be left for a call's last attempt. A shorter attempt would probably
+ * time out. A command that had definitely not been executed would then end with an unknown
+ * outcome. */
 #define RETRY_LAST_ATTEMPT_MS 50
 
 /*

@@ -14,18 +14,19 @@
 #include "base/limits.h"
 #include "guest.h"
 
-/* Queues the watch's task, unless it is already queued or the stream has ended. The caller holds
- * the lock. Returns false if the client is closing, in which case the client ends the stream
- * itself. */
+/* Asks the loop thread to run watch_stream_run, which starts the stream, requests more events or
+ * ends the stream, as needed. Does nothing if that task is already queued or the stream has ended.
+ * The caller holds the lock.
+ * Returns false if the client is closing, in which case the client ends the stream itself. */
 static bool queue_task(struct hf_watch *watch)
 {
     if (watch->has_ended || watch->is_task_queued) {
         return true;
     }
-    atomic_fetch_add(&watch->references, 1);
+    atomic_fetch_add(&watch->references, 1); /* held by the task until it has run */
     watch->is_task_queued = background_send(watch->background, &watch->task);
     if (!watch->is_task_queued) {
-        atomic_fetch_sub(&watch->references, 1); /* never the last reference */
+        atomic_fetch_sub(&watch->references, 1); /* the application still holds its reference */
     }
     return watch->is_task_queued;
 }
@@ -126,6 +127,8 @@ static hf_event *take_event(struct hf_watch *watch, uint32_t timeout_ms)
     hf_event *event = watch->events[watch->first];
     watch->first = (watch->first + 1) % WATCH_AHEAD;
     watch->count--;
+    /* Ask for more events once the buffered and the already requested ones fill at most half of the
+     * buffer. */
     if (watch->count + watch->requested <= WATCH_AHEAD / 2) {
         (void)queue_task(watch);
     }
@@ -159,6 +162,7 @@ static hf_event *next_event(struct hf_watch *watch, uint32_t timeout_ms)
     } else if (watch->has_ended) {
         event = no_event(watch, watch->verdict, watch->reason.text);
     } else if (watch->has_received) {
+        /* The wait timed out, but a node is serving the stream. */
         event = no_event(watch, HF_OK, "no event yet");
     } else {
         event =

@@ -22,6 +22,7 @@
 
 #include "background.h"
 
+/* The capacity of the event buffer. */
 #define WATCH_AHEAD 64
 
 enum stream_state {
@@ -48,13 +49,13 @@ struct hf_watch {
     pthread_mutex_t lock;
     pthread_cond_t changed;
     hf_event *events[WATCH_AHEAD]; /* a ring buffer */
-    size_t first;
-    size_t count;
-    size_t requested;    /* number of events requested but not yet received */
-    bool is_task_queued; /* true while the task is queued */
-    bool has_received;   /* true if the current attempt has delivered a message */
-    bool is_closed;      /* true after hf_watch_close */
-    bool has_ended;      /* true once the loop thread has ended the stream with `verdict` */
+    size_t first;                  /* the index of the oldest buffered event */
+    size_t count;                  /* number of buffered events */
+    size_t requested;              /* number of events requested but not yet received */
+    bool is_task_queued;           /* true while the task is queued */
+    bool has_received;             /* true if the current attempt has delivered a message */
+    bool is_closed;                /* true after hf_watch_close */
+    bool has_ended; /* true once the loop thread has ended the stream with `verdict` */
     hf_verdict verdict;
     struct error reason; /* the reason why the stream ended, or why the last attempt failed */
 

@@ -65,7 +65,9 @@ static void end(struct hf_watch *watch, hf_verdict verdict, const char *reason)
     TAILQ_REMOVE(background_streams(watch->background), &watch->stream, link);
     uv_close((uv_handle_t *)&watch->timer, on_timer_closed);
     pthread_mutex_lock(&watch->lock);
-    watch->has_ended = true; /* the client may be freed after this */
+    /* The application thread stops using the client once it sees has_ended, so the client may be
+     * freed before the watch. */
+    watch->has_ended = true;
     watch->verdict = verdict;
     error_set(&watch->reason, "%s", reason);
     pthread_cond_signal(&watch->changed);
@@ -129,6 +131,7 @@ static void pause_after(struct hf_watch *watch, uint32_t wait_ms, const char *no
     pthread_mutex_unlock(&watch->lock);
     watch->state = STREAM_PAUSING;
     watch->attempts++;
+    /* A stream has no deadline, so the time that is left is UINT64_MAX. */
     set_timer(watch, retry_pause_ms(dispatch->backoff, watch->attempts, wait_ms, UINT64_MAX,
                                     random_next(&dispatch->random)));
 }
@@ -263,6 +266,8 @@ void watch_stream_run(struct task *task)
     watch->is_task_queued = false;
     bool is_closed = watch->is_closed;
     pthread_mutex_unlock(&watch->lock);
+    /* Start a new stream, end one that the application has closed, or request events for the space
+     * that has become free. A watch that was closed before it started has nothing to end. */
     if (watch->state == STREAM_NEW && !is_closed) {
         begin(watch);
     } else if (watch->state != STREAM_NEW && watch->state != STREAM_ENDED && is_closed) {
@@ -275,5 +280,5 @@ void watch_stream_run(struct task *task)
             rpc_client_want(watch->call, more);
         }
     }
-    watch_release(watch);
+    watch_release(watch); /* the task's reference */
 }

@@ -32,9 +32,9 @@ typedef struct hf_backup {
     const hf_backup_file *files;
 } hf_backup;
 
-/* Begins a backup of everything acknowledged before this call. The backup expires after one idle
- * minute. Returns HF_REFUSED if the node cannot serve a backup now. `holdfast backup` performs all
- * the steps and verifies the copy. */
+/* Begins a backup of everything acknowledged before this call. The backup expires if it is not
+ * used for a minute. Returns HF_REFUSED if the node cannot serve a backup now. `holdfast backup`
+ * performs all the steps and verifies the copy. */
 HF_API HF_MUST_CHECK hf_verdict hf_begin_backup(hf_client *client, const char *endpoint,
                                                 const hf_call_options *options, hf_backup **out);
 
@@ -90,6 +90,7 @@ HF_API HF_MUST_CHECK hf_verdict hf_finish_incremental_backup(
     hf_client *client, const char *endpoint, const char *backup_id, const hf_skipped_file *skipped,
     size_t skipped_count, const hf_call_options *options, hf_backup_part **out);
 
+/* An entry of the Raft log. `data` is opaque to the client. */
 typedef struct hf_log_entry {
     uint64_t term;
     uint32_t type;
@@ -98,6 +99,8 @@ typedef struct hf_log_entry {
     size_t size;
 } hf_log_entry;
 
+/* A node that is or was a member of the cluster. Its incarnation is a random number, which tells
+ * apart nodes that have the same id. */
 typedef struct hf_registration {
     uint64_t node_id;
     uint64_t incarnation;
@@ -106,8 +109,8 @@ typedef struct hf_registration {
 /* An earlier cluster from which this one descends through a restore or recovery. */
 typedef struct hf_ancestor {
     const char *cluster_id;
-    uint64_t known_index;
-    int64_t left_at_ms; /* time of the recovery that replaced this cluster; 0 if unknown */
+    uint64_t known_index; /* the ancestor's last log index that the recovery knew of */
+    int64_t left_at_ms;   /* time of the recovery that replaced this cluster; 0 if unknown */
 } hf_ancestor;
 
 /* The members are described in ReadLogResponse (cluster.proto). */
@@ -135,7 +138,8 @@ typedef struct hf_log {
     const hf_ancestor *ancestors;
 } hf_log;
 
-/* Asks a node to retain its log from from_index onward, within the node's retention limits. */
+/* Asks a node to keep its log entries from from_index onward, so that the reader can still fetch
+ * them. The node's retention limits still apply. */
 typedef struct hf_log_hold {
     uint64_t reader_id; /* any nonzero number that identifies the reader */
     uint64_t from_index;

@@ -25,15 +25,17 @@ typedef struct hf_options {
     /* The timeout of one attempt, after which the call is retried on another node. Default (0): a
      * quarter of the call's timeout, but at least 500. */
     uint32_t attempt_timeout_ms;
-    /* The initial and maximum retry delay: 1 to 60,000, min <= max. The delay doubles after each
-     * attempt, with random jitter between 50% and 100%. Defaults: 10 and 500. With both defaults,
-     * the first ten delays are capped at 200, for a fast failover, unless the cluster is
-     * overloaded. */
+    /* The initial and the maximum delay before a retry. Both must be 1 to 60,000, with min <= max.
+     * Defaults: 10 and 500. The delay doubles after each attempt, and random jitter shortens it by
+     * up to half.
+     * If both fields have their defaults, the first ten delays are also capped at 200 ms, so that a
+     * new leader is found quickly. This cap does not apply while the cluster is overloaded. */
     uint32_t backoff_min_ms;
     uint32_t backoff_max_ms;
     /* The maximum number of calls in flight: 1 to 16,384 (the default). */
     uint32_t max_waiting;
-    /* The actor for commands that have none. Default: NULL. */
+    /* The name that the history records as the author of a command, unless the command sets its own
+     * actor. Default: NULL. */
     const char *actor;
     /* If true, a call that the cluster refuses for overload fails immediately with HF_OVERLOADED.
      * By default it is retried until its deadline. */
@@ -122,8 +124,9 @@ typedef struct hf_call_options {
     uint32_t attempt_timeout_ms; /* 0: the client's setting */
     /* For reads only; must be 0 for other calls. */
     hf_consistency consistency;
-    /* The node waits until it has applied this index. With HF_STALE, pass the log_index of an
-     * earlier reply to read your own writes and to keep reads and pages monotonic. */
+    /* The node answers only after it has applied this log index. With HF_STALE, pass the log_index
+     * of an earlier reply. The read then sees your own writes, and never returns older data than an
+     * earlier read or page did. */
     uint64_t min_log_index;
 } hf_call_options;
 /* Any `const hf_call_options *` argument may be NULL for the defaults. */

@@ -46,7 +46,7 @@ typedef struct hf_stock {
     uint64_t last_index; /* log index of the last change */
 } hf_stock;
 
-/* Additional fields of a stock level. hf_v1_stock has all of them. */
+/* The fields of a stock level that hf_stock lacks. hf_v1_stock (messages.h) has every field. */
 typedef struct hf_stock_details {
     int64_t safety_stock;  /* units withheld from sale */
     bool retired;          /* no longer sold */
@@ -78,16 +78,16 @@ typedef struct hf_result {
     hf_order_state order_state;
     bool existed;          /* Release: the order existed */
     int64_t expires_at_ms; /* Reserve, Extend, ReturnOrder with hold_again: the hold's expiry */
-    /* The lines that failed, in request order. Once the results of a batch exceed 2 MiB, each
-     * further result lists only one line. */
+    /* The lines that failed, in request order. The size of a batch's reply is limited: after its
+     * results have reached 2 MiB, each remaining result lists only one failed line. */
     const hf_failed_line *failed_lines;
     size_t failed_line_count;
     const hf_stock *stock; /* SetStock, AdjustStock, SetPolicy: the new level; may be NULL */
 } hf_result;
 
-/* Returns the lines of a successful command that had `sources`, each with the warehouse that was
- * chosen for it. For other commands, returns NULL and sets *count to 0. `result` must come from
- * hf_call or hf_call_request. */
+/* Returns the lines of a command, each with the warehouse that the ledger chose for it from
+ * hf_request.sources. If the command failed or had no sources, returns NULL and sets *count to 0.
+ * `result` must come from hf_call or hf_call_request. */
 HF_API const hf_line *hf_placed_lines(const hf_result *result, size_t *count);
 /* Like hf_placed_lines, but returns the backordered units of a Reserve with allow_backorder. */
 HF_API const hf_line *hf_backordered_lines(const hf_result *result, size_t *count);
@@ -95,12 +95,12 @@ HF_API const hf_line *hf_backordered_lines(const hf_result *result, size_t *coun
 /* Returns the details of result->stock, or NULL if that is NULL. Valid as long as `result`. */
 HF_API const hf_stock_details *hf_result_details(const hf_result *result);
 
-/* The progress of a count. */
+/* The progress of a count (a physical inventory). */
 typedef struct hf_count_totals {
     uint32_t lines;   /* SKUs in the count, including unplanned ones */
     uint32_t counted; /* lines counted */
-    /* The number of lines posted. A PostCount without lines posts at most 10,000, so repeat it
-     * while `posted` is less than `counted`. */
+    /* The number of lines that were posted, that is, applied to the stock levels. A PostCount that
+     * names no lines posts at most 10,000. Repeat it until `posted` equals `counted`. */
     uint32_t posted;
 } hf_count_totals;
 
@@ -119,9 +119,9 @@ typedef struct hf_results {
     const hf_result *items;
 } hf_results;
 
-/* Like hf_placed_lines and hf_backordered_lines, for one command in a batch. Once the results
- * exceed 2 MiB, further lists with more than one line are omitted. Use hf_get_order to read
- * them. */
+/* Like hf_placed_lines and hf_backordered_lines, for the command at index `at` of a batch. After
+ * the batch's results have reached 2 MiB, the remaining results omit any list that has more than
+ * one line. Use hf_get_order to read those lines. */
 HF_API const hf_line *hf_placed_lines_at(const hf_results *results, size_t at, size_t *count);
 HF_API const hf_line *hf_backordered_lines_at(const hf_results *results, size_t at, size_t *count);
 

@@ -29,8 +29,8 @@ typedef struct hf_count {
     const char *count_id;
     uint32_t warehouse;
     hf_count_state state;
-    bool strict;
-    bool whole; /* true if the count covers the whole warehouse */
+    bool strict; /* true if a SKU must be recounted when its stock changes after counting */
+    bool whole;  /* true if the count covers the whole warehouse */
     int64_t opened_at_ms;
     int64_t closed_at_ms; /* 0 while the count is open */
     const char *actor;
@@ -65,9 +65,9 @@ typedef struct hf_counted_line {
     int64_t difference;    /* counted - expected; posting adds this to on_hand */
     int64_t counted_at_ms; /* 0: not counted yet */
     const char *actor;     /* the actor that submitted the line */
-    bool posted;
-    bool stale;      /* needs a recount, because the stock changed after counting */
-    int64_t on_hand; /* on_hand and `reserved` are the current values */
+    bool posted;           /* true once the difference has been added to on_hand */
+    bool stale;            /* needs a recount, because the stock changed after counting */
+    int64_t on_hand;       /* on_hand and `reserved` are the current values */
     int64_t reserved;
 } hf_counted_line;
 

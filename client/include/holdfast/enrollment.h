@@ -2,7 +2,10 @@
  * enrollment.h - the enrollment of new nodes, for operators. Include holdfast.h instead; its rules
  * for values, ownership and errors apply here too.
  *
- * These calls assign a cluster id and a node id to an empty node that was started with --join.
+ * These calls assign a cluster id and a node id to an empty node that was started with --join. That
+ * takes two steps. Preparing stores the ids on the node as a plan. Committing starts the node as a
+ * member with those ids.
+ *
  * `holdfast cluster init` and `holdfast cluster replace` make the calls in a safe order. Read
  * cluster.proto before you use them directly. Each call makes one attempt at one node, and is safe
  * to repeat.
@@ -33,12 +36,14 @@ typedef struct hf_enrollment {
     size_t join_count;
     const char *const *join; /* the node's --join list */
     const char *peer_address;
-    const char *cluster_id;    /* "" if the node is empty */
-    uint64_t node_id;          /* 0 if the node is empty */
-    bool founder;              /* if prepared: the plan is for a new cluster */
-    uint64_t replaces_node_id; /* if prepared: the plan's replaces_node_id */
-    bool standby;              /* if prepared: the plan's `standby` */
-    uint64_t next_node_id;     /* if a member: greater than every node id that it knows of */
+    const char *cluster_id; /* "" if the node is empty */
+    uint64_t node_id;       /* 0 if the node is empty */
+    /* The next three fields describe the stored plan, if the state is PREPARED. */
+    bool founder;              /* true if the plan is for a new cluster */
+    uint64_t replaces_node_id; /* as in hf_enrollment_plan */
+    bool standby;              /* as in hf_enrollment_plan */
+    /* If the state is MEMBER: an id that is greater than every node id that this node knows of. */
+    uint64_t next_node_id;
 } hf_enrollment;
 
 /* The identity that an empty node will take. Initialize with HF_ENROLLMENT_PLAN. */
@@ -48,8 +53,10 @@ typedef struct hf_enrollment_plan {
     uint64_t node_id;
     size_t founder_count;        /* 0: the node joins an existing cluster */
     const char *const *founders; /* the peer addresses of nodes 1, 2, ... of a new cluster */
-    uint64_t replaces_node_id;   /* stored so that an interrupted replacement can be resumed */
-    bool standby;                /* true if the replaced member was a standby */
+    /* The member that this node replaces, or 0. The node stores it so that an interrupted
+     * replacement can be resumed. */
+    uint64_t replaces_node_id;
+    bool standby; /* true if the replaced member was a standby */
 } hf_enrollment_plan;
 
 #define HF_ENROLLMENT_PLAN {sizeof(hf_enrollment_plan), NULL, 0, 0, NULL, 0, false}

@@ -2,9 +2,9 @@
  * explicit.h - calls that guard against forgotten fields, and helpers for checking verdicts.
  * Include holdfast.h instead; its rules for values, ownership and errors apply here too.
  *
- * An omitted member of hf_command is zero. A `line_count` of zero selects all lines, and a
- * `quantity` of zero makes SetStock empty the stock level. These calls require the program to state
- * its intent:
+ * A member of hf_command that the program forgets to set is zero, and zero can be dangerous. If
+ * `line_count` is zero, the command applies to all lines. If `quantity` is zero, SetStock sets the
+ * stock level to 0. The calls below take these values as arguments, so they cannot be forgotten:
  *
  *     hf_request refund = HF_REQUEST(HF_RETURN_ORDER);
  *     refund.command.order_id = "order-17";

@@ -14,7 +14,8 @@
 extern "C" {
 #endif
 
-/* The values match HistoryRow.Op in ledger.proto. */
+/* The kind of a history row or change-feed event. The values match HistoryRow.Op in ledger.proto.
+ * Those marked "events only" appear in the change feed (watch.h), but not in the history. */
 typedef enum hf_history_op {
     HF_OP_SET = 1,
     HF_OP_ADJUST = 2,
@@ -26,30 +27,35 @@ typedef enum hf_history_op {
     HF_OP_TRANSFER_OUT = 8,
     HF_OP_TRANSFER_IN = 9,
     HF_OP_COUNT = 10,
-    HF_OP_LOW_STOCK = 20,      /* an alert: a row that changes no quantity */
-    HF_OP_RECOVERED = 21,      /* an alert: the stock is no longer low */
-    HF_OP_OVERCOMMITTED = 22,  /* an alert: more units are reserved than are sellable */
-    HF_OP_MADE_GOOD = 23,      /* an alert: no longer overcommitted */
-    HF_OP_RESERVE_FAILED = 24, /* an order lacked stock; needs the setting reserve_failed_events */
-    HF_OP_REJECTED = 25,       /* a pending adjustment was rejected */
-    HF_OP_EXPIRING = 30,       /* events only: a hold is about to expire */
-    HF_OP_CONFIRM = 15,        /* reserved units were confirmed */
-    HF_OP_MARK = 17,           /* units became damaged, in inspection or sellable */
-    HF_OP_WRITE_OFF = 18,      /* units were discarded */
-    HF_OP_POLICY = 26,
+    HF_OP_LOW_STOCK = 20,     /* an alert: a row that changes no quantity */
+    HF_OP_RECOVERED = 21,     /* an alert: the stock is no longer low */
+    HF_OP_OVERCOMMITTED = 22, /* an alert: more units are reserved than are sellable */
+    HF_OP_MADE_GOOD = 23,     /* an alert: no longer overcommitted */
+    /* An order was refused for lack of stock. Recorded only if the ledger setting
+     * reserve_failed_events is on. */
+    HF_OP_RESERVE_FAILED = 24,
+    HF_OP_REJECTED = 25,  /* a pending adjustment was rejected */
+    HF_OP_EXPIRING = 30,  /* events only: a hold is about to expire */
+    HF_OP_CONFIRM = 15,   /* reserved units were confirmed */
+    HF_OP_MARK = 17,      /* units became damaged, in inspection or sellable */
+    HF_OP_WRITE_OFF = 18, /* units were discarded */
+    HF_OP_POLICY = 26,    /* the safety stock, low-stock threshold or backorder limit changed */
     HF_OP_RETIRE = 27,
-    HF_OP_REVIVE = 28,
+    HF_OP_REVIVE = 28,        /* SetStock restored a retired SKU */
     HF_OP_CREATE = 29,        /* a shipment created the stock level at its destination */
     HF_OP_SOLD_OUT = 31,      /* events only: `available` fell to 0 */
     HF_OP_BACK_IN_STOCK = 32, /* events only */
-    /* Only for hf_watch_options.ops. These events have `op` 0 and no `change`; see
+    /* The next two values are used only as filters in hf_watch_options.ops. The matching events
+     * arrive with `op` 0 and without a `change`. Their data is in
      * hf_event_message(event)->warehouse_change. */
     HF_OP_WAREHOUSE_DISABLED = 33,
     HF_OP_WAREHOUSE_ENABLED = 34,
-    HF_OP_LOST = 35,       /* units in transit were written off */
-    HF_OP_CORRECTION = 13, /* offsets a late movement, or undoes an import */
-    HF_OP_BACKORDER = 11,  /* units were backordered */
-    HF_OP_COVER = 12       /* backordered units arrived and were reserved */
+    HF_OP_LOST = 35, /* units in transit were written off */
+    /* Undoes an import, or cancels out a movement that was reported late and that an observed
+     * quantity already included. */
+    HF_OP_CORRECTION = 13,
+    HF_OP_BACKORDER = 11, /* units were backordered */
+    HF_OP_COVER = 12      /* backordered units arrived and were reserved */
 } hf_history_op;
 
 /* Returns a static name such as "RESERVE", or "UNRECOGNISED" for an unlisted value. */
@@ -180,7 +186,9 @@ typedef struct hf_past_stock {
     uint32_t warehouse;
     int64_t on_hand;
     int64_t reserved;
-    int64_t created_at_ms; /* may be later than at_ms; 0: never created */
+    /* When the stock level was created, or 0 if it never was. May be later than the time that was
+     * requested. */
+    int64_t created_at_ms;
 } hf_past_stock;
 
 typedef struct hf_past_stock_list {

@@ -14,13 +14,17 @@
  * Positive values are the ledger's decisions, of which only HF_OK is a success. Negative values are
  * errors, and indicate whether the command may have been executed. 0 is never returned.
  *
- * Idempotency. A command that is sent twice is executed once. It is identified by its request id,
- * which the library generates if you give none. Reserving, deducting or releasing a whole order is
- * also identified by the order id. A verdict is final: a delayed attempt cannot succeed after a
- * refusal. After HF_OUTCOME_UNKNOWN, retry with the same order id, request id and requested_at_ms;
- * hf_result has the values that were used. A retry with a new request id is a new request. A stock
- * command may then be executed twice. An order command is still deduplicated by its order id, but a
- * delayed attempt of the first request may succeed after the second was refused.
+ * Idempotency. A command that is sent twice is executed once. The ledger recognizes the duplicate
+ * by its request id, which the library generates if you give none. If a command reserves, deducts
+ * or releases a whole order, the ledger also recognizes it by its order id. A verdict is final: a
+ * delayed attempt cannot succeed after a refusal.
+ *
+ * Retries. After HF_OUTCOME_UNKNOWN, retry with the same order id, request id and requested_at_ms.
+ * hf_result has the values that were used. A retry with a new request id is a new request, which
+ * has two risks:
+ * - A stock command may be executed twice.
+ * - An order command is still executed at most once, because of its order id. But the ledger may
+ *   refuse the retry, and then accept a delayed attempt of the original request.
  *
  * Values. Strings are NUL-terminated UTF-8. Ids (SKU, order, request) are 1 to 255 bytes, compared
  * byte for byte. Actor, reason, remark and trace id are at most 255 bytes. Quantities are 1 to
@@ -44,9 +48,9 @@
  *
  * Compatibility. Programs written for an earlier release remain source and binary compatible.
  * Structs that the caller allocates do not change. New fields go into hf_request, which begins with
- * its size: fields that an older program lacks read as zero, and an older library refuses unknown
- * fields unless they are zero. Returned objects may grow at the end, but the elements of their
- * arrays do not. Any enum may gain values. The soname identifies the ABI.
+ * its size. A newer library reads the fields that an older program lacks as zero. An older library
+ * refuses a request that sets a field it does not know. Returned objects may grow at the end, but
+ * the elements of their arrays do not. Any enum may gain values. The soname identifies the ABI.
  *
  * This is the only header to include. The declarations are in these headers:
  *

@@ -34,7 +34,7 @@ typedef struct hf_membership {
     const char *shared_options;
 } hf_membership;
 
-/* Adds a standby. */
+/* Adds a node as a standby: a member that replicates the log but does not vote. */
 HF_API HF_MUST_CHECK hf_verdict hf_add_server(hf_client *client, uint64_t node_id,
                                               const char *peer_address,
                                               const hf_call_options *options, hf_membership **out);
@@ -59,8 +59,9 @@ typedef struct hf_leadership {
     const char *leader_client_address; /* "" if unknown */
 } hf_leadership;
 
-/* Transfers leadership to a voter. With node_id 0, chooses the most up-to-date voter, and does not
- * retry an attempt that may have been executed. */
+/* Transfers leadership to a voter. If node_id is 0, the most up-to-date voter is chosen. The
+ * library then does not retry an attempt that may have been executed, because a retry would
+ * transfer leadership a second time. */
 HF_API HF_MUST_CHECK hf_verdict hf_transfer_leadership(hf_client *client, uint64_t node_id,
                                                        const hf_call_options *options,
                                                        hf_leadership **out);
@@ -95,9 +96,10 @@ typedef struct hf_time_confirmation {
     uint64_t log_index;
 } hf_time_confirmation;
 
-/* Confirms that the voters' clocks are correct, and sets ledger time to their time if the two
- * differ by more than a minute. If expected_time_ms is not 0, the clocks must be within a minute of
- * that Unix time. With HF_REFUSED, `message` has the reason. */
+/* Confirms that the voters' clocks are correct. If the ledger's own clock (ledger time) differs
+ * from them by more than a minute, it is set to their time.
+ * expected_time_ms is an optional check: unless it is 0, the voters' clocks must be within a minute
+ * of this Unix time. With HF_REFUSED, `message` has the reason. */
 HF_API HF_MUST_CHECK hf_verdict hf_confirm_time(hf_client *client, int64_t expected_time_ms,
                                                 const hf_call_options *options,
                                                 hf_time_confirmation **out);

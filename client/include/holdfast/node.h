@@ -69,7 +69,7 @@ typedef struct hf_status {
     /* The remaining fields are set only with HF_OK. */
     const char *cluster_id;
     uint64_t node_id;
-    const char *incarnation;
+    const char *incarnation; /* a random id that tells apart nodes with the same node_id */
     const char *version;
     hf_server_state state;
     uint64_t term;
@@ -79,8 +79,10 @@ typedef struct hf_status {
     uint64_t applied_index;
     uint64_t last_index;
     uint64_t transferring_to; /* the target of a leadership transfer in progress, or 0 */
-    uint64_t removed_index;   /* the node was removed at or before this index, or 0 */
-    const char *digest;       /* digest of the state at applied_index, as 32 hexadecimal digits */
+    /* 0 unless the node was removed from the cluster. The removal is then at or before this log
+     * index. */
+    uint64_t removed_index;
+    const char *digest; /* digest of the state at applied_index, as 32 hexadecimal digits */
     int64_t ledger_time_ms;
     size_t member_count;
     const hf_member *members;
@@ -106,8 +108,8 @@ typedef struct hf_status {
     /* The highest ledger version that all members support, or 0 if a member has not reported
      * recently. If this exceeds ledger_version, hf_raise_ledger_version can upgrade the ledger. */
     uint32_t ledger_version_ready;
-    /* True if expired history is being kept until it is exported (history_awaits_export), so disk
-     * usage grows. */
+    /* True if history that is due to be purged has not been exported yet. The setting
+     * history_awaits_export keeps such history, so disk usage grows. */
     bool history_waits;
     /* If the ledger is read-only, a message that says who enabled that mode, when, and how to end
      * it. Otherwise "". In read-only mode, commands fail with HF_REFUSED. */
@@ -119,14 +121,16 @@ typedef struct hf_status {
     const char *repair;
     /* The id of the cluster from which this one was restored or force-recovered, or "". */
     const char *predecessor_cluster_id;
-    /* branch_index is the predecessor's last log index that this ledger contains. This cluster's
-     * own entries begin after timeline_start_index. Both are 0 if there is no predecessor, or if
-     * they are unknown. */
+    /* Where this cluster's log branches off from its predecessor's. The ledger contains the
+     * predecessor's entries up to branch_index. This cluster's own entries begin after
+     * timeline_start_index. Both are 0 if there is no predecessor, or if they are unknown. */
     uint64_t branch_index;
     uint64_t timeline_start_index;
     bool remote;             /* the node is a standby at another site */
     const char *split_brain; /* describes another running cluster with the same history; "": none */
-    bool fenced;             /* a recovery has replaced the cluster; see hf_lift_fence */
+    /* True if a recovery has replaced this cluster with a new one. The node then serves only stale
+     * reads. See hf_lift_fence. */
+    bool fenced;
 } hf_status;
 
 HF_API HF_MUST_CHECK hf_verdict hf_get_status(hf_client *client, const char *endpoint,
@@ -154,9 +158,10 @@ typedef struct hf_verification {
 HF_API HF_MUST_CHECK hf_verdict hf_verify(hf_client *client, const char *endpoint,
                                           const hf_call_options *options, hf_verification **out);
 /* Like hf_verify, but at the given log index, so that nodes can be compared. 0 means the current
- * index. The leader writes up to 1,024 empty entries to reach a future index. Returns
- * HF_UNREACHABLE if the node has not applied the index within 30 s, and HF_INVALID_ARGUMENT if it
- * is already past the index. */
+ * index. If the log has not reached at_index yet, the leader appends up to 1,024 empty entries to
+ * get there.
+ * Returns HF_UNREACHABLE if the node has not applied the index within 30 s, and HF_INVALID_ARGUMENT
+ * if it is already past the index. */
 HF_API HF_MUST_CHECK hf_verdict hf_verify_at(hf_client *client, const char *endpoint,
                                              uint64_t at_index, const hf_call_options *options,
                                              hf_verification **out);

@@ -16,11 +16,13 @@ extern "C" {
 typedef struct hf_order_line {
     const char *sku;
     uint32_t warehouse;
-    int64_t reserved; /* the ordered quantity; only set_lines changes it */
+    /* The quantity that was ordered. It stays the same when units are sold or released; only a
+     * Reserve with set_lines changes it. */
+    int64_t reserved;
     int64_t deducted;
     int64_t released;
     int64_t expired;
-    int64_t returned; /* included in `deducted` */
+    int64_t returned; /* sold and then returned; these units still count in `deducted` */
     int64_t open;     /* units still held */
 } hf_order_line;
 

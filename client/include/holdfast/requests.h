@@ -60,9 +60,9 @@ typedef enum hf_command_kind {
     /* clang-format on */
 } hf_command_kind;
 
-/* A value for requested_at_ms if the time of the first attempt is unknown, as when the request id
- * comes from a queue message. The request is never refused as expired, but a retry more than a day
- * after its result is executed again. */
+/* Pass this as requested_at_ms if the time of the first attempt is unknown, for example because the
+ * request id comes from a queue message. Such a request is never refused as expired. The drawback
+ * is that a retry is executed again if it arrives more than a day after the first result. */
 #define HF_UNDATED INT64_MIN
 
 /* A command of any kind. Fields that the kind does not use must be zero, or the call fails with
@@ -115,7 +115,7 @@ typedef enum hf_grant_role {
     HF_GRANT_STOCK = 3,  /* stock levels, warehouses, transfers, counts */
     HF_GRANT_ADMIN = 4,  /* everything; cannot have sku_prefix or warehouse */
     HF_GRANT_BACKUP = 5, /* backups and archiving only; cannot have sku_prefix or warehouse */
-    HF_GRANT_RECORD = 6  /* SELL, and `force` on order commands; requires ledger version 5 */
+    HF_GRANT_RECORD = 6  /* like SELL, but may also set `force`; requires ledger version 5 */
 } hf_grant_role;
 
 /* Returns a static name such as "SELL", or "UNRECOGNISED" for an unlisted value. */
@@ -208,10 +208,13 @@ typedef struct hf_request {
     /* ShipTransfer, which also uses lines and to_warehouse */
     bool from_outside;      /* an external delivery; the lines have no warehouse */
     int64_t expected_at_ms; /* 0: unknown */
-    /* SetStock, MarkStock: allow fewer sellable units than `reserved`. See
-     * hf_stock_details.overcommitted. From ledger version 5 on, also AdjustStock, Transfer,
-     * ShipTransfer, Deduct, DeductNow, Reserve with `confirm` and ReturnOrder with hold_again:
-     * record what has already happened, even if the units are held, withheld or missing. */
+    /* SetStock, MarkStock: apply the change even if it leaves fewer sellable units than are
+     * reserved. See hf_stock_details.overcommitted.
+     *
+     * From ledger version 5 on, `force` can also record a movement that has already happened, even
+     * if the units are held, withheld as safety stock, or missing. This applies to AdjustStock,
+     * Transfer, ShipTransfer, Deduct, DeductNow, Reserve with `confirm`, and ReturnOrder with
+     * hold_again. */
     bool force;
     /* OpenCount, SubmitCount, PostCount, CancelCount. The lines of these commands have no
      * warehouse. For OpenCount and PostCount, the lines have no quantity either, and omitting them

@@ -141,11 +141,12 @@ typedef struct hf_stock_place {
     const hf_stock *stock;
     const hf_stock_details *details;
     bool disabled; /* the warehouse is disabled; nothing here is available */
-    /* If promise_by_ms was given, the next three fields divide the incoming units by date. */
-    int64_t arriving; /* expected between now and promise_by_ms */
-    int64_t overdue;  /* expected before now */
-    int64_t undated;  /* no expected time */
-    int64_t promisable;
+    /* The next three fields divide the incoming units by their expected time. They are set only if
+     * hf_sum_stock was called with a promise_by_ms. */
+    int64_t arriving;   /* expected between now and promise_by_ms */
+    int64_t overdue;    /* expected before now */
+    int64_t undated;    /* no expected time */
+    int64_t promisable; /* available at promise_by_ms if all `arriving` units arrive */
     size_t arrival_count;
     const hf_arrival *arrivals; /* undated first, then sorted by time */
 } hf_stock_place;
@@ -176,9 +177,10 @@ typedef struct hf_stock_sums {
     const hf_stock_sum *const *items; /* one for each SKU, in order */
 } hf_stock_sums;
 
-/* Returns the totals of 1 to 1,000 SKUs across warehouses. Together, the SKUs may have at most
- * 10,000 stock levels. If promise_by_ms is set, each arrival also counts toward that limit. HF_OK
- * means that the read succeeded; each item has its own verdict. */
+/* Returns the totals of 1 to 1,000 SKUs across warehouses. HF_OK means that the read succeeded;
+ * each item has its own verdict.
+ * promise_by_ms is 0, or the time by which you need the units. The reply then also lists the
+ * expected arrivals. The stock levels and arrivals of all the SKUs may total at most 10,000. */
 HF_API HF_MUST_CHECK hf_verdict hf_sum_stock(hf_client *client, const char *const *skus,
                                              size_t count, int64_t promise_by_ms,
                                              const hf_call_options *options, hf_stock_sums **out);

@@ -61,8 +61,8 @@ typedef struct hf_event {
     const hf_history_row *change; /* NULL if `op` is 0 or HF_OP_EXPIRING */
     const hf_order *expiring;     /* HF_OP_EXPIRING: the order, without its lines */
     hf_history_details details;   /* additional fields of `change` */
-    /* If `op` is 0, all changes older than this age have been delivered. -1 if the age is
-     * unknown. */
+    /* If `op` is 0, this tells how far the stream lags: every change that is more than age_ms old
+     * has been delivered. -1 if the lag is unknown. */
     int64_t age_ms;
 } hf_event;
 

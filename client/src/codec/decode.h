@@ -1,8 +1,10 @@
 /*
  * decode.h - decodes replies into the objects of the public API. A `struct reply_shape` describes
- * one type of object and how it is filled. A reply of the ledger is unpacked into the object's
- * arena and converted to its hf_v1_* struct. The public struct, such as hf_order, is then filled
- * from the hf_v1_* struct.
+ * one type of object and how it is filled. A reply of the ledger is decoded in three steps:
+ *
+ * 1. protobuf-c unpacks the bytes into the object's arena.
+ * 2. The result is converted to an hf_v1_* struct, the generated C form of the protobuf message.
+ * 3. The public struct, such as hf_order, is filled from the hf_v1_* struct.
  *
  * The caller creates the object with object_new before the call begins, and stores the values that
  * it already knows, such as request ids and keys. The decoder fills in the rest. Only one thread
@@ -49,8 +51,8 @@ struct reply_shape {
      * completed by another attempt or by set_failure. */
     hf_verdict (*decode)(void *object, struct bytes reply, uint32_t attempts, struct error *error);
     void (*set_failure)(void *object, const struct reply_failure *failure);
-    /* True for ledger commands, whose retries set `resent` if an earlier attempt may have been
-     * executed. See encode_resent. */
+    /* True for ledger commands. If an attempt of such a call may have been executed, its retries
+     * set the request's `resent` field. See encode_resent. */
     bool marks_resent;
     /* Ledger reads use the following members instead of `decode` and `set_failure`. */
     const struct response_type *response;
@@ -59,6 +61,7 @@ struct reply_shape {
     bool (*check)(const void *object, const void *response, struct error *error);
 };
 
+/* Initializes the reply_shape of a ledger read whose public struct is `type`. */
 #define READ_REPLY(type, response_type, fill_object, check_response)                               \
     {.size = sizeof(type),                                                                         \
      .is_read = true,                                                                              \

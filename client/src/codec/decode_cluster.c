@@ -164,7 +164,8 @@ static hf_verdict decode_verification(void *object, struct bytes reply, uint32_t
         decode_unpack(&scratch, &holdfast__v1__verify_response__descriptor, reply, error);
     bool good = message != NULL;
     if (good && (message->digest[0] == '\0' || message->recomputed_digest[0] == '\0')) {
-        good = error_set(error, "the reply has no digest"); /* empty digests would be equal */
+        /* Two empty digests would compare equal, and the node would be reported as sound. */
+        good = error_set(error, "the reply has no digest");
     }
     if (good) {
         verification->verdict = HF_OK;
@@ -220,7 +221,8 @@ static void fail_snapshot(void *object, const struct reply_failure *failure)
     snapshot->attempts = failure->attempts;
 }
 
-/* Taking a second snapshot is harmless, so the call counts as a read. */
+/* is_read is true although the call changes the node. Taking a second snapshot is harmless, so a
+ * failed call need not be reported as HF_OUTCOME_UNKNOWN. */
 const struct reply_shape REPLY_SNAPSHOT = {.size = sizeof(hf_snapshot),
                                            .is_read = true,
                                            .decode = decode_snapshot,
@@ -257,7 +259,7 @@ static void fail_fence(void *object, const struct reply_failure *failure)
     fence->attempts = failure->attempts;
 }
 
-/* Lifting a fence twice is harmless, so the call counts as a read. */
+/* Like a snapshot, lifting a fence is harmless to repeat, so is_read is true. */
 const struct reply_shape REPLY_FENCE = {.size = sizeof(hf_fence),
                                         .is_read = true,
                                         .decode = decode_fence,

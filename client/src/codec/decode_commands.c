@@ -4,7 +4,8 @@
 #include "codecs.h"
 #include "decode_parts.h"
 
-/* The allocation behind hf_result.stock, which also holds the details for hf_result_details. */
+/* hf_result.stock points to the first member of this struct. hf_result_details casts that pointer
+ * back to reach the details. */
 struct stock_of_result {
     hf_stock stock;
     hf_stock_details details;
@@ -25,6 +26,8 @@ struct extra {
     const hf_count_totals *count;
 };
 
+/* The structs that are really allocated for an hf_result and an hf_results. The public struct comes
+ * first, so the application's pointer can be cast to reach the extra fields. */
 struct result_object {
     hf_result result;
     struct extra extra;
@@ -108,6 +111,8 @@ const hf_line *hf_backordered_lines_at(const hf_results *results, size_t at, siz
     return backordered(extra_at(results, at), count);
 }
 
+/* Fills `result` and `extra` from one command's reply, and returns the command's verdict. Returns
+ * HF_VERDICT_UNSPECIFIED if the reply is malformed. */
 static hf_verdict complete_result(hf_result *result, struct extra *extra, struct arena *arena,
                                   const Holdfast__V1__CommandResult *reply, uint32_t attempts,
                                   struct error *error)
@@ -226,8 +231,8 @@ static hf_verdict fill_results(hf_results *results, struct arena *arena,
             error_wrap(error, "results[%zu]", i);
             return HF_VERDICT_UNSPECIFIED;
         }
-        /* HF_BATCH_REFUSED only says that another command was refused. Report that command's
-         * verdict. */
+        /* Keep the first verdict that is not HF_OK. Skip HF_BATCH_REFUSED, which only says that
+         * another command of an atomic batch was refused. */
         if (first_refusal == HF_OK && verdict != HF_BATCH_REFUSED) {
             first_refusal = verdict;
         }

@@ -85,22 +85,27 @@ struct head {
     int64_t age_ms;
 };
 
-/* Checks that a response with the verdict OK includes its record. This applies to responses that
- * have a verdict in their first field and a single record in field 2. A timestamp or a list in
- * field 2 is not such a record. */
+/* Checks that a response with the verdict OK includes the record that was asked for, such as the
+ * order in a GetOrderResponse.
+ *
+ * Responses of that kind are recognized by their protobuf schema: the first field is a verdict, and
+ * field 2 is a single message that is not a timestamp. All other responses pass the check. */
 static bool check_record_present(const ProtobufCMessage *message, struct error *error)
 {
     const ProtobufCFieldDescriptor *fields = message->descriptor->fields;
+    /* has_record describes the message type, not this particular message. */
     bool has_record = fields[0].descriptor == &holdfast__v1__verdict__descriptor &&
                       fields[1].type == PROTOBUF_C_TYPE_MESSAGE &&
                       fields[1].descriptor != &google__protobuf__timestamp__descriptor &&
                       fields[1].id == 2 && fields[1].label != PROTOBUF_C_LABEL_REPEATED;
+    /* The address of field 2, which holds a pointer to the record. */
     const void *record = (const char *)message + fields[1].offset;
     return !has_record || *(const ProtobufCMessage *const *)record != NULL ||
            error_set(error, "the reply is OK but has no %s", fields[1].name);
 }
 
-/* Fills the public object from the response. A shape without `fill` returns the response itself. */
+/* Fills the public object from the response. If the shape has no `fill` function, the public object
+ * has the same type as the response, and is a plain copy of it. */
 static void complete(const struct reply_shape *shape, void *object, const void *response,
                      const struct head *head)
 {
@@ -138,7 +143,9 @@ hf_verdict decode_reply(const struct reply_shape *shape, void *object, struct by
         return HF_VERDICT_UNSPECIFIED;
     }
     complete(shape, object, response, &head);
-    return *(const hf_verdict *)object; /* not head.verdict, because `fill` may change it */
+    /* Every public object begins with its verdict. Return that one instead of head.verdict, because
+     * `fill` may have changed it. */
+    return *(const hf_verdict *)object;
 }
 
 /* After a failure, the object of a read is filled from an empty response, so that its strings are

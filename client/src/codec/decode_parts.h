@@ -31,14 +31,14 @@ void *decode_unpack(struct scratch *scratch, const ProtobufCMessageDescriptor *d
 
 /* Returns the Unix time in milliseconds, or 0 if `timestamp` is NULL. */
 int64_t decode_timestamp_ms(const Google__Protobuf__Timestamp *timestamp);
-/* Returns the duration in milliseconds, or 0 if `duration` is NULL. Rounds up, so that an age
- * remains an upper bound. */
+/* Returns the duration in milliseconds, or 0 if `duration` is NULL. Rounds up, because the age of a
+ * stale read must never be understated. */
 int64_t decode_duration_ms(const Google__Protobuf__Duration *duration);
 /* Converts a verdict from a reply. Sets `error` and returns HF_VERDICT_UNSPECIFIED if the number is
  * not positive. */
 hf_verdict decode_verdict(int number, struct error *error);
-/* Copies a string into the arena. Returns "" for NULL, because the strings of a reply are never
- * NULL. */
+/* Copies a string into the arena. Returns "" if `text` is NULL, so that the application never sees
+ * a NULL string in a reply. */
 const char *decode_text(struct arena *arena, const char *text);
 
 /* Unpacks a reply into an object's arena, so that the object can point to its strings. Returns NULL

@@ -90,6 +90,8 @@ const hf_v1_order *hf_order_message_at(const hf_order_list *list, size_t at)
     return at < list->count ? orders[at] : NULL;
 }
 
+/* Like the generated fill_order, but also sets the verdict and the array with each line's
+ * backordered units. */
 static void fill_whole_order(hf_order *order, const hf_v1_order *message, struct arena *arena)
 {
     int64_t *backordered = arena_zalloc_array(arena, message->lines_count, sizeof *backordered);
@@ -117,6 +119,7 @@ static void fill_order_page(void *object, const void *source, struct arena *aren
     hf_order_list *list = object;
     hf_order *items = arena_zalloc_array(arena, response->count, sizeof *items);
     for (size_t i = 0; i < response->count; i++) {
+        /* hf_order is also a reply on its own, so each item repeats these fields of the list. */
         items[i] = (hf_order){
             .attempts = list->attempts, .log_index = list->log_index, .age_ms = list->age_ms};
         fill_whole_order(&items[i], response->items[i], arena);

@@ -40,6 +40,8 @@ void decode_prepare_stocks(hf_stock_list *list, const hf_stock_key *keys, size_t
     }
 }
 
+/* Fills item `at` of the list. `stock` is used only with HF_OK. The casts remove a const that is
+ * meant only for the application. */
 static void fill_item(hf_stock_list *list, size_t at, hf_verdict verdict, const hf_v1_stock *stock)
 {
     hf_stock_item *item = (hf_stock_item *)&list->items[at];
@@ -51,7 +53,9 @@ static void fill_item(hf_stock_list *list, size_t at, hf_verdict verdict, const 
         fill_stock_details(&extra->details, stock, object_arena(list));
         extra->message = stock;
     }
-    if (key.sku != NULL) { /* keep the key that was requested */
+    /* In a read by key, decode_prepare_stocks has stored the requested key in the item. Restore it,
+     * because fill_stock overwrites it. The items of a page have no such key. */
+    if (key.sku != NULL) {
         item->stock.sku = key.sku;
         item->stock.warehouse = key.warehouse;
     }
@@ -68,8 +72,9 @@ static void fill_one(void *object, const void *source, struct arena *arena)
     }
 }
 
-/* Like fill_one, but with the verdicts of a batch read: the list is HF_OK if the ledger answered,
- * and only the item has the ledger's verdict. */
+/* Like fill_one, for hf_get_stocks with a single key. The list's verdict is HF_OK whenever the
+ * ledger answered, as it is with several keys. A verdict such as HF_SKU_NOT_FOUND appears only in
+ * the item. */
 static void fill_list_of_one(void *object, const void *source, struct arena *arena)
 {
     hf_stock_list *list = object;

@@ -13,6 +13,8 @@ _Static_assert((int)HF_STALE == HOLDFAST__V1__CONSISTENCY__STALE, "");
 bool encode_copy_sized(void *copy, size_t size, const void *given, size_t given_size,
                        struct error *error)
 {
+    /* A program built for a newer library passes a larger struct. Accept it only if the fields that
+     * this library does not know are all zero. */
     for (size_t i = size; i < given_size; i++) {
         if (((const char *)given)[i] != 0) {
             return error_set(error,
@@ -92,6 +94,7 @@ bool put_u32_list(struct message *message, uint32_t number, const char *name,
     return true;
 }
 
+/* Returns the protobuf field number of the field with this name. */
 static uint32_t number_of(const ProtobufCMessageDescriptor *descriptor, const char *field)
 {
     return protobuf_c_message_descriptor_get_field_by_name(descriptor, field)->id;

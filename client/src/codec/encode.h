@@ -25,7 +25,9 @@ struct encode_defaults {
  * set. */
 struct given_commands {
     const hf_command *commands;
-    const hf_request *requests; /* the first element's `size` is the stride of the array */
+    /* The application may have been built with another version of hf_request, so the elements are
+     * requests[0].size bytes apart. */
+    const hf_request *requests;
     size_t count;
     /* True for an atomic batch, which has a single request id and time, given below. */
     bool atomic;
@@ -33,11 +35,12 @@ struct given_commands {
     int64_t requested_at_ms; /* 0: now */
 };
 
-/* Appends the `resent` field to an encoded command or batch. The existing bytes do not change,
- * because protobuf allows fields to be appended to a message. */
+/* Appends the `resent` field, which marks a retry, to an encoded command or batch. The existing
+ * bytes do not change, because protobuf allows fields to be appended to a message. */
 void encode_resent(struct buffer *out);
 
-/* Encodes a single command as the request of its own method, or a batch as an ExecuteRequest.
+/* Encodes the commands. A single command becomes the request of its own RPC method, such as
+ * ReserveRequest. A batch becomes an ExecuteRequest.
  * Stores each command's request id and requested_at_ms in `results`. The ids are allocated in
  * `id_arena`, and are generated for commands that have none. */
 bool encode_commands(struct buffer *out, const struct given_commands *given,

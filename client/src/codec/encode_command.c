@@ -28,12 +28,12 @@ enum value_type {
     VALUE_ANY_TEXT, /* const char *; sent even if it is empty */
     VALUE_LINES,    /* const hf_line *, with line_count */
     VALUE_DURATION, /* int64_t in milliseconds: a duration or a timestamp */
-    VALUE_FLAG,     /* bool, sent as 1 if true; may stand for an enum's value 1 */
+    VALUE_FLAG,     /* bool, sent as 1 if true; the protobuf field is a bool or an enum */
     VALUE_U32,
     VALUE_U64,
     VALUE_I64,
     VALUE_OPTIONAL, /* a has_* flag; optional_value returns the value */
-    VALUE_ENUM_2,   /* bool that stands for an enum's value 2, sent as 2 if true */
+    VALUE_ENUM_2,   /* bool, sent as 2 if true; the protobuf field is an enum */
     VALUE_SOURCES,  /* const uint32_t *, with source_count */
     /* hf_setting_value array, with setting_count; each element names the protobuf field that it
      * sets */
@@ -42,10 +42,17 @@ enum value_type {
     VALUE_LIMITS, /* const hf_call_limit *, with limit_count */
 };
 
-/* The columns are: the name used in C and in error messages, the name in ledger.proto, an
- * alternative name that some kinds of command use there, the type, and the member of hf_request.
- * `settings` maps to many protobuf fields. Its row names just one, default_ttl, which identifies
- * the command that takes settings. */
+/* The fields of a command. The columns are:
+ * 1. the name in C and in error messages;
+ * 2. the name in ledger.proto;
+ * 3. another name that some kinds of command use in ledger.proto, or "";
+ * 4. the type;
+ * 5. the member of hf_request.
+ *
+ * add_lines and set_lines are the values 1 and 2 of the same protobuf enum field, `mode`.
+ *
+ * `settings` stands for all the setting fields of ChangeSettingsRequest. Its row names just one of
+ * them, default_ttl, which is enough to match the row with that command. */
 #define FIELDS(X)                                                                                  \
     X(order_id, "order_id", "", VALUE_TEXT, command.order_id)                                      \
     X(lines, "lines", "", VALUE_LINES, command.lines)                                              \
@@ -125,7 +132,8 @@ enum {
  * field. */
 enum { NUMBER_ATOMIC = 2 };
 
-/* Greater than every hf_command_kind, which is the command's field number in Command. */
+/* The size of `schemas`, which is indexed by hf_command_kind. Each kind equals the field number of
+ * its command in the protobuf message Command. */
 #define KINDS 64
 
 struct command_schema {
@@ -138,8 +146,9 @@ struct command_schema {
 
 static struct command_schema schemas[KINDS];
 
-/* Returns the field's number in this request type, or 0 if the type has no such field. `quantity`
- * is the only field with a third name in ledger.proto. */
+/* Returns the field's number in this request type, or 0 if the type has no such field. FIELDS has
+ * columns for two protobuf names. `quantity` is the only field with a third name, so that name is
+ * added here. */
 static uint32_t field_number_in(const ProtobufCMessageDescriptor *request, size_t field)
 {
     const char *const names[] = {fields[field].names[0], fields[field].names[1],
@@ -154,6 +163,7 @@ static uint32_t field_number_in(const ProtobufCMessageDescriptor *request, size_
     return 0;
 }
 
+/* Returns true if the generated table REQUIRED_FIELDS lists field `number` of this command. */
 static bool is_required(const ProtobufCFieldDescriptor *command, uint32_t number)
 {
     static const struct {
@@ -228,8 +238,9 @@ static const void *value_of(const hf_request *request, size_t field)
 #define IS_VALUE_GRANTS(value)   (request->grant_count > 0)
 #define IS_VALUE_LIMITS(value)   (request->limit_count > 0)
 
-/* Returns the fields that are set in the request. A typical command sets three or four of more than
- * thirty fields, so the tests are unrolled to a few instructions each. */
+/* Returns the fields that are set in the request. For speed, the macro expands to one inline test
+ * per field instead of a loop over the table. For example:
+ *     set |= (field_set)IS_VALUE_TEXT(request->command.order_id) << FIELD_order_id; */
 static field_set fields_set(const hf_request *request)
 {
     field_set set = 0;
@@ -414,9 +425,9 @@ static char *make_request_id(struct arena *id_arena, int64_t now_ms)
     return id;
 }
 
-/* Stores the command's request id and time in `result`, and generates them if they are missing.
- * Even a command that is deduplicated by its order id gets a request id. The ledger records a
- * refusal under that id, which makes the verdict final. */
+/* Stores the command's request id and time in `result`, and generates them if they are missing. A
+ * command needs a request id even if its order id already prevents duplicates. The ledger records a
+ * refusal under the request id, so that a delayed attempt cannot succeed later. */
 static void assign_request_id(const hf_command *command, const struct encode_defaults *defaults,
                               hf_result *result, struct arena *id_arena)
 {
@@ -611,6 +622,8 @@ bool encode_commands(struct buffer *out, const struct given_commands *given,
             put_command(&message, &request, defaults, &results[i]);
             break;
         }
+        /* In a batch, each request is nested twice: in a Command message, and there in the field
+         * for its kind. */
         size_t command_began = begin_part(&message, 1); /* ExecuteRequest.commands */
         size_t member_began = begin_part(&message, (uint32_t)request.command.kind);
         put_command(&message, &request, defaults, given->atomic ? NULL : &results[i]);

@@ -53,6 +53,7 @@ bool encode_watch(struct buffer *out, const hf_watch_options *options, struct er
     for (size_t i = 0; i < options->op_count; i++) {
         ops[i] = (Holdfast__V1__HistoryRow__Op)options->ops[i];
     }
+    /* The casts only remove const, which protobuf-c's fields lack. Packing changes nothing. */
     request.skus = (char **)(uintptr_t)options->skus;
     request.n_skus = options->sku_count;
     request.sku_prefix = (char *)options->sku_prefix;
@@ -70,10 +71,13 @@ bool encode_watch(struct buffer *out, const hf_watch_options *options, struct er
     return true;
 }
 
+/* Appends a second WatchRequest that has only the start position. Protobuf merges concatenated
+ * messages, so the node reads the two as one request. */
 void encode_watch_from(struct buffer *out, const char *position, bool from_oldest)
 {
     Holdfast__V1__WatchRequest request = HOLDFAST__V1__WATCH_REQUEST__INIT;
     request.position = (char *)position;
+    /* from_oldest applies only until the stream has a position from which to resume. */
     request.from_oldest = from_oldest && position[0] == '\0';
     pack(out, &request);
 }

@@ -26,8 +26,8 @@ struct arena_chunk {
 struct object {
     uint64_t state;
     struct arena arena;
-    const void *messages;
-    alignas(max_align_t) uint8_t data[];
+    const void *messages;                /* see object_set_messages */
+    alignas(max_align_t) uint8_t data[]; /* the public struct, then the arena's initial buffer */
 };
 
 static size_t round_up(size_t size)
@@ -110,6 +110,7 @@ ProtobufCAllocator arena_allocator(struct arena *arena)
         .alloc = allocator_alloc, .free = allocator_free, .allocator_data = arena};
 }
 
+/* Returns the hidden header, which lies directly before the public struct at `data`. */
 static struct object *object_of(void *data)
 {
     struct object *object = (struct object *)(void *)((uint8_t *)data - sizeof(struct object));

@@ -46,8 +46,9 @@ ProtobufCAllocator arena_allocator(struct arena *arena);
 void *object_new(size_t size, size_t arena_bytes);
 /* Returns the arena that holds the object's strings and arrays. */
 struct arena *object_arena(void *object);
-/* Set and get the hf_v1_* messages that the accessors in messages.h return for this object. The
- * pointer is initially NULL. */
+/* An object can keep a pointer to the decoded protobuf messages (hf_v1_* structs) from which it was
+ * filled. Accessors such as hf_order_message return them to the application. These functions set
+ * and get that pointer, which is initially NULL. */
 void object_set_messages(void *object, const void *messages);
 const void *object_messages(const void *object);
 void object_free(void *object); /* accepts NULL */

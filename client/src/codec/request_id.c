@@ -3,8 +3,9 @@
  * because one getrandom call per id would take a fifth of a busy caller's time.
  *
  * A copy of the process must not reuse the cached bytes, or both copies would generate the same
- * ids. The child of a fork therefore discards the cache. The cache also expires after one
- * millisecond, so it does not survive a virtual machine snapshot, which takes longer than that.
+ * ids. The child of a fork therefore discards the cache. Cloning a virtual machine also copies
+ * the process. That takes longer than a millisecond, so the cache is used only during the
+ * millisecond in which it was filled.
  */
 #include "request_id.h"
 
@@ -43,7 +44,8 @@ static void install_fork_handler(void)
 static void refill_id_cache(int64_t now_ms)
 {
     pthread_once(&once, install_fork_handler);
-    /* Without the fork handler, a child would inherit unused ids, so none are kept. */
+    /* Without the fork handler, a child would inherit any unused ids. In that case, fetch only the
+     * one id that is needed now. */
     id_cache.left = has_fork_handler ? CACHED_IDS : 1;
     id_cache.at_ms = now_ms;
     size_t bytes = id_cache.left * REQUEST_ID_LENGTH;

@@ -9,8 +9,8 @@
 #include "holdfast/holdfast.h"
 #include "rpc/protobuf_wire.h"
 
-/* The maximum size of a request. It leaves 3 bytes to append the `resent` field within
- * LIMIT_MESSAGE_BYTES. */
+/* The maximum size of a request. A retry may append the 3-byte field `resent`, and must then still
+ * fit in LIMIT_MESSAGE_BYTES. */
 #define ENCODE_MAX_BYTES (LIMIT_MESSAGE_BYTES - 3)
 
 /* A message being encoded. Input strings may have any length, so bytes beyond the size limit are
@@ -67,7 +67,9 @@ static inline size_t begin_part(struct message *message, uint32_t number)
     return message->size;
 }
 
-/* Ends a nested message: writes its length, as a varint of 7 bits per byte, before its contents. */
+/* Ends a nested message by writing its length before its contents. The length is a varint, which
+ * holds 7 bits per byte. begin_part reserved one byte for it, so contents of 128 bytes or more are
+ * first moved to make space. */
 static inline void end_part(struct message *message, size_t start_offset)
 {
     size_t len = message->size - start_offset;
@@ -80,19 +82,20 @@ static inline void end_part(struct message *message, size_t start_offset)
         return;
     }
     buffer_reserve(message->out, extra_bytes);
-    uint8_t *at = message->out->data + message->out->len - len;
+    uint8_t *at = message->out->data + message->out->len - len; /* the start of the contents */
     memmove(at + extra_bytes, at, len);
     message->out->len += extra_bytes;
     uint8_t *varint = at - 1; /* the byte that begin_part reserved */
     for (size_t i = 0; i < extra_bytes; i++) {
+        /* The low 7 bits come first. The high bit means that another byte follows. */
         varint[i] = (uint8_t)(len | 0x80);
         len >>= 7;
     }
     varint[extra_bytes] = (uint8_t)len;
 }
 
-/* Writes a Timestamp or a Duration, which have the same fields. The nanos are never negative, even
- * before 1970. */
+/* Writes a Timestamp or a Duration. Both have the fields seconds (1) and nanos (2). The seconds are
+ * rounded down, so that nanos is never negative: -1 ms becomes -1 s plus 999,000,000 ns. */
 static inline void put_time(struct message *message, uint32_t number, int64_t ms)
 {
     int64_t seconds = ms / 1000;
