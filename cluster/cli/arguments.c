@@ -57,6 +57,7 @@ bool parse_duration_ms(const char *what, const char *text, int64_t min_ms, int64
                        int64_t *out_ms, struct error *error)
 {
     uint64_t ms;
+    /* A number without a unit is in seconds, so it is multiplied by 1000. */
     if (!amount_parse(text, amount_ms, 1000, &ms)) {
         return error_set(error, "%s: \"%.64s\" is not a duration such as 500ms, 10s or 1h30m", what,
                          text);
@@ -76,6 +77,7 @@ bool parse_host(const char *host, uint16_t port, struct address *out, struct err
 {
     char text[LIMIT_ADDRESS_BYTES + 1];
     struct error why;
+    /* A host with a colon is an IPv6 address, which needs brackets before the port. */
     int len =
         snprintf(text, sizeof text, strchr(host, ':') != NULL ? "[%s]:%u" : "%s:%u", host, port);
     return (len < (int)sizeof text && address_parse(text, ADDRESS_TO_ADVERTISE, out, &why)) ||
@@ -103,6 +105,7 @@ bool check_id(const char *what, struct bytes id, struct error *error)
     return check_text(what, id, LIMIT_ID_BYTES, error);
 }
 
+/* Parses the QUANTITY[@WAREHOUSE] part of an order line. */
 static bool parse_quantity(const char *text, struct line_argument *out, struct error *error)
 {
     char *quantity = memory_strdup(text);
@@ -141,6 +144,8 @@ const struct command_option builtin_options[] = {
     {.kind = OPTION_END},
 };
 
+/* Finds an option by its long name, which is the first `len` bytes of `name`, or by its letter. The
+ * caller passes NULL or '\0' for the other one. */
 static const struct command_option *option_in(const struct command_option *table, const char *name,
                                               size_t len, char letter)
 {
@@ -176,8 +181,9 @@ static bool is_choice_of(const struct command_option *option, const char *word)
     return false;
 }
 
-/* Sets the error for an unknown option. For a long option, suggests the option that has `word` as a
- * choice, or else the option with the closest name. */
+/* Sets the error for an unknown option, with a suggestion if it is a long option. If its name is a
+ * value of another option, suggests that: --json leads to "--output json". Otherwise suggests the
+ * option with the closest name. */
 static bool refuse_unknown(const struct command_syntax *syntax, const char *word,
                            struct error *error)
 {
@@ -212,7 +218,8 @@ static bool option_choose(const struct command_option *option, const char *what,
 {
     struct error choice_list = {0};
     for (int i = 0; option->choices[i] != NULL; i++) {
-        if (strcasecmp(option->choices[i], value) == 0) { /* tables print choices in upper case */
+        /* Ignore case, because users may copy a value from a table that prints it in upper case. */
+        if (strcasecmp(option->choices[i], value) == 0) {
             *(int *)option->target = i;
             return true;
         }
@@ -386,6 +393,8 @@ size_t option_size(const struct command_option *option)
 
 static bool is_set(const struct command_syntax *syntax, const char *name)
 {
+    /* Without a `given` flag, an option counts as set if its target is not all zero bytes. No
+     * target is larger than an int64_t. */
     static const int64_t zero;
     const struct command_option *option = option_find(syntax, name, strlen(name), '\0');
     assert(option != NULL);

@@ -41,8 +41,9 @@ struct command_option {
     const char *value_name; /* the placeholder in the help, such as "N"; NULL for a flag */
     const char *help;       /* a short description; the help appends the default */
     int64_t min;            /* the minimum of a number or duration */
-    int64_t max; /* the maximum of a number or duration, or of a text's length in bytes */
-    /* NULL-terminated: the values of an OPTION_CHOICE, or the words that complete a text */
+    int64_t max; /* the maximum of a number or duration, or a text's maximum length in bytes */
+    /* A NULL-terminated list. For OPTION_CHOICE, these are the allowed values. For a text option,
+     * they are suggestions for shell completion. */
     const char *const *choices;
     bool *given;     /* set to true if the option is on the command line; may be NULL */
     bool needs_unit; /* for OPTION_TIME: rejects a bare number, because the user may mean days */
@@ -50,14 +51,15 @@ struct command_option {
      * option counts as set if its value is not 0. */
     bool required;
     const char *
-        requires; /* the name of another option */
-    const char *excludes;
+        requires;         /* the name of an option that must be set along with this one */
+    const char *excludes; /* the name of an option that must not be set along with this one */
 };
 
 /* Macros for the rows of an option table. The last argument is the help text. Designated
  * initializers may follow it, as in FLAG_OPTION("split", &split, "Split the order", .requires =
  * "sources"). A target of the wrong type does not compile. */
 #define OPTIONS(...) ((const struct command_option[]){__VA_ARGS__, {.kind = OPTION_END}})
+/* _Generic has only one case here, so a target of any other type is a compile error. */
 /* NOLINTBEGIN(bugprone-macro-parentheses): `type` is a type */
 #define OPTION_ROW(kind_, type, name_, target_, ...)                                               \
     {.kind = (kind_), .name = (name_), .target = _Generic((target_), type: (target_)), __VA_ARGS__}

@@ -1,5 +1,5 @@
 /*
- * batch_size.c - see batch_size.h.
+ * batch_size.c - estimates the encoded size of a batch of commands. See batch_size.h.
  */
 #include "batch_size.h"
 
@@ -17,9 +17,10 @@ bool batch_size_add(struct batch_size *size, const hf_command *command, size_t m
     const char *id = command->order_id != NULL ? command->order_id : command->sku;
     struct batch_size grown = {
         .commands = size->commands + 1,
+        /* A command without lines counts as one line. */
         .lines = size->lines + (command->line_count > 0 ? command->line_count : 1),
-        /* Some ids, such as a count's, are not in hf_command. Assume the maximum length for
-         * those. */
+        /* If the command has neither an order id nor a SKU, its id is stored outside hf_command, as
+         * a count's id is. Assume the maximum length for such an id. */
         .bytes = size->bytes + COMMAND_OVERHEAD_BYTES + (id != NULL ? strlen(id) : LIMIT_ID_BYTES),
     };
     for (size_t i = 0; i < command->line_count; i++) {

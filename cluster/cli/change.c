@@ -24,9 +24,11 @@
 static bool is_new_stock(const hf_command *command, const hf_result *result)
 {
     const hf_stock *stock = result->stock;
+    /* The stock level is new if it was never changed after its creation, and this command wrote it.
+     * The log index rules out a SetStock that repeated the value of an existing stock level. */
     return command->kind == HF_SET_STOCK && result->verdict == HF_OK && !result->replayed &&
            stock != NULL && stock->version == 1 && stock->created_at_ms == stock->updated_at_ms &&
-           stock->last_index == result->log_index; /* false if the command changed nothing */
+           stock->last_index == result->log_index;
 }
 
 /* Prints the stock levels that a transfer created in the destination warehouse, to reveal typos.
@@ -44,6 +46,7 @@ static void print_new_stocks(struct cli *cli, const hf_request *request, const h
     struct buffer line = {0};
     for (size_t i = 0; verdict == HF_OK && i < list->count; i++) {
         const hf_stock_item *item = &list->items[i];
+        /* The same test as in is_new_stock. */
         if (item->verdict == HF_OK && item->stock.version == 1 &&
             item->stock.created_at_ms == item->stock.updated_at_ms &&
             item->stock.last_index == result->log_index) {
@@ -237,12 +240,12 @@ static void append_advice(struct buffer *line, const hf_request *request, const 
         {HF_REMOVE_TOKEN, HF_USER_NOT_FOUND, "to list the users, run: holdfast user list"},
         {HF_REMOVE_USER, HF_USER_NOT_FOUND, "to list the users, run: holdfast user list"},
     };
-    /* Do not suggest --reacquire for a returned or replaced order, because the ledger would refuse
-     * that too. */
+    /* is_final means that the order was returned or replaced. The table would suggest --reacquire,
+     * but the ledger would refuse that too. */
     bool is_final = (command->kind == HF_DEDUCT || command->kind == HF_CONFIRM) &&
                     (result->order_state == HF_STATE_RETURNED ||
                      strstr(result->message, "was replaced by") != NULL);
-    /* The table applies only to the plain form of a command. */
+    /* The table's advice would be wrong if the user already gave one of these options. */
     bool is_plain =
         !command->add_lines && !command->reacquire && !request->force && request->replaces == NULL;
     for (size_t i = 0; i < sizeof advice / sizeof *advice; i++) {
@@ -260,13 +263,13 @@ static void append_advice(struct buffer *line, const hf_request *request, const 
         buffer_printf(line, "; to change existing lines, use --set-lines");
     }
     if (result->verdict == HF_COUNT_STALE && request->counted_at_ms != 0) {
-        /* Show the date, because a time such as "21:10" that is entered at 21:07 means
-         * yesterday. */
+        /* Show the date that was assumed. For example, "21:10" entered at 21:07 means yesterday. */
         char time[READABLE_BYTES];
         buffer_printf(line, "; --counted-at was read as %s",
                       readable_time(request->counted_at_ms, time));
     }
-    /* No command has both of these options, so at most one of the times is not 0. */
+    /* No command has both --as-of and --occurred-at. At least one of the times is therefore 0, and
+     * the bitwise OR yields the other. */
     int64_t given_ms = request->as_of_ms | request->occurred_at_ms;
     if ((result->verdict == HF_COUNT_STALE || result->verdict == HF_TIME_OUT_OF_RANGE) &&
         given_ms != 0) {
@@ -368,6 +371,7 @@ struct term {
     const char *command_line;
 };
 
+/* Appends `message`, and replaces each API phrase in `terms` with its command-line equivalent. */
 static void append_with_terms(struct buffer *line, const char *message, const struct term *terms,
                               size_t count)
 {
@@ -508,7 +512,8 @@ static void print_failed_lines(const hf_v1_command_result *result)
         }
     }
     table_end(&table);
-    if (hints.len > 0) { /* skip the leading "; " */
+    /* Each hint begins with "; ". Skip those two characters of the first one. */
+    if (hints.len > 0) {
         printf("%.*s\n", (int)hints.len - 2, (const char *)hints.data + 2);
     }
     buffer_free(&hints);

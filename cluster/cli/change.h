@@ -10,7 +10,8 @@ void change_show(struct cli *cli, const hf_request *request, const hf_result *re
 
 struct change_outcome {
     bool is_applied; /* the verdict is OK, and the result is not a replay */
-    /* A posted count has more lines, or an undo has more stock levels, for a further command. */
+    /* True if the command must be sent again to finish its work: a count still has lines to post,
+     * or an undo still has stock levels to restore. */
     bool is_unfinished;
 };
 
@@ -25,8 +26,9 @@ void change_print_lines(const hf_v1_command_result *message);
 /* Prints a table of lines, unless there are none. */
 void change_print_line_table(const char *const *headings, const hf_v1_line *const *lines,
                              size_t count);
-/* Appends the ledger's message about a count submission, with API fields replaced by command-line
- * options. If `is_from_file` is true, counted_at is kept, because it names a column of the file. */
+/* Appends the ledger's message about a count submission, and replaces the names of API fields with
+ * command-line options. If the counts came from a file (`is_from_file`), "counted_at" is not
+ * replaced, because it is also the name of the file's column. */
 void change_append_count_message(struct buffer *line, const char *message, bool is_from_file);
 /* Returns true if the message of a successful result is more than the standard text for HF_OK. */
 bool change_has_note(const hf_result *result);

@@ -31,6 +31,7 @@ void cli_record_reply(struct cli *cli, uint64_t log_index, int64_t age_ms)
     if (age_ms > reading->age_ms) {
         reading->age_ms = age_ms;
     }
+    /* Later reads must not return older data than this reply. */
     if (log_index > reading->options.min_log_index) {
         reading->options.min_log_index = log_index;
     }
@@ -139,8 +140,8 @@ static int write_failure;
 
 void stdout_flush(void)
 {
-    /* An earlier write may have failed when the buffer filled up. errno then still holds its
-     * error. */
+    /* ferror also catches an earlier write that failed when stdio flushed its full buffer. errno is
+     * assumed to still hold that write's error. */
     if ((fflush(stdout) != 0 || ferror(stdout) != 0) && write_failure == 0) {
         write_failure = errno;
     }
@@ -149,6 +150,7 @@ void stdout_flush(void)
 enum exit_code stdout_end(const char *name, enum exit_code code)
 {
     stdout_flush();
+    /* A reader that stops early, such as `head`, is not an error. */
     if (!ferror(stdout) || reader_is_gone()) {
         return code;
     }

@@ -34,8 +34,9 @@ struct reading {
     int64_t age_ms;     /* the age of the oldest reply */
 };
 
-/* In `holdfast batch`, the subcommand on each line passes its request to a collector instead of
- * sending it. The request's arrays are valid only during `take`. Its strings point into argv. */
+/* `holdfast batch` runs one subcommand for each line of its input. Such a subcommand does not send
+ * its request, but passes it to the collector's `take`. The request's arrays are valid only during
+ * that call. Its strings point into the line's argv. */
 struct collector {
     void (*take)(void *user, const hf_request *request);
     void *user;
@@ -61,13 +62,12 @@ struct cli {
     /* True if the token is not in a standard format. The token is still sent, because an admin
      * token may have any format. */
     bool token_is_malformed;
-    const char *request_id; /* NULL if none was given */
-    int output;             /* enum output_form */
-    bool wide;              /* true if tables show all their columns */
-    hf_client *client;      /* NULL until the client is opened */
-    struct ticker waiting;
-    bool has_warned_unreachable; /* true once the warning that no node is reachable has been printed
-                                  */
+    const char *request_id;      /* NULL if none was given */
+    int output;                  /* enum output_form */
+    bool wide;                   /* true if tables show all their columns */
+    hf_client *client;           /* NULL until the client is opened */
+    struct ticker waiting;       /* shows the elapsed time during a call */
+    bool has_warned_unreachable; /* true after the warning that no node is reachable */
     enum exit_code exit_code;
 };
 
@@ -107,8 +107,9 @@ void cli_note(const struct cli *cli, const char *format, ...) __attribute__((for
 /* Like cli_fail with EXIT_CODE_USAGE, but also prints the usage line. */
 bool cli_usage_error(struct cli *cli, const char *text);
 
-/* Finds the root cause in an error message of the client library. The cause follows the last ": ",
- * and ends before any closing parenthesis. Points *cause at it, and returns its length. */
+/* Finds the root cause in an error message of the client library, such as "connection refused" in
+ * "... (attempt 3, db1:7070: connection refused)". The cause follows the last ": ", and ends before
+ * any closing parenthesis. Points *cause at it, and returns its length. */
 int cli_error_cause(const char *message, const char **cause);
 
 /* Reports a failed call (a negative verdict), and sets the exit code. `result` may be NULL if the

@@ -154,6 +154,7 @@ bool cli_open(struct cli *cli)
     if (cli->client == NULL) {
         return cli_fail(cli, EXIT_CODE_USAGE, "%s", hf_last_error());
     }
+    /* leader_hints is an index into the option's choices, where 0 is "on". */
     hf_client_set_leader_hints(cli->client, cli->leader_hints == 0);
     return cli_load_token(cli);
 }
@@ -190,6 +191,8 @@ static bool await_listener(struct cli *cli, const struct endpoints *endpoints)
 bool cli_connect(struct cli *cli)
 {
     struct endpoints endpoints;
+    /* The early check for a listener is only for interactive use without --timeout. In all other
+     * cases, the client library retries until its timeout. */
     if (cli->client != NULL || cli->timeout_given || !cli_is_interactive(cli)) {
         return cli_open(cli);
     }
@@ -265,7 +268,7 @@ static void warn_if_unreachable(void *user)
 void cli_call_begin(struct cli *cli)
 {
     if (interrupted) { /* Ctrl-C arrived after the previous call had returned */
-        cli_end(cli);
+        cli_end(cli);  /* cleans up and raises SIGINT, so it does not return */
     }
     cli->waiting = (struct ticker){
         .what = "waiting for a response from",
@@ -275,6 +278,7 @@ void cli_call_begin(struct cli *cli)
         .user = cli,
     };
     ticker_begin(&cli->waiting);
+    /* Catch Ctrl-C only if the ticker's thread runs, because that thread has to cancel the call. */
     if (cli->waiting.has_thread && progress_is_visible()) {
         signal(SIGINT, on_interrupt);
     }
@@ -376,7 +380,9 @@ static void report_unreachable_verdict(struct cli *cli, const char *message)
     }
 }
 
-/* Replaces the API fields in a node's advice with options, if the subcommand has them. */
+/* A node may advise "specify sku_prefix and warehouse", which are API fields. If the subcommand has
+ * --sku-prefix, rewrites that advice in terms of options, into `text`. Otherwise returns `message`
+ * unchanged. */
 static const char *advise_options(const struct cli *cli, const char *message, struct error *text)
 {
     const char *advice = strstr(message, "specify sku_prefix and warehouse");
@@ -450,7 +456,8 @@ void cli_fail_node(struct cli *cli, const char *node, hf_verdict verdict, const 
     enum exit_code before = cli->exit_code;
     bool is_usage_error = exit_code_of(verdict) == EXIT_CODE_USAGE;
     enum exit_code code = is_usage_error ? EXIT_CODE_USAGE : EXIT_CODE_UNREACHED;
-    /* Only one node was tried, once, so only the root cause in the library's message is useful. */
+    /* For HF_UNREACHABLE, print only the root cause. The rest of the library's message is about
+     * retries, and this call made a single attempt. */
     struct error message_buffer;
     const char *cause = explain(cli, verdict, message, &message_buffer);
     int len = verdict == HF_UNREACHABLE ? cli_error_cause(message, &cause) : (int)strlen(cause);

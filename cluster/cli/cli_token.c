@@ -1,5 +1,5 @@
 /*
- * cli_token.c - see cli_token.h.
+ * cli_token.c - reads the access token from a file or the environment. See cli_token.h.
  */
 #include "cli_token.h"
 
@@ -33,6 +33,7 @@ static bool read_token(const char *path, char token[LINE_BYTES], struct error *e
     return is_read;
 }
 
+/* Sets the token on the client. An empty token is ignored. */
 static bool use_token(const struct cli *cli, const char *token, struct error *error)
 {
     return *token == '\0' || hf_client_set_token(cli->client, token) == HF_OK ||
@@ -42,7 +43,9 @@ static bool use_token(const struct cli *cli, const char *token, struct error *er
 const char *cli_token_source(const struct cli *cli)
 {
     const char *token = getenv("HOLDFAST_TOKEN");
-    /* Unless `token_given` is set, `token_file` comes from HOLDFAST_TOKEN_FILE. */
+    /* The order of precedence is --token-file, HOLDFAST_TOKEN, HOLDFAST_TOKEN_FILE. `token_file`
+     * holds the path from the first or the last of these, and `token_given` is true for the
+     * first. */
     if (cli->token_file != NULL && (token == NULL || cli->token_given)) {
         return cli->token_file;
     }
@@ -77,7 +80,7 @@ void cli_reload_token(struct cli *cli)
     char token[LINE_BYTES];
     struct error error;
     struct stat status;
-    /* A pipe can be read only once. */
+    /* Only a regular file is reread. A pipe, for example, can be read only once. */
     if (!is_from_file(cli) || (stat(cli->token_file, &status) == 0 && !S_ISREG(status.st_mode))) {
         return;
     }
@@ -85,5 +88,6 @@ void cli_reload_token(struct cli *cli)
     if (!is_loaded && !has_warned) {
         cli_note(cli, "warning: cannot load a new token: %s", error.text);
     }
+    /* Warn once for each series of failures. */
     has_warned = !is_loaded;
 }

@@ -1,4 +1,11 @@
-/* command_time.c - see command_time.h. */
+/*
+ * command_time.c - parses --occurred-at and --as-of. See command_time.h.
+ *
+ * An observation is a quantity that was set or counted at a known time. It already includes all
+ * movements of units up to that time, and later movements are applied on top of it. If the user
+ * gives a date without a time of day, the order of a movement and an observation on that day is
+ * unknown. This file then chooses the time that cannot oversell, or refuses the command.
+ */
 #include "command_time.h"
 
 #include <inttypes.h>
@@ -13,7 +20,8 @@ struct day {
     int64_t end_ms; /* its last millisecond, which may be in the future */
 };
 
-/* Returns the subcommand that owns the connection, or NULL after reporting an error. */
+/* Connects to the cluster, and returns the `cli` that holds the connection. For a line of a batch,
+ * that is the batch's. Returns NULL after reporting an error. */
 static struct cli *connect_for_lookup(struct cli *cli)
 {
     struct cli *owner = cli->collector != NULL ? cli->collector->cli : cli;
@@ -66,8 +74,10 @@ static bool refuse_observed_destination(struct cli *cli, const hf_v1_stock *stoc
     return false;
 }
 
-/* An immediate transfer has one time for both ends. The end of the day is safe for the source, but
- * would add the units again to an observation of the destination on that day. */
+/* Refuses an immediate transfer if one of its destinations was observed on `day`. The transfer has
+ * a single time for its source and its destination. The end of the day is chosen, which is safe for
+ * the source. But at the destination, the units would then be added to an observation that may
+ * already include them. */
 static bool check_destinations(struct cli *cli, const hf_request *transfer, struct day day)
 {
     const hf_command *command = &transfer->command;
@@ -117,8 +127,9 @@ bool parse_occurred_at(struct cli *cli, const char *text, hf_request *movement)
         return false;
     }
     moment_report_date(cli, "--occurred-at", text, movement->occurred_at_ms);
-    /* For "now", the ledger's clock is better than this machine's, which may be behind the newest
-     * observation. A forced mark keeps its time, because its meaning depends on having one. */
+    /* For units that leave today, the chosen time is now. Send 0 instead, so that the ledger uses
+     * its own clock: this machine's clock may be behind the newest observation. A MarkStock with
+     * --force is the exception, because it has a different meaning without a time. */
     bool is_now = leaves && movement->occurred_at_ms < day.end_ms;
     if (is_now && !(kind == HF_MARK_STOCK && movement->force)) {
         movement->occurred_at_ms = 0;
@@ -134,14 +145,17 @@ static bool has_arrivals(const hf_v1_stock_movements *movements)
         const hf_v1_kind_sum *kind = movements->kinds[i];
         bool can_add =
             kind->op == HF_OP_ADJUST || kind->op == HF_OP_RETURN || kind->op == HF_OP_TRANSFER_IN;
-        if (can_add && kind->on_hand_change > -kind->units) { /* not all of them were removed */
+        /* `units` sums the absolute changes, and on_hand_change the signed ones. If every change
+         * was a removal, on_hand_change equals -units. A greater value means an arrival. */
+        if (can_add && kind->on_hand_change > -kind->units) {
             return true;
         }
     }
     return false;
 }
 
-/* The day's arrivals are added to an observation at its start, which may already include them. */
+/* Refuses the command if units arrived on `day`. The quantity would be dated at the start of the
+ * day, and those units would be added to it, although it may already include them. */
 static bool check_no_arrivals(struct cli *cli, const hf_command *command, struct day day)
 {
     struct cli *owner = connect_for_lookup(cli);

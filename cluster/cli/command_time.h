@@ -1,17 +1,20 @@
 /*
  * command_time.h - parses --occurred-at and --as-of into the request of a subcommand.
  *
- * An observation includes the movements up to its time. A date without a time of day does not say
- * whether a movement came before or after an observation of the same day, so it is read in the
- * direction that cannot oversell, and the chosen time is printed:
+ * --occurred-at is the time of a movement, such as a sale or a delivery. --as-of is the time of an
+ * observation: a quantity that was counted or reported, and that includes all earlier movements.
  *
- * - Units that leave, or stop being sellable, do so at the end of the day, and at most now.
+ * A date without a time of day does not say whether a movement came before or after an observation
+ * on the same day. The time that cannot oversell is therefore chosen, and printed:
+ *
+ * - Units that leave, or stop being sellable, do so at the end of the day, or now if it is today.
  * - Units that arrive, become sellable or are released do so at the start of the day.
  * - An observation is made at the start of the day, so that the day's sales are subtracted from it.
  *
- * Two commands can oversell in either direction: an immediate transfer to a stock level that was
- * observed on that day, and an observation of a stock level at which units arrived on that day.
- * They are refused, and need a time of day.
+ * In two cases no choice is safe, so the command is refused until it has a time of day:
+ *
+ * - an immediate transfer to a stock level that was observed on that day;
+ * - an observation of a stock level that received units on that day.
  *
  * Call these functions when the rest of the request is complete. `text` is NULL if the option was
  * not given. They return false after reporting an error.

@@ -1,4 +1,4 @@
-/* help.c - see help.h. */
+/* help.c - formats the usage line and the help text of a subcommand. See help.h. */
 #include "help.h"
 
 #include <inttypes.h>
@@ -17,6 +17,7 @@ void help_usage(const struct command_syntax *syntax, struct buffer *out)
                   *syntax->operands != '\0' ? " " : "", syntax->operands);
 }
 
+/* The option's target holds its default. NULL, 0 and a negative choice mean that there is none. */
 void help_default(const struct command_option *option, struct buffer *out)
 {
     char text[32] = "";

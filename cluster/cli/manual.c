@@ -24,11 +24,11 @@ static void print_text(const char *text)
     for (char before = '\n'; *text != '\0'; before = *text++) {
         bool at_line_start = before == '\n';
         if (at_line_start && *text == '\n') {
-            fputs(".Pp\n", stdout);
+            fputs(".Pp\n", stdout); /* an empty line separates paragraphs */
         } else if (before == '.' && *text == ' ') {
             fputc('\n', stdout);
         } else if (at_line_start && (*text == '.' || *text == '\'')) {
-            printf("\\&%c", *text);
+            printf("\\&%c", *text); /* the zero-width \& keeps the line from being a macro */
         } else if (*text == '\\') {
             fputs("\\e", stdout);
         } else if (*text == '-') {

@@ -36,7 +36,9 @@ static void format_day(int64_t now_ms, int days, char *out, size_t size)
     strftime(out, size, "%Y-%m-%d ", &tm);
 }
 
-/* Puts a time of day on the date that is `days` days from today, and finds its readings. */
+/* Combines a time of day with the date that is `days` days from today, and writes the text to
+ * `timestamp`. `readings` receives the earlier and the later instant that this local time can mean.
+ * They are equal, except in the hour in which the clocks change. */
 static bool parse_time_on_day(const char *time, int64_t now_ms, int days,
                               char timestamp[TIMESTAMP_BYTES], struct time_readings *readings)
 {
@@ -55,7 +57,9 @@ static bool is_time_of_day(const char *text)
     return digits >= 1 && digits <= 2 && text[digits] == ':';
 }
 
-/* If the text is a time of day, completes it with the date that `kind` implies. */
+/* If the text is only a time of day, adds a date and returns true. The date is today, unless that
+ * contradicts `kind`: a past time that is still ahead means yesterday, and a future time that has
+ * passed means tomorrow. */
 static bool add_date(const char *text, enum moment_kind kind, int64_t now_ms,
                      char timestamp[TIMESTAMP_BYTES])
 {
@@ -98,7 +102,9 @@ bool moment_parse_day(const char *text, int64_t now_ms, int64_t *start_ms, int64
         !parse_day_at(text, DAY_ENDS, now_ms, &end)) {
         return false;
     }
-    /* Some zones change their clocks at midnight. */
+    /* Some zones change their clocks at midnight. If the day's first or last time occurs twice,
+     * take the instant that makes the day longer. If it is skipped, take the instant that is still
+     * within the day. */
     *start_ms = start.is_skipped ? start.later_ms : start.earlier_ms;
     *end_ms = end.is_skipped ? end.earlier_ms : end.later_ms;
     return true;
@@ -132,6 +138,8 @@ static bool parse_day(const char *text, enum moment_kind kind, int64_t now_ms, i
         return false;
     }
     *time_ms = kind == MOMENT_FUTURE ? end_ms : start_ms;
+    /* A departure is dated at the end of its day, but not later than now. A day that has not begun
+     * keeps its start, which the caller checks for being in the future. */
     if (kind == MOMENT_DEPARTURE && start_ms <= now_ms) {
         *time_ms = end_ms < now_ms ? end_ms : now_ms;
     }
@@ -163,7 +171,7 @@ bool moment_parse(const char *text, enum moment_kind kind, int64_t now_ms, int64
     *time_ms = now_ms;
     if (cell_time_readings(timestamp, &readings, &why)) {
         if (!cell_time(timestamp, time_ms, error)) {
-            return false; /* it occurs twice or never */
+            return false; /* the clocks change, so this local time is ambiguous or skipped */
         }
     } else if (strcmp(text, "now") != 0 && !parse_day(text, kind, now_ms, time_ms) &&
                !parse_relative_time(text, kind, now_ms, time_ms)) {
@@ -206,8 +214,9 @@ bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms
     if (period->since == NULL || period->until == NULL) {
         return true;
     }
-    /* --until was read as a time today. If the same time yesterday is also after --since, the
-     * period ended yesterday. */
+    /* If both bounds are times of day, --until was read as today's. Move it to yesterday if it is
+     * then still after --since. For example, at noon, --since 17:00 --until 18:00 means one hour
+     * yesterday, not 25 hours. */
     if (is_time_of_day(period->since) && is_time_of_day(period->until) &&
         parse_time_on_day(period->until, now_ms, -1, timestamp, &before) &&
         before.later_ms > *since_ms) {

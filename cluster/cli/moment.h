@@ -1,7 +1,8 @@
 /*
  * moment.h - parses a time on the command line: 18:00, 2h, today, 2026-11-20, "2026-11-20 07:35",
  * or any other format that cell_time.h accepts. A time without a zone is local time. The meaning of
- * the short forms depends on enum moment_kind. A local time that occurs twice or never is rejected.
+ * the short forms depends on enum moment_kind. When the clocks change, a local time can occur twice
+ * or not at all. Such a time is rejected.
  */
 #ifndef CLUSTER_MOMENT_H
 #define CLUSTER_MOMENT_H
@@ -18,8 +19,8 @@ enum moment_kind {
     /* A future time. "18:00" is the next 18:00, "2h" is two hours from now, and a date is the end
      * of that day. */
     MOMENT_FUTURE,
-    /* When units left. Like MOMENT_PAST, except that a date is the end of that day, or now if the
-     * day has not ended. */
+    /* The time at which units left a warehouse. Like MOMENT_PAST, except that a date means the end
+     * of that day, or now if the day has not ended. */
     MOMENT_DEPARTURE,
 };
 

@@ -1,10 +1,11 @@
 /*
- * pages.c - see pages.h.
+ * pages.c - handles the replies to reads, including paginated lists. See pages.h.
  */
 #include "pages.h"
 
-/* Returns a copy of the leading members that all replies share, or that all pages share if
- * `is_page` is true. */
+/* Reads the common members of a reply of any type. All replies begin like hf_warehouse_list, so
+ * that struct serves as the template. Every reply has the members before `count`. A page also has
+ * those up to next_page_token. */
 static hf_warehouse_list head_of(const void *reply, bool is_page)
 {
     hf_warehouse_list head = {0};

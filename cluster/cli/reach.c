@@ -99,7 +99,9 @@ static void await_connections(struct probe *probe, int wait_ms)
         uint64_t now_ms = clock_now_ns() / 1000000;
         int left_ms = now_ms < until_ms ? (int)(until_ms - now_ms) : 0;
         if (poll(probe->sockets, probe->count, left_ms) <= 0) {
-            probe->reached = true; /* a pending connection may still succeed */
+            /* The wait ended without a result. A pending connection may still succeed, so the
+             * endpoint gets the benefit of the doubt. */
+            probe->reached = true;
             return;
         }
         for (nfds_t i = 0; i < probe->count; i++) {

@@ -17,7 +17,9 @@ static size_t smaller(size_t a, size_t b)
 
 static size_t edit_distance(const char *a, const char *b)
 {
-    size_t rows[3][MAX_WORD_BYTES + 1]; /* the last three rows of the distance matrix */
+    /* Cell k of row i is the distance between the first i letters of `a` and the first k letters of
+     * `b`. Only the last three rows are needed, so row i is stored in rows[i % 3]. */
+    size_t rows[3][MAX_WORD_BYTES + 1];
     size_t a_len = strlen(a);
     size_t b_len = strlen(b);
     if (a_len > MAX_WORD_BYTES || b_len > MAX_WORD_BYTES) {
@@ -48,6 +50,7 @@ static size_t edit_distance(const char *a, const char *b)
 struct spelling spelling_of(const char *text)
 {
     size_t allowed = strlen(text) / 4 + 1; /* one edit, plus one for every four letters */
+    /* A word must be strictly closer than `nearest`, so start one above the limit. */
     return (struct spelling){.text = text, .nearest = allowed + 1};
 }
 

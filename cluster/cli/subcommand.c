@@ -19,6 +19,7 @@
 #define MAX_ENDPOINTS_BYTES 16384
 #define MAX_OPTIONS         48
 
+/* The options of the running subcommand write directly into these variables. */
 hf_request request;
 uint32_t lines_warehouse;
 
@@ -336,7 +337,8 @@ static void run(struct invocation *invocation, const struct subcommand *subcomma
         report_age(cli);
     }
     free((void *)request.command.lines);
-    /* Prevent a double free, because a batch and its lines share `request`. */
+    /* `request` is global, and `holdfast batch` calls this function again for each of its lines.
+     * Clear the pointer, so that the outer call does not free it a second time. */
     request.command.lines = NULL;
 }
 
@@ -345,7 +347,7 @@ static void run(struct invocation *invocation, const struct subcommand *subcomma
 static void run_batch_line(struct invocation *invocation, const struct subcommand *subcommand,
                            int argc, char **argv)
 {
-    int64_t defaults[MAX_OPTIONS];
+    int64_t defaults[MAX_OPTIONS]; /* raw copies; no option's value is larger than an int64_t */
     const struct command_option *options = invocation->options;
     size_t count = 0;
     for (; options[count].kind != OPTION_END; count++) {

@@ -31,7 +31,8 @@ struct subcommand {
     /* The operands as shown in the usage line, such as "SKU [N]...". This text also determines how
      * many operands are accepted. May be NULL. */
     const char *operands;
-    int operands_max;    /* the maximum number of operands with "..."; 0 for no limit */
+    /* If `operands` contains "...", the maximum number of operands. 0 means no limit. */
+    int operands_max;
     const char *summary; /* see struct command_syntax, also for `details` and `examples` */
     const char *details;
     const char *examples;
@@ -54,12 +55,12 @@ struct subcommand {
     /* If true, the subcommand accepts --stale and --min-index, which set `cli->reading.options`.
      * The client is also connected before the subcommand runs. */
     bool reads;
-    /* The command kind of `request`. If `sends` is set, the subcommand accepts --actor, --reason,
-     * --remark and --trace-id, and is allowed in a batch. If `run` and `list` are NULL, the request
-     * is sent and its result is printed. */
+    /* For a subcommand that changes the ledger, the kind of command that it sends; otherwise 0.
+     * Such a subcommand accepts --actor, --reason, --remark and --trace-id, and is allowed in a
+     * batch. Unless `run` or `list` is set, `request` is sent and its result is printed. */
     hf_command_kind sends;
-    const struct listing *list;
-    void (*run)(struct cli *cli);
+    const struct listing *list;   /* a paginated list to fetch and print */
+    void (*run)(struct cli *cli); /* the subcommand's own code, if it needs any */
 };
 
 /* The request of the running subcommand. Its command.lines are freed when the subcommand ends. */

@@ -1,5 +1,7 @@
 /*
- * subcommand_table.c - see subcommand_table.h.
+ * subcommand_table.c - the table of all subcommands, and lookup by name. See subcommand_table.h.
+ *
+ * If a name has several words, the first is called its noun: "stock" in "stock set".
  */
 #include "subcommand_table.h"
 
@@ -8,8 +10,9 @@
 #include "cli.h"
 #include "spelling.h"
 
-/* The list of subcommands, in the order in which a new user needs them. X(topic, name) refers to
- * the variable <name>_subcommand. */
+/* The list of subcommands, in the order in which a new user needs them. In X(topic, name), `name`
+ * refers to the variable <name>_subcommand. A `topic` other than NULL starts a new section of the
+ * help's overview. */
 /* clang-format off */
 #define SUBCOMMANDS(X) \
     X("Getting started", playground) \

@@ -33,7 +33,9 @@ static char *rest_of_name(char *name, int count, char *const *words)
 /* Offers the next word of each subcommand whose name begins with the words in `before`. */
 static void offer_subcommands(int count, char *const *before, const char *typed)
 {
-    char last[SUBCOMMAND_NAME_BYTES] = ""; /* skips duplicates, which are adjacent in the table */
+    /* The word that was offered last. It is enough for skipping duplicates, because those are
+     * adjacent in the table. */
+    char last[SUBCOMMAND_NAME_BYTES] = "";
     for (const struct subcommand_entry *entry = subcommand_table; entry->subcommand != NULL;
          entry++) {
         char name[SUBCOMMAND_NAME_BYTES];
@@ -140,6 +142,8 @@ int suggest(int argc, char **argv)
     }
     /* Look for a subcommand in the finished words, which are all but the last. */
     const struct subcommand *entry = argc > 1 ? subcommand_find(argc - 1, argv, &words) : NULL;
+    /* The last word may still be part of a subcommand's name: either no name has matched yet, or
+     * the match also begins longer names, as "archive" does. */
     bool name_may_continue = entry == NULL || (argc == 2 && subcommands_have_noun(entry->name));
     if (entry != NULL && !is_help) {
         struct cursor cursor = {argc - words, argv + words};

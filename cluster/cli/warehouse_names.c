@@ -1,5 +1,6 @@
 /*
- * warehouse_names.c - see warehouse_names.h.
+ * warehouse_names.c - resolves a warehouse that is given by number or by name. See
+ * warehouse_names.h.
  */
 #include "warehouse_names.h"
 
@@ -37,7 +38,7 @@ static bool read_names(struct cli *cli)
             CLI_CALL(cli, hf_list_warehouses(cli->client, LIMIT_PAGE_ROWS, pages.token,
                                              &cli->reading.options, &page));
         registered.is_read = pages_accept(&pages, verdict, page);
-        /* The extra element keeps the size from being 0. */
+        /* Allocate one spare element, so that an empty list does not request 0 bytes. */
         registered.items = memory_realloc(registered.items, (registered.count + page->count + 1) *
                                                                 sizeof *registered.items);
         for (size_t i = 0; i < page->count; i++) {
@@ -87,6 +88,7 @@ bool warehouse_find_name(struct cli *cli, const char *name, uint32_t *warehouse,
     }
     struct buffer list = {0};
     uint32_t ignored;
+    /* Prefer an exact match. Ignore case only if there is none. */
     size_t found = find_matches(name, strcmp, warehouse, &list);
     if (found == 0) {
         found = find_matches(name, strcasecmp, warehouse, &list);
@@ -125,6 +127,7 @@ bool warehouse_names_are_unused(void)
 
 static bool resolve_name(struct cli *cli, const char *what, const char *name, uint32_t *warehouse)
 {
+    /* A line of a batch has no connection of its own, and uses the batch's. */
     struct cli *connection = cli->collector != NULL ? cli->collector->cli : cli;
     struct error error;
     if (!read_names(connection)) {

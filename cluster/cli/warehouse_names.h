@@ -15,8 +15,9 @@
 bool resolve_warehouse(struct cli *cli, const char *what, const char *text, uint32_t min,
                        uint32_t *warehouse);
 
-/* Resolves a warehouse name from a file. On failure, sets `error` and returns false. Prints an
- * error itself only if the cluster does not answer. */
+/* Resolves a warehouse name that was read from an input file. On failure, sets `error` and returns
+ * false, so that the caller can report the error. Only a failure to read the list of warehouses is
+ * also printed here. */
 bool warehouse_find_name(struct cli *cli, const char *name, uint32_t *warehouse,
                          struct error *error);
 /* Returns true if `name` also matches a warehouse other than `warehouse`, ignoring case. Call this

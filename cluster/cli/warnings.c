@@ -1,4 +1,7 @@
-/* warnings.c - see warnings.h. */
+/*
+ * warnings.c - warns about results that are correct, but often not what the user meant. See
+ * warnings.h.
+ */
 #include "warnings.h"
 
 #include <inttypes.h>
@@ -12,7 +15,8 @@
 /* The maximum number of stock levels that get a warning of the same kind. */
 #define LEVELS_SHOWN 5
 
-/* An id or a SKU as it is printed. Each of its bytes may be escaped as \xNN. */
+/* An id or a SKU as it is printed. Each byte may be escaped as the 4 characters \xNN. The 3 extra
+ * bytes are for two quotes and the NUL. */
 struct name {
     char text[4 * LIMIT_ID_BYTES + 3];
 };
@@ -32,8 +36,8 @@ static bool is_same_level(const hf_v1_history_row *row, const hf_v1_stock *stock
     return row->warehouse == stock->warehouse && strcmp(row->sku, stock->sku) == 0;
 }
 
-/* Reads the stock levels, and calls `warn` for each one that exists until it has returned true
- * LEVELS_SHOWN times. */
+/* Reads the stock levels, and calls `warn` for each one that exists. `warn` returns true if it
+ * printed a warning. Stops after LEVELS_SHOWN warnings. */
 static void warn_about_levels(struct cli *cli, const hf_stock_key *keys, size_t count,
                               bool (*warn)(struct cli *, const hf_v1_stock *, const void *),
                               const void *user)
@@ -59,7 +63,9 @@ static void warn_about_levels(struct cli *cli, const hf_stock_key *keys, size_t 
 
 /* ---- order cancel ---- */
 
-/* `user` is the order's history, newest row first. */
+/* Warns if the stock level was set or counted after the order's sale. That quantity may already
+ * include the units that the cancellation has put back. `user` is the order's history, newest row
+ * first. */
 static bool warn_if_observed_since_sale(struct cli *cli, const hf_v1_stock *stock, const void *user)
 {
     const hf_v1_list_history_response *history = user;
@@ -107,13 +113,14 @@ static void warn_about_cancel(struct cli *cli, const hf_request *request, const 
     for (size_t i = 0; verdict == HF_OK && i < history->count && i < LIMIT_PAGE_ROWS; i++) {
         const hf_v1_history_row *row = history->items[i];
         if (row->log_index != result->log_index) {
-            continue;
+            continue; /* not written by this cancellation */
         }
         has_released = has_released || row->op == HF_OP_RELEASE;
         if (row->op == HF_OP_RETURN && !has_level(restocked, count, row)) {
             restocked[count++] = (hf_stock_key){row->sku, row->warehouse};
         }
     }
+    /* The cancellation both returned sold units and released held ones. */
     if (count > 0 && has_released) {
         cli_note(cli,
                  "warning: order %s was partly shipped, and the shipped units were returned to "
@@ -141,8 +148,9 @@ static const hf_order_line *find_hold_elsewhere(const hf_order *order, const hf_
     return NULL;
 }
 
-/* The ledger advises naming the warehouse of the hold, which is wrong if the parcel left from the
- * warehouse that the user named. */
+/* Warns after a Deduct was refused because the order holds the SKU in another warehouse. The
+ * ledger's message advises deducting from that other warehouse. That would be wrong if the parcel
+ * really left from the warehouse that the user named. */
 static void warn_about_other_warehouse(struct cli *cli, const char *order_id,
                                        const hf_failed_line *line)
 {
@@ -183,6 +191,7 @@ static void warn_about_damage(struct cli *cli, const hf_command *command, const 
 
 static void warn_about_backorders(struct cli *cli, const hf_v1_stock *stock)
 {
+    /* The number of units that can still be backordered. */
     int64_t accepted = stock->backorder_limit - stock->backordered - stock->overcommitted;
     if (stock->on_hand == 0 && accepted > 0) {
         cli_note(cli,
@@ -271,7 +280,8 @@ static void warn_about_forced_order(struct cli *cli, const char *order_id)
     hf_free(order);
 }
 
-/* Other forced commands have a stock level in their result, which is printed anyway. */
+/* Warns if a forced order command or transfer left stock levels short. Other forced commands need
+ * no warning, because their result already shows the stock level. */
 static void warn_about_force(struct cli *cli, const hf_request *request)
 {
     const hf_command *command = &request->command;

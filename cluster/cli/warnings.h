@@ -13,8 +13,8 @@
 void warn_about_result(struct cli *cli, const hf_request *request, const hf_result *result,
                        const hf_v1_command_result *message);
 
-/* Warns that an earlier transfer with the same id was already received, if it was. `earlier` is the
- * closed transfer, and `consequence` ends the warning. */
+/* Warns that a transfer id is being reused. `earlier` is the closed transfer with the same id.
+ * Prints nothing if none of its units were received. `consequence` is appended to the warning. */
 void warn_about_reused_transfer_id(struct cli *cli, const hf_v1_transfer_on_its_way *earlier,
                                    const char *consequence);
 

@@ -1,6 +1,6 @@
 /*
- * words.c - see words.h. Words can be decoded in place, because removing quotes and resolving
- * escapes never makes a word longer.
+ * words.c - splits a line into arguments. See words.h. Words can be decoded in place, because
+ * removing quotes and resolving escapes never makes a word longer.
  */
 #include "words.h"
 
@@ -39,9 +39,9 @@ static bool is_blank(char c)
 static char *take_word(char **at)
 {
     char *word = *at;
-    char *end = word;
-    char *next = word;
-    char quote = '\0';
+    char *end = word;  /* the write position, which never passes `next` */
+    char *next = word; /* the read position */
+    char quote = '\0'; /* the quote character that is open, or NUL */
     for (; *next != '\0' && (quote != '\0' || !is_blank(*next)); next++) {
         if (*next == quote) {
             quote = '\0';
@@ -58,7 +58,9 @@ static char *take_word(char **at)
             *end++ = *next;
         }
     }
-    *at = *next == '\0' ? next : next + 1; /* skip the blank, which the NUL below may overwrite */
+    /* Continue after the blank that ended the word, because the terminating NUL may overwrite that
+     * blank. */
+    *at = *next == '\0' ? next : next + 1;
     *end = '\0';
     return quote == '\0' ? word : NULL;
 }
@@ -111,7 +113,9 @@ static bool split_json(struct words *words, char *line, struct error *error)
             break;
         }
         size_t len = json_string_length(value) + 1;
-        memcpy(line, json_string_value(value), len); /* fits, because the quotes are dropped */
+        /* Store the words over the JSON text, which has been parsed already. They fit, because each
+         * is shorter than its quoted form. */
+        memcpy(line, json_string_value(value), len);
         append_word(words, line);
         line += len;
     }

@@ -249,8 +249,8 @@ static enum cost cost_of(const struct backup_run *run, const hf_status *status)
     const hf_status *authority = nodes_most_current(&run->nodes);
     const hf_member *member = member_of(authority, status->node_id);
     if (member == NULL || (status->remote && run->node_id == 0)) {
-        /* A remote standby is tried only if --node selects it, so that it can explain its
-         * refusal. */
+        /* A remote standby (one at another site) refuses backups. It is tried only if --node
+         * selects it, so that the user sees the node's own explanation. */
         return COST_NEVER_CHOSEN;
     }
     if (status->refuses[0] != '\0' || status->fetching != NULL || status->damage_count > 0) {
@@ -356,6 +356,7 @@ static void print_json(const struct backup_run *run)
 
 static void print_summary(const struct backup_run *run)
 {
+    /* In a heading, '>' aligns the column to the right, and '+' shows it only with --wide. */
     static const char *const headings[] = {">NODE",   ">INDEX",   ">SIZE",   ">STOCKS",
                                            ">ORDERS", ">HISTORY", "+DIGEST", NULL};
     char size[READABLE_BYTES];
@@ -429,7 +430,7 @@ const struct subcommand backup_subcommand = {
         TEXT_OPTION("holdfastd", &program, "PROGRAM", PATH_MAX,
                     "Path to holdfastd, which verifies the backup (default: next to this program, "
                     "then $PATH)")),
-    /* The node must first flush its in-memory state to disk. */
+    /* The timeout is long, because the node must first flush its in-memory state to disk. */
     .timeout_ms = 60000,
     .run = start_backup,
 };

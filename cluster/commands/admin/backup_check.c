@@ -62,7 +62,7 @@ static const char *value_of(char *line, const char *name)
 }
 
 /* Waits until `output` is readable. Returns false if *cancelled is set first. If `cancelled` is
- * NULL, returns true immediately. */
+ * NULL, returns true immediately, because the caller can then simply block in its read. */
 static bool wait_for_output(FILE *output, const atomic_bool *cancelled)
 {
     struct pollfd readable = {.fd = fileno(output), .events = POLLIN};
@@ -83,7 +83,9 @@ static void read_count(char *line, const char *name, uint64_t *count)
     }
 }
 
-/* Returns false if it stops reading because of a fallback that is not allowed. */
+/* Parses holdfastd's output into `summary`, and stores a reported corruption in `corruption`. A
+ * restore from an archive may skip an unusable base backup and fall back to an older one. If that
+ * happens and may_fall_back is false, stops reading and returns false. */
 static bool read_summary(FILE *output, const atomic_bool *cancelled, bool may_fall_back,
                          struct backup_summary *summary, struct error *corruption)
 {

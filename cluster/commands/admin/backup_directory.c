@@ -1,6 +1,7 @@
 /*
- * backup_directory.c - see backup_directory.h. The usual failures are a full disk, a destination
- * that already exists, and missing write permission.
+ * backup_directory.c - writes a backup into DIR.part, and renames that to DIR when it is complete.
+ * See backup_directory.h. The usual failures are a full disk, a destination that already exists,
+ * and missing write permission.
  */
 #include "backup_directory.h"
 
@@ -38,6 +39,7 @@ static char *join(const char *a, const char *separator, const char *b)
  * directory, which the caller empties separately. */
 static bool remove_files(int directory_fd, const char *path, struct error *error)
 {
+    /* Use a duplicate, because closedir closes the descriptor that fdopendir was given. */
     int fd = dup(directory_fd);
     DIR *directory = fd >= 0 ? fdopendir(fd) : NULL;
     bool removed = directory != NULL;
@@ -50,7 +52,7 @@ static bool remove_files(int directory_fd, const char *path, struct error *error
             removed = unlinkat(directory_fd, entry->d_name, 0) == 0;
         }
     }
-    int code = errno;
+    int code = errno; /* closedir may change errno, which `fail` reports */
     if (directory != NULL) {
         closedir(directory);
     }

@@ -15,12 +15,12 @@
 #include "base/error.h"
 
 struct backup_directory {
-    char *path; /* DIR */
-    char *part; /* DIR.part */
-    int fd;     /* DIR.part, open and locked */
-    int state_fd;
-    int file_fd; /* the file that is being written; -1 if there is none */
-    char *file;  /* the path of that file */
+    char *path;   /* DIR */
+    char *part;   /* DIR.part */
+    int fd;       /* DIR.part, open and locked */
+    int state_fd; /* the subdirectory of DIR.part that holds the database files */
+    int file_fd;  /* the file that is being written; -1 if there is none */
+    char *file;   /* the path of that file */
 };
 
 /* Creates and locks DIR.part. Fails if `path` (DIR) already exists. After a failure, do not call

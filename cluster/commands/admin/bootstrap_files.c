@@ -1,5 +1,5 @@
 /*
- * bootstrap_files.c - see bootstrap_files.h.
+ * bootstrap_files.c - generates the files for a new cluster. See bootstrap_files.h.
  *
  * A node's secrets are readable by their owner and group. On the node, the configuration directory
  * belongs to the service's group, and files that are copied there inherit that group. The service
@@ -77,6 +77,7 @@ static void append_configuration(struct buffer *out, const struct bootstrap_file
                   client->host);
 }
 
+/* Writes the file DIRECTORY/NAME. playground_path is a general helper that joins the path. */
 static bool write_in(const char *directory, const char *name, struct bytes text, mode_t umask_bits,
                      struct error *error)
 {

@@ -1,6 +1,6 @@
 /*
- * cert_files.c - see cert_files.h. The possible failures are I/O errors and a missing or invalid
- * CA.
+ * cert_files.c - manages a directory of certificates. See cert_files.h. The possible failures are
+ * I/O errors and a missing or invalid CA.
  */
 #include "cert_files.h"
 
@@ -28,7 +28,8 @@ static bool file_exists(const char *path)
     return access(path, F_OK) == 0;
 }
 
-/* Writes the key, which only its owner may read, and then the certificate. */
+/* Writes the key and then the certificate. The octal arguments are umasks: only the owner may read
+ * the key, and everyone may read the certificate. */
 static bool write_pair(const struct cert_paths *paths, const struct tls_pair *pair,
                        struct error *error)
 {
@@ -97,6 +98,7 @@ bool cert_files_make(const char *directory, const char *name,
     if (!cert_files_paths(directory, name, created, error)) {
         return false;
     }
+    /* The CA's own files are never replaced, even with `overwrite`. */
     if (strcmp(name, CERT_AUTHORITY) == 0 || (!overwrite && file_exists(created->certificate))) {
         return error_set(error, "%s already exists%s", created->certificate,
                          strcmp(name, CERT_AUTHORITY) == 0 ? " and belongs to the CA"

@@ -76,8 +76,11 @@ const struct subcommand cert_ca_subcommand = {
     .run = make_authority,
 };
 
+/* The options of cert node, cert gateway and cert client. */
 static struct cert_options given = {.directory = DEFAULT_DIRECTORY, .days = CERT_DAYS};
 
+/* Creates a certificate for the hosts in the operands. `name` goes into the certificate, but the
+ * files are named after the first host. */
 static void make_for_hosts(struct cli *cli, enum tls_holder holder, const char *name)
 {
     struct cert_paths created;

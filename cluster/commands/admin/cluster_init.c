@@ -168,6 +168,7 @@ static const char *create_cluster(struct cli *cli, struct survey *founders)
             member = &founders->nodes[i];
         }
     }
+    /* Prepare the nodes only if none of them is a member yet. */
     if (member == NULL && !(check_configuration(cli, founders) && prepare_all(cli, founders))) {
         return NULL;
     }
@@ -177,6 +178,7 @@ static const char *create_cluster(struct cli *cli, struct survey *founders)
     for (size_t i = 0; i < founders->count; i++) {
         is_unfinished |= awaits_commit(founders->nodes[i].answer, cluster_id);
     }
+    /* If there are members and no node is left to commit, an earlier run has completed. */
     if (member != NULL && !is_unfinished) {
         fail_already_initialized(cli, member);
         return NULL;
@@ -187,7 +189,8 @@ static const char *create_cluster(struct cli *cli, struct survey *founders)
 /* ---- the result ---- */
 
 /* Returns true if every founder follows the same leader, and has reached the newest ledger version
- * that all of them support. From then on, any node accepts any command. */
+ * that all of them support (ledger_version_ready, which is 0 until the leader knows it). From then
+ * on, any node accepts any command. */
 static bool is_ready(const struct nodes *nodes, size_t founder_count)
 {
     const hf_status *leader = nodes_leader(nodes);

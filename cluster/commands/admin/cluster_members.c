@@ -30,8 +30,9 @@
 #define POLLS_BEFORE_NOTICE 10
 /* The timeout of a status request. It is short so that a hung node does not delay the poll. */
 #define POLL_TIMEOUT_MS 1000
-/* Only the standby itself can report that it is remote or is still applying entries. Its client
- * port may be unreachable from here, so it is promoted anyway after this many unanswered polls. */
+/* Before a promotion, the command asks the standby whether it is remote or is still applying
+ * entries, which the leader does not know. The standby's client port may be unreachable from here,
+ * so it is promoted anyway after this many unanswered polls. */
 #define UNANSWERED_POLLS 5
 /* The largest lag, in entries, at which a standby counts as caught up. It is half of the leader's
  * limit, so that the standby is still within that limit when the request arrives. */
@@ -210,6 +211,8 @@ static bool is_still_applying(struct apply_progress *apply_progress, const struc
 {
     const hf_status *standby_status = nodes_status_of(nodes, id);
     uint64_t committed = nodes_leader(nodes)->commit_index;
+    /* Measure against the commit index of the previous poll, so that entries committed since then
+     * do not count as a backlog. */
     uint64_t goal = apply_progress->goal != 0 ? apply_progress->goal : committed;
     if (standby_status != NULL) {
         apply_progress->unapplied =
@@ -297,8 +300,8 @@ static bool wait_until_caught_up(struct cli *cli, uint64_t id, uint64_t end_ms, 
             return false;
         }
         if (standby == STANDBY_READY && !has_answered) {
-            /* Give the standby more chances to answer, if time remains for several more requests.
-             */
+            /* The leader considers the standby ready, but the standby itself has not answered. Poll
+             * again, unless less time is left than four status requests may take. */
             unanswered++;
             if (unanswered < UNANSWERED_POLLS &&
                 now_ms() + UINT64_C(4) * POLL_TIMEOUT_MS <= end_ms) {
@@ -328,8 +331,9 @@ static bool wait_until_caught_up(struct cli *cli, uint64_t id, uint64_t end_ms, 
     }
 }
 
-/* Requests the promotion, prints the result or the error, and returns true. If the leader refuses
- * and `may_retry` is set, prints nothing and returns false, so that the caller can retry. */
+/* Requests the promotion. Returns false, and prints nothing, if the leader refuses and `may_retry`
+ * is set. Otherwise prints the result or the error, and returns true to say that there is nothing
+ * more to try. */
 static bool promote(struct cli *cli, uint64_t id, bool may_retry)
 {
     hf_membership *membership;

@@ -64,8 +64,8 @@ static bool remove_member(struct cli *cli, uint64_t id)
     return verdict == HF_OK;
 }
 
-/* Adds a prepared node as a standby and starts it. JSON output has only the final membership, so it
- * is printed only if `is_last_step` is true. */
+/* Adds a prepared node as a standby and starts it. JSON output shows only the final membership. It
+ * is therefore printed here only if no promotion follows, as `is_last_step` indicates. */
 static bool add_prepared(struct cli *cli, const struct surveyed *node, bool is_last_step)
 {
     const hf_enrollment *plan = node->answer;
@@ -261,12 +261,15 @@ static struct surveyed *find_empty(struct cli *cli, const struct replacement *re
             return &survey->nodes[i];
         }
     }
+    /* If --node names a node that is unreachable or not empty, check_node_is_empty reports that
+     * more specific error. */
     if (replacement->endpoint == NULL || check_node_is_empty(cli, &survey->nodes[0])) {
         fail_not_found(cli, replacement, survey);
     }
     return NULL;
 }
 
+/* Refuses to replace a member that is connected to the leader and has contacted it recently. */
 static bool check_old_is_down(struct cli *cli, const struct replacement *replacement)
 {
     const hf_member *old = replacement->old;
@@ -283,6 +286,7 @@ static void replace_with(struct cli *cli, const struct replacement *replacement,
     const hf_status *leader = replacement->leader;
     hf_enrollment_plan plan = HF_ENROLLMENT_PLAN;
     plan.cluster_id = leader->cluster_id;
+    /* Use the next free id, unless an interrupted run has already added the node under an id. */
     plan.node_id = is_added(node->answer, leader) ? node->answer->node_id
                                                   : replacement->leader_enrollment->next_node_id;
     plan.replaces_node_id = replacement->id;

@@ -12,6 +12,7 @@
 #include "output/render.h"
 #include "output/table.h"
 
+/* A leading '>' aligns the column to the right. */
 static const char *const snapshot_headings[] = {"ENDPOINT", ">NODE", ">SNAPSHOT", NULL};
 
 static void print_snapshot(const struct cli *cli, const char *endpoint, const hf_snapshot *snapshot,
@@ -69,7 +70,7 @@ const struct subcommand cluster_snapshot_subcommand = {
     .details =
         "Nodes take snapshots automatically. Use this command to shorten the log immediately.",
     .examples = "holdfast cluster snapshot --endpoints db1.example.com:7070\n",
-    /* Long enough for the node to report its own timeout first. */
+    /* Longer than the node's own timeout for a snapshot, so that the user sees the node's error. */
     .timeout_ms = 60000,
     .run = run_snapshot,
 };

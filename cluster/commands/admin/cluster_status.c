@@ -47,6 +47,7 @@ static void append_versions(struct buffer *line, const struct nodes *nodes)
 {
     const char *before = " Version ";
     for (size_t i = 0; i < nodes->count; i++) {
+        /* Print this node's version unless an earlier node that answered has the same one. */
         bool is_new = node_answered(&nodes->items[i]);
         for (size_t k = 0; k < i && is_new; k++) {
             is_new = !node_answered(&nodes->items[k]) ||

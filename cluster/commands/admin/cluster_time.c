@@ -1,5 +1,6 @@
 /*
- * cluster_time.c - `holdfast cluster confirm-time`: sets ledger time to the voters' clocks.
+ * cluster_time.c - `holdfast cluster confirm-time`: sets the ledger's own clock (ledger time) to
+ * the time of the voting nodes' clocks.
  */
 #include <stdio.h>
 

@@ -42,7 +42,8 @@ static void lift_all(struct cli *cli, const struct endpoints *endpoints, struct 
         } else if (node->status != NULL) {
             cli_fail_node(cli, node->endpoint, node->status->verdict, node->status->message, "");
         } else {
-            /* Usually, a node of the recovered cluster has taken over this member's address. */
+            /* The member was not queried, because no node knows its client address. The usual cause
+             * is that a node of the recovered cluster now runs in its place. */
             fprintf(stderr,
                     "warning: node %" PRIu64 " was skipped, because its client address is "
                     "unknown. If it is running, name it in --endpoints\n",

@@ -44,8 +44,8 @@
 #define AHEAD_ENTRIES_MAX (LIMIT_AUDIT_ENTRIES - AHEAD_MARGIN)
 /* Each attempt doubles the distance to the target index. */
 #define ATTEMPTS 4
-/* The maximum number of calls to one node, which add up to one day. A call times out after ten
- * minutes, but the node keeps verifying and is called again. */
+/* The maximum number of calls to one node. A call times out after ten minutes, but the node keeps
+ * verifying and is called again. 144 such calls take one day. */
 #define MAX_CALLS 144
 /* A node may notice that a call has timed out this much earlier or later than the client does. */
 #define DEADLINE_SLACK_MS 2000
@@ -138,6 +138,8 @@ static bool read_last_index(const struct verify_run *run, uint64_t *last_index)
     return ok;
 }
 
+/* Sets run->at_index to the target index, or to 0 if no leader answers. `attempt` starts at 0, and
+ * each attempt doubles the distance. */
 static void choose_index(struct verify_run *run, unsigned attempt)
 {
     const struct timespec interval = {.tv_nsec = SAMPLE_MS * 1000000L};
@@ -204,10 +206,11 @@ static void verify_node(void *item)
     node->run->ticker.done++;
 }
 
-/* Returns true if some node had already passed the target index. Such a node replies
- * INVALID_ARGUMENT, which has no other cause because the index is the only argument. That reply is
- * ignored for a resumed call. Older releases cannot resume a verification and always reply
- * INVALID_ARGUMENT, so a retry at a later index would not help. */
+/* Returns true if some node had already passed the target index, so that a later index is worth
+ * trying. Such a node replies INVALID_ARGUMENT. The index is the only argument, so the reply
+ * normally has no other cause.
+ * The exception is a call that was repeated after a timeout (was_resumed). Older releases cannot
+ * resume a verification and always reply INVALID_ARGUMENT, so a later index would not help. */
 static bool any_is_past_target(const struct verify_run *run)
 {
     for (size_t i = 0; i < run->count; i++) {
@@ -276,8 +279,8 @@ static bool are_equal(const struct verified_node *a, const struct verified_node 
 }
 
 /* Returns true if any node failed verification or differs from another. The command must not retry
- * in that case: a new attempt would overwrite these answers, and the node may have repaired itself
- * by then. */
+ * in that case. The node might repair itself before the next attempt, and the problem would then go
+ * unreported. */
 static bool has_failures(const struct verify_run *run)
 {
     for (size_t i = 0; i < run->count; i++) {
@@ -364,6 +367,7 @@ static void compare_digests(struct verify_run *run)
         }
         count_matching_digests(run, node, &comparable, &equal);
         node->is_checked = comparable > 1 || run->count == 1;
+        /* This node's digest does not have a majority. */
         if (equal * 2 <= comparable) {
             const struct verified_node *other = find_largest_other_group(run, node, &group_size);
             assert(other != NULL); /* because equal < comparable */

@@ -1,5 +1,8 @@
 /*
- * enroll.c - see enroll.h.
+ * enroll.c - the calls that enroll an empty node in a cluster. See enroll.h.
+ *
+ * Enrollment has two phases: prepare stores a plan on the node, and commit starts the node as a
+ * member. A survey is a list of nodes, each with the enrollment state that it reported.
  */
 #include "enroll.h"
 

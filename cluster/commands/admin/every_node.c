@@ -1,6 +1,7 @@
 /*
- * every_node.c - see every_node.h. The client library's calls block, so each request runs in its
- * own thread. If a thread cannot be created, its request runs in the calling thread instead.
+ * every_node.c - queries every node of a cluster in parallel. See every_node.h. The client
+ * library's calls block, so each request runs in its own thread. If a thread cannot be created, its
+ * request runs in the calling thread instead.
  *
  * Failed requests are stored with the other answers, and the caller reports them.
  */
@@ -59,7 +60,8 @@ static void ask_status(void *item)
     const struct node_query *node_query = item;
     struct node_answer *answer = node_query->answer;
     const hf_call_options options = {.timeout_ms = node_query->timeout_ms};
-    /* The request counts as timed out after 90% of the timeout: 900,000 ns per millisecond. */
+    /* A request that takes at least 90% of its timeout counts as timed out. The factor 900,000
+     * converts milliseconds to nanoseconds and takes 90% in one step. */
     uint64_t deadline_ns = clock_now_ns() + UINT64_C(900000) * node_query->timeout_ms;
     if (hf_get_status(node_query->client, answer->endpoint, &options, &answer->status) == HF_OK) {
         answer->node_id = answer->status->node_id;
@@ -97,6 +99,8 @@ void nodes_mark_waiting_to_join(struct nodes *nodes, hf_client *client, uint32_t
     size_t count = 0;
     for (size_t i = 0; i < nodes->count; i++) {
         struct node_answer *answer = &nodes->items[i];
+        /* An empty node has no status, and so looks unreachable. Skip the nodes that timed out,
+         * because asking them again would take another timeout. */
         if (answer->status != NULL && answer->status->verdict == HF_UNREACHABLE &&
             !answer->timed_out) {
             queries[count++] = (struct node_query){client, answer, timeout_ms};
@@ -174,12 +178,14 @@ static void drop_former_members(struct nodes *nodes, size_t first)
     nodes->count = kept;
 }
 
-/* Requests the status of the newly discovered members, from position `first` on. When used from
- * this machine, a member's advertised address may lead to a node of another cluster. That node is
- * marked as unreachable, so that it is neither chosen for a backup nor mistaken for the leader. */
+/* Requests the status of the newly discovered members, from position `first` on. Seen from this
+ * machine, a member's advertised address may belong to a node of another cluster. Such an answer is
+ * changed to HF_UNREACHABLE, so that the node is neither chosen for a backup nor mistaken for the
+ * leader. */
 static void ask_members(struct nodes *nodes, size_t first, const char *cluster_id,
                         hf_client *client, uint32_t timeout_ms)
 {
+    /* Save the expected ids, because each answer overwrites its entry's id. */
     uint64_t member_ids[NODES_MAX] = {0};
     for (size_t i = first; i < nodes->count; i++) {
         member_ids[i] = nodes->items[i].node_id;

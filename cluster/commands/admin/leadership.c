@@ -1,7 +1,7 @@
 /*
- * leadership.c - see leadership.h. The summary relies on each node's own status. It does not
- * describe the connections between nodes, because a node that answers this client may still be cut
- * off from its peers.
+ * leadership.c - summarizes which node is the leader, and whether the cluster accepts writes. See
+ * leadership.h. The summary relies on each node's own status. It does not describe the connections
+ * between nodes, because a node that answers this client may still be cut off from its peers.
  */
 #include "leadership.h"
 
@@ -26,6 +26,7 @@ static size_t count_voters(const struct nodes *nodes, bool only_answered)
 void leadership_append(struct buffer *line, const struct nodes *nodes)
 {
     const hf_status *leader = nodes_leader(nodes);
+    /* The status to rely on: the leader's, or else that of the most up-to-date node. */
     const hf_status *authority = nodes_most_current(nodes);
     size_t voters = count_voters(nodes, false);
     size_t answered = count_voters(nodes, true);

@@ -18,6 +18,8 @@
 
 /* ---- showing ---- */
 
+/* Formats a value. For some settings, 0 has a special meaning, and setting->zero is the word for
+ * it, such as "forever". */
 static const char *value_text(const hf_setting *setting, int64_t value, char out[READABLE_BYTES])
 {
     if (value == 0 && setting->zero[0] != '\0') {
@@ -34,6 +36,8 @@ static const char *value_text(const hf_setting *setting, int64_t value, char out
 
 static void print_table(const hf_settings *settings)
 {
+    /* In a heading, '+' shows the column only with --wide, '>' aligns it to the right, and '~'
+     * wraps its text. */
     static const char *const headings[] = {"SETTING", ">VALUE", ">DEFAULT", "+>MIN",
                                            "+>MAX",   "~",      NULL};
     struct table table;
@@ -179,8 +183,8 @@ static bool check_history_kept(struct cli *cli, const hf_settings *settings,
 {
     for (size_t i = 0; i < settings->count; i++) {
         const hf_setting *setting = &settings->items[i];
-        /* parse_change copied the name's pointer, so the pointers can be compared. A retention of 0
-         * means forever. */
+        /* Comparing the name pointers finds the changed setting, because parse_change took its
+         * pointer from this list. A retention of 0 means forever, so any other value is shorter. */
         bool is_shorter = strcmp(change->name, "history_retention") == 0 &&
                           setting->name == change->name && change->value != 0 &&
                           (setting->value == 0 || change->value < setting->value);

@@ -1,4 +1,7 @@
-/* split_brain.c - see split_brain.h. */
+/*
+ * split_brain.c - reports nodes that should form one cluster, but belong to several. See
+ * split_brain.h.
+ */
 #include "split_brain.h"
 
 #include <inttypes.h>

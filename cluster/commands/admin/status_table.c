@@ -1,4 +1,7 @@
-/* status_table.c - see status_table.h. Unknown values are shown as a dash. */
+/*
+ * status_table.c - prints the table of `holdfast cluster status`. See status_table.h. Unknown
+ * values are shown as a dash.
+ */
 #include "status_table.h"
 
 #include <inttypes.h>
@@ -11,9 +14,9 @@
 /* The data for one row: the node's own answer, and the cluster's view of that node. */
 struct row {
     const struct node_answer *answer;
-    const hf_status *status; /* NULL if the node did not answer */
-    const hf_status *authority;
-    const hf_member *member; /* NULL if the node is not a member */
+    const hf_status *status;    /* NULL if the node did not answer */
+    const hf_status *authority; /* the status of the leader, or else of the most current node */
+    const hf_member *member;    /* NULL if the node is not a member */
 };
 
 struct column {
@@ -88,6 +91,8 @@ static void tabulate_applied(struct table *table, const struct row *row)
     table_uint(table, row->status->applied_index);
 }
 
+/* Shows the number of committed entries that the node has not applied. The nodes answer at slightly
+ * different times, so the higher of the two commit indexes is used. */
 static void tabulate_lag(struct table *table, const struct row *row)
 {
     uint64_t commit = row->authority->commit_index > row->status->commit_index
@@ -141,7 +146,7 @@ static void tabulate_address(struct table *table, const struct row *row)
     table_text(table, row->answer->endpoint[0] != '\0' ? row->answer->endpoint : "unknown");
 }
 
-/* output/table.h explains the prefixes of the headings. */
+/* In a heading, '+' shows the column only with --wide, and '>' aligns it to the right. */
 static const struct column columns[] = {
     {">NODE", tabulate_id, false},
     {"ROLE", tabulate_role, false},

@@ -9,6 +9,8 @@
 #include "output/table.h"
 #include "user_syntax.h"
 
+/* In a heading, '?' hides the column if it is empty, '+' shows it only with --wide, and '~' wraps
+ * its text. */
 static const char *const headings[] = {"USER",     "ROLES",       "?LIMITS",  "?TOKENS",
                                        "+CHANGED", "+CHANGED BY", "?~REMARK", NULL};
 
@@ -33,6 +35,8 @@ static void tabulate_user(struct table *table, const hf_v1_user *user)
     struct buffer text = {0};
     char time[READABLE_BYTES];
     table_text(table, user->user);
+    /* The reply has hf_v1_* structs. Convert the grants and the limits to the types that
+     * append_grants and append_limits take. `text` is reused for each cell. */
     hf_grant grants[LIMIT_GRANTS];
     size_t count = 0;
     for (; count < user->grants_count && count < LIMIT_GRANTS; count++) {

@@ -146,7 +146,8 @@ static void add_token(struct cli *cli)
         change_show(cli, &request, result);
     } else {
         cli_fail_call(cli, verdict, result->message, NULL);
-        /* The token may have been stored, but it was never shown, so revoking it is harmless. */
+        /* If the outcome is unknown, the cluster may have stored a token that was never shown.
+         * Nobody can be using it, so the user can safely revoke it. */
         if (result->may_have_executed) {
             cli_note(cli, "if `holdfast user list` shows the token %.8s, revoke it; then try again",
                      hash);

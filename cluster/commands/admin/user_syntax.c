@@ -1,5 +1,8 @@
 /*
- * user_syntax.c - see user_syntax.h.
+ * user_syntax.c - parses and formats a user's grants and rate limits. See user_syntax.h.
+ *
+ * A grant has the form ROLE[@WAREHOUSE][:SKU_PREFIX], as in "stock@2:TEA". A rate limit is a list
+ * of words, as in "Reserve 50/s burst=100".
  */
 #include "user_syntax.h"
 
@@ -99,7 +102,8 @@ static bool parse_limit_word(char *word, hf_call_limit *limit, struct error *err
     if (strncmp(word, "at-once=", 8) == 0) {
         return parse_call_count("at-once", word + 8, &limit->at_once, error);
     }
-    /* Any other word is the method. A limit has only one, and it cannot begin like a value. */
+    /* Any other word is the name of a method. Reject a second name, and a word that begins with a
+     * digit or '=', which is probably a mistyped value. */
     if (limit->method != NULL || strspn(word, "0123456789=") > 0) {
         return error_set(error,
                          "invalid limit \"%.40s\"; expected an optional method followed by values "

@@ -26,6 +26,8 @@
 static struct archiver archiver = {.base_every_ms = DAY_MS, .lock = PTHREAD_MUTEX_INITIALIZER};
 static const char *metrics_address;
 
+/* Opens the destination twice: once for the log and once for base backups. At shutdown, base
+ * backups are cancelled at once, but the log gets a grace period. */
 static bool open_stores(const char *destination, struct error *error)
 {
     archiver.log_store = archive_store_open(destination, error);
@@ -63,6 +65,7 @@ static void initialize_state(void)
 
 static void serve_until_stopped(int signals, const struct listening *listening)
 {
+    /* fds[0] receives the signals, and the rest are the listening sockets for metrics. */
     struct pollfd fds[1 + LIMIT_LISTEN_ADDRESSES] = {{.fd = signals, .events = POLLIN}};
     for (size_t i = 0; i < listening->count; i++) {
         fcntl(listening->sockets[i], F_SETFL, O_NONBLOCK);
@@ -94,7 +97,8 @@ static void run_threads(int signals, const struct listening *listening)
         serve_until_stopped(signals, listening);
     }
     archiver_stop(&archiver);
-    /* Give the log thread, which starts first, time to store its last segment. */
+    /* Give the log thread time to store its last segment. It is the first thread, so it exists if
+     * `started` is not 0. */
     int64_t until_ms = archiver_now_ms() + LAST_SEGMENT_MS;
     while (started > 0 && !atomic_load(&archiver.has_stream_ended) &&
            archiver_now_ms() < until_ms) {
@@ -121,7 +125,8 @@ static int catch_signals(struct error *error)
     sigaddset(&set, SIGTERM);
     sigaddset(&set, SIGINT);
     pthread_sigmask(SIG_BLOCK, &set, NULL);
-    signal(SIGXFSZ, SIG_IGN); /* treat a file size limit like a full disk */
+    /* If a file size limit is reached, let the write fail instead of ending the process. */
+    signal(SIGXFSZ, SIG_IGN);
     int fd = signalfd(-1, &set, SFD_CLOEXEC);
     if (fd < 0) {
         error_set(error, "cannot wait for signals: %s", strerror(errno));

@@ -1,6 +1,7 @@
 /*
  * archive_abandon.c - `holdfast archive abandon DEST TIMELINE`: marks a timeline as out of service,
- * so that a restore does not use it by default.
+ * so that a restore does not use it by default. A timeline is the archived history of one cluster.
+ * Every restore creates a new cluster, and so starts a new timeline.
  */
 #include <inttypes.h>
 
@@ -47,6 +48,8 @@ static void abandon(struct cli *cli, struct archive_store *store,
 {
     struct archive_catalog after = {0};
     struct error error;
+    /* Set or remove the mark. Then reload the catalog, to report which timeline is now the
+     * default. */
     if (archive_abandon(store, catalog, timeline_id, !is_undo, &error) &&
         archive_catalog_load(store, &after, &error) &&
         archive_divergence_find(store, &after, &error)) {

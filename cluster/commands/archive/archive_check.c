@@ -61,7 +61,8 @@ static bool try_restore(struct check *check, struct error *error)
     if (!trial_restore_run(&trial, &check->point, error)) {
         return false;
     }
-    /* Report a fallback to an earlier base backup, unless damage was already reported. */
+    /* If the restore had to fall back to an earlier base backup, the intended one is damaged.
+     * Report that, unless verify_objects has already reported damage. */
     if (check->findings.damage_count == 0 &&
         !trial_restore_used_base(&trial, &check->point, &damage)) {
         check->findings.damage_count++;
@@ -142,6 +143,7 @@ static void check_archive(struct cli *cli, struct archive_store *store,
     if (!verify_objects(&check, store, catalog)) {
         return;
     }
+    /* Choose the point to restore, and try it. If either step fails, `error` has the reason. */
     bool is_chosen = archive_choose(catalog, &target, &check.point, &error);
     bool has_passed = is_chosen && (trial.is_skipped || try_restore(&check, &error));
     if (check.findings.damage_count > 0) {

@@ -1,6 +1,8 @@
 /*
  * archive_list.c - `holdfast archive list DEST`: lists the ranges that can be restored. Table
  * output has one row per range, and JSON output has one line per timeline.
+ *
+ * A timeline is the archived history of one cluster. A range is a part of it without gaps.
  */
 #include <inttypes.h>
 
@@ -96,6 +98,8 @@ static void add_range(struct table *table, const struct archive_timeline *timeli
 static void list(struct cli *cli, struct archive_store *store,
                  const struct archive_catalog *catalog)
 {
+    /* In a heading, '>' aligns the column to the right, '?' hides it if it is empty, and '~' wraps
+     * its text. */
     static const char *const headings[] = {"TIMELINE",    "FROM",   "UNTIL",  ">FIRST INDEX",
                                            ">LAST INDEX", ">BASES", "?~NOTE", NULL};
     const struct archive_timeline *timelines = catalog->timelines;

@@ -1,7 +1,9 @@
 /*
- * archive_prune.c - `holdfast archive prune DEST --keep TIME`: prunes once, using this machine's
- * wall clock. The archiver counts only the time during which it runs, so an operator uses this
- * command to prune data that expired while the archiver was down.
+ * archive_prune.c - `holdfast archive prune DEST --keep TIME`: removes old data once, judging its
+ * age by this machine's wall clock.
+ *
+ * The archiver also prunes, but its own downtime does not count toward the age of the data. After
+ * an outage it therefore keeps more than --keep. This command removes that surplus.
  */
 #include "archive/prune.h"
 #include "cli/subcommand.h"
@@ -24,6 +26,8 @@ static void put_result(struct json *json, const struct archive_pruned *pruned)
     json_object_end(json);
 }
 
+/* Checks that a base backup can be restored before older ones are removed. A restore that had to
+ * fall back to an earlier base backup does not count. */
 static bool try_restore(void *context, const struct archive_point *point, struct error *error)
 {
     return trial_restore_run(context, point, error) &&

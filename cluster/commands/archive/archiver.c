@@ -49,6 +49,9 @@ static void print_durable(const struct archiver_state *state)
 void archiver_unlock(struct archiver *archiver)
 {
     struct archiver_state *state = &archiver->state;
+    /* durable_index is the last index that a restore would reach. It is 0 if the timeline has
+     * disappeared from the archive. It follows the end of the archived log only while a base backup
+     * connects to that log without a gap. */
     if (state->is_lost) {
         state->durable_index = 0;
     } else if (archiver_has_base(state)) {
@@ -67,9 +70,9 @@ bool archiver_sleep_until(struct archiver *archiver, int64_t monotonic_ms)
     const struct timespec until = {.tv_sec = monotonic_ms / 1000,
                                    .tv_nsec = monotonic_ms % 1000 * 1000000};
     pthread_mutex_lock(&archiver->lock);
+    /* The wait returns 0 if it was woken early, and is then repeated. */
     while (!atomic_load(&archiver->is_stopping) &&
-           pthread_cond_timedwait(&archiver->changed, &archiver->lock, &until) ==
-               0) { /* Woken before the time, so wait again. */
+           pthread_cond_timedwait(&archiver->changed, &archiver->lock, &until) == 0) {
     }
     pthread_mutex_unlock(&archiver->lock);
     return !atomic_load(&archiver->is_stopping);
@@ -118,6 +121,7 @@ void archiver_task_succeeded(struct archiver *archiver, enum task task)
     }
 }
 
+/* A run is a sequence of log segments without a gap. Returns the first index of the last run. */
 uint64_t timeline_run_first_index(const struct archive_timeline *timeline)
 {
     uint64_t first = 0;
@@ -154,11 +158,15 @@ bool is_other_cluster(const struct identity *identity, uint64_t known_index, con
     if (cluster_id_of(log->cluster_id) != identity->timeline) {
         return true;
     }
+    /* A re-created cluster can have the same id. The archive therefore stores one node's id and
+     * random incarnation as a witness, which the cluster must have too. */
     for (size_t i = 0; i < log->registration_count; i++) {
         if (log->registrations[i].node_id == identity->witness_node_id) {
             return log->registrations[i].incarnation != identity->witness_incarnation;
         }
     }
+    /* The node does not know the witness. That indicates another cluster, unless the node lags
+     * behind and may not have applied the witness's registration yet. */
     return identity->witness_node_id != 0 && log->applied_index >= known_index;
 }
 

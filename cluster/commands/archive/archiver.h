@@ -7,6 +7,9 @@
  *   bases.c       reviews the archive, takes base backups, and prunes
  *   archive.c     the main thread, which handles signals and serves metrics
  *
+ * A timeline is the archived history of one cluster, and has that cluster's id. It consists of log
+ * segments and of base backups, which are full copies of a node's state.
+ *
  * The archiver keeps no local state on disk. It derives everything from the archive when it starts,
  * so it can crash at any point, and two archivers cannot corrupt an archive.
  */
@@ -39,8 +42,9 @@ struct sources {
     size_t count;
 };
 
-/* Identifies the cluster that is being archived. The witness is one node's registration, which
- * distinguishes clusters that have the same id. See struct archive_timeline for the members. */
+/* Identifies the cluster that is being archived. A re-created cluster can have the same id, so one
+ * node serves as a witness: its random incarnation differs in any other cluster. See also struct
+ * archive_timeline. */
 struct identity {
     uint64_t timeline; /* 0 until a timeline is chosen */
     uint64_t witness_node_id;
@@ -72,8 +76,8 @@ struct archiver_state {
     struct archive_base base;
     int64_t base_seen_ms; /* monotonic time when `base` was taken, ignoring downtime */
 
-    /* is_lost and the durable_* members describe how far the archive can be restored. The durable_*
-     * members follow the end of the run once a base backup connects to the run. */
+    /* How far the archive can be restored. A restore needs a base backup and every entry after it.
+     * The durable_* members therefore advance with the run only if archiver_has_base is true. */
     bool is_lost; /* the timeline has disappeared from the archive */
     uint64_t durable_index;
     int64_t durable_complete_ms; /* like run_complete_ms, for durable_index */
@@ -156,9 +160,9 @@ uint64_t timeline_run_first_index(const struct archive_timeline *timeline);
 uint64_t cluster_id_of(const char *text);
 /* Returns true if the node's cluster descends from `timeline` through one or more recoveries. */
 bool descends_from(const hf_log *log, uint64_t timeline);
-/* Returns true if the reply comes from a cluster other than `identity`. A missing witness
- * registration counts as a mismatch only if the node has applied `known_index`, because a lagging
- * node may not have the registration yet. */
+/* Returns true if the reply comes from a cluster other than `identity`. A node that does not know
+ * the witness may merely lag behind. It counts as another cluster only if it has already applied
+ * `known_index`. */
 bool is_other_cluster(const struct identity *identity, uint64_t known_index, const hf_log *log);
 /* Sets `error` for a failed call to a node. Always returns false. */
 bool node_call_failed(const char *endpoint, hf_verdict verdict, const char *message,

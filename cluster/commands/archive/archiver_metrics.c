@@ -86,6 +86,8 @@ static bool read_request(int fd, char request[REQUEST_BYTES], int64_t until_ms)
     return true;
 }
 
+/* Returns true if the request line begins with this method and path, such as "GET /metrics". A
+ * query string may follow the path. */
 static bool request_matches(const char *request, const char *start)
 {
     size_t len = strlen(start);

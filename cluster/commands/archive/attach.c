@@ -1,6 +1,10 @@
 /*
  * attach.c - chooses the timeline to archive to. See attach.h. Only the configured endpoints are
  * queried, not discovered nodes.
+ *
+ * A timeline is the archived history of one cluster. Two objects in the archive describe it. Its
+ * origin identifies the cluster. Its fork object records how far the other timelines had advanced
+ * when this one was created.
  */
 #include "attach.h"
 
@@ -20,6 +24,7 @@ static void query_node(void *item)
 {
     struct log_query *log_query = item;
     const hf_call_options options = {.timeout_ms = NODE_TIMEOUT_MS};
+    /* Index 0 asks only for the node's identity and log position, without any entries. */
     hf_verdict verdict =
         hf_read_log(log_query->client, log_query->endpoint, 0, NULL, &options, &log_query->log);
     (void)verdict; /* the reply contains the verdict too */
@@ -45,6 +50,8 @@ static struct identity identity_of(const struct archive_timeline *timeline)
                              timeline->creator};
 }
 
+/* Returns true if the node's cluster may be archived here: the archive is empty, has a timeline for
+ * this cluster, or has one for an ancestor of this cluster. */
 static bool is_acceptable(const struct archiver *archiver, const struct archive_catalog *catalog,
                           const struct log_query *log_query, struct error *error)
 {
@@ -55,14 +62,15 @@ static bool is_acceptable(const struct archiver *archiver, const struct archive_
     }
     const struct archive_timeline *timeline =
         archive_catalog_find(catalog, cluster_id_of(log->cluster_id));
-    /* A timeline has a sequence number once its origin, which identifies the cluster, is stored. */
+    /* A nonzero sequence number means that the timeline's origin is stored. The node must then
+     * match the identity in that origin. */
     if (timeline != NULL && timeline->sequence != 0) {
         const struct identity identity = identity_of(timeline);
         return !is_other_cluster(&identity, timeline->last_index + 1, log) ||
                refuse_other_cluster(archiver, log_query->endpoint, log, true, error);
     }
-    /* A node that has just joined does not know the cluster's predecessor until it has applied its
-     * first entries. */
+    /* A node without registrations has not applied its first entries, so it does not know yet which
+     * clusters its own descends from. */
     if (log->registration_count == 0) {
         return error_set(error, "%s: the cluster has not elected its first leader yet",
                          log_query->endpoint);
@@ -97,14 +105,16 @@ static const hf_log *choose_node(const struct archiver *archiver,
             *error = why; /* report the last error, unless an earlier one is permanent */
         }
     }
+    /* If every node denied access, mark the error as permanent. */
     if (denied == archiver->endpoints.count) {
         error->kind = ERROR_PRECONDITION;
     }
     return best;
 }
 
-/* Stores the fork object of a new timeline. A node of an earlier release does not report when its
- * cluster was created, so its ledger time is used as an upper bound. */
+/* Stores the fork object of a new timeline. That object needs the time of each recovery that led to
+ * this cluster. Nodes of earlier releases do not report these times, so the node's current ledger
+ * time then serves as an upper bound. */
 static bool store_fork(struct archiver *archiver, const struct archive_catalog *catalog,
                        const hf_log *log, struct error *error)
 {
@@ -150,8 +160,9 @@ static bool note_last(void *context, const struct archive_entry *entry, struct e
     return true;
 }
 
-/* Fills in `attachment` from the timeline's last entry. If there is none, or it is damaged,
- * archiving starts a new run. */
+/* Fills in `attachment`, so that archiving resumes after the timeline's last entry. If there is no
+ * such entry, or it is damaged, attachment->last stays zero. Archiving then starts a new run of
+ * consecutive entries. */
 static bool resume_timeline(struct archiver *archiver, const struct archive_timeline *timeline,
                             struct attachment *attachment, struct error *error)
 {

@@ -2,6 +2,9 @@
  * attach.h - decides which timeline of the archive the cluster's log belongs to, and finds the
  * entry from which archiving resumes.
  *
+ * A timeline is the archived history of one cluster. A restore creates a new cluster, which
+ * descends from the old one and gets a timeline of its own.
+ *
  * An empty archive accepts any cluster. Otherwise the cluster must already have a timeline in the
  * archive, or descend from one. All other clusters are refused, because a restore uses the latest
  * timeline by default. A cluster that was re-created by accident must not become that default.
@@ -15,10 +18,12 @@
 struct attachment {
     struct identity identity;
     struct archive_timeline origin; /* the timeline, without its arrays */
-    struct archive_link last;       /* the entry to resume after; index 0 starts a new run */
-    int64_t last_ms;
-    uint64_t run_first_index;
-    uint64_t known_index; /* the highest index in the timeline */
+    /* The entry after which archiving resumes. If its index is 0, archiving starts a new run, that
+     * is, a new gapless sequence of entries. */
+    struct archive_link last;
+    int64_t last_ms;          /* the time of that entry */
+    uint64_t run_first_index; /* the first index of the run that ends with that entry */
+    uint64_t known_index;     /* the highest index in the timeline */
 };
 
 /* Chooses the timeline and fills in `attachment`. Creates the archive and the timeline if

@@ -1,4 +1,9 @@
-/* base_copy.c - copies a base backup from a node into the archive. See base_copy.h. */
+/*
+ * base_copy.c - copies a base backup from a node into the archive. See base_copy.h.
+ *
+ * A file that is identical to one in the previous base backup is not copied. It is shared: the new
+ * manifest refers to the chunks that the archive already has.
+ */
 #include "base_copy.h"
 
 #include <inttypes.h>
@@ -27,9 +32,9 @@ static bool pause_briefly(const struct copy_attempt *copy_attempt)
     return archiver_sleep_until(copy_attempt->copy->archiver, archiver_now_ms() + PAUSE_MS);
 }
 
-/* Sets base.time_ms, an upper bound on the time of the backup's last entry. It is the node's ledger
- * time once the node has applied that entry. Also checks that the node belongs to the archived
- * cluster. */
+/* Sets base.time_ms, an upper bound on the time of the backup's last entry. Waits until the node
+ * has applied that entry, and then takes the node's current ledger time. Also checks that the node
+ * belongs to the archived cluster. */
 static bool set_base_time(struct copy_attempt *copy_attempt, struct error *error)
 {
     struct base_copy *copy = copy_attempt->copy;
@@ -88,6 +93,7 @@ static bool read_part(struct copy_attempt *copy_attempt, uint32_t file, uint64_t
     }
 }
 
+/* Uploads a chunk, unless the archive already has an intact copy. A damaged copy is overwritten. */
 static bool store_chunk(struct base_copy *copy, struct bytes data, struct hash128 *hash,
                         struct error *error)
 {
@@ -97,7 +103,6 @@ static bool store_chunk(struct base_copy *copy, struct bytes data, struct hash12
         bool is_intact = archive_chunk_get(copy->archiver->base_store, *hash, &stored, error);
         buffer_free(&stored);
         if (is_intact) {
-            /* No upload is needed. A damaged chunk is instead replaced below. */
             return true;
         }
     }
@@ -128,6 +133,8 @@ static bool copy_file(struct copy_attempt *copy_attempt, uint32_t number, struct
             return false;
         }
         file->crc = crc32c(file->crc, pending->data, size);
+        /* The node's parts need not end at chunk boundaries. Keep any surplus for the next
+         * chunk. */
         pending->len -= size;
         memmove(pending->data, pending->data + size, pending->len);
     }
@@ -229,7 +236,9 @@ static bool verify(struct copy_attempt *copy_attempt, struct error *error)
 {
     struct base_copy *copy = copy_attempt->copy;
     struct archive_store *store = copy->archiver->base_store;
-    /* archive_base_verify skips files that are marked as verified. */
+    /* archive_base_verify skips files that are marked as verified. Mark the shared files
+     * temporarily, so that the first pass checks only the new copies. The second pass checks the
+     * shared files. */
     mark_shared_files(copy_attempt, true);
     bool are_copies_intact = archive_base_verify(store, &copy_attempt->manifest, NULL, NULL, error);
     mark_shared_files(copy_attempt, false);
@@ -247,6 +256,8 @@ static bool verify(struct copy_attempt *copy_attempt, struct error *error)
         return error_wrap(error, "the base backup from node %" PRIu64 " was discarded",
                           copy->base.node_id);
     }
+    /* The new copies are intact, so a shared file is damaged. Ask base_copy_run for another
+     * attempt, which copies that file from the node. */
     stop_sharing_damaged_files(copy_attempt);
     for (size_t i = 0; i < copy_attempt->skipped_count; i++) {
         copy_attempt->has_shared_damage |=
