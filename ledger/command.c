@@ -155,6 +155,7 @@ bool ledger_batch_member_check(const struct ledger_command *command, struct erro
     /* A placeholder that satisfies the check. The batch's own request id is validated with the
      * batch. */
     member.request_id = BYTES_LITERAL("the batch's");
+    /* An overflowing sum is not malformed. It is refused later, when the command is executed. */
     return ledger_command_check(&member, &form, error) || form.verdict == LEDGER_OVERFLOW;
 }
 
@@ -183,7 +184,8 @@ static bool check_batch(const struct ledger_command *batch, struct error *error)
             error_set(error, "the commands have more than %d lines in total", LIMIT_LINES));
 }
 
-/* A quantity that leaves out the units of orders is negative if the orders exceed the stock. */
+/* A client may report on_hand with the confirmed or backordered units already subtracted. That
+ * number is negative if those units exceed the stock. */
 static bool may_be_negative(const struct ledger_command *command, unsigned number)
 {
     return number == LEDGER_FIELD_on_hand &&
@@ -239,6 +241,8 @@ static bool check_field(const struct ledger_command *command, unsigned number, s
     return false;
 }
 
+/* Validates each field, and some combinations of fields. Sets *since to the first ledger version
+ * that supports the command. */
 static bool check_fields(const struct ledger_command *command, unsigned *since, struct error *error)
 {
     const struct ledger_command_row *row = ledger_command_row(command->kind);
@@ -255,6 +259,7 @@ static bool check_fields(const struct ledger_command *command, unsigned *since, 
     if (missing != 0) {
         return refuse_missing(ledger_first_field(missing), error);
     }
+    /* `set` has one bit for each field that is present. Each iteration clears the lowest bit. */
     for (; set != 0; set &= set - 1) {
         if (!check_field(command, ledger_first_field(set), error)) {
             return false;
@@ -291,6 +296,8 @@ static bool check_force(const struct ledger_command *command, struct error *erro
     return true;
 }
 
+/* Validates the options of a SetStock. A net_of_X flag means that the reported on_hand excludes the
+ * X units. */
 static bool check_observation(const struct ledger_command *command, struct error *error)
 {
     if (command->kind != LEDGER_SET_STOCK) {
@@ -313,6 +320,7 @@ static bool check_observation(const struct ledger_command *command, struct error
 
 static bool check_dry_run(const struct ledger_command *command, struct error *error)
 {
+    /* In an UndoImport, sku and warehouse name the stock level at which a dry run continues. */
     bool has_cursor = command->sku.len != 0 || command->warehouse != 0;
     return command->kind != LEDGER_UNDO_IMPORT || command->dry_run || !has_cursor ||
            error_set(error, "sku and warehouse require dry_run: an undo covers the whole import");
@@ -325,6 +333,7 @@ static bool check_transfer_route(const struct ledger_command *command, struct er
     bool moves = command->kind == LEDGER_TRANSFER || command->kind == LEDGER_SHIP_TRANSFER;
     for (uint32_t i = 0; moves && i < command->line_count; i++) {
         uint32_t from = ledger_warehouse(command->lines[i].warehouse);
+        /* A line that names no warehouse has been normalized to the default warehouse, 1. */
         if (command->from_outside && from != 1) {
             return error_set(
                 error, "line %" PRIu32 " has source warehouse %" PRIu32 ", but from_outside is set",
@@ -341,6 +350,8 @@ static bool check_transfer_route(const struct ledger_command *command, struct er
     return true;
 }
 
+/* Validates the fields that describe the condition of units. The conditions are ordered:
+ * UNSPECIFIED, SELLABLE, and then the unsellable ones (DAMAGED and INSPECTION). */
 static bool check_condition(const struct ledger_command *command, struct error *error)
 {
     if (command->discard && command->condition != LEDGER_CONDITION_UNSPECIFIED) {

@@ -46,7 +46,9 @@ const struct ledger_command_row *ledger_command_row(unsigned kind)
 #define HAS_GRANTS(value)    ((value).count != 0)
 #define HAS_LIMITS(value)    ((value).count != 0)
 
-/* `among` is a constant, so the compiler keeps a few instructions for each of its fields. */
+/* Returns the fields in `among` that are set in the command. The macros expand to one presence test
+ * for every field. Callers pass a constant for `among`, so the compiler removes the tests of all
+ * other fields. The 128-bit result is built in two 64-bit halves. */
 static inline __attribute__((always_inline)) ledger_field_set
 fields_among(const struct ledger_command *command, ledger_field_set among)
 {
@@ -100,6 +102,7 @@ unsigned ledger_choice_since(unsigned field_number, unsigned value)
     return LEDGER_SINCE_LATER;
 }
 
+/* The set of all fields of type CHOICE (enums). The macro adds one `| bit` term for each field. */
 static const ledger_field_set choice_fields = 0
 #define X(number, name, type, member) | (ledger_field_set)(FIELD_##type == FIELD_CHOICE) << (number)
     LEDGER_FIELDS(X, X)
@@ -155,6 +158,8 @@ unsigned ledger_command_since(const struct ledger_command *command, ledger_field
         since < LEDGER_VERSION_SIGNED_STOCK) {
         since = LEDGER_VERSION_SIGNED_STOCK;
     }
+    /* versions[0] is the version that introduced the command, so it always applies. A later element
+     * applies only if the command uses a field that was added in that version. */
     for (size_t i = 0; i < LEDGER_ROW_VERSIONS && row->versions[i].since != 0; i++) {
         if (row->versions[i].since > since && (i == 0 || (fields & row->versions[i].fields) != 0)) {
             since = row->versions[i].since;

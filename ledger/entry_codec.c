@@ -279,6 +279,7 @@ void ledger_command_encode(struct buffer *out, const struct ledger_command *comm
         size_t length_at = out->len;
         write_u32(out, 0);
         ledger_command_write_fields(out, command, fields);
+        /* Overwrite the placeholder with the length of the fields that follow it. */
         struct buffer view = {.data = out->data + length_at, .capacity = 4};
         write_u32(&view, (uint32_t)(out->len - length_at - 4));
     }
@@ -346,7 +347,8 @@ bool ledger_entry_open(struct ledger_entry_reader *reader, struct bytes entry, s
     return true;
 }
 
-/* Searches for the first two bytes of a RegisterNode: its kind, and flags of 0. */
+/* Searches the raw bytes for the start of a RegisterNode: its kind byte, followed by a flags byte
+ * of 0. Other data may contain the same two bytes, so a match is only a possibility. */
 bool ledger_entry_may_register(const struct ledger_entry_reader *reader)
 {
     const uint8_t *end = reader->rest.data + reader->rest.len;
@@ -513,6 +515,7 @@ static void read_fields(struct reader *in, struct ledger_command *command,
             command->kind = LEDGER_OF_LATER_VERSION; /* unknown or out of order */
             return;
         }
+        /* Fields must be in ascending order. Clear this field's bit and all lower bits. */
         expected &= -(LEDGER_FIELD_BIT(number) << 1);
         read_value(&fields, command, number, line_buffer);
     }

@@ -36,6 +36,8 @@ struct ledger_command ledger_command_of_result(struct ledger *ledger,
     if (command->kind == LEDGER_BATCH && result->refused != 0) {
         struct ledger_entry_reader reader = ledger_batch_open(&command->commands);
         struct error decode_error;
+        /* `refused` counts from 1, so the last command decoded into `subject` is the refused
+         * one. */
         while (reader.read < result->refused &&
                ledger_entry_next(&reader, &subject, &ledger->command_lines, &decode_error)) {
         }
@@ -109,7 +111,8 @@ void ledger_execute_batch(struct ledger *ledger, const struct ledger_command *co
     ledger_discard_undo(ledger);
 }
 
-/* Returns the result for the command at index `at`. */
+/* Returns the result for the command at index `at`. batch_result->refused is the 1-based position
+ * of the refused command, or 0 if no single command was refused. */
 static struct ledger_result result_at(const struct ledger *ledger,
                                       const struct ledger_result *batch_result, uint32_t at)
 {
@@ -117,6 +120,8 @@ static struct ledger_result result_at(const struct ledger *ledger,
         return (struct ledger_result){.verdict = LEDGER_BATCH_REFUSED,
                                       .replayed = batch_result->replayed};
     }
+    /* Individual results exist only for a batch that has just succeeded. For a refusal or a
+     * replayed retry, the command gets the result of the whole batch. */
     assert(batch_result->verdict != LEDGER_OK || batch_result->replayed ||
            at < ledger->batch.count);
     struct ledger_result command_result =

@@ -1,17 +1,18 @@
-/*
- * command.h - the structure that all commands share. ledger_execute_NAME builds a context on the
+/* command.h - the structure that all commands share. ledger_execute_NAME builds a context on the
  * stack and runs two steps.
  *
- * `check` loads the records that it needs into the context and returns the verdict. It writes
+ * 1. `check` loads the records that it needs into the context and returns the verdict. It writes
  * nothing, and tests for refusals in order of precedence. Its helpers return LEDGER_OK if they find
  * no reason to refuse.
  *
- * `apply` runs if ledger_should_apply returns true. It cannot refuse, and asserts the conditions
- * that `check` established. Only the limits on a command's effect are tested afterwards, and roll
- * it back (stock/limits.h).
+ * 2. `apply` runs if ledger_should_apply returns true. It cannot refuse, and asserts the conditions
+ * that `check` established.
  *
- * Neither step handles storage errors, which are sticky (state.h).
- */
+ * One kind of refusal comes later: the limits on a command's effect (stock/limits.h) are tested
+ * after `apply`. If the command exceeds one, its changes are rolled back.
+ *
+ * Neither step handles storage errors. The ledger remembers the first error, and fails the whole
+ * entry (state.h). */
 #ifndef LEDGER_COMMANDS_COMMAND_H
 #define LEDGER_COMMANDS_COMMAND_H
 

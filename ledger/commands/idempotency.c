@@ -126,6 +126,7 @@ static void write_unplaced(struct buffer *fields, const struct ledger_command *c
     for (uint32_t i = 0; i < command->line_count; i++) {
         const struct ledger_line *line = &command->lines[i];
         if (line->warehouse == 0) {
+            /* `| 1` makes the weight odd, so the product is never 0 for a quantity other than 0. */
             units += (uint64_t)line->quantity * (hash128_of(line->sku).low | 1);
         }
     }
@@ -253,6 +254,8 @@ static void replay_result(struct ledger *ledger, const struct request_record *re
                               "time; check that requested_at is in UTC";
             return;
         }
+        /* The record does not store when the request was refused. Derive that from its purge
+         * time. */
         int64_t checked_at_ms = ledger_time_of_retention(ledger, record->purge_ms) -
                                 ledger->state.settings.request_retention;
         ledger_explain_untimely(ledger, command, checked_at_ms, result);
@@ -264,9 +267,12 @@ static uint64_t owner_of(const struct ledger_command *command)
     return command->authenticated ? shared_id_owner(command->actor) : 0;
 }
 
-/* Loads the record of the request that the command retries or, failing that, of a conflicting
- * request with the same id. Returns false if there is neither. Sets ledger->is_id_taken if the id's
- * first request is a different command of another user. */
+/* Looks up the command's request id, and loads the first of these records that exists:
+ * - The record with the same id and the same fields. The command is a retry of that request.
+ * - A record with the same id and other fields that conflicts with the command.
+ * Returns false if there is neither. A request of another authenticated user does not conflict. In
+ * that case ledger->is_id_taken is set, so that the result is stored under a key for this user
+ * (shared_ids.h). */
 static bool load_request(struct ledger *ledger, const struct ledger_command *command,
                          struct request_record *record)
 {

@@ -39,8 +39,9 @@ bool ledger_should_store_request(const struct ledger *ledger, const struct ledge
 void ledger_store_request(struct ledger *ledger, const struct ledger_command *command,
                           const struct ledger_result *result);
 
-/* Stores the result of an order command that its order cannot recognize as a retry, unless the
- * result will be stored anyway. */
+/* Stores the result of a command on an existing order. The order remembers only the request that
+ * created it, so later requests need a record of their own. Does nothing if
+ * ledger_should_store_request is true, because the result is then stored anyway. */
 void ledger_store_order_request(struct ledger *ledger, const struct ledger_command *command,
                                 const struct ledger_result *result);
 

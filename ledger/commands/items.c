@@ -2,7 +2,7 @@
  * items.c - PutItem, and the record and index rows that it maintains.
  *
  *   ITEM       sku -> format u8, updated i64, name, barcode
- *   ITEM_INDEX term, sku -> the row mark
+ *   ITEM_INDEX term, sku -> a constant placeholder (only the key matters)
  */
 #include "ledger/item.h"
 
@@ -13,7 +13,8 @@
 #include "records/record_parts.h"
 #include "records/store_access.h"
 
-/* Eight bytes of text cause at most four index rows, which cost about as much as an order line. */
+/* The work of a log entry is measured in order lines. Eight bytes of text cause at most four index
+ * rows, which cost about as much as one such line. */
 #define TEXT_BYTES_PER_LINE 8
 
 _Static_assert(1 + sizeof(struct item_term) + LIMIT_ID_BYTES <=
@@ -202,6 +203,7 @@ void item_terms_of(const struct item_record *item, struct item_terms *terms)
     struct bytes barcode = item->barcode;
     struct item_word word;
     terms->count = 0;
+    /* Takes all words of the name, and then all words of the barcode. */
     while (item_next_word(&name, &word) || item_next_word(&barcode, &word)) {
         add_term(terms, item_word_term(&word));
     }

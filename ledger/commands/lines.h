@@ -26,7 +26,7 @@ struct summed_line {
     int64_t backordered;         /* the part of `quantity` that is to be backordered */
     int64_t confirmed;           /* the part that stays confirmed until it is sold (deduct_now.c) */
     struct stock_slot *stock;    /* NULL until ledger_load_stocks */
-    struct order_line *selected; /* set by ledger_select_units and ledger_merge_lines */
+    struct order_line *selected; /* the order's line for the same stock level, once matched */
 };
 
 /* The minimum encoded sizes of a command and of a line (entry_codec.c). They bound the number of

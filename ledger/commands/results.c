@@ -108,6 +108,7 @@ static struct ledger_line *relink_order_lines(struct ledger_line *line, uint32_t
 
 void results_settle(struct results *results)
 {
+    /* Walk the copied texts in exactly the order in which results_add appended them. */
     const uint8_t *text = results->texts.data;
     struct ledger_failed_line *line = results->lines;
     struct ledger_line *order_line = results->order_lines;

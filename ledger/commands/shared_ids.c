@@ -1,4 +1,8 @@
-/* shared_ids.c - the keys and aliases of secondary requests. See shared_ids.h. */
+/* shared_ids.c - the records of secondary requests. A request is secondary if another user has
+ * already used its id for a different command. It has two records, with hashes in hexadecimal:
+ * - The result, under the key: 0xff, hash of the id, 'u', hash of the user (the owner).
+ * - An alias that names the owner, under the key: 0xff, hash of the id, 'f', hash of the command's
+ *   fields. */
 #include "shared_ids.h"
 
 #include <inttypes.h>
@@ -18,6 +22,7 @@ enum {
 
 uint64_t shared_id_owner(struct bytes user)
 {
+    /* Never 0, which means "no owner". */
     return hash128_of(user).low | 1;
 }
 
@@ -132,6 +137,8 @@ bool ledger_load_shared_request(struct ledger *ledger, struct bytes request_id,
     if (!has_alias && owner == 0) {
         return false;
     }
+    /* An alias means that a request with these fields exists, and names its owner. Without one,
+     * look for another request of the caller with this id. */
     make_result_key(&key, prefix, has_alias ? record->owner : owner);
     bool found = load(ledger, &key, record);
     if (has_alias && !found) {

@@ -1,6 +1,14 @@
-/*
- * ledger_time.c - see ledger_time.h.
- */
+/* ledger_time.c - advances ledger time, and handles wrong clocks. ledger_time.h states the rules.
+ * The terms used here are:
+ * - Ledger time: the replicated clock, set from the timestamps of log entries.
+ * - Wall offset: the clocks of the voting nodes minus ledger time. It is normally 0.
+ * - Lead: how far ledger time is ahead of those clocks.
+ * - Outage credit: a step of ledger time that does not count against holds.
+ * - Jump: an outage credit of more than LIMIT_CLOCK_STEP_MS. It counts as elapsed time only if an
+ *   operator confirmed it.
+ * - Rewind: a correction that sets ledger time back.
+ * - Retention time: the clock by which records are purged (records/time_record.h).
+ * - Margin: LEDGER_REQUEST_MARGIN_MS, the allowed error of a client's clock. */
 #include "commands/admin/ledger_time.h"
 
 #include <assert.h>
@@ -82,6 +90,7 @@ int64_t ledger_order_spare_ms(const struct ledger *ledger)
 
 /* ---- elapsed time ---- */
 
+/* Returns how much of the jump does not count as elapsed time. */
 static int64_t uncounted_size(const struct time_jump *jump)
 {
     return jump->is_confirmed ? 0 : jump->to_ms - jump->from_ms;
@@ -100,7 +109,8 @@ int64_t ledger_elapsed_ms(const struct ledger *ledger, int64_t since_ms)
     return elapsed_ms;
 }
 
-/* Returns the earliest time since which no more than elapsed_ms has elapsed. */
+/* Returns the ledger time that lies elapsed_ms in the past, not counting unconfirmed jumps. This is
+ * the inverse of ledger_elapsed_ms. */
 static int64_t time_before(const struct ledger *ledger, int64_t elapsed_ms)
 {
     int64_t time_ms = ledger_now_ms(ledger) - elapsed_ms;
@@ -113,6 +123,8 @@ static int64_t time_before(const struct ledger *ledger, int64_t elapsed_ms)
     return time_ms;
 }
 
+/* Returns whether the ledger was created at most age_ms ago. Returns false if its age is
+ * unknown. */
 static bool is_younger_than(const struct ledger *ledger, int64_t age_ms)
 {
     return ledger->times.born_ms != 0 &&
@@ -178,6 +190,8 @@ bool ledger_accepts_request_time(const struct ledger *ledger, int64_t requested_
         requested_at_ms > latest_ms + larger(ledger->wall_offset_ms, 0)) {
         return false;
     }
+    /* The request must be recent enough by ledger time, or lie within the same window measured by
+     * the voters' clocks. */
     return requested_at_ms >= oldest_kept_request_ms(ledger, life_ms) ||
            (requested_at_ms >= oldest_by_clocks_ms(ledger, life_ms) &&
             requested_at_ms <= latest_ms - accepted_lead_ms(ledger));
@@ -237,6 +251,7 @@ static void refuse_requests_before(struct ledger *ledger, int64_t time_ms)
 static void set_wall_offset(struct ledger *ledger, int64_t offset_ms, bool is_known)
 {
     ledger->wall_offset_ms = offset_ms;
+    /* The clocks are no longer behind, so stop accepting a lead. */
     if (offset_ms >= 0 && is_known && ledger->times.accepted_lead_ms != 0) {
         ledger->times.accepted_lead_ms = 0;
         save_times(ledger);
@@ -248,6 +263,10 @@ static void set_wall_offset(struct ledger *ledger, int64_t offset_ms, bool is_kn
     if (offset_ms >= 0 || accepted_lead_ms(ledger) != 0) {
         return;
     }
+    /* The clocks are behind by a lead that is not accepted yet. A ledger that is younger than the
+     * request retention has purged no request, so it can always accept the lead. An older ledger
+     * needs a known cause for the lead, and must still have the records of requests made at
+     * wall_ms. */
     int64_t wall_ms = ledger_now_ms(ledger) + offset_ms;
     int64_t life_ms = ledger_request_life_ms(ledger, wall_ms);
     if (!is_younger_than(ledger, life_ms)) {
@@ -264,8 +283,10 @@ static void set_wall_offset(struct ledger *ledger, int64_t offset_ms, bool is_kn
 
 /* ---- times in commands ---- */
 
-/* Converts a time that is ahead of ledger time, but not ahead of the voters' clocks. A movement is
- * treated as occurring now, so that no observation offsets it. */
+/* Converts a time from the voters' clocks, which are ahead of ledger time. Only a time that is too
+ * far in the future for the ledger, but not for those clocks, is changed. The time of an
+ * observation (a report of the stock on hand) is moved back by the offset. The time of a movement
+ * becomes the present, so that no earlier observation is assumed to include the movement. */
 static void convert_from_ahead(const struct ledger *ledger, int64_t *time_ms, bool is_movement)
 {
     int64_t ahead_ms = *time_ms - ledger_now_ms(ledger) - LIMIT_TIME_AHEAD_MS;
@@ -296,6 +317,8 @@ static bool sender_follows_voters(const struct ledger *ledger, const struct ledg
     if (command->requested_at_ms == 0) {
         return offset_ms > 0 || gap_causing_lead(ledger, -offset_ms).from_ms != 0;
     }
+    /* The sender must be closer to the voters' clocks than to ledger time. If those clocks are
+     * behind, it must also be within the margin of them. */
     if (offset_ms > 0) {
         return sender_offset_ms >= offset_ms / 2;
     }

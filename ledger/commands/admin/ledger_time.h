@@ -1,19 +1,18 @@
-/*
- * ledger_time.h - advancing ledger time, and the rules for wrong clocks from ledger version 5 on.
+/* ledger_time.h - advancing ledger time, and the rules for wrong clocks from ledger version 5 on.
+ * Ledger time is the replicated clock, set from the timestamps of log entries.
  * docs/internals/replication.md explains the design.
- *
- * - An outage credit of more than LIMIT_CLOCK_STEP_MS is a "jump". Unless an operator confirmed it,
- *   a jump is not elapsed time, so it counts toward no retention period and expires no token.
- * - A request is accepted as new only if no record of an earlier attempt can have been purged.
- * - While the voters' clocks differ from ledger time, either may be right, so the ledger serves
- *   clients whose clocks agree with either.
+ * - An outage credit is a step of ledger time that does not count against holds. A credit of more
+ *   than LIMIT_CLOCK_STEP_MS is a "jump". Unless an operator confirmed it, a jump is not elapsed
+ *   time, so it counts toward no retention period and expires no token.
+ * - A request is accepted as new only if the record of any earlier attempt would still exist.
+ * - The clocks of the voting nodes may differ from ledger time. Either may be right, so the ledger
+ *   serves clients whose clocks agree with either.
  * - An entry's header can set ledger time back. This is a "rewind".
- * - A client's clock may have been ahead together with ledger time. Its requests become valid again
- *   when the correct time reaches their timestamps, so their records are kept until then.
- *
+ * - If a client's clock was ahead together with ledger time, its requests have timestamps in the
+ *   future. Those requests become valid again when the correct time catches up, so their records
+ *   are kept until then.
  * Below version 5 there are no jumps, rewinds or offsets, and these functions reduce to differences
- * of ledger time.
- */
+ * of ledger time. */
 #ifndef LEDGER_COMMANDS_ADMIN_LEDGER_TIME_H
 #define LEDGER_COMMANDS_ADMIN_LEDGER_TIME_H
 
@@ -43,8 +42,8 @@ bool ledger_request_outlasts_order(const struct ledger *ledger,
 /* Returns the retention time after which an order that is closed now may be purged. */
 int64_t ledger_order_purge_ms(const struct ledger *ledger, int64_t created_ms);
 
-/* Converts as_of, counted_at and occurred_at to ledger time. Does nothing unless the voters' clocks
- * differ from ledger time and the sender's clock agrees with the voters. */
+/* Converts as_of, orders_until, counted_at and occurred_at to ledger time. Does nothing unless the
+ * voters' clocks differ from ledger time and the sender's clock agrees with the voters. */
 void ledger_convert_command_times(const struct ledger *ledger, struct ledger_command *command);
 
 #endif

@@ -38,14 +38,16 @@ bool ledger_has_unplaced_changes(const struct ledger *ledger)
 /* The state of the scan for one batch of old rows. */
 struct old_rows {
     const struct ledger *ledger;
-    struct buffer *found; /* key, time and order id of each row found */
-    struct ledger_position end;
-    uint32_t left; /* number of rows that the batch may still examine */
-    bool has_more;
-    struct ledger_key next;
+    struct buffer *found;       /* key, time and order id of each row found */
+    struct ledger_position end; /* rows before this position are from ledger version 1 */
+    uint32_t left;              /* number of rows that the batch may still examine */
+    bool has_more;              /* the scan stopped before the end of the history */
+    struct ledger_key next;     /* if has_more: the key at which to resume */
     struct error *error;
 };
 
+/* Scan callback. Leaves has_more true if it stops the scan, and false if it accepts the row. A scan
+ * that runs to the end of the history therefore ends with has_more false. */
 static bool collect_old_row(void *context, struct bytes key, struct bytes value)
 {
     struct old_rows *rows = context;

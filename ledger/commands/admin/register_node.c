@@ -1,5 +1,6 @@
 /*
  * register_node.c - RegisterNode: binds a node id to the first incarnation that registers under it.
+ * An incarnation is a number that identifies one lifetime of a node's data directory.
  *
  * A node that returns with a different incarnation is refused. It has lost its disk, and with it
  * the votes and log entries that the cluster relies on.
@@ -120,6 +121,8 @@ static bool collect_node(void *context, struct bytes key, struct bytes value)
 
 bool ledger_remove_node_registrations(struct ledger *ledger, struct error *error)
 {
+    /* A scan callback must not change the store, so collect the records first. Each record's hash
+     * is needed to subtract the record from the state digest. */
     struct node_hashes nodes = {0};
     ledger_scan(ledger, LEDGER_KIND_NODE, bytes_of(NULL, 0), bytes_of(NULL, 0), collect_node,
                 &nodes);

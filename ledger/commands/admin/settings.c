@@ -238,8 +238,8 @@ struct ledger_request_floor ledger_next_floor(const struct ledger *ledger)
 {
     int64_t now_ms = ledger_now_ms(ledger);
     int64_t life_ms = ledger->state.settings.request_retention;
-    /* Keep the previous floor's retention if a request from before that floor could otherwise be
-     * accepted as new. */
+    /* If requests from before the previous floor are still young enough to be accepted, the new
+     * floor covers them too. It must then use the shorter retention that applies to them. */
     if (ledger->state.request_floor.before_ms != 0 &&
         ledger_elapsed_ms(ledger, ledger->state.request_floor.before_ms -
                                       LEDGER_REQUEST_MARGIN_MS) <= life_ms) {

@@ -118,6 +118,8 @@ bool ledger_trimmed_history(const struct ledger *ledger, struct ledger_position 
 int64_t ledger_incomplete_until_ms(const struct ledger *ledger, bool by_stock, int64_t since_ms)
 {
     const struct trimmed_record *trimmed = &ledger->trimmed;
+    /* A search by stock level misses only purged rows. Other searches use the change feed, which
+     * also lacks the rows of ledger version 1 until they have been backfilled. */
     int64_t until_ms =
         by_stock || trimmed->old_end_ms == 0 ? trimmed->last_ms : trimmed->old_end_ms;
     return since_ms <= until_ms ? until_ms : 0;
@@ -134,6 +136,8 @@ bool ledger_history_waits(const struct ledger *ledger)
 static bool is_due(struct ledger *ledger, int64_t time_ms, uint64_t index)
 {
     const struct ledger_settings *settings = &ledger->state.settings;
+    /* `now - elapsed` is time_ms, moved forward by any clock jumps that do not count as elapsed
+     * time. */
     int64_t due_ms = ledger_now_ms(ledger) - ledger_elapsed_ms(ledger, time_ms) +
                      settings->history_retention + 1;
     if (due_ms > ledger_now_ms(ledger)) {
@@ -154,10 +158,11 @@ struct oldest {
     struct buffer *record; /* empty if there is no record */
     struct ledger_position last;
     bool is_only;     /* no newer record exists */
-    bool has_summary; /* set by `measure_oldest` */
+    bool has_summary; /* the record stores its rows' last time and total hash */
     bool damaged;
 };
 
+/* Copies the first record of the scan. A second call only shows that a newer record exists. */
 static bool visit_oldest(void *context, struct bytes key, struct bytes value)
 {
     struct oldest *oldest = context;
@@ -245,6 +250,8 @@ static bool purge_due_records(struct ledger *ledger, uint32_t left)
             !is_due(ledger, time_ms, oldest.last.index)) {
             return has_trimmed;
         }
+        /* The record is due but exceeds the budget. A due time of 0 makes the next entry
+         * continue. */
         if (has_trimmed && count > left) {
             ledger->history_due_ms = 0;
             return true;

@@ -207,6 +207,7 @@ static void apply_add_token(struct ledger *ledger, const struct ledger_command *
     struct user_record *user = &slot->record;
     struct ledger_key key;
     int64_t now_ms = ledger_now_ms(ledger);
+    /* Drop the expired tokens, last first, because drop_token shifts the later ones down. */
     for (uint32_t i = user->token_count; i > 0; i--) {
         if (is_expired(ledger, &user->tokens[i - 1])) {
             drop_token(ledger, user, i - 1);

@@ -78,6 +78,7 @@ static void set_enabled(struct ledger *ledger, const struct ledger_command *comm
         ledger_put_row(ledger, &row);
     }
     key_cache_invalidate(&ledger->disabled_keys);
+    /* After enabling this warehouse, look in the store for another one that is still disabled. */
     ledger->state.has_disabled_warehouse = !enabled || ledger_has_any(ledger, LEDGER_KIND_DISABLED);
     if (ledger_has(ledger, FEATURE_AVAILABILITY_HISTORY)) {
         ledger_record_warehouse(ledger, warehouse, enabled, command);

@@ -63,7 +63,8 @@ struct count_line_slot *ledger_load_count_line(struct ledger *ledger,
     return slot;
 }
 
-/* Adds the line to the totals if `by` is 1, or subtracts it if `by` is UINT32_MAX (-1). */
+/* Adds the line to the totals if `by` is 1. Subtracts it if `by` is UINT32_MAX, which acts as -1 in
+ * unsigned arithmetic. */
 static void add_to_totals(struct count_totals *totals, const struct count_line *line, uint32_t by)
 {
     totals->lines += by;
@@ -82,6 +83,7 @@ void ledger_save_count_line(struct ledger *ledger, struct count_slot *count, str
         add_to_totals(&record->totals, &slot->record, UINT32_MAX);
     }
     add_to_totals(&record->totals, line, 1);
+    /* waiting_from is a lower bound on the SKUs that are counted but not yet posted. */
     if (line->is_counted && !line->is_posted && bytes_compare(sku, record->waiting_from) < 0) {
         record->waiting_from = sku;
     }
@@ -202,6 +204,8 @@ struct purged_lines {
     bool more;
 };
 
+/* Collects up to LIMIT_TRIMMED_COUNT_LINES lines to purge. One further line is appended but not
+ * counted, so that the caller learns where the next purge starts. */
 static bool collect_line(void *context, struct bytes key, struct bytes value)
 {
     struct purged_lines *lines = context;

@@ -1,7 +1,8 @@
 /*
  * count_post.c - PostCount: applies counted lines to the stock levels, all of them or none.
  *
- * Each line is an observation at the time when it was counted (observation.h), so sales and
+ * Each line is an observation (observation.h): it states how many units were there at the time when
+ * they were counted. Later movements are applied on top of it, so sales and
  * transfers can continue during a count. For a count that was opened before ledger version 4, each
  * line instead applies the difference computed when the line was submitted. If the command names no
  * lines, it posts up to LIMIT_LINES unposted lines, and closes the count when none are left.
@@ -68,6 +69,10 @@ static void load_unposted(struct count_command *post)
 
 /* ---- check ---- */
 
+/* Returns whether the line must be counted again. That is the case if:
+ * - SubmitCount already found it unusable, and set its version to 0.
+ * - Another count or a SetStock has corrected the stock level since the line was counted.
+ * - The count is strict, and the stock level has changed at all. */
 static bool is_stale(const struct count_record *count, const struct count_line *line,
                      const struct stock_record *stock)
 {
@@ -92,6 +97,8 @@ const char *ledger_review_count_line(struct ledger *ledger, const struct count_r
         return "a stock level was corrected after it was counted (or changed, in a strict count); "
                "count it again";
     }
+    /* Sum the changes that were booked after the line was submitted, but are dated before it was
+     * counted. They change the quantity that should have been found. */
     const char *refusal = count->observes ? ledger_sum_dated(ledger, level, range, &sums) : NULL;
     if (refusal != NULL) {
         return refusal;
@@ -120,18 +127,22 @@ static struct observation observation_of(const struct count_command *post,
     return observation;
 }
 
+/* Returns whether the sender of PostCount is known to be someone other than the contributor. */
 static bool may_approve(const struct count_command *post, struct bytes contributor)
 {
     return post->command->actor.len != 0 && contributor.len != 0 &&
            !ledger_is_same_person(post->ledger, post->command, contributor);
 }
 
+/* Returns true if the line's correction is large enough to need approval, and the sender may not
+ * give it. The sender must differ from everyone who counted the line. */
 static bool needs_other_approver(const struct count_command *post, const struct stock_slot *level,
                                  const struct count_line *line)
 {
     int64_t change = line->counted - line->expected;
     if (ledger_has(post->ledger, FEATURE_SIGNED_STOCK)) {
-        change += level->record.observed.shortfall; /* the count replaces it */
+        /* A shortfall means that the books are below zero. The count corrects that part too. */
+        change += level->record.observed.shortfall;
     }
     if (post->ledger->state.settings.larger_adjustments_wait == 0 ||
         !ledger_exceeds_adjustment_limit(post->ledger, change)) {
@@ -262,6 +273,8 @@ static void apply(struct count_command *post)
     if (post->command->line_count != 0) {
         return;
     }
+    /* The lines were posted in SKU order, so the next PostCount can start its scan at the last
+     * one. */
     if (lines->count > 0) {
         count->waiting_from = lines->items[lines->count - 1].sku;
     }
@@ -271,7 +284,8 @@ static void apply(struct count_command *post)
     }
 }
 
-/* Lets an undo name the stock levels whose lines its import has made stale. */
+/* Records the lines that are stale in a stock level that an import has observed. If that import is
+ * undone, the undo can then report which stock levels have missed a count. */
 static void note_stale_lines(struct count_command *post)
 {
     for (uint32_t i = 0; i < post->lines->count; i++) {

@@ -46,12 +46,15 @@ static const char *add_shelf(struct count_command *submit, const struct stock_sl
                "the line still holds only the first quantity, which posting would apply; count all "
                "shelves again and submit the total in its place";
     }
+    /* If the earlier shelf is stale, so is the sum. Version 0 makes PostCount refuse the line. */
     if (ledger_review_count_line(submit->ledger, &submit->count->record, level, &earlier) != NULL) {
         line->version = 0;
     }
     return refusal;
 }
 
+/* Sets the line's expected quantity from the history. `earlier` is the stored line that this one
+ * adds to, or a zeroed line. Returns NULL, or a message that explains the refusal. */
 static const char *observe_line(struct count_command *submit, const struct stock_slot *level,
                                 const struct count_line *earlier, struct count_line *line)
 {
@@ -62,6 +65,7 @@ static const char *observe_line(struct count_command *submit, const struct stock
     if (refusal == NULL) {
         refusal = ledger_expected_at(submit->ledger, level, line->counted_ms, 0, &line->expected);
     }
+    /* In a strict count, any change since the time of counting makes the line stale (version 0). */
     if (submit->count->record.strict && line->expected != level->record.on_hand) {
         line->version = 0;
     }
@@ -73,6 +77,8 @@ static const char *observe_line(struct count_command *submit, const struct stock
 static const char *add_contributor(struct ledger *ledger, const struct count_line *earlier,
                                    struct count_line *line)
 {
+    /* The new line replaces earlier->actor with the current actor. The earlier actor must therefore
+     * join the contributors, unless it is the same person or is already among them. */
     bool is_listed = bytes_equal(earlier->actor, line->actor);
     uint32_t count = 1;
     for (struct reader names = reader_of(earlier->contributors); reader_left(&names) > 0; count++) {
@@ -135,6 +141,8 @@ static enum ledger_verdict check_time(struct submission *submit)
     bool keeps_time =
         submit->base.count->record.observes && ledger_has(ledger, FEATURE_EXACT_COUNT_LINES);
     submit->counted_ms = ledger_time_or_now(ledger, given_ms);
+    /* Under the rules of older ledger versions, a time before the opening is raised to the
+     * opening. */
     if (given_ms != 0 && given_ms <= now_ms && !keeps_time) {
         submit->counted_ms = larger(given_ms, opened_ms);
     }
@@ -245,6 +253,7 @@ static void set_warning_message(const struct submission *submit)
             "; counted_at is just before the count was opened, so the opening time was used");
     }
     if (text.len != 0) {
+        /* Each part begins with "; ". Skip those two bytes of the first part. */
         snprintf(ledger->message, sizeof ledger->message, "%.*s", (int)text.len - 2,
                  (const char *)text.data + 2);
         submit->base.result->message = ledger->message;

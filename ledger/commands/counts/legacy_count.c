@@ -1,7 +1,8 @@
 /*
  * legacy_count.c - SubmitCount for a count that was opened before ledger version 4.
  *
- * The lines of such a count are not observations. A line's expected quantity is the on_hand that
+ * Unlike in newer counts, a line is not adjusted for changes that are reported afterwards.
+ * A line's expected quantity is the on_hand that
  * was booked when it was counted, and ignores movements that are booked late. A line that adds up
  * several shelves keeps the time of the first submission.
  */
@@ -27,7 +28,8 @@ static bool read_first_change(void *context, struct bytes sku, uint32_t warehous
 /* The search below is charged to the entry's work budget as this many order lines. */
 enum { SEARCH_LINES = 50 };
 
-/* Uses a binary search in the change feed, starting at the index where the count was opened. */
+/* Returns the first log index whose history rows are later than counted_ms. Uses a binary search in
+ * the change feed, starting at the index where the count was opened. */
 uint64_t legacy_count_later_index(struct ledger *ledger, const struct count_record *count,
                                   int64_t counted_ms)
 {
@@ -67,6 +69,8 @@ static bool read_first_row(void *context, struct bytes key, struct bytes value)
     return false;
 }
 
+/* Returns the stock level's on_hand just before the log entry `index`. This is the "before" value
+ * of the first history row from that entry on, or the current on_hand if there is no such row. */
 static int64_t on_hand_before(struct ledger *ledger, const struct stock_slot *level, uint64_t index)
 {
     const struct stock_record *stock = &level->record;
@@ -88,6 +92,8 @@ void legacy_count_complete_line(const struct count_command *submit, const struct
 {
     const struct stock_record *stock = &level->record;
     line->expected = on_hand_before(submit->ledger, level, later_index);
+    /* Version 0 marks the line as stale, so that it cannot be posted. A line is stale if the stock
+     * level was counted again later or, in a strict count, has changed at all. */
     if (stock->counted_ms > line->counted_ms ||
         (submit->count->record.strict && line->expected != stock->on_hand)) {
         line->version = 0;

@@ -32,17 +32,22 @@ void ledger_check_backorder(const struct ledger *ledger, struct summed_line *lin
     if (line->reason == LEDGER_VERDICT_UNSPECIFIED) {
         return;
     }
-    /* A SKU that is no longer for sale accepts no new backorders, but existing ones remain. */
+    /* The units that are already promised to other orders, and count against the limit. */
     int64_t other_backorders = stock->record.backordered - own.backordered;
-    if (ledger_has(ledger, FEATURE_OVERCOMMIT_IS_BACKORDER)) { /* these are promised too */
+    if (ledger_has(ledger, FEATURE_OVERCOMMIT_IS_BACKORDER)) { /* held units that are missing */
         other_backorders += stock_overcommitted(&stock->record);
     }
+    /* `allowance` is the most that this line may backorder. `own` holds the units that the order,
+     * or the order that it replaces, already has. If the line was refused only for lack of stock,
+     * it may use whatever other orders leave of the limit. For any other refusal, such as a SKU
+     * that is no longer for sale, it may only keep its own backorders. It may always keep those. */
     int64_t allowance = line->reason == LEDGER_INSUFFICIENT_STOCK
                             ? stock->record.backorder_limit - other_backorders
                             : own.backordered;
     allowance = allowance > own.backordered ? allowance : own.backordered;
     int64_t missing = line->quantity - line->available;
     if (missing > allowance) {
+        /* The line stays refused. Report the largest quantity that would have been accepted. */
         line->available += allowance;
         return;
     }

@@ -20,6 +20,8 @@ static enum ledger_verdict check(struct order_context *cancel)
         return LEDGER_OK;
     }
     ledger_check_returns(cancel);
+    /* The lines now list the sold units to return. A closed order without any has nothing to
+     * undo. */
     cancel->result->replayed =
         cancel->order->record.state != ORDER_ACTIVE && cancel->lines->count == 0;
     return ledger_lines_verdict(cancel->ledger, cancel->lines, cancel->result);

@@ -26,6 +26,7 @@ static enum ledger_verdict check(struct order_context *confirm)
     }
     bool is_closed = order->state != ORDER_ACTIVE;
     if (is_closed && !(confirm->command->reacquire && ledger_can_reacquire(confirm))) {
+        /* For an order that was confirmed and then sold in full, a repeated Confirm is a replay. */
         return ledger_check_closed(confirm, order->confirmed_ms != 0);
     }
     if (!is_closed && order->confirmed_ms != 0) {
@@ -49,6 +50,7 @@ static void reacquire(const struct order_context *confirm)
     struct order_slot *order = confirm->order;
     assert(confirm->command->reacquire && confirm->lines != NULL && confirm->lines->count > 0);
     order->record.confirmed_ms = confirm->confirmed_ms;
+    /* The expiry of 0 is ignored, because the order is confirmed. */
     ledger_open_order(confirm->ledger, order, 0);
     for (uint32_t i = 0; i < confirm->lines->count; i++) {
         const struct summed_line *line = &confirm->lines->items[i];

@@ -60,6 +60,8 @@ void ledger_update_to_cover_row(struct ledger *ledger, struct stock_slot *slot)
     }
     ledger->has_to_cover = true;
     write_bytes16(&ledger->to_cover, ledger_key_bytes(&row));
+    /* If earlier entries left stock levels over, the next scan starts at `from`. It must include
+     * this row. */
     if (from->len != 0 && bytes_compare(ledger_key_bytes(&row), ledger_key_bytes(from)) < 0) {
         *from = row;
     }
@@ -206,6 +208,8 @@ static struct stock_slot *find_oldest(const struct covering *covering)
     struct stock_slot *oldest = NULL;
     for (uint32_t i = 0; i < covering->levels->count; i++) {
         struct stock_slot *stock = covering->levels->items[i].stock;
+        /* The stored position may be only a lower bound. If even that bound is not older, the
+         * lookup can be skipped. Otherwise find the exact position and compare again. */
         if (stock->to_cover && is_older(stock, oldest)) {
             refresh_queue_head(covering, stock);
             oldest = is_older(stock, oldest) ? stock : oldest;
@@ -256,6 +260,7 @@ static void cover_line(struct covering *covering, const struct order_slot *order
     units = units < line->backordered ? units : line->backordered;
     const struct line_change change = {.op = HISTORY_COVER, .backordered = -units};
     assert(units > 0);
+    /* A line that is covered in full leaves the queue, so the head must be looked up again. */
     stock->is_queue_head_exact = units < line->backordered;
     ledger_touch(covering->ledger, COVERED_LINE_COST);
     ledger_change_line(covering->ledger, order, line, &change);

@@ -28,9 +28,9 @@
 #include "commands/orders/order.h"
 #include "commands/stock/movement.h"
 
-/* For a shipment that left before its confirmed order was released, returns the time of that
- * release. The release never really happened, so it must be taken back as of that time. Returns 0
- * for any other Deduct. */
+/* Handles a shipment that is reported late: the goods left, and the confirmed order was then
+ * released by mistake. Returns the time of that release, so that the hold can be restored as of
+ * that time. Returns 0 for any other Deduct. */
 static int64_t mistaken_release_ms(const struct order_context *deduct,
                                    const struct summed_line *line)
 {
@@ -48,8 +48,10 @@ static int64_t mistaken_release_ms(const struct order_context *deduct,
     return deduct->command->occurred_at_ms < released_ms ? released_ms : 0;
 }
 
-/* Returns whether the newest observation can reflect the shipment of the line. It cannot reflect
- * that of backordered units, or of units that it left out because their order was confirmed. */
+/* An observation is a count or SetStock that reported the units on hand. If the goods left before
+ * the newest observation, on_hand may already reflect the shipment. Returns false if that is
+ * impossible: the units were backordered, or the observed quantity excluded them anyway because
+ * their order was confirmed. */
 static bool may_be_observed(const struct order_context *deduct, const struct summed_line *line)
 {
     const struct order_record *order = &deduct->order->record;
@@ -120,11 +122,14 @@ static void deduct_line(const struct order_context *deduct, const struct summed_
                                  .stock = line->stock,
                                  .deducted = line->quantity};
     if (deduct->order->record.state == ORDER_ACTIVE) {
+        /* Any units beyond those held come out of the backorder, so this delta is 0 or negative. */
         change.backordered = smaller(order_line_held(order_line) - line->quantity, 0);
         assert(change.backordered == 0 || deduct->command->force);
     } else if (mistaken_release_ms(deduct, line) == 0) {
         line_change_reacquire(&change, order_line, line->quantity);
     } else {
+        /* Restore the hold as of the mistaken release. The units are then deducted from it
+         * below. */
         struct line_change hold = {.op = HISTORY_RESERVE,
                                    .command = deduct->command,
                                    .stock = line->stock,
@@ -145,7 +150,8 @@ static void apply(const struct order_context *deduct)
     for (uint32_t i = 0; i < deduct->lines->count; i++) {
         deduct_line(deduct, &deduct->lines->items[i]);
     }
-    /* The order is about to get a new closed_ms, and more of it may be reacquired later. */
+    /* Closing the order again overwrites closed_ms. Save the time at which the hold ended, because
+     * mistaken_release_ms needs it if more units are reacquired later. */
     if (reacquires && record->confirmed_ms != 0 && record->released_ms == 0 &&
         ledger_has(deduct->ledger, FEATURE_SIGNED_STOCK)) {
         record->released_ms = record->closed_ms;

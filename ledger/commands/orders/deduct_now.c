@@ -35,9 +35,10 @@ static enum ledger_verdict check_existing(struct order_context *sale)
     return LEDGER_OK;
 }
 
-/* Returns how many of the replaced order's units stay confirmed until a backdated sale is posted.
- * They stopped being confirmed when the sale occurred, not when it is recorded. They must therefore
- * leave `confirmed` in the sale's backdated history row, as in a late Deduct. */
+/* Applies if a backdated sale replaces a confirmed order, and returns 0 otherwise. Returns how many
+ * of that order's held units are sold. These units must leave the stock level's `confirmed` as of
+ * the time of the sale. The sale's backdated history row therefore subtracts them, and the release
+ * of the replaced order does not. */
 static int64_t confirmed_until_sold(const struct order_context *sale,
                                     const struct order_line *order_line, int64_t quantity)
 {
@@ -62,8 +63,9 @@ static void check_line(const struct order_context *sale, struct summed_line *lin
     if (replaced != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED) {
         ledger_check_line_available(line, ledger_shippable(sale->replaced, stock));
     }
-    /* If the last observation did not count confirmed units, it cannot reflect their sale, so those
-     * units must be in stock. */
+    /* Units that left before the last observation (a count or SetStock) need not be in stock now,
+     * because that observation already reflects the sale. The exception is confirmed units that the
+     * observed quantity excluded anyway. Those must be in stock. */
     if (replaced == NULL || line->confirmed <= stock_sellable(stock) ||
         !ledger_observation_omits_order(sale->ledger, stock, sale->replaced->record.confirmed_ms)) {
         ledger_allow_observed_departure(sale->ledger, sale->command, line);

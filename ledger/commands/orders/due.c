@@ -16,6 +16,7 @@
  * that it does not list. A backlog of such orders is cleared by the entries that the leader
  * proposes when it is idle.
  *
+ * Expiries are stored in hold time, which is ledger time minus outages.
  * An order counts as expired only once it has been swept. The effective expiry clock is thus the
  * minimum of the hold time and the expiry of the oldest unswept order, with ties broken by id.
  * Commands and reads can rely on the order's record alone, and need not know how far the sweep has
@@ -92,6 +93,8 @@ static int64_t first_expiry(const struct due_scan *scan)
 
 void ledger_find_first_confirmed(struct ledger *ledger)
 {
+    /* A confirmed order has an expiry row at ORDER_CONFIRMED_ROWS_MS plus its confirmation time,
+     * which is never due. The first such row therefore belongs to the oldest confirmed order. */
     struct due_scan scan = {.keys = &ledger->due, .next_ms = INT64_MAX};
     scan_due(ledger, LEDGER_KIND_EXPIRY, ORDER_CONFIRMED_ROWS_MS + ledger->first_confirmed_ms,
              &scan);
@@ -155,7 +158,7 @@ static void sweep_expiry(struct ledger *ledger, uint32_t order_limit, uint64_t l
     while (reader_left(&keys) > 0) {
         record_cache_clear(&ledger->cache);
         struct order_slot *order = load_due_order(ledger, read_bytes16(&keys));
-        (void)read_bytes16(&keys);
+        (void)read_bytes16(&keys); /* skip the row's value */
         if (order == NULL) {
             return;
         }
@@ -164,6 +167,7 @@ static void sweep_expiry(struct ledger *ledger, uint32_t order_limit, uint64_t l
             scan.next_ms = order->record.expires_hold_ms;
             break;
         }
+        /* Without a command, the units count as expired instead of released. */
         ledger_release_open_units(ledger, order, NULL, NULL);
         ledger_settle_order(ledger, order, ORDER_EXPIRED);
     }
@@ -173,6 +177,8 @@ static void sweep_expiry(struct ledger *ledger, uint32_t order_limit, uint64_t l
 _Static_assert(LIMIT_LINES <= LIMIT_EXPIRED_LINES_PER_ENTRY, "each entry can expire any order");
 _Static_assert((1 + LIMIT_TRIMMED_COUNT_LINES) * COUNT_LINE_BYTES < LIMIT_TRIMMED_BYTES_PER_ENTRY,
                "each entry can trim a part of any count");
+/* The left side bounds the size of an order record: a SKU and 92 bytes for each line, plus 1024
+ * bytes for the rest. */
 _Static_assert(LIMIT_LINES *(LIMIT_ID_BYTES + 92) + 1024 < LIMIT_TRIMMED_BYTES_PER_ENTRY,
                "each entry can trim any order");
 
@@ -320,6 +326,8 @@ static void sweep_purge(struct ledger *ledger, uint32_t limit, int64_t byte_limi
 void ledger_sweep(struct ledger *ledger, uint32_t command_count, size_t entry_bytes)
 {
     uint32_t entry_lines = (uint32_t)(entry_bytes / LEDGER_LINE_MIN_BYTES);
+    /* Each budget is a fixed amount, plus what the entry's commands can create (see the top of this
+     * file). */
     sweep_expiry(ledger, LIMIT_EXPIRED_ORDERS_PER_ENTRY + command_count,
                  LIMIT_EXPIRED_LINES_PER_ENTRY + (uint64_t)entry_lines);
     sweep_purge(ledger, LIMIT_TRIMMED_RECORDS_PER_ENTRY + 2 * command_count,

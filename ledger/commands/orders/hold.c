@@ -36,6 +36,7 @@ static struct own_units units_of(struct order_slot *order, uint32_t *at,
                : (struct own_units){order_line_held(order_line), order_line->backordered};
 }
 
+/* Returns the held units if the order is confirmed, and 0 otherwise. `order` may be NULL. */
 static int64_t confirmed_of(const struct order_slot *order, struct own_units units)
 {
     return order != NULL && order->record.confirmed_ms != 0 ? units.held : 0;
@@ -46,6 +47,7 @@ static int64_t confirmed_of(const struct order_slot *order, struct own_units uni
 static void check_presence(struct summed_line *line, int64_t own)
 {
     const struct stock_record *stock = &line->stock->record;
+    /* The sellable units that other confirmed orders do not need. */
     int64_t present = stock_sellable(stock) - (stock->confirmed - own);
     present = present > own ? present : own;
     if (line->reason == LEDGER_VERDICT_UNSPECIFIED &&
@@ -107,6 +109,9 @@ static int64_t units_left(const struct ledger *ledger, const struct order_line *
                : line->reserved;
 }
 
+/* Returns true if the command's lines have the same quantities as in the order. With `whole`, both
+ * must have the same set of lines. Otherwise only the lines that they share are compared. Sets the
+ * reason ORDER_CONFLICT on each line that asks for more than the order has. */
 bool ledger_order_has_lines(const struct order_context *context, bool whole)
 {
     const struct ledger *ledger = context->ledger;
@@ -114,7 +119,9 @@ bool ledger_order_has_lines(const struct order_context *context, bool whole)
     struct line_set *lines = context->lines;
     bool same = true;
     uint32_t at = 0;
-    uint32_t unlisted = 0; /* order lines that the command does not list */
+    /* With `whole`: the order's lines that the command does not list. Starts as the number of all
+     * nonempty order lines, and is decremented for each one that the command matches. */
+    uint32_t unlisted = 0;
     for (uint32_t i = 0; whole && i < order->line_count; i++) {
         unlisted += units_left(ledger, &order->lines[i]) > 0;
     }
@@ -122,6 +129,7 @@ bool ledger_order_has_lines(const struct order_context *context, bool whole)
         struct summed_line *line = &lines->items[i];
         const struct order_line *order_line = ledger_order_line(context->order, &at, line);
         int64_t left = order_line == NULL ? 0 : units_left(ledger, order_line);
+        /* Backordered units satisfy the line only if the command allows backorders. */
         int64_t usable = order_line == NULL || context->command->allow_backorder
                              ? left
                              : left - order_line->backordered;
@@ -233,6 +241,7 @@ void ledger_hold(const struct order_context *context)
                                            .stock = line->stock,
                                            .ordered = line->quantity - line->backordered};
         if (PLANTED(SKIPPED_LINE) && i > 0 && i + 1 == lines->count) {
+            /* A deliberate bug for testing the tests: the last line does not hold its stock. */
             order_line->reserved = change.ordered;
         } else if (change.ordered > 0) {
             ledger_change_line(ledger, context->order, order_line, &change);

@@ -4,6 +4,7 @@
  *
  * An order is ACTIVE exactly while it has open units. Otherwise its state names the step that
  * closed the last unit. An ACTIVE order has an expiry row, and a closed order has a purge row.
+ * These rows are index entries, sorted by the time at which the order expires or is purged.
  *
  * These functions fail only on a storage error, or if an order holds units of a stock level that
  * does not exist. No command can cause the latter.
@@ -136,8 +137,10 @@ static void remove_purge_row(struct ledger *ledger, const struct order_slot *ord
 /* Writes the order's record and returns its size in bytes. */
 static uint32_t store_order(struct ledger *ledger, struct order_slot *order)
 {
-    /* A search by time always tests the creation and closing times, so those two need not be added
-     * to the change times. */
+    /* If history rows were written since the order was loaded (state.sub has advanced), add the
+     * current time to the order's change times. A history search uses those times to find the
+     * order's rows. It always tests the creation and closing times, so those two need not be
+     * added. */
     int64_t now_ms = ledger_now_ms(ledger);
     if (now_ms != order->record.created_ms && now_ms != order->record.closed_ms &&
         ledger->state.sub != order->sub && ledger_has(ledger, FEATURE_ORDER_TIMES)) {
@@ -234,13 +237,17 @@ static void clear_reacquirable_releases(struct order_slot *order)
     }
 }
 
-/* Returns the expires_hold_ms of an open order that was confirmed at `confirmed_ms`. */
+/* Returns the expires_hold_ms of an open order that was confirmed at `confirmed_ms`. The offset
+ * puts the order's expiry row so far in the future that it is never due, and sorts the confirmed
+ * orders by age. */
 static int64_t confirmed_row_ms(const struct ledger *ledger, int64_t confirmed_ms)
 {
     return ORDER_CONFIRMED_ROWS_MS + time_to_stored(&ledger->times, confirmed_ms);
 }
 
-/* Updates ledger->first_confirmed_ms when a confirmed order's expiry row is added or removed. */
+/* Called when a confirmed order's expiry row is added or removed. If the order may be the oldest
+ * confirmed one, keeps first_confirmed_ms a lower bound, and flags it so that its exact value is
+ * looked up later. */
 static void update_first_confirmed(struct ledger *ledger, int64_t row_ms)
 {
     int64_t confirmed_ms = row_ms - ORDER_CONFIRMED_ROWS_MS;

@@ -15,8 +15,8 @@ struct order_context {
     struct order_slot *order;
     struct order_slot *replaced; /* NULL if the command replaces no order */
     struct line_set *lines;      /* the units that the command acts on */
-    int64_t
-        confirmed_ms; /* the order's confirmation time after the command (ledger_confirmation_ms) */
+    /* The order's confirmation time after the command (ledger_confirmation_ms). */
+    int64_t confirmed_ms;
 };
 
 /* ---- loading and saving ---- */

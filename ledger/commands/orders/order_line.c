@@ -1,6 +1,5 @@
-/*
- * order_line.c - see order_line.h.
- */
+/* order_line.c - changes the quantities of an order line, and posts the matching change to its
+ * stock level. A posting is one change of a stock level, with its history row. */
 #include "commands/orders/order_line.h"
 
 #include <assert.h>
@@ -35,7 +34,8 @@ static void note_departure(struct departure *departure, int64_t earlier_units, i
     departure->last_ms = larger(departure->last_ms, time_ms);
 }
 
-/* Adds what ledger version 5 records about the order to the posting. */
+/* Adds the details that postings have from ledger version 5 on: when the order was confirmed, and
+ * when the line's units left the warehouse. */
 static inline void describe_order(const struct ledger *ledger, const struct order_slot *order,
                                   struct order_line *line, const struct line_change *change,
                                   struct posting *posting)
@@ -53,6 +53,8 @@ static inline void describe_order(const struct ledger *ledger, const struct orde
     }
 }
 
+/* Posts returned units. `away` is the number of sold units that were still out before this return.
+ * line->returned already includes the return, so its units (change.on_hand) are added back. */
 static void post_return(struct ledger *ledger, struct order_line *line,
                         const struct posting *posting)
 {
@@ -75,6 +77,8 @@ void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
         ledger_leave_queue(ledger, order, line);
     }
 
+    /* The change in held units. For a confirmed order, it also changes the stock level's
+     * `confirmed`. */
     int64_t held = order_line_held(line) - held_before;
     struct stock_key level = STOCK_KEY_OF(line);
     if (change->returned != 0) {
@@ -102,7 +106,9 @@ void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
     }
     ledger_post(ledger, &posting);
     if (change->deducted != 0 && line->departure.unmatched != 0) {
-        /* A hold that was booked late and its sale may both have counted the same units. */
+        /* `unmatched` counts the units that left without lowering on_hand, and `owed` is a part of
+         * it. A backdated hold and its sale may both have counted the same units, so cap both
+         * numbers at the units that are really out. */
         struct departure *departure = &line->departure;
         departure->unmatched = smaller(departure->unmatched, line->deducted - line->returned);
         departure->owed = smaller(departure->owed, departure->unmatched);

@@ -84,8 +84,8 @@ static bool try_source(const struct placement *placement, uint32_t source, bool 
     return true;
 }
 
-/* Places the unplaced lines at the source: all of them, or those that try_source found available.
- */
+/* Assigns unplaced lines to the source. If `all` is false, assigns only the lines that the
+ * preceding try_source found available. */
 static void place(const struct placement *placement, uint32_t source, bool all)
 {
     const struct line_set *checked = placement->context->lines;
@@ -99,6 +99,8 @@ static void place(const struct placement *placement, uint32_t source, bool all)
     }
 }
 
+/* First looks for one source that has all unplaced lines. Failing that, and if the command allows
+ * splitting, assigns each line to the first source that has its full quantity. */
 static void find_sources(const struct placement *placement, bool may_backorder)
 {
     const struct ledger_command *command = placement->context->command;
@@ -148,6 +150,8 @@ static void check_share(const struct placement *placement, uint32_t source, enum
         struct summed_line *line = &context->lines->items[i];
         if (share == SHARE_OWN) {
             const struct order_line *order_line = ledger_order_line(context->order, &at, line);
+            /* SET_LINES describes only the open units. Any other Reserve also counts the sold
+             * ones. */
             int64_t own = order_line == NULL
                               ? 0
                               : order_line_open(order_line) +
@@ -175,6 +179,8 @@ static void divide(struct placement *placement, enum share share)
             }
             struct summed_line *sum =
                 line_set_find(placement->context->lines, (struct stock_key){line->sku, source});
+            /* `missing` is what the source cannot supply of this SKU. `left` is the part of this
+             * line that therefore stays unplaced. */
             int64_t missing = sum->quantity - sum->available;
             int64_t left = missing < line->quantity ? missing : line->quantity;
             assert(left >= 0 && left <= sum->quantity);
@@ -229,6 +235,7 @@ void ledger_place_lines(struct order_context *context)
     /* In the worst case, each kind of share at each source splits a new line off every line. */
     uint32_t max_lines =
         count * (1 + (command->split_lines ? (SHARE_REST + 1) * command->sources.count : 0));
+    /* One array holds both placement.lines (first half) and placement.tried (second half). */
     space->items = array_grow(space->items, &space->capacity, 2 * max_lines, sizeof *space->items);
     struct placement placement = {context, space->items, count, space->items + max_lines};
     memcpy(placement.lines, command->lines, count * sizeof *placement.lines);

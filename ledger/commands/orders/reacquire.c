@@ -22,6 +22,8 @@ static int64_t released_units(const struct order_line *line)
 static bool has_reacquirable_units(const struct order_context *context)
 {
     const struct order_record *order = &context->order->record;
+    /* In older ledger versions, a command without lines cannot reacquire the rest of a DEDUCTED
+     * order. */
     if (!ledger_has(context->ledger, FEATURE_REACQUIRE_REST) && order->state == ORDER_DEDUCTED &&
         context->command->line_count == 0) {
         return false;
@@ -55,6 +57,8 @@ enum ledger_verdict ledger_check_closed(const struct order_context *context, boo
     if (ledger_asks_to_reacquire(context->command) && is_final(context)) {
         return verdict;
     }
+    /* If units could still be reacquired, report how they were lost, even if part of the order was
+     * sold. */
     if (ledger_has(context->ledger, FEATURE_REACQUIRE_REST) &&
         ledger_order_has_units(order, expired_units)) {
         return LEDGER_ORDER_EXPIRED;

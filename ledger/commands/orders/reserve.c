@@ -71,6 +71,7 @@ static enum ledger_verdict check_confirmation(struct order_context *reserve)
         return LEDGER_OK;
     }
     enum ledger_verdict verdict = ledger_check_confirmable(reserve);
+    /* The check replaced the lines with the order's held units. Restore the command's lines. */
     reserve->lines = ledger_command_lines(reserve->ledger, reserve->command);
     return verdict;
 }

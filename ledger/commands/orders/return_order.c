@@ -7,7 +7,7 @@
  *
  * `hold_again` is for failed shipments. It names a new order that immediately holds the returned
  * units for the default TTL, so that no other order can take them. Without `force`, the command is
- * refused if they do not become sellable, for example because they repay a shortfall.
+ * refused if they do not become sellable, for example because the stock was below zero.
  *
  * Refusals, in order of precedence:
  * - The order is unknown.
@@ -41,6 +41,8 @@ void ledger_check_returns(struct order_context *context)
     for (uint32_t i = 0; i < context->lines->count; i++) {
         struct summed_line *line = &context->lines->items[i];
         const struct stock_key target = {line->sku, ledger_destination(command, line->warehouse)};
+        /* With a destination, all lines of a SKU go to the same stock level and share its headroom.
+         * Without one, each line returns to its own stock level. */
         if (!command->has_destination || line_set_begins_sku(context->lines, i)) {
             headroom = LIMIT_QUANTITY - ledger_load_stock(context->ledger, target)->record.on_hand;
         }
@@ -97,7 +99,8 @@ static enum ledger_verdict check(struct order_context *context)
     return verdict;
 }
 
-/* Sets each line's `available` to the sellable units of its stock level. */
+/* Saves the sellable units of each stock level before the return, in the line's `available`.
+ * can_hold_again compares against this value. */
 static void note_sellable_units(const struct order_context *context)
 {
     ledger_load_stocks(context->ledger, context->lines);
@@ -107,7 +110,9 @@ static void note_sellable_units(const struct order_context *context)
     }
 }
 
-/* Returns whether all returned units have become sellable. If not, the command is rolled back. */
+/* Returns whether the returned units can be held again. They must all have become sellable, unless
+ * the command has `force`. Otherwise records that a limit was exceeded, which makes the ledger roll
+ * the command back (stock/limits.h). */
 static bool can_hold_again(const struct order_context *context)
 {
     bool can_hold = true;

@@ -62,6 +62,7 @@ static void check_overflow(const struct order_context *context)
     }
 }
 
+/* Returns true if the edit changes a line of the order, or adds one. */
 static bool changes_lines(const struct order_context *context)
 {
     const struct order_record *order = &context->order->record;
@@ -101,6 +102,8 @@ enum ledger_verdict ledger_check_set_lines(struct order_context *context)
 static void edit_line(const struct order_context *context, struct order_line *line,
                       struct line_edit edit)
 {
+    /* Changes of held units and reductions of the backorder are applied together. A larger
+     * backorder is a separate step, because it moves the line to the end of the queue. */
     int64_t backorder_reduction = edit.backordered < 0 ? -edit.backordered : 0;
     const struct line_change change = {.op = edit.held > 0 ? HISTORY_RESERVE : HISTORY_RELEASE,
                                        .command = context->command,
@@ -129,6 +132,7 @@ void ledger_apply_set_lines(struct order_context *context)
         }
     }
     order->record.line_count = kept;
+    /* The existing lines are done. Hold the new ones, and save the order. */
     ledger_drop_known_lines(context);
     ledger_hold(context);
 }

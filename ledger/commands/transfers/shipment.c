@@ -71,6 +71,8 @@ static void store_closed_transfer(struct ledger *ledger, struct bytes id,
     ledger_schedule_purge(ledger, LEDGER_KIND_CLOSED_TRANSFER, id, transfer->purge_ms);
 }
 
+/* Saves the transfer, or closes it if no units remain in transit. Before ledger version 4
+ * (has_progress is false), finished lines are dropped, and a closed transfer is not kept. */
 static void save_transfer(struct ledger *ledger, struct bytes id, struct transfer_slot *transfer)
 {
     struct transfer_record *record = &transfer->record;
@@ -121,7 +123,9 @@ static struct shipment begin(struct ledger *ledger, const struct ledger_command 
     return (struct shipment){ledger, command, result, transfer, lines};
 }
 
-/* An approval must not apply to a later transfer that reuses the id. */
+/* Returns whether the transfer that the command means is in transit. If the command had to wait for
+ * approval, asked_ms is when it was sent. A transfer that was created after that time merely reuses
+ * the id, and does not count. */
 static bool is_in_transit(const struct shipment *shipment)
 {
     int64_t asked_ms = shipment->command->asked_ms;
@@ -269,6 +273,7 @@ static enum ledger_verdict check_receive(struct shipment *shipment)
     for (uint32_t i = 0; i < lines->count; i++) {
         struct summed_line *line = &lines->items[i];
         const struct transfer_line *shipped = find_line(shipment->transfer, &at, line);
+        /* All lines of a SKU arrive in the same stock level, so they share its headroom. */
         if (line_set_begins_sku(lines, i)) {
             const struct stock_key target = {line->sku, to};
             headroom = LIMIT_QUANTITY - ledger_load_stock(shipment->ledger, target)->record.on_hand;
@@ -340,6 +345,7 @@ static void apply_cancel(struct shipment *shipment)
         struct transfer_line *shipped = find_line(shipment->transfer, &at, line);
         assert(shipped != NULL && shipped->quantity == line->quantity);
         if (shipment->command->lost) {
+            /* Record the loss at the source, or at the destination for a delivery from outside. */
             shipped->lost = line->quantity;
             const struct stock_key level = {
                 line->sku, transfer->from_outside ? transfer->to_warehouse : line->warehouse};

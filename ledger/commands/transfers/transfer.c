@@ -17,6 +17,8 @@
 static void check_source(const struct ledger *ledger, const struct ledger_command *command,
                          struct summed_line *line)
 {
+    /* The conditions after SELLABLE are DAMAGED and INSPECTION. Only units in that condition
+     * count. */
     if (command->from_condition > LEDGER_SELLABLE) {
         ledger_check_line_available(line,
                                     condition_units(&line->stock->record, command->from_condition));
@@ -43,6 +45,7 @@ enum ledger_verdict ledger_check_departure(struct ledger *ledger,
     }
     for (uint32_t i = 0; i < lines->count; i++) {
         struct summed_line *line = &lines->items[i];
+        /* All lines of a SKU go to the same stock level, so they share its headroom. */
         if (line_set_begins_sku(lines, i)) {
             const struct stock_record *target =
                 &ledger_load_stock(ledger, (struct stock_key){line->sku, to})->record;
@@ -70,7 +73,9 @@ struct departure ledger_post_departure(struct ledger *ledger, const struct ledge
         posting.departure = &departure;
     }
     ledger_post(ledger, &posting);
-    /* Marks that the departure removed can change the quantity too. */
+    /* ledger_post has set `unmatched` to the units that left without lowering on_hand, of which
+     * `owed` is a part. Removing damaged or inspection marks can add to these numbers, so cap them
+     * at the line's quantity. */
     departure.unmatched = smaller(departure.unmatched, line->quantity);
     departure.owed = smaller(departure.owed, departure.unmatched);
     return departure;

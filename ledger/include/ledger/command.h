@@ -92,8 +92,9 @@ struct ledger_command {
      * version 4 on. */
     bool authenticated;
     /* Set by the node if access control is on and the caller lacks the role `stock` for a stock
-     * level that the command touches. Such a caller's unmatched units are always limited
-     * (commands/stock/limits.h). From ledger version 5 on. */
+     * level that the command touches. The ledger then always limits how many units the command may
+     * move without a matching change of on_hand ("unmatched" units, see commands/stock/limits.h).
+     * From ledger version 5 on. */
     bool lacks_stock_role;
     struct bytes reason;
     struct bytes remark;

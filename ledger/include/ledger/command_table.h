@@ -37,6 +37,7 @@
                                LEDGER_FIELD_SET(node_id) | LEDGER_FIELD_SET(incarnation))          \
     LEDGER_HANDWRITTEN_COMMAND(X, 65, RAISE_VERSION, raise_version, BY_ORDER, 1,                   \
                                LEDGER_FIELD_SET(version))
+/* Expands to a row whose fields are all required, and were all added in the same version. */
 #define LEDGER_HANDWRITTEN_COMMAND(X, number, NAME, name, identity, version, fields)               \
     X(number, NAME, name, identity, fields, fields, {version, fields})
 
@@ -185,7 +186,7 @@ extern const struct ledger_field ledger_fields[LEDGER_FIELD_COUNT];
 __extension__ typedef unsigned __int128 ledger_field_set;
 #define LEDGER_FIELD_BIT(number) ((ledger_field_set)1 << (number))
 #define LEDGER_FIELD_SET(name)   LEDGER_FIELD_BIT(LEDGER_FIELD_##name)
-#define LEDGER_COMMON_FIELDS     (LEDGER_FIELD_SET(sku) - 1)
+#define LEDGER_COMMON_FIELDS     (LEDGER_FIELD_SET(sku) - 1) /* all fields numbered below sku */
 #define LEDGER_ALL_FIELDS        (~(ledger_field_set)0)
 
 /* Returns the lowest field number in `set`, which must not be empty. */

@@ -40,8 +40,9 @@ struct item_term {
 struct item_term item_word_term(const struct item_word *word);
 struct item_term item_barcode_term(struct bytes barcode);
 
-/* An item's terms, sorted and distinct. The array is large enough because every word but the last
- * of a text takes at least two bytes, counting any separator after the word. */
+/* An item's terms, sorted and distinct. A word and its separator take at least two bytes, so a text
+ * has at most (LIMIT_TEXT_BYTES + 1) / 2 words. The array has room for the words of two texts (the
+ * name and the barcode), plus the term for the whole barcode. */
 struct item_terms {
     size_t count;
     struct item_term items[LIMIT_TEXT_BYTES + 2];

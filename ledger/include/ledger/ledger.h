@@ -45,11 +45,11 @@ struct ledger_result {
     uint32_t refused;
     /* Details of the verdict, or NULL if ledger_verdict_text is enough. */
     const char *message;
-    bool replayed;
+    bool replayed; /* a retry, or a command that had nothing left to do */
     uint64_t log_index;
     uint32_t log_position;
     enum order_state order_state; /* ORDER_STATE_NONE if no order is involved */
-    bool existed;
+    bool existed;                 /* Release, Cancel: the order had really been created */
     /* The expiry in ledger time, or 0 if there is none. A later outage can postpone it. */
     int64_t expires_at_ms;
     const struct ledger_failed_line *failed_lines;
@@ -74,8 +74,9 @@ struct ledger_result {
     /* UndoImport also uses placed_lines for its corrections, and a dry run uses stock_sku and
      * stock_warehouse for the stock level at which to continue. */
     struct undo_totals undo;
-    int64_t
-        removed_marks; /* the marks that an observation removed because it found too few units */
+    /* The damaged or inspection marks that a count or SetStock removed because it found too few
+     * units. */
+    int64_t removed_marks;
 };
 
 /* Receives the result of each command, in order, and the command's position in the entry. A batch
@@ -193,18 +194,19 @@ uint64_t ledger_users_changed(const struct ledger *ledger);
 bool ledger_get_transfer(struct ledger *ledger, struct bytes transfer_id, bool closed,
                          struct transfer_record *transfer, bool *found, struct error *error);
 
-/* Gets a pending adjustment. If there is none, *has_ended tells whether the number was used, and
- * therefore can never name another adjustment. */
+/* Gets a pending adjustment. If there is none, *has_ended is true if an earlier adjustment had this
+ * number. Numbers are never reused. */
 bool ledger_get_adjustment(struct ledger *ledger, uint64_t number,
                            struct adjustment_record *adjustment, bool *found, bool *has_ended,
                            struct error *error);
-/* Decodes the command that waits, which then points into the record's bytes. For an adjustment from
- * before ledger version 5, sets only its kind, stock level and import. */
+/* Decodes the command of a pending adjustment. The command points into the record's bytes. For an
+ * adjustment from before ledger version 5, sets only the command's kind, stock level and import. */
 bool ledger_waiting_command(const struct adjustment_record *adjustment,
                             struct ledger_command *command, struct ledger_command_lines *lines,
                             struct error *error);
 
-/* A test of everything that an undo of an import would change. */
+/* An authorization check for undoing an import. ledger_test_import calls `accept` for everything
+ * that the undo would change, and the test passes if all calls return true. */
 struct ledger_import_test {
     /* Receives a stock level, or the SKU prefix and the warehouse of a cutoff. */
     bool (*accept)(void *context, struct bytes sku, uint32_t warehouse);
