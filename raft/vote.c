@@ -1,6 +1,6 @@
 /*
  * vote.c - works around two voting problems in libraft that arise from membership changes (rule
- * 11). The files cited below are libraft's, except for start.c.
+ * 11 in docs/internals/replication.md). The files cited below are libraft's, except for start.c.
  *
  * 1. A standby must be able to vote. A server grants its vote to any candidate with an up-to-date
  *    log, regardless of its own configuration. The candidate decides whose votes count
@@ -43,7 +43,9 @@ void replica_begin_voter_override(struct replica *replica, const struct raft_eve
                                   struct replica_voter_override *voter_override)
 {
     struct raft *raft = &replica->raft;
-    /* A halted voter delays becoming a candidate, so its silent leader must be cleared here too. */
+    /* The override applies to a vote request that reaches a follower which is not a voter. It
+     * also applies to a halted voter: such a node delays becoming a candidate, so libraft would
+     * not clear its silent leader either. */
     voter_override->is_active =
         event->type == RAFT_RECEIVE && event->receive.message->type == RAFT_REQUEST_VOTE &&
         raft_state(raft) == RAFT_FOLLOWER && (!is_voter(replica) || replica->is_halted) &&
