@@ -1,8 +1,10 @@
 /*
  * ephemeral.c - see ephemeral.h.
  *
- * The supervisor keeps both ports bound, without listening. The node can bind them as well, because
- * all sockets have SO_REUSEADDR, but the kernel assigns them to no other process in the meantime.
+ * `holdfastd --ephemeral` forks into a throwaway node and a supervisor, which cleans up after the
+ * node. The supervisor picks a free client port and a free peer port. It keeps both bound, without
+ * listening. The node can bind them as well, because all sockets have SO_REUSEADDR, but the kernel
+ * assigns them to no other process in the meantime.
  */
 #include "ephemeral.h"
 
@@ -71,9 +73,10 @@ static void set_options(const char *directory, uint16_t client_port, uint16_t pe
     }
 }
 
-/* Returns true if the node is serving and no automatic raise of the ledger version is pending.
- * Serving alone is not enough, because a new node starts to serve after BOOTSTRAP_WAIT_MS even if
- * it has not raised the version yet. */
+/* Returns true if the node is serving and has finished raising the ledger version. A new cluster
+ * raises that version automatically, unless the raise needs an operator. Serving alone is not
+ * enough, because a new node starts to serve after BOOTSTRAP_WAIT_MS even if it has not raised the
+ * version yet. */
 static bool is_ready(const struct node *node)
 {
     const struct core *core = &node->core;

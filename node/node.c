@@ -293,6 +293,8 @@ static void on_iteration_end(uv_check_t *iteration_check)
         return;
     }
     uint64_t since = uv_now(node->loop); /* when this iteration polled for events */
+    /* If a follower has just finished a log write, send its acknowledgement now, before
+     * core_end_iteration applies the previous entry (answer_first.h). */
     if (answer_first_end_if_written(&node->answer_first)) {
         transport_flush(node->peers.transport);
     }
@@ -397,9 +399,9 @@ static void on_outcome(void *context, const struct rpc_call_outcome *outcome)
 
 /* ---- periodic upkeep ---- */
 
-/* Returns true if this node may report SERVING for the health service "quorum". A Kubernetes
- * disruption budget allows one pod to be evicted while all pods are ready. A standby therefore must
- * not report ready if the cluster cannot afford to lose a voter. */
+/* Returns true if this node may report SERVING for the health service "quorum". Kubernetes may
+ * evict any one pod while all pods are ready, and that pod may be a voter. So a standby (a
+ * non-voting member) reports ready only if the cluster can afford to lose a voter. */
 static bool counts_for_quorum(const struct node *node)
 {
     struct replica_member members[LIMIT_NODES];
@@ -440,6 +442,8 @@ static void update_health(struct node *node)
     if (node->stopping.state != STOPPING_NONE) {
         return;
     }
+    /* The overall status is unchanged, but the status of "commands" or "quorum" may have
+     * changed. */
     if (serving == node->metrics.is_serving) {
         bool takes_commands = !node->core.applier.facts.is_read_only;
         if (serving && (node->reported.takes_commands != takes_commands ||
@@ -762,8 +766,8 @@ static void close_parts(void *context)
     if (node->closing > 0) {
         return;
     }
-    /* Each of the PARTS close calls below ends in one call of part_closed. If pool jobs are
-     * running, env_jobs_finished makes one more. */
+    /* `closing` counts the pending calls of part_closed. Each of the ten close calls below leads to
+     * one. If pool jobs are running, env_jobs_finished makes one more. */
     enum { PARTS = 10 };
     /* Stop the audits, in case the drain was skipped. Nothing else would end an audit that is
      * waiting for its log index, and a running audit would delay the shutdown. */

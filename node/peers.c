@@ -9,6 +9,9 @@
  * The process terminates if the state cannot be read, or if so many voters refuse this node that it
  * cannot be part of a majority. A node that was removed from the cluster logs that fact and stops
  * connecting to peers. It keeps running, so that it can tell clients why it does not serve them.
+ *
+ * A node is fenced if it has learned that its cluster was replaced by a recovered one, the
+ * successor (recovery/fence.h). A fenced node ignores its peers.
  */
 #include "peers.h"
 
@@ -141,10 +144,14 @@ static struct fence_sighting sighting_of(const struct peers *peers,
     return sighting;
 }
 
+/* Returns true if this cluster descends from the given one through recoveries. The state's timeline
+ * lists those ancestors. */
 static bool on_is_ancestor(void *context, uint64_t cluster_id)
 {
     const struct core *core = ((const struct peers *)context)->core;
     const struct ledger_timeline *timeline = &core->applier.timeline;
+    /* Ignore a timeline that still describes another cluster, and that of a trial restore, which
+     * replaces no cluster. */
     if (timeline->id != core->cluster_id || timeline->purpose != TIMELINE_SERVICE) {
         return false;
     }
@@ -259,6 +266,7 @@ void peers_log_leader_change(struct peers *peers)
     const struct core *core = peers->core;
     struct last_leader *last_leader = &peers->last_leader;
     uint64_t now_ms = core_now_ms(core);
+    /* No leader is known. Record once when the previous leader was last heard from. */
     if (core->leader_id == 0) {
         uint64_t silent_ms = 0; /* stays 0 if this node was the leader */
         if (last_leader->leader_id != 0 && last_leader->lost_ms == 0) {
@@ -408,6 +416,7 @@ void peers_sync_members(struct peers *peers)
     }
     peers->has_synced = true;
     peers->synced_membership = now;
+    /* A removed node passes an empty list, so that it stops connecting to peers. */
     size_t count = was_removed ? 0 : replica_members(replica, members, LIMIT_NODES);
     transport_set_members(peers->transport, members, count);
     if (count > 0 && now.committed_index == replica_members_index(replica)) {

@@ -54,7 +54,8 @@ void peers_sync_leader(struct peers *peers);
 /* Logs a change of leader, with the old leader, the new one, and the time without a leader. */
 void peers_log_leader_change(struct peers *peers);
 
-/* Lifts the fence. Returns false if this node was not fenced. */
+/* Lifts the fence, which keeps a node from serving after its cluster was replaced by a recovered
+ * one (recovery/fence.h). Returns false if this node was not fenced. */
 bool peers_lift_fence(struct peers *peers);
 
 /* Returns true, and sets `why`, if this node is cut off from its cluster. That is the case if it is

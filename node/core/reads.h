@@ -5,10 +5,11 @@
  *   linearizable:  reads_add -> ReadIndex round -> wait for the confirmed index -> answer
  *   stale:         reads_add -> wait for min_index -> answer
  *
- * A round (raft/read_index.c) confirms an index that covers every write acknowledged before the
- * read arrived. The read can be answered once this node has applied that index.
+ * In a ReadIndex round (raft/read_index.c), the leader checks that it still leads, and confirms a
+ * log index that covers every write acknowledged before the read arrived. The read can be answered
+ * once this node has applied that index.
  *
- * The owner answers reads one at a time, within the time budget of an event-loop iteration.
+ * The caller answers reads one at a time, within the time budget of an event-loop iteration.
  * Otherwise a round with thousands of reads could block the loop until the peers elect another
  * leader.
  *
@@ -40,7 +41,8 @@ enum read_failure {
 
 struct state_read;
 
-/* Callbacks to the read's owner. They must not call functions of this module. */
+/* Callbacks to the read's owner, which is the code that added the read. They must not call
+ * functions of this module. */
 struct state_read_ops {
     /* Answers the read from the current state, and ends it. Not called for a cancelled read.
      * Returns false if the state cannot be read. */

@@ -52,7 +52,8 @@ static size_t replica_read_log(void *context, uint64_t first_index, size_t max_c
                                     (enum entry_type)records[i].type, records[i].data);
     }
     buffer_free(&memory);
-    /* The replica carries on after ERROR_DAMAGED. Damage that cannot be trimmed must be fatal. */
+    /* The replica survives ERROR_DAMAGED, but fails on any other error. If the damaged entries are
+     * still needed, change the error's kind so that the node stops. */
     if (count == 0 && error->kind == ERROR_DAMAGED && !damage_report_log_read(core, error)) {
         error->kind = ERROR_OTHER;
     }
@@ -81,12 +82,16 @@ static void replica_send_to(void *context, uint64_t peer_id, const struct peer_m
     core->env.send(core->env.context, peer_id, message);
 }
 
+/* Returns true if applying the entry should wait for a pending log write (answer_first.h). The
+ * entry is not delayed while reads are waiting, because they may need it. */
 static bool applies_later(const struct core *core, const struct entry *entry)
 {
     return core->env.applies_later != NULL && reads_waiting(core->reads) == 0 &&
            core->env.applies_later(core->env.context, entry->index);
 }
 
+/* Returns true if applying the entry must wait while its records are loaded into the cache
+ * (stock_prefetch.h). */
 static bool prefetches(const struct core *core, const struct entry *entry)
 {
     return core->env.prefetches != NULL && core_is_working(core) && !core_is_halted(core) &&
@@ -121,6 +126,7 @@ static enum replica_apply replica_apply(void *context, struct entry *entry, stru
                                                            : REPLICA_APPLY_FAILED;
 }
 
+/* Encodes the barrier: the entry without commands that a new leader appends first in its term. */
 static void replica_make_barrier(void *context, uint64_t term, struct buffer *out)
 {
     struct core *core = context;

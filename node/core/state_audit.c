@@ -1,8 +1,8 @@
 /*
  * state_audit.c - runs an audit in the thread pool. See state_audit.h.
  *
- * The view shows the last committed state, so entries that are applied during the audit do not
- * affect it.
+ * An audit reads the whole state and checks the ledger's invariants. It reads from a view, which is
+ * a frozen image of the state, so entries that are applied during the audit do not affect it.
  *
  * An audit fails with an error message if its index has already passed, is skipped by a snapshot,
  * or is not reached in time. It also fails if the pool refuses the job or the view cannot be read.
@@ -17,6 +17,7 @@ static void audit_run(struct pool_work *work)
     struct ledger_store records = audit->core->applier.state.ops->view_records(audit->view);
     audit->ok = ledger_audit_run_until(records, &audit->core->audits_stopped, &audit->result,
                                        &audit->error);
+    /* `why` is read only if `ok` is false. */
     audit->why = AUDIT_FAILED;
 }
 
@@ -82,6 +83,8 @@ void audit_upkeep(struct core *core)
         return;
     }
     uint64_t applied_index = core_applied_index(core);
+    /* Applying at_index would have started the audit (audit_applied). It is still waiting, so a
+     * snapshot must have skipped that entry. */
     if (applied_index >= audit->at_index) {
         error_set(&audit->error,
                   "this node skipped log index %" PRIu64 " by installing a snapshot at %" PRIu64
@@ -135,6 +138,7 @@ bool audit_start(struct audit *audit, struct core *core, enum audit_refusal *why
                  struct error *error)
 {
     uint64_t applied_index = core_applied_index(core);
+    /* *why is set before each group of checks, and matters only if one of them fails. */
     *why = AUDIT_ABORTED;
     if (atomic_load(&core->audits_stopped)) {
         return error_set(error, "this node is stopping");
@@ -154,6 +158,8 @@ bool audit_start(struct audit *audit, struct core *core, enum audit_refusal *why
     if (audit->at_index == 0 && applier_is_busy(&core->applier)) {
         audit->at_index = applied_index + 1;
     }
+    /* Start now if the caller wants the current state (at_index 0), or if the state is at exactly
+     * the requested index. */
     if (audit->at_index == 0 ||
         (audit->at_index == applied_index && !applier_is_busy(&core->applier))) {
         return begin(audit, why, error);

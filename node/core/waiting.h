@@ -6,8 +6,8 @@
  * delays only itself, and a single command from another caller gets into the next entry.
  *
  * There can be more callers than lanes. Callers that share a lane wait for each other. The queue's
- * capacity is shared too. A lane may use at most eight times the remaining free capacity, so one
- * caller cannot fill the queue.
+ * capacity is shared too. A lane accepts no proposals while it holds more than eight times the
+ * capacity that is still free. One caller can therefore fill only about 8/9 of the queue.
  *
  * All functions run on the event loop, and none can fail.
  */

@@ -10,9 +10,9 @@
 
 #define NOTE "rejected"
 
-/* Returns true if a rejection from this peer is trusted. A non-member is not trusted, because it
- * may belong to a cluster that wiped nodes have created. A node that knows no members yet has
- * nothing to lose, so it trusts any peer. */
+/* Returns true if a rejection from this peer is trusted. A non-member is not trusted. Nodes that
+ * lost their data may have created a new cluster with the same id, and the peer may belong to that
+ * one. A node that knows no members yet has nothing to lose, so it trusts any peer. */
 static bool is_trusted(const struct core *core, uint64_t peer_id)
 {
     struct replica_member members[LIMIT_NODES];

@@ -69,6 +69,8 @@ static void on_drain_timeout(uv_timer_t *timer)
     close_handles(timer->data);
 }
 
+/* Starts the shutdown after the enrollment is committed. Calls in flight get up to UPKEEP_MS to
+ * finish. */
 static void on_committed(uv_timer_t *timer)
 {
     struct waiting *waiting = timer->data;
@@ -275,10 +277,12 @@ static bool admit(void *context, struct rpc_call *call, const struct rpc_request
 {
     struct waiting *waiting = context;
     struct credential credential;
+    /* Health checks need no token. */
     if (target->is_health) {
         return true;
     }
-    /* The status is not UNAUTHENTICATED, because the caller may be a valid user of the cluster. */
+    /* Refuse unknown methods (SIZE_MAX), and all methods other than enrollment. The status is not
+     * UNAUTHENTICATED, because the caller may be a valid user of the cluster. */
     if (target->method == SIZE_MAX ||
         waiting->service.methods[target->method].handler == handle_other) {
         denial->status = RPC_UNAVAILABLE;

@@ -103,6 +103,8 @@ static const json_t *find_claim(const json_t *object, struct bytes path)
                 return whole;
             }
         }
+        /* At a dot, descend if the text since key_at names a nested object. Otherwise the dot is
+         * part of a longer key. */
         const json_t *inner =
             text[i] == '.' ? json_object_getn(object, text + key_at, i - key_at) : NULL;
         if (json_is_object(inner)) {
@@ -215,6 +217,8 @@ static bool check_times(const json_t *payload, int64_t now_s, struct jwt_claims 
         return error_set(error, "it has no expiration time (exp)");
     }
     claims->expires_s += JWT_MARGIN_S;
+    /* expires_s now includes the margin for clock skew. The message reports the time since `exp`
+     * itself. */
     if (now_s >= claims->expires_s) {
         return error_set(error, "it expired %" PRId64 " s ago: get a new one",
                          now_s - claims->expires_s + JWT_MARGIN_S);

@@ -23,10 +23,13 @@ struct query {
     bool (*check)(const void *request, struct error *error); /* may be NULL */
     bool (*run)(struct query_run *run, const void *request);
     bool needs_view;
+    /* The minimum ledger version for this read. */
     unsigned since;
     const struct query_field *fields;
 };
 
+/* One row for each read. QUERIES is generated from proto/methods.toml. Its variable arguments are
+ * the rules for the request's fields, and {0} ends that list. */
 static const struct query queries[] = {
 #define X(Name, name, since, slow, check, ...)                                                     \
     {&holdfast__v1__##name##_request__descriptor,                                                  \
@@ -68,6 +71,7 @@ bool query_check(const struct query *query, struct arena *arena, struct bytes re
     if (!message_check(query->request, request, error)) {
         return false;
     }
+    /* The request's type varies, so its two freshness fields are found by their byte offsets. */
     const char *decoded = decode(query, arena, request);
     if (decoded == NULL) {
         return error_set(error, "cannot decode %s", query->request->short_name);

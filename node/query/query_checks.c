@@ -191,6 +191,8 @@ bool query_check_batch_get_items(const void *decoded, struct error *error)
 bool query_check_list_orders(const void *decoded, struct error *error)
 {
     const Holdfast__V1__ListOrdersRequest *request = decoded;
+    /* With confirmed_only, `state` must be ACTIVE or unset (0). All other states have higher
+     * values. */
     if (request->confirmed_only &&
         (request->expires_before != NULL || request->state > HOLDFAST__V1__ORDER__STATE__ACTIVE)) {
         return error_set(error, "confirmed_only lists ACTIVE orders, which do not expire; omit "

@@ -40,7 +40,9 @@ bool query_run_batch_get_stock(struct query_run *run, const void *decoded)
     Holdfast__V1__BatchGetStockResponse response = HOLDFAST__V1__BATCH_GET_STOCK_RESPONSE__INIT;
     response.log_index = run->applied_index;
     response.age = run->age;
-    /* The results are encoded one at a time, which avoids an array of up to 10,000 pointers. */
+    /* The results are encoded one at a time, which avoids an array of up to 10,000 pointers. The
+     * other fields are appended afterwards, which is valid because protobuf allows fields in any
+     * order. */
     for (size_t i = 0; i < request->n_keys; i++) {
         Holdfast__V1__GetStockResponse one = HOLDFAST__V1__GET_STOCK_RESPONSE__INIT;
         if (!fill_stock(run, request->keys[i]->sku, request->keys[i]->warehouse, &one)) {
@@ -63,6 +65,7 @@ bool query_run_check_stock(struct query_run *run, const void *decoded)
             .quantity = request->lines[i]->quantity,
         };
     }
+    /* CheckStock is a dry run of a reservation, so describe the request as a Reserve command. */
     struct ledger_command reserve = {.lines = lines,
                                      .line_count = (uint32_t)request->n_lines,
                                      .replaces = bytes_of_string(request->replaces),

@@ -21,6 +21,8 @@ struct changes {
     uint32_t transfers; /* number of rows that need that lookup */
 };
 
+/* Adds a row to the page, unless the caller may not see it. Like all visitors in this file, it
+ * returns true to continue the search and false to end it. */
 static bool visit_change(void *context, struct bytes sku, uint32_t warehouse,
                          const struct history_record *row, struct bytes cursor)
 {
@@ -29,8 +31,9 @@ static bool visit_change(void *context, struct bytes sku, uint32_t warehouse,
     if (!query_shows(page->run, sku, warehouse)) {
         return true;
     }
+    /* Limit the lookups for one page, by shrinking the page so that it ends with this row. */
     if (changes->transfers == LIMIT_PAGE_TRANSFERS && page->rows < page->size) {
-        page->size = page->rows + 1; /* return no further rows after the current one */
+        page->size = page->rows + 1; /* the current row still fits */
     }
     if (!page_add_row(page, cursor)) {
         return false;
@@ -95,6 +98,7 @@ static bool check_filter_exists(struct query_run *run, const struct ledger_histo
         if (!found) {
             *verdict = HOLDFAST__V1__VERDICT__ORDER_NOT_FOUND;
         }
+        /* An order has no history from before its creation. */
         if (order.created_ms > *since_ms) {
             *since_ms = order.created_ms;
         }
@@ -243,6 +247,8 @@ bool query_run_list_past_stock(struct query_run *run, const void *decoded)
     struct buffer resume_cursor = {0};
     int64_t at_ms = query_time_ms(request->at);
     int64_t incomplete_ms = ledger_incomplete_until_ms(run->ledger, true, at_ms);
+    /* A nonzero value is the time up to which the history has been purged, and at_ms lies in that
+     * period. */
     if (incomplete_ms != 0) {
         return refuse_purged(run, incomplete_ms);
     }

@@ -55,6 +55,8 @@ bool query_run_batch_get_items(struct query_run *run, const void *decoded)
     return true;
 }
 
+/* Adds an item to the page, unless the caller may not read its SKU in any warehouse. Returns false
+ * to end the search when the page is full. */
 static bool visit_item(void *context, struct bytes sku, const struct item_record *item,
                        struct bytes cursor)
 {
@@ -78,6 +80,8 @@ bool query_run_search_items(struct query_run *run, const void *decoded)
     struct item_filter filter = {.query = bytes_of_string(request->query),
                                  .barcode = bytes_of_string(request->barcode),
                                  .sku_prefix = bytes_of_string(request->sku_prefix)};
+    /* If the caller may read only some SKUs, narrow the search to their prefix. Items belong to no
+     * warehouse, so the narrowed warehouse is not used. */
     uint32_t any_warehouse = 0;
     if (run->scoped_caller != NULL) {
         caller_narrow(run->scoped_caller, NEED_READ, &filter.sku_prefix, &any_warehouse);

@@ -1,6 +1,8 @@
 /*
  * query_lists.c - the paged lists of stock levels, orders, pending adjustments, warehouses,
- * transfers and counts. A scoped caller gets only the rows that it could also read one by one.
+ * transfers and counts. A scoped caller is one whose permissions cover only some SKUs or
+ * warehouses. It gets only the rows that it could also read one by one. The ledger calls a visit_
+ * function for each record, which returns true to continue the list and false to stop it.
  */
 #include <string.h>
 
@@ -28,8 +30,9 @@ static bool page_pack_row(struct page *page, const ProtobufCMessage *row, struct
     return true;
 }
 
-/* A page of a list in which a row's scope may depend on other records. A visitor must not read
- * them, so it stops the list at such a row, and the list is continued after the check. */
+/* A page of a list in which other records must be read to decide whether the caller may see a row.
+ * A visitor must not read records, so it stops the list at such a row (pause_at). The query then
+ * does the check, and continues the list from `cursor`. */
 struct paused_page {
     struct page page;
     const ProtobufCMessage *row; /* NULL unless the list was stopped for this row */
@@ -101,10 +104,12 @@ static bool visit_adjustment(void *context, uint64_t number,
     if (query_shows(page->run, adjustment->sku, adjustment->warehouse)) {
         return page_pack_row(page, &row->base, cursor);
     }
-    /* A receipt can wait because of its effect on the source. The staff of the destination must see
-     * it to approve it, but must not learn the quantity of the source. */
+    /* The caller may not read the adjusted stock level, but may still need the row. Receiving a
+     * transfer can need approval because it changes the stock at the source. The staff of the
+     * destination must see that row to approve it, but must not learn the source's quantity. */
     row->on_hand = 0;
-    /* A shipment that waits has no transfer yet. One with the same id is unrelated. */
+    /* Without a transfer, the row is skipped. With one, check_waiting_transfer decides. A pending
+     * shipment has not created its transfer yet, so a transfer with the same id is unrelated. */
     bool has_transfer = row->transfer_id[0] != '\0' &&
                         strcmp(row->command, ledger_command_row(LEDGER_SHIP_TRANSFER)->name) != 0;
     return !has_transfer || pause_at(paused, &row->base, row->transfer_id, cursor);
@@ -283,6 +288,8 @@ static bool visit_count(void *context, struct bytes id, const struct count_recor
         return page_pack_row(page, &reply_count(page->run->arena, id, count)->base, cursor);
     }
     page->records++;
+    /* The caller may not read all SKUs of the warehouse. Skip the count if it covers the whole
+     * warehouse, or if the caller may read nothing there. Otherwise its SKUs must be checked. */
     if (count->whole ||
         !caller_may_touch_some(page->run->scoped_caller, NEED_READ, all_skus, count->warehouse)) {
         return page_skip_record(page, cursor);

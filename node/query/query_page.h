@@ -31,8 +31,9 @@ static inline struct page page_of(struct query_run *run, int32_t page_size)
                          .size = page_size != 0 ? (uint32_t)page_size : DEFAULT_PAGE_ROWS};
 }
 
-/* Counts a row and returns true if it fits in the page. Returns false if the page is already
- * full. */
+/* Counts a row and returns true if it fits in the page. The cursor of the row that fills the page
+ * becomes next_token. Returns false if the page is already full, and records that there is a next
+ * page. */
 static inline bool page_add_row(struct page *page, struct bytes cursor)
 {
     if (page->rows == page->size) {

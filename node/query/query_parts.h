@@ -20,12 +20,13 @@ struct query_run {
     int64_t now_ms;                         /* ledger time */
     Google__Protobuf__Duration *age;        /* age of the state to report; NULL to omit it */
     const struct ledger_yield_hook *breaks; /* throttles a slow read; NULL for other reads */
-    const struct caller *scoped_caller;     /* as in struct query_state */
+    const struct caller *scoped_caller;     /* limits the rows; NULL if all are visible */
     struct buffer *response;
     struct error *error;
 };
 
-/* Returns true if a list may include the stock level. An empty `sku` means the whole warehouse. */
+/* Returns true if the caller may read this stock level, so that a list may include it. An empty
+ * `sku` means the whole warehouse. */
 static inline bool query_shows(const struct query_run *run, struct bytes sku, uint32_t warehouse)
 {
     return run->scoped_caller == NULL ||

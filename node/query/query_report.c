@@ -133,6 +133,8 @@ static bool reply_rows(struct query_run *run, enum report_kind kind, const struc
         Holdfast__V1__ReportRow *message = reply_figures(run->arena, kind, &row->figures);
         struct item_record item;
         bool has_item = false;
+        /* `id` is a count id in the accuracy report. In all other reports it is a SKU, whose item
+         * record supplies the name. */
         if (kind != REPORT_ACCURACY &&
             !ledger_get_item(run->ledger, id, &item, &has_item, run->error)) {
             return false;

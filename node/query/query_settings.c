@@ -33,6 +33,7 @@ bool query_run_get_settings(struct query_run *run, const void *decoded)
         settings[i].default_value = setting->default_value;
         settings[i].least = setting->least;
         settings[i].most = setting->most;
+        /* `zero` is a text that explains the value 0. It is NULL if 0 is not allowed. */
         settings[i].zero = (char *)(setting->zero != NULL ? setting->zero : "");
         settings[i].about = (char *)setting->about;
         pointers[i] = &settings[i];

@@ -25,6 +25,7 @@ bool query_run_sum_stock(struct query_run *run, const void *decoded)
     const Google__Protobuf__Timestamp *promise_by = request->promise_by;
     struct ledger_promise_time promise_time = {.now_ms = run->now_ms,
                                                .by_ms = query_time_ms(promise_by)};
+    /* All SKUs share one limit on the records read. The request fails if it needs more. */
     uint32_t record_budget = LIMIT_PAGE_RECORDS;
     for (size_t i = 0; i < request->n_skus; i++) {
         if (!add_sum(run, request->skus[i], promise_by != NULL ? &promise_time : NULL,

@@ -1,6 +1,7 @@
 /*
- * view_breaks.c - after each slice of work, a slow read sleeps for as long as the slice took. If
- * the CPUs are busy, the slices take longer, and so do the pauses.
+ * view_breaks.c - throttles a slow read to about half of one CPU. After each slice of work, the
+ * read sleeps for as long as the slice took, up to MAX_PAUSE_NS. If the CPUs are busy, the slices
+ * take longer, and so do the pauses.
  */
 #include "view_breaks.h"
 

@@ -99,9 +99,10 @@ bool damage_load(struct core *core, struct error *error)
 
 /* ---- reports ---- */
 
-/* Returns true if a new report should replace the known record. For the log, the higher number
- * wins: trimming a segment also removes earlier segments, and a loss in a later term includes
- * earlier losses. For other kinds, DAMAGE_BY_USE wins over DAMAGE_BY_SCAN. */
+/* Returns true if a new report should replace the known record. For a log segment, `number` is the
+ * segment number. The later segment wins, because trimming it also removes earlier ones. For a lost
+ * log tail, `number` is the term. The later term wins, because its loss includes earlier losses.
+ * For other kinds, DAMAGE_BY_USE wins over DAMAGE_BY_SCAN. */
 static bool supersedes(const struct damage *known, enum damage_source source, uint64_t number)
 {
     bool is_of_log = known->kind == DAMAGE_LOG_SEGMENT || known->kind == DAMAGE_LOG_TAIL;
@@ -168,6 +169,8 @@ static void strip_advice(char *message)
                                           "; put it back", "; put back"};
     for (char *at = message; (at = strchr(at, ';')) != NULL; at++) {
         for (size_t i = 0; i < sizeof advices / sizeof advices[0]; i++) {
+            /* Compare only as many bytes as both strings have, so that a truncated advice matches
+             * too. */
             size_t len = strlen(at) < strlen(advices[i]) ? strlen(at) : strlen(advices[i]);
             if (strncmp(at, advices[i], len) == 0) {
                 *at = '\0';
@@ -188,6 +191,8 @@ void damage_or_fail(struct core *core, enum damage_source source, const struct e
     strip_advice(finding.text);
     find_file(data_directory_state_path(core->directory), finding.text, file);
     damage_report(core, DAMAGE_STATE, source, core->state_generation, file, finding.text);
+    /* The node cannot continue with a state that has failed in use. It halts until another member
+     * supplies a copy. If there is no other member, the damage is fatal. */
     if (source == DAMAGE_BY_USE && replica_members(core->replica, NULL, 0) < 2) {
         core_fail(core, error);
     } else if (source == DAMAGE_BY_USE && !PLANTED(HALTED_APPLIES)) {
@@ -198,6 +203,7 @@ void damage_or_fail(struct core *core, enum damage_source source, const struct e
 bool damage_report_log_read(struct core *core, const struct error *error)
 {
     const struct log_damage damage = log_store_damage(core->log);
+    /* Damaged entries that are not applied yet are still needed, so they cannot be trimmed. */
     if (damage.last_index > core_applied_index(core)) {
         return false;
     }

@@ -34,7 +34,9 @@ enum damage_source {
 struct damage {
     enum damage_kind kind;
     enum damage_source source;
-    uint64_t number;  /* by kind: state generation, segment number, manifest slot or term */
+    /* What is damaged, depending on `kind`: the state's generation, the segment's number, the
+     * manifest slot's number, or the term in which the log tail was lost. */
+    uint64_t number;
     int64_t found_ms; /* Unix time */
     char file[DAMAGE_FILE_BYTES];
     char message[DAMAGE_MESSAGE_BYTES];
@@ -54,8 +56,9 @@ struct damages {
 void damage_report(struct core *core, enum damage_kind kind, enum damage_source source,
                    uint64_t number, const char *file, const char *message);
 /* Handles a failed operation on the current state. ERROR_DAMAGED is recorded as damage, and any
- * other error is fatal (core_fail). With DAMAGE_BY_USE, damage also halts the core, or is fatal if
- * this node is the cluster's only member. */
+ * other error is fatal (core_fail). If `source` is DAMAGE_BY_USE, damage also halts the core: it
+ * stops applying entries until the state is replaced. If this node is the cluster's only member,
+ * such damage is fatal instead. */
 void damage_or_fail(struct core *core, enum damage_source source, const struct error *error);
 /* Handles a log read that failed with ERROR_DAMAGED. If the state has already applied the damaged
  * entries, they can be trimmed, so this records the damage and returns true. Otherwise it returns

@@ -1,6 +1,11 @@
 /*
  * log_tail.c - keeps the log mark up to date, and reports a log that ends before the marked
  * position. See log_tail.h.
+ *
+ * The log mark is a small file that records how far the log has been written. It has two slots,
+ * which are written in turn. Each write gets the next sequence number. Peers remember the last
+ * sequence number and term that this node announced. If this node starts with lower values, its
+ * data directory has been replaced by an older copy.
  */
 #include "log_tail.h"
 
@@ -55,8 +60,10 @@ bool log_tail_check_peer_mark(struct core *core, uint64_t peer_id, uint64_t sequ
                               struct error *error)
 {
     const struct log_tail_watch *watch = &core->log_tail;
-    /* A vote stores no mark, so a copy that lacks one may be behind only in its term. */
+    /* Compare the term too. Voting can raise the term without writing a new mark, so an older copy
+     * may have the latest sequence number. */
     bool is_older_copy = sequence > watch->found_sequence || term > watch->found_term;
+    /* With --accept-log-loss, the operator has accepted any loss up to accepted_loss_term. */
     if (!is_older_copy || term <= core->config.accepted_loss_term) {
         return true;
     }
@@ -97,7 +104,8 @@ bool log_tail_inspect(const struct core *core, struct error *finding, struct err
         return false;
     }
     /* The node may have restarted since the loss. It then recorded the loss as damage and lowered
-     * the mark, so check the damage record too. */
+     * the mark, so check the damage record too. That record no longer applies if the log has an
+     * entry of a later term than the loss. */
     if (!shows_loss(core, marked, finding) && damage != NULL &&
         log_store_end(core->log).term <= damage->number) {
         error_set(finding, "%s", damage->message);
@@ -117,8 +125,9 @@ static void apply_override(struct core *core)
     }
 }
 
-/* Makes the mark name the end of the log with as few stores as possible. Each store raises the
- * sequence, which must stay below the one that peers know if the directory is an older copy. */
+/* Updates the mark from `found` to the actual end of the log, with as few writes as possible. Each
+ * write raises the sequence number. If the directory is an older copy, needless writes could reach
+ * the number that the peers remember, and hide that fact. */
 static bool align_mark(struct log_tail_watch *watch, struct log_end found, struct error *error)
 {
     const struct log_end end = watch->marked;
@@ -127,7 +136,8 @@ static bool align_mark(struct log_tail_watch *watch, struct log_end found, struc
         end.term == found.term) {
         return true;
     }
-    /* Unless the mark only lags, overwrite both slots, so that the old value cannot come back. */
+    /* One write is enough if the mark is merely behind the log. Otherwise write twice to overwrite
+     * both slots, so that the old value cannot come back. */
     bool lags = both_slots_valid && end.batch > found.batch;
     return log_mark_store(watch->mark, end, error) &&
            (lags || log_mark_store(watch->mark, end, error));
@@ -147,7 +157,8 @@ bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error)
     watch->found_term = data_directory_term(core->directory);
     watch->found_sequence = log_mark_sequence(watch->mark);
     if (log_mark_valid_slots(watch->mark) == 1) {
-        /* The other, invalid slot may have held the next sequence number, which peers then know. */
+        /* The invalid slot may have held the newer mark, and peers may remember its sequence
+         * number. Count it, so that this directory is not mistaken for an older copy. */
         watch->found_sequence++;
     }
     /* Record any damage before lowering the mark. */
@@ -192,7 +203,8 @@ static void update_mark(struct core *core)
     const struct log_end stored = watch->marked;
     const struct log_end end = log_store_end(core->log);
     struct error refusal;
-    /* Each run that finds a leader stores a mark, so that peers can recognize an earlier copy. */
+    /* After each start, store one mark as soon as a leader is known, even if the log has not grown.
+     * Peers can then recognize a copy of the directory that was made before this start. */
     bool is_first_due =
         watch->stored_sequence == watch->found_sequence && core_has_leader_contact(core);
     if (watch->is_marking || (end.batch == stored.batch && !is_first_due) ||

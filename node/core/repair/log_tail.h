@@ -37,8 +37,8 @@ struct log_tail_watch {
     struct error status; /* message that damage_repair_status returns */
 };
 
-/* Compares the log with its mark before the replica starts. Stores the value for
- * replica_disk.lost_term in *lost_term. */
+/* Compares the log with its mark before the replica starts. Sets *lost_term to the term of an
+ * unrepaired loss, or to 0 if there is none. The caller passes it on as replica_disk.lost_term. */
 bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error);
 /* Checks for lost entries without writing anything, on a core that is open but not started. Sets
  * `finding` to a description of an unrepaired loss, or leaves it empty. Returns false if the mark
@@ -46,10 +46,9 @@ bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error)
 bool log_tail_inspect(const struct core *core, struct error *finding, struct error *error);
 /* Records the loss of acknowledged log entries as damage. Implements replica_env.log_lost. */
 bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct error *error);
-/* Handles a peer's report of the last mark (`sequence` and `term`) that it saw from an earlier run
- * of this node. If this node started with a lower sequence number or a lower term, its data
- * directory is an older copy, and the node abstains from elections. Returns false on a fatal error.
- */
+/* Checks whether the data directory was replaced by an older copy. `sequence` and `term` are those
+ * of the last mark that the peer received from an earlier run of this node. If this node started
+ * with a lower value of either, it abstains from elections. Returns false on a fatal error. */
 bool log_tail_check_peer_mark(struct core *core, uint64_t peer_id, uint64_t sequence, uint64_t term,
                               struct error *error);
 /* Updates the mark, and clears the damage when the replica has caught up. */

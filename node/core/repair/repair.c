@@ -63,7 +63,8 @@ enum repair_answer repair_answer_of(const struct core *core, uint64_t peer_id)
     return REPAIR_NO_ANSWER;
 }
 
-/* Stores a member's answer in the slot that matches its position in the current member list. */
+/* Stores a member's answer in the slot that matches its position in the current member list. A
+ * membership change can move that position, so any other slot with the same id is cleared. */
 static void note_answer(struct core *core, uint64_t peer_id, enum repair_answer answer)
 {
     struct replica_member members[LIMIT_NODES];
@@ -168,6 +169,7 @@ void repair_handle_reply(struct core *core, uint64_t peer_id, const struct repai
     if (reply->answer == REPAIR_OFFER) {
         is_useful = handle_offer(core, peer_id, reply);
     }
+    /* Give up on this member. The next upkeep asks the next one without delay. */
     if (!is_useful) {
         repair->is_asking = false;
         repair->next_ask_ms = 0;
@@ -215,6 +217,8 @@ static uint64_t next_member(const struct core *core, uint64_t after)
     return next;
 }
 
+/* Sends the next request for a copy: again to the current member, or to the next one if the current
+ * member has been given up. A round asks each member in the order of their ids. */
 static void request_next_copy(struct core *core)
 {
     struct repair *repair = &core->repair;
@@ -233,6 +237,7 @@ static void request_next_copy(struct core *core)
         repair_request_copy(core, repair->asked_id, min_index(core));
         return;
     }
+    /* No member is left, so the round is over. asked_id is now 0, which starts the next round. */
     if (!repair->round_had_offer) {
         report_no_source(core);
     }

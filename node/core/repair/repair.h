@@ -70,8 +70,8 @@ void repair_note_refused_snapshot(struct core *core);
 /* Pauses the repair because the copy does not fit on the disk. It needs `missing_bytes` in addition
  * to `free_bytes`. */
 void repair_note_full_disk(struct core *core, uint64_t free_bytes, uint64_t missing_bytes);
-/* Returns true if installing a staged copy must wait, because this leader is still trying to
- * transfer leadership. */
+/* Returns true if a fetched copy must not be installed yet, because this node is the leader and is
+ * still trying to transfer leadership. */
 bool repair_postpones_switch(struct core *core);
 
 #endif

@@ -3,7 +3,7 @@
  *
  * The leader transfers leadership in three cases:
  * - It is halted and cannot apply entries.
- * - It is about to install a staged copy, and clients would have to wait while it catches up.
+ * - It is about to install a fetched (staged) copy. Clients would wait while it catches up.
  * - A follower needs a snapshot, which a damaged leader must not send, and no copy is being
  *   fetched.
  *
@@ -45,7 +45,8 @@ static bool was_tried(const struct repair *repair, uint64_t id)
 }
 
 /* Returns true if the voter may become the successor. A halted leader accepts any voter. Otherwise
- * the voter must not be known to be damaged, and must not need a snapshot. */
+ * the voter must not be known to be damaged, and must not need a snapshot: the next entry that it
+ * needs must still be in the leader's log. */
 static bool is_candidate(const struct core *core, uint64_t id)
 {
     struct replica_status status;
@@ -97,6 +98,8 @@ bool repair_postpones_switch(struct core *core)
            core_now_ms(core) - repair->staged_ms < timeouts_ms(core, SWITCH_TIMEOUT);
 }
 
+/* Returns true if leadership should move because this leader recently had to refuse a follower a
+ * snapshot. Returns false during the pause after a transfer, and while a copy is being fetched. */
 static bool blocks_a_follower(const struct core *core)
 {
     const struct repair *repair = &core->repair;
@@ -123,8 +126,9 @@ void repair_leader_upkeep(struct core *core)
     struct error why; /* ignored; a voter that lags too much is retried in the next rotation */
     struct error error;
     bool accepted;
-    /* A normal transfer waits for the barrier, which may never be committed. Before the barrier is
-     * applied, no client is waiting, so the leader can abdicate instead. */
+    /* The barrier is the first entry of this leader's term. A normal transfer waits for the
+     * barrier, which may never be committed. No client is waiting before the barrier is applied, so
+     * the leader can then use replica_abdicate, which does not need it. */
     bool ok = status.barrier_applied
                   ? core_transfer_leadership(core, to, &accepted, &why, &error)
                   : replica_abdicate(core->replica, to, core_now_ms(core), &accepted, &why, &error);

@@ -36,6 +36,8 @@ void repair_log_upkeep(struct core *core)
     if (damage == NULL && !repair->is_trimming) {
         return;
     }
+    /* Request the sealing and trimming of the segment. Once the damage is gone, this code runs one
+     * last time, and passes 0 to withdraw both requests. */
     set_trimming(core, damage != NULL);
     log_store_seal(core->log, damage != NULL ? damage->number : 0);
     snapshots_must_trim(core->snapshots, damage != NULL ? next_index : 0);
@@ -47,8 +49,9 @@ void repair_log_upkeep(struct core *core)
 
     struct replica_status status;
     replica_status_get(core->replica, &status);
-    /* Trimming needs a later segment, an applied entry past that segment's first one, and an entry
-     * applied since the last snapshot. If the log is idle, request an entry to get there. */
+    /* The segment can be trimmed only if a later segment exists, the applied index is past
+     * next_index, and an entry has been applied since the last snapshot. If any of these is missing
+     * and the whole log is already applied, only a new entry can help, so request one. */
     bool needs_entry = next_index == 0 || status.applied_index <= next_index ||
                        status.applied_index == status.snapshot_index;
     if (damage != NULL && needs_entry && status.applied_index == status.last_index &&

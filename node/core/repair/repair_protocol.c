@@ -1,8 +1,10 @@
 /*
  * repair_protocol.c - the requests of a damaged node, and the answers of the other members.
  *
- * Peer protocol 3 closes a connection on an unknown message or field. A repair request is therefore
- * a CheckpointAsk for a reserved checkpoint name, which an earlier release answers with "gone".
+ * Repair has no messages of its own, because peer protocol 3 closes the connection on an
+ * unknown message or field. Instead, a repair request is a CheckpointAsk for a reserved checkpoint
+ * name. An earlier release answers it with "gone", as for any checkpoint that it does not have.
+ *
  * There are two reserved names:
  * - {low 1, high 0} requests a copy of the state, with `offset` as its minimum applied index. The
  *   reply is a CheckpointPart that holds the answer (u8), followed by the index, the term, the

@@ -17,8 +17,9 @@
 #include "base/codec.h"
 #include "core/core.h"
 
-/* RocksDB never modifies a table file, and ends it with properties that are unique to it: the
- * random id of the session that wrote it, and its number in that session. */
+/* A table file can be identified by its last bytes. RocksDB never modifies such a file, and ends it
+ * with values that no other file has: the random id of the session that wrote it, and its number in
+ * that session. */
 #define TABLE_SUFFIX     ".sst"
 #define TABLE_TAIL_BYTES (64u << 10)
 #define IDENTITY_BYTES   16
@@ -307,6 +308,7 @@ static void read_part_done(struct pool_work *work)
     struct backups *backups = (struct backups *)work;
     struct progress *progress = &backups->progress[backups->file];
     const struct buffer *data = &backups->wait->data;
+    /* Only the next unread part extends the checksum. A repeated part is already included. */
     if (backups->ok && progress->offset == backups->offset) {
         progress->sum = crc32c(progress->sum, data->data, data->len);
         progress->offset += data->len;
@@ -379,6 +381,7 @@ bool backups_finish(struct backups *backups, struct hash128 name, struct bytes *
     if (backups_find(backups, name) == NULL) {
         return refuse_gone(why);
     }
+    /* The first call builds the description. A retry returns the same bytes. */
     if (backups->finished.len == 0) {
         for (size_t i = 0; i < list->count; i++) {
             if (backups->progress[i].offset < list->files[i].size) {

@@ -112,6 +112,7 @@ static bool update_checksum(struct checkpoint_slot *slot)
     }
     slot->sum = crc32c(slot->sum, slot->data.data, slot->data.len);
     slot->sum_offset += slot->data.len;
+    /* Succeed if the file is not complete yet, or if it is complete and its checksum matches. */
     return slot->sum_offset < file->size || slot->sum == file->crc ||
            error_refuse(&slot->error, ERROR_DAMAGED,
                         "%s/%s is damaged: it has changed since the snapshot was taken",
@@ -208,6 +209,7 @@ static void check_files_done(struct pool_work *work)
     struct checkpoint_slot *slot = (struct checkpoint_slot *)work;
     struct core *core = slot->server->core;
     slot->is_busy = false;
+    /* If the files are intact, slot->error is reused for the text of the warning below. */
     if (slot->ok) {
         error_set(&slot->error,
                   "node %" PRIu64 " rejected this node's snapshot as damaged, but the local files "
@@ -222,6 +224,8 @@ static void check_files_done(struct pool_work *work)
     core_work_ended(core);
 }
 
+/* Handles a peer's notice that the checkpoint is damaged, by verifying the local files. Each
+ * checkpoint is verified at most once. */
 static void handle_damage_notice(struct checkpoint_server *server, uint64_t peer_id)
 {
     if (server->is_checked || server->is_held || server->core->env.check_state == NULL) {
@@ -255,6 +259,7 @@ void checkpoint_server_answer(struct checkpoint_server *server, uint64_t peer_id
         return;
     }
     server->asked_ms = core_now_ms(server->core);
+    /* A request for zero bytes means that the peer found the checkpoint damaged. */
     if (max_bytes == 0) {
         handle_damage_notice(server, peer_id);
         return;

@@ -121,6 +121,8 @@ static void abort_fetch(struct fetching *fetching, const char *why)
     fetching->asked_ms = core_now_ms(core);
 }
 
+/* Closes and removes the state that is not in use: the old one after an installation, and otherwise
+ * the fetched one. */
 static void clean(struct pool_work *work)
 {
     struct fetching *fetching = (struct fetching *)work;
@@ -218,6 +220,7 @@ static void begin_fetch(struct fetching *fetching)
     fetching->offer = fetching->next;
     fetching->next.peer_id = 0;
     fetching->begun_ms = core_now_ms(fetching->core);
+    /* Do not fetch a checkpoint again that was recently found to be damaged. */
     if (fetching->begun_ms < fetching->damaged_until_ms &&
         hash128_equal(fetching->offer.checkpoint, fetching->damaged)) {
         notify_sender(fetching); /* the first notice may have been lost */
@@ -296,6 +299,8 @@ static bool can_continue(struct fetching *fetching)
     if (fetching->next.peer_id == 0) {
         return true;
     }
+    /* A newer offer is waiting. If the fetched state is already open, remove it first. clean_done
+     * then begins the new fetch. */
     if (fetching->state.ops != NULL) {
         fetching_drop_staged(fetching);
     } else {
@@ -332,7 +337,8 @@ static void check(struct pool_work *work)
         is_opened = core->env.open_state(core->env.context, fetching->path, &fetching->state,
                                          &fetching->is_foreign, &fetching->error);
     }
-    /* A damaged or incompatible snapshot is not a fatal error. check_done discards it. */
+    /* A damaged snapshot is not a fatal error. Nor is an incompatible one (is_foreign). check_done
+     * discards both. */
     fetching->ok = is_opened || fetching->is_foreign || fetching->is_damaged;
     if (!is_opened) {
         error_wrap(&fetching->error, "the snapshot at entry %" PRIu64 " from node %" PRIu64,
@@ -502,6 +508,8 @@ static void receive_list_part(struct fetching *fetching, const struct peer_messa
     struct error why;
     struct buffer *bytes = &fetching->list_bytes;
     struct bytes data = part->checkpoint_part.data->data;
+    /* `size` is the length of the whole list. This part must fit into what is still missing of
+     * it. */
     if (part->checkpoint_part.size > LIMIT_PEER_FRAME_BYTES ||
         data.len > part->checkpoint_part.size - bytes->len) {
         abort_fetch(fetching, "the file list is too long");
@@ -518,6 +526,7 @@ static void receive_list_part(struct fetching *fetching, const struct peer_messa
         abort_fetch(fetching, why.text);
     } else {
         buffer_free(bytes);
+        /* The lineage lists the nodes from which this state was copied. */
         fetching->lineage = fetching->list.lineage;
         lineage_add(&fetching->lineage, fetching->offer.peer_id);
         fetching->has_leftovers = true;

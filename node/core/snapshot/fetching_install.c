@@ -65,7 +65,8 @@ static bool resume(struct fetching *fetching, struct error *error)
     core_fail_pending(core);
     if (core_leads(core)) {
         /* The ledger clock starts when an entry of this term is applied. The copy may already
-         * include the barrier, so request another entry. */
+         * include the term's first entry, which would then not be applied here. So request another
+         * entry. */
         proposer_want_tick(core->proposer);
     }
     return replica_resume(core->replica, &fetching->offer.copy, core_now_ms(core), error);
@@ -136,6 +137,7 @@ static void try_repair(struct fetching *fetching)
         fetching_drop_staged(fetching);
         return;
     }
+    /* Stop applying entries. If one is still being applied, a later upkeep gets here again. */
     core_halt(core);
     if (!applier_is_applying(&core->applier)) {
         fetching_free_transfer(fetching);

@@ -48,9 +48,10 @@ struct fetching {
 
     struct buffer list_bytes;
     struct checkpoint_list list;
-    struct lineage lineage; /* lineage of the state being fetched */
+    struct lineage lineage; /* nodes from which the fetched state was copied */
     char *path;             /* staging directory */
-    bool has_leftovers; /* files of a fetch may remain at `path`, unused since unused_since_ms */
+    /* Files of a fetch may remain at `path`. They have been unused since unused_since_ms. */
+    bool has_leftovers;
     uint64_t unused_since_ms;
     struct checkpoint_receiver *receiver;
     struct state_store state;  /* staged state; `ops` is NULL until it is open */

@@ -1,6 +1,7 @@
 /*
- * log_holds.c - see log_holds.h. The limits are checked only when a snapshot trims the log, so the
- * log can exceed them by one snapshot interval.
+ * log_holds.c - a hold keeps log entries from being trimmed until an archiver has stored them
+ * (log_holds.h). The limits on holds are checked only when a snapshot trims the log, so the log can
+ * exceed them by one snapshot interval.
  */
 #include "log_holds.h"
 
@@ -11,6 +12,8 @@
 void log_holds_set(struct core *core, uint64_t holder, uint64_t first_index)
 {
     struct log_hold *holds = core->log_holds.holds;
+    /* Use the holder's own slot, or else the least recently renewed one. A free slot has a
+     * renewed_ms of 0, so it is chosen before any slot that is in use. */
     struct log_hold *slot = &holds[0];
     for (size_t i = 0; i < LIMIT_LOG_HOLDS; i++) {
         if (holds[i].holder == holder) {
@@ -51,6 +54,8 @@ uint64_t log_holds_limit_trim(struct core *core, uint64_t up_to)
     uint64_t limit = up_to;
     for (size_t i = 0; i < LIMIT_LOG_HOLDS; i++) {
         struct log_hold *hold = &core->log_holds.holds[i];
+        /* Skip a hold that this trim does not reach, and one whose first entry is already gone. The
+         * second test also skips free slots, whose first_index is 0. */
         if (hold->first_index > up_to || hold->first_index < log_store_first_index(core->log)) {
             continue;
         }

@@ -165,6 +165,8 @@ static bool remove_tree(const struct snapshots *snapshots, const char *path, str
     return path == NULL || files->remove_tree(files->context, path, error);
 }
 
+/* Trims the log unless trim_up_to is 0. Then removes the new checkpoint, unless it will be offered
+ * to a peer. */
 static void trim(struct pool_work *work)
 {
     struct snapshots *snapshots = (struct snapshots *)work;
@@ -359,8 +361,8 @@ static bool is_due(const struct snapshots *snapshots)
         return true;
     }
     uint64_t entries = core_applied_index(core) - snapshots->stored_index;
-    /* On a low disk, trim early if the log has clearly more entries than a snapshot would keep
-     * anyway. */
+    /* If disk space is low, take the snapshot early. A trim always keeps the last trailing_entries
+     * entries, so wait for twice that many to make the trim worthwhile. */
     if (disk_watch_is_low(core->disk_watch) &&
         entries >
             2 * (uint64_t)replica_limits_complete(&core->config.replica_limits).trailing_entries) {
@@ -374,9 +376,9 @@ static bool is_due(const struct snapshots *snapshots)
            entries >= core->config.snapshot_log_entries;
 }
 
-/* Returns true if a peer needs a checkpoint, and a checkpoint taken now would match a new or
- * existing snapshot. First drops a request that has expired, or that a damaged state cannot serve.
- */
+/* Returns true if a checkpoint should be taken now for a peer. A checkpoint must correspond to a
+ * snapshot. So either a new snapshot must be possible, or nothing must have been applied since the
+ * last one. Also drops the peer's request if it has expired or the state is damaged. */
 static bool is_wanted(struct snapshots *snapshots)
 {
     const struct core *core = snapshots->core;
@@ -514,6 +516,8 @@ void snapshots_upkeep(struct snapshots *snapshots)
     if (snapshots->phase != SNAPSHOTS_IDLE || snapshots->is_held) {
         return;
     }
+    /* There are three reasons to act: a peer needs a checkpoint (`wanted`), a snapshot is due or
+     * requested (`due`), or no peer uses the offered checkpoint any longer (`removal`). */
     bool has_state = !core_is_halted(snapshots->core);
     bool wanted = has_state && is_wanted(snapshots);
     bool due = has_state && (is_due(snapshots) || is_requested(snapshots));
@@ -525,6 +529,7 @@ void snapshots_upkeep(struct snapshots *snapshots)
         return;
     }
     if (wanted || due) {
+        /* A peer that was fetching the old checkpoint will need the new one, so offer it too. */
         begin_snapshot(snapshots, wanted || is_being_fetched(snapshots));
     } else {
         snapshots->old_path = checkpoint_server_withdraw(server);

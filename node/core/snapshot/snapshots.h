@@ -9,13 +9,14 @@
  *   trimming   delete the log segments that the snapshot covers
  *
  * The checkpoint is kept only if a peer needs it, because it pins files that the database would
- * otherwise delete. It is then offered (checkpoint_server.h) until no peer has requested it for
- * CHECKPOINT_KEPT_MS, or for two offer intervals if that is longer.
+ * otherwise delete. It is then offered (checkpoint_server.h) until no peer has requested it for a
+ * while. That time is CHECKPOINT_KEPT_MS, but at least twice the interval at which a leader repeats
+ * its snapshot offer.
  *
  * While a checkpoint is being fetched, no new snapshot is taken, so that the log keeps the entries
  * that follow it. This restriction ends if the log exceeds core_config.held_log_bytes or
- * LIMIT_HELD_LOG_ENTRIES. An operator's request (struct snapshot_call) is refused during that time,
- * and is otherwise served immediately.
+ * LIMIT_HELD_LOG_ENTRIES. An operator's request (struct snapshot_call) is refused while a
+ * checkpoint is being fetched. At other times it is served immediately.
  *
  * All functions run on the event loop. A disk error is fatal (core_fail). A damaged state is
  * recorded (damage.h) and never offered. After a crash at any point, the manifest has the old or

@@ -1,4 +1,6 @@
-/* clock_steps.c - detects and delays steps of the wall clocks. See clock_steps.h. */
+/* clock_steps.c - detects a step (a sudden jump) of the wall clocks, and delays its effect on
+ * ledger time. See clock_steps.h. Both times are kept as offsets from the monotonic clock. These
+ * offsets stay nearly constant unless a clock is set. */
 #include "clock_steps.h"
 
 #include <assert.h>
@@ -25,6 +27,8 @@ void clock_steps_observe(struct clock_steps *steps, uint64_t monotonic_ms,
         return;
     }
     int64_t offset_ms = wall->ms - (int64_t)monotonic_ms;
+    /* The wait starts now if no step was pending, or if the clocks have jumped again since the
+     * previous call. */
     if (!steps->is_pending || llabs(offset_ms - steps->wall_offset_ms) > LIMIT_CLOCK_STEP_MS) {
         steps->since_ms = monotonic_ms;
         steps->is_confirmed = false;
@@ -49,8 +53,9 @@ struct wall_time clock_steps_filter(const struct clock_steps *steps, uint64_t mo
         return wall;
     }
     int64_t ledger_ms = clock_steps_time(steps, monotonic_ms);
-    /* A backward step is not followed if a rewind can correct it. Nor is it followed if the clocks
-     * disagree, because a single slow clock can then determine the majority's time. */
+    /* Ignore a backward step in two cases. If `can_rewind` is set, an operator can correct the step
+     * by setting ledger time back. If the clocks disagree, the step may come from a single slow
+     * clock. */
     bool is_ignored = wall.ms < ledger_ms && (can_rewind || !wall.is_agreed);
     if (is_ignored || clock_steps_wait_ms(steps, monotonic_ms) > 0) {
         wall.ms = ledger_ms;

@@ -43,9 +43,10 @@ uint64_t clock_steps_wait_ms(const struct clock_steps *steps, uint64_t monotonic
  * Returns the time that a leader should follow. This is `wall`, with `ms` replaced by ledger time
  * while a step is being ignored.
  *
- * If `can_rewind` is true, a backward step is ignored until ledger time is rewound. Slowing down
- * instead would be harmful if the voters' clocks are wrong: timestamps from clients with correct
- * clocks would then appear to be in the future.
+ * `can_rewind` means that an operator can set ledger time back. A backward step is then ignored
+ * until the operator does so. The alternative is to slow ledger time down until it matches the
+ * clocks. That would be harmful if the voters' clocks are wrong, because timestamps from clients
+ * with correct clocks would then appear to be in the future.
  */
 struct wall_time clock_steps_filter(const struct clock_steps *steps, uint64_t monotonic_ms,
                                     struct wall_time wall, bool can_rewind);

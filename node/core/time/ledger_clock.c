@@ -1,8 +1,11 @@
 /*
  * ledger_clock.c - the arithmetic of the leader's clock. See ledger_clock.h.
  *
- * Before each timestamp, adjust_base steps or slews the base. No function can fail, whatever values
- * the clocks have.
+ * The clock's time is a base value plus the monotonic time elapsed since the base was set. Before
+ * each timestamp, adjust_base moves the base toward the trusted wall time (`wall`), either at once
+ * (a step) or gradually (a slew). The size of a step is recorded in the next entry as a credit,
+ * which extends all stock holds so that they do not expire early. No function can fail, whatever
+ * values the clocks have.
  */
 #include "ledger_clock.h"
 
@@ -46,7 +49,9 @@ int64_t ledger_clock_now(const struct ledger_clock *clock, uint64_t monotonic_ms
 
 void ledger_clock_still_leading(struct ledger_clock *clock, uint64_t monotonic_ms)
 {
-    /* Treat the time of the previous call as an announcement, unless a later one is recorded. */
+    /* Record this leader's own ledger time as of the previous call, as if it had been received from
+     * a leader, unless a later time is recorded. The time since that call does not count, because
+     * the process may have been paused and lost leadership meanwhile. */
     if (clock->leading_ms > clock->heard_monotonic_ms) {
         ledger_clock_received(clock, clock->leading_ms, clock->heard_wall_ms,
                               ledger_clock_announced(clock, clock->leading_ms));
@@ -91,6 +96,8 @@ static struct ledger_stamp make_stamp(struct ledger_clock *clock, uint64_t monot
 struct ledger_stamp ledger_clock_begin_term(struct ledger_clock *clock, uint64_t monotonic_ms,
                                             const struct wall_time *wall, int64_t applied_ms)
 {
+    /* Start from the trusted time if it is known, or else from the last time received from a
+     * leader. Never start before the last applied entry. */
     int64_t heard_ms = clock->heard_ms;
     int64_t base_ms = applied_ms;
     if (wall->is_known) {
@@ -104,8 +111,9 @@ struct ledger_stamp ledger_clock_begin_term(struct ledger_clock *clock, uint64_t
     clock->last_stamp_ms = clock->base_ms;
     clock->stepped_ms = 0;
     clock->leading_ms = monotonic_ms;
-    /* If no time was received, heard_ms is 0 and the credit is huge. The ledger caps it at the time
-     * since the previous entry. */
+    /* The credit is the time that the cluster was without a leader. If no time was received,
+     * heard_ms is 0 and the credit is huge. The ledger caps it at the time since the previous
+     * entry. */
     int64_t credit_ms = clock->base_ms - heard_ms;
     if (PLANTED(CREDIT_BY_WALL_CLOCK) && clock->heard_wall_ms != 0) {
         credit_ms = wall->own_ms - clock->heard_wall_ms;
@@ -123,6 +131,7 @@ void ledger_clock_barrier_applied(struct ledger_clock *clock)
 
 void ledger_clock_applied(struct ledger_clock *clock, int64_t applied_ms)
 {
+    /* Once the entry that credits the last step is applied, the steps may be announced. */
     if (clock->owed_ms == 0 && applied_ms >= clock->last_step_stamp_ms) {
         clock->stepped_ms = 0;
     }

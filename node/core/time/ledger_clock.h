@@ -13,11 +13,11 @@
  * - The trusted time is more than LIMIT_CLOCK_STEP_MS ahead. The caller delays such a step for a
  *   while (clock_steps.h).
  *
- * Holds must run down only while the cluster has a leader. An entry can therefore carry a credit,
- * which extends all holds by that amount. A new leader's first entry credits the gap between the
- * last ledger time received from a leader and its own timestamp, whether an outage or a clock
- * difference caused the gap. Each later step is credited in full. Credits are differences of ledger
- * time, never of a node's wall clock.
+ * A hold is a stock reservation that expires. Time without a leader must not count toward its
+ * expiry. An entry can therefore carry a credit, which extends all holds by that amount. The credit
+ * in a new leader's first entry is that entry's timestamp minus the last ledger time received from
+ * a leader. It does not matter whether an outage or a clock difference caused this gap. Each later
+ * step is credited in full. Credits are differences of ledger time, never of a node's wall clock.
  *
  * The functions read no clock, and run on the event loop. Times are in milliseconds.
  */
@@ -51,9 +51,9 @@ struct ledger_stamp {
     int64_t credit_ms;
 };
 
-/* Records the ledger time that the leader announced. A `announced_ms` of 0 means that the leader
- * has no time to announce yet. This clears the previous value, because the new leader may have
- * started from a later time. */
+/* Records the ledger time that the leader announced. If `announced_ms` is 0, the leader has no time
+ * to announce yet. That clears the previous value, because the new leader may have started from a
+ * later time. */
 void ledger_clock_received(struct ledger_clock *clock, uint64_t monotonic_ms, int64_t own_wall_ms,
                            int64_t announced_ms);
 

@@ -9,10 +9,10 @@
  * If replies are missing, the worst case is a newly started leader that has no readings and must
  * delay commands. A leader can reach a majority, so this normally lasts one round trip.
  *
- * The ledger clock and the times that nodes exchange use stored time, which is ledger time plus all
- * rewinds (ledger/records/time_record.h). Stored time never decreases. An entry therefore stays
- * valid if it is in flight during a rewind, or is timestamped before the leader has applied the
- * rewind.
+ * An operator can set ledger time back, which is called a rewind. Stored time is ledger time plus
+ * the total of all rewinds (ledger/records/time_record.h). The ledger clock and the times that
+ * nodes exchange use stored time. Stored time never decreases. An entry therefore stays valid if it
+ * is in flight during a rewind, or is timestamped before the leader has applied the rewind.
  */
 #include "timekeeping.h"
 
@@ -141,14 +141,15 @@ void core_stamp_first_entry(struct core *core, struct ledger_entry_header *heade
               header);
 }
 
-/* Returns the offset of the wall clocks from ledger time, for an entry's header. The ledger may
- * already have accepted that its time is ahead of the clocks (accepted_lead_ms). The entry then
- * repeats that offset, unless a majority of the clocks agrees on the time or a rewind is in
- * progress. */
+/* Returns how far the wall clocks are ahead of ledger time, for an entry's header. An offset of up
+ * to LIMIT_CLOCK_STEP_MS is reported as 0. */
 static int64_t entry_offset_ms(const struct core *core, const struct wall_time *wall,
                                int64_t stamp_ms)
 {
     int64_t lead_ms = core->applier.facts.accepted_lead_ms;
+    /* lead_ms is how far the ledger has already recorded its time to be ahead of the clocks.
+     * Without a reliable reading, repeat that value. A rewind that is not applied yet will remove
+     * the lead, so report 0 in that case. */
     if (!wall->is_known || (!wall->is_agreed && lead_ms != 0)) {
         return rewound_ms(core) == core->applier.facts.rewound_ms ? -lead_ms : 0;
     }
@@ -206,6 +207,7 @@ int64_t core_ledger_time_ms(const struct core *core)
     return (time_ms > applied_ms ? time_ms : applied_ms) - core->applier.facts.rewound_ms;
 }
 
+/* Returns true if the wall clocks have jumped forward, and ledger time may now follow them. */
 static bool is_step_due(const struct core *core)
 {
     const struct clock_steps *steps = &core->clock_steps;
@@ -216,6 +218,8 @@ static bool is_step_due(const struct core *core)
 bool core_wants_tick(const struct core *core)
 {
     uint64_t now_ms = core_now_ms(core);
+    /* An entry is needed if the ledger has work due, if holds exist and the last timestamp is old,
+     * if the wall time has become known for the first time in this term, or if a step is due. */
     return core->applier.facts.next_due_ms <=
                ledger_clock_peek(&core->clock, now_ms) - core->applier.facts.rewound_ms ||
            (core->applier.facts.has_holds && ledger_clock_is_idle(&core->clock, now_ms)) ||
@@ -239,6 +243,10 @@ int64_t core_wall_offset_ms(const struct core *core)
     return offset_of(core, &wall);
 }
 
+/* Returns the range of client timestamps that the leader replaces with ledger time. The range is
+ * empty unless the ledger is older than LEDGER_VERSION_CLOCKS and the wall clocks have jumped ahead
+ * of it. It is also empty if the jump exceeds order_spare_ms, the time by which orders outlive
+ * request ids. timekeeping.h explains why. */
 struct request_times core_request_times(const struct core *core)
 {
     const struct ledger_facts *facts = &core->applier.facts;
@@ -295,6 +303,7 @@ bool core_confirm_time(struct core *core, int64_t expected_ms, struct time_chang
     }
     int64_t ledger_ms = clock_steps_time(&core->clock_steps, core_now_ms(core)) - shift_ms;
     *change = (struct time_change){ledger_ms, core->clock_steps.is_pending ? wall_ms : ledger_ms};
+    /* A forward step only needs the confirmation. A backward step needs a rewind. */
     if (change->to_ms >= change->from_ms) {
         core->clock_steps.is_confirmed = core->clock_steps.is_pending;
         return true;

@@ -7,8 +7,9 @@
 
 #include "core/core.h"
 
-/* These functions set the time, credit and clock fields of an entry's header.
- * core_stamp_first_entry is for the first entry of a term, and core_stamp for later ones. */
+/* These functions set the time, the outage credit (ledger_clock.h) and the clock fields of an
+ * entry's header. core_stamp_first_entry is for the first entry of a term, and core_stamp for later
+ * ones. */
 void core_stamp_first_entry(struct core *core, struct ledger_entry_header *header);
 void core_stamp(struct core *core, struct ledger_entry_header *header);
 /* Updates the clock after the leader has applied an entry of its own term. */
@@ -30,9 +31,10 @@ int64_t core_wall_offset_ms(const struct core *core);
  * client's clock is correct. The leader therefore replaces any requested_at in the range (after_ms,
  * until_ms] with replacement_ms. This is safe because requested_at is not part of a request's hash.
  *
- * When ledger time later follows the clock step, request ids are purged early. The replacement is
- * therefore limited to commands whose retries can be recognized by their order id, and to steps
- * that are too small to purge the order as well.
+ * The replaced time has a drawback. When ledger time later jumps forward to match the clocks, the
+ * request looks old, and its id is purged early. A retry can then be recognized only by its order
+ * id. So the leader replaces the time only in commands that an order id identifies, and only if the
+ * jump is too small to purge the order as well.
  */
 struct request_times {
     int64_t after_ms;

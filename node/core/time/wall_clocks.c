@@ -3,9 +3,9 @@
  *
  * A peer is pinged every second, and more often while its clock is unknown.
  *
- * Replies can be lost, delayed or reordered. A delay never understates the error, because the echo
- * shows when the ping was sent. A reading expires after LIMIT_CLOCK_AGE_MS, because the peer's
- * clock may have been set since.
+ * Replies can be lost, delayed or reordered. Each reply echoes the time at which its ping was sent,
+ * so the round trip is always known. The round trip is the maximum error of the reading. A reading
+ * expires after LIMIT_CLOCK_AGE_MS, because the peer's clock may have been set since.
  */
 #include "wall_clocks.h"
 
@@ -134,6 +134,7 @@ static int compare_descending(const void *a, const void *b)
 static int64_t reached_by_majority(int64_t *readings_ms, size_t count)
 {
     qsort(readings_ms, count, sizeof readings_ms[0], compare_descending);
+    /* With the latest first, the count / 2 + 1 clocks up to this position form a majority. */
     return count > 0 ? readings_ms[count / 2] : INT64_MIN;
 }
 
@@ -174,6 +175,7 @@ struct wall_time wall_clocks_time(const struct wall_clocks *clocks, uint64_t own
     time.is_agreed = agreeing > voter_count / 2;
     time.latest_ms = min_ms[0];
     time.majority_ms = majority_ms;
+    /* Trust the local clock if it is within LIMIT_CLOCK_SKEW_MS of the majority's range. */
     time.is_own = (wall_ms - majority_max_ms <= LIMIT_CLOCK_SKEW_MS &&
                    majority_ms - wall_ms <= LIMIT_CLOCK_SKEW_MS) ||
                   PLANTED(WALL_NOT_BORNE_OUT);
