@@ -3,7 +3,7 @@
  * iteration produces for a connection is sent with one write.
  *
  * An item added in any phase of the loop runs before the loop blocks again: after this iteration's
- * I/O events (uv_check), or before polling (uv_prepare). Each of these runs through the queue is
+ * I/O events (uv_check), or before polling (uv_prepare). One run through the queue is
  * called a pass. An item added by a running item runs in the next pass. A uv_idle handle keeps the
  * loop from blocking while items are queued.
  */

@@ -41,7 +41,9 @@ struct rpc_client {
     bool current_ready;
     enum rpc_client_state state;
     struct request_list waiting;
-    struct request_list refused; /* over a limit; failed at the end of the loop iteration */
+    /* Requests over a limit. They fail at the end of the loop iteration, so that their callbacks
+     * never run from within rpc_client_call. */
+    struct request_list refused;
     /* Streams that the server has finished, but whose messages are not all delivered. */
     struct request_list answered;
     struct deferred_item refuse_item;
@@ -165,6 +167,8 @@ static void request_free(struct rpc_request *request)
     free(request);
 }
 
+/* Resets the request and puts it on the free list, keeping its small buffers for reuse. If the
+ * list is full, frees the request instead. */
 static void recycle(struct rpc_request *request)
 {
     struct rpc_client *client = request->client;
@@ -316,6 +320,7 @@ static void arm_timer(struct rpc_client *client)
             due = connection_due_ms;
         }
     }
+    /* The timer already fires early enough, or nothing is due (UINT64_MAX). */
     if (due >= client->timer_armed_ms) {
         return;
     }

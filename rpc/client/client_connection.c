@@ -108,8 +108,8 @@ static void close_tcp(struct client_connection *connection, uv_close_cb closed)
     }
 }
 
-/* The lookup callback or the close callback frees the connection. If neither is pending, the caller
- * must call free_if_closed. */
+/* Starts closing the connection. It is freed later, by the callback of the pending name lookup
+ * or of uv_close. If neither callback is pending, the caller must call free_if_closed. */
 void client_connection_close(struct client_connection *connection, const char *reason)
 {
     if (connection->state == CONNECTION_CLOSING) {
@@ -172,6 +172,8 @@ static void flush(struct client_connection *connection)
         if (connection->state == CONNECTION_CLOSING || connection->wire.gathered.len == 0) {
             break;
         }
+        /* gather stops at LIMIT_WRITE_BYTES, so a full buffer means that more output may be
+         * waiting. */
         bool more = connection->wire.gathered.len >= LIMIT_WRITE_BYTES;
         int result = wire_write(&connection->wire);
         if (result != 0) {
@@ -181,6 +183,7 @@ static void flush(struct client_connection *connection)
         if (!more) {
             break;
         }
+        /* This flush has used all of its writes. Schedule another one for the remaining output. */
         if (i == WRITES_PER_FLUSH - 1) {
             deferred_queue_add(&connection->host->deferred_work, &connection->item);
         }
@@ -445,6 +448,7 @@ static void resolve_address(struct client_connection *connection)
         .ai_flags = AI_NUMERICSERV | (numeric ? AI_NUMERICHOST : 0),
     };
     connection->lookup.data = connection;
+    /* Without a callback, uv_getaddrinfo runs synchronously. */
     int result = uv_getaddrinfo(host->loop, &connection->lookup, numeric ? NULL : on_lookup,
                                 host->address.host, port, &hints);
     assert(result == 0); /* the address is valid, and other errors go to on_lookup */

@@ -58,7 +58,7 @@ struct rpc_request {
     size_t reply_header_bytes;
     int http_status;      /* 0 until received */
     long grpc_status;     /* -1 until received */
-    bool has_server_mark; /* the latest header block contained RPC_SERVER_MARK */
+    bool has_server_mark; /* the latest header block contained RPC_SERVER_MARK (rpc/status.h) */
 };
 
 struct request_list {

@@ -29,8 +29,8 @@ static enum rpc_status status_of_http(int http_status)
     }
 }
 
-/* Releases up to 0.1 do not send RPC_SERVER_MARK. Their errors contain this phrase, which no proxy
- * uses. */
+/* A server marks its own errors with the RPC_SERVER_MARK header. Releases up to 0.1 do not send
+ * that header. Their errors are recognized by this phrase in the message, which no proxy uses. */
 #define UNMARKED_PROMISE "nothing was executed"
 
 /* Returns whether the status can be attributed to the server. Only UNAVAILABLE and
@@ -52,6 +52,8 @@ static bool is_reply_complete(const struct rpc_request *request)
 void request_conclude(struct rpc_request *request)
 {
     char text[96];
+    /* The response had no grpc-status. An http_status of 0 means that it had no HTTP status
+     * either. */
     if (request->grpc_status < 0) {
         if (request->http_status == 200 || request->http_status == 0) {
             request_end(request, RPC_UNKNOWN, REQUEST_LOST,

@@ -38,6 +38,8 @@ static void fail_request(struct rpc_request *request, enum rpc_status status,
 static bool deliver_message(struct rpc_request *request)
 {
     struct request_stream *stream = request->stream;
+    /* on_message may end the request, which frees `stream`. request_stream_free then sets this
+     * local flag, so that the stream is not touched again here. */
     bool ended_flag = false;
     stream->wanted--;
     stream->ended_flag = &ended_flag;
@@ -89,6 +91,8 @@ static bool deliver(struct rpc_request *request, struct bytes data, size_t *used
     return true;
 }
 
+/* Gives the server flow-control credit for `bytes`, unless the stream has already left its
+ * session. */
 static void consume(struct rpc_request *request, size_t bytes)
 {
     if (request->session != NULL && bytes != 0) {
@@ -103,6 +107,8 @@ bool request_stream_is_drained(const struct rpc_request *request)
     return request->stream->waiting.len == 0 && !grpc_message_reader_begun(&request->reply);
 }
 
+/* Ends the request if the server has finished the stream and no complete message is left to
+ * deliver. */
 static void conclude_if_delivered(struct rpc_request *request)
 {
     struct request_stream *stream = request->stream;
@@ -141,6 +147,8 @@ void request_stream_feed(struct rpc_request *request, struct bytes data)
                      "the client's buffer is full; read messages faster");
         return;
     }
+    /* Deliver straight from `data` only if no earlier input is buffered, to keep the order.
+     * Whatever is not delivered is buffered. */
     if (stream->waiting.len == 0 && !deliver(request, data, &used)) {
         return;
     }

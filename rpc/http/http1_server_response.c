@@ -115,6 +115,9 @@ void http1_server_answer(struct server_session *base, int32_t stream_id,
     } else {
         session->answer = HTTP1_PLAIN;
     }
+    /* If the response starts before the request body has fully arrived, the rest of the body is
+     * discarded and the connection closes. The exception is a client stream that is still being
+     * received (call->intake). */
     session->discards_input = !session->body_complete && !keeps_receiving;
     session->will_close =
         session->will_close || session->discards_input || !session->keeps_alive || is_stream;
@@ -198,10 +201,13 @@ static size_t append_body_part(struct http1_server_session *session, struct buff
     return len;
 }
 
-/* Returns whether to keep the response open while it has no data. After a half-close, the server
- * cannot tell whether the client still reads, so an idle stream ends. The stream stays open only if
- * more output is imminent, because the handler is about to resume or is still working through a
- * fully received client stream. */
+/* Returns whether to keep an incomplete response open while it has no data to send. It normally
+ * stays open. The exception is a stream whose client has half-closed the connection: the server
+ * cannot tell whether that client still reads, so the stream ends, unless more output is
+ * imminent. Output is imminent in two cases:
+ * - The stream's task is queued, so the handler is about to resume.
+ * - The client stream has fully arrived (the parser is paused), and the handler is still working
+ *   through it. */
 static bool should_keep_open(const struct http1_server_session *session)
 {
     const struct rpc_call *call = session->call;

@@ -8,7 +8,7 @@
  * - on_headers_complete calls call_end_headers, and on_body calls call_take_body.
  * - on_message_complete calls call_end_request, which runs the handler, and pauses the parser.
  * - http1_server_answer and http1_server_gather send the reply, and http1_server_next_request
- * resumes the parser.
+ *   resumes the parser.
  *
  * call_request.c answers invalid requests. Malformed HTTP gets an error and closes the connection.
  * Any response sent before the end of its request also closes the connection, because the start of
@@ -45,6 +45,8 @@ static int refuse(struct http1_server_session *session, enum rpc_status status, 
 {
     session->will_close = true;
     bool has_client_stream = session->call != NULL && session->call->intake != NULL;
+    /* A call can report the error if its response has not started. A client stream can also do
+     * so later, because its response may be under way while the request is still arriving. */
     if ((session->answer == HTTP1_NO_ANSWER && session->call != NULL) || has_client_stream) {
         struct call_refusal why;
         call_refuse(&why, status, "%s%s", status_message, detail);
@@ -236,6 +238,8 @@ static int on_headers_complete(llhttp_t *parser)
     if (session->discards_input || session->base.disconnected) {
         return STOP;
     }
+    /* Refuse an oversized body before reading it. The body may hold a length prefix in addition
+     * to the message. */
     size_t limit = session->base.registry->limits.message_bytes;
     if (!is_client_stream && session->call != NULL &&
         parser->content_length > limit + GRPC_PREFIX_BYTES) {
@@ -314,6 +318,8 @@ static bool receive(struct server_session *base, struct bytes data, struct error
 {
     struct http1_server_session *session = http1_server_of(base);
     assert(!base->disconnected);
+    /* Parse the input left over from earlier calls first, followed by `data`. Whatever remains
+     * unparsed goes back into `pending` below. */
     struct buffer earlier = session->pending;
     struct bytes input = data;
     if (earlier.len != 0) {
@@ -361,9 +367,11 @@ void http1_server_next_request(struct http1_server_session *session)
     }
 }
 
-/* Handles a half-close. When this function is called again, it probes a waiting client with "100
- * Continue", which clients must tolerate even if they did not ask for one (RFC 9110, section 15.2).
- * If the client has closed completely, the probe causes a TCP error. */
+/* Handles a client that has stopped sending (a TCP half-close). The first call only records
+ * that. Each later call checks whether a client that awaits a response is still there, by
+ * sending "100 Continue". If the client has closed completely, that write causes a TCP error.
+ * Clients must tolerate this interim response even if they did not ask for it (RFC 9110, section
+ * 15.2). */
 static void half_close(struct server_session *base)
 {
     struct http1_server_session *session = http1_server_of(base);

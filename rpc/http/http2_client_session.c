@@ -189,8 +189,9 @@ static long parse_number(struct bytes text, size_t digits)
     return value;
 }
 
-/* RPC_SERVER_MARK vouches only for the status in the same header block, because a proxy may forward
- * the server's headers and then generate its own trailers. */
+/* The RPC_SERVER_MARK header shows that a status comes from the server and not from a proxy. It
+ * counts only for the status in the same header block, so the flag is reset for each block. A
+ * proxy may forward the server's headers and then generate its own trailers. */
 static int on_begin_headers(nghttp2_session *h2, const nghttp2_frame *frame, void *user_data)
 {
     (void)user_data;
@@ -461,6 +462,7 @@ http2_client_session_new(const char *authority, const struct http2_client_sessio
     int result = nghttp2_submit_settings(session->h2, NGHTTP2_FLAG_NONE, settings,
                                          sizeof settings / sizeof settings[0]);
     assert(result == 0);
+    /* Stream id 0 selects the window of the whole connection. */
     result = nghttp2_session_set_local_window_size(session->h2, NGHTTP2_FLAG_NONE, 0,
                                                    LIMIT_WINDOW_BYTES_PER_CONNECTION);
     assert(result == 0);

@@ -16,7 +16,8 @@
 /* ---- fields ---- */
 
 struct field_list {
-    nghttp2_nv fields[1 + ANSWER_MAX_FIELDS + 2 * LIMIT_REPLY_HEADERS]; /* headers and trailers */
+    /* Space for :status, the server's own fields, and the handler's headers and trailers. */
+    nghttp2_nv fields[1 + ANSWER_MAX_FIELDS + 2 * LIMIT_REPLY_HEADERS];
     size_t count;
     char status[4];
 };
@@ -75,10 +76,12 @@ static ssize_t read_answer(nghttp2_session *h2, int32_t stream_id, uint8_t *out,
     if (call_answer_is_complete(call)) {
         *flags |= NGHTTP2_DATA_FLAG_EOF;
         if (call->protocol->send_trailers != NULL) {
+            /* The body ends here, but the trailers will close the HTTP/2 stream. */
             *flags |= NGHTTP2_DATA_FLAG_NO_END_STREAM;
             call->protocol->send_trailers(call);
         }
     } else if (used == 0) {
+        /* A stream has no data yet. nghttp2 stops asking until http2_server_resume is called. */
         call->stream->deferred = true;
         return NGHTTP2_ERR_DEFERRED;
     }
@@ -114,7 +117,8 @@ void http2_server_resume(struct server_session *session, struct rpc_call *call)
     session->wake(session->owner);
 }
 
-/* Trailers overtake any DATA that is blocked by flow control, and close the stream. */
+/* Queues the trailers, which close the stream. nghttp2 sends them even if flow control still
+ * blocks some of the body. */
 void http2_server_send_trailers(struct server_session *session, int32_t stream_id,
                                 const struct answer_fields *trailers)
 {

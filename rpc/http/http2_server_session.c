@@ -57,6 +57,8 @@ static int on_begin_headers(nghttp2_session *h2, const nghttp2_frame *frame, voi
     return 0;
 }
 
+/* Passes a header to its call. If no call could be created because of the server's limits, notes
+ * only the two headers that decide the format of the refusal. */
 static int on_header(nghttp2_session *h2, const nghttp2_frame *frame, const uint8_t *name,
                      size_t name_len, const uint8_t *value, size_t value_len, uint8_t flags,
                      void *user_data)
@@ -85,8 +87,9 @@ static int on_data_chunk_recv(nghttp2_session *h2, uint8_t flags, int32_t stream
     }
     struct rpc_call *call = call_of_stream(session, stream_id);
     session->latest = call;
-    /* The connection's window is always replenished, but the stream's only for a unary call that
-     * was not refused. */
+    /* The connection's flow-control window is always replenished below. The stream's window is
+     * replenished too, except in three cases: the stream has no call, this data gets the call
+     * refused, or the call is a client stream. */
     bool replenishes_stream = call != NULL;
     if (call != NULL && call->state == CALL_RECEIVING &&
         !call_take_body(call, bytes_of(data, len))) {
@@ -192,6 +195,7 @@ static int on_error(nghttp2_session *h2, int code, const char *text, size_t len,
     return 0;
 }
 
+/* Records a protocol error when nghttp2 is about to send a GOAWAY with an error code. */
 static int before_frame_send(nghttp2_session *h2, const nghttp2_frame *frame, void *user_data)
 {
     (void)h2;
@@ -375,6 +379,7 @@ struct server_session *http2_server_session_new(struct call_registry *registry,
     int result = nghttp2_submit_settings(session->h2, NGHTTP2_FLAG_NONE, settings,
                                          sizeof settings / sizeof settings[0]);
     assert(result == 0);
+    /* Stream id 0 selects the window of the whole connection. */
     result = nghttp2_session_set_local_window_size(session->h2, NGHTTP2_FLAG_NONE, 0,
                                                    LIMIT_WINDOW_BYTES_PER_CONNECTION);
     assert(result == 0);

@@ -53,6 +53,7 @@ bool base64_decode(struct buffer *out, struct bytes text)
     if (text.len % 4 == 1) {
         return false;
     }
+    /* Each full group yields three bytes, and a partial last group at most two. */
     uint8_t *at = buffer_reserve(out, text.len / 4 * 3 + 2);
     uint32_t bits = 0;
     for (size_t i = 0; i < text.len; i++) {
@@ -61,8 +62,8 @@ bool base64_decode(struct buffer *out, struct bytes text)
             return false;
         }
         bits = bits << 6 | next;
-        /* The second, third and fourth character of a group each complete a byte, and leave 4, 2
-         * and 0 bits over. */
+        /* The second, third and fourth character of a group each complete a byte. The shift
+         * drops the low bits that belong to the next byte: 4, 2 and 0 bits respectively. */
         if (i % 4 > 0) {
             *at++ = (uint8_t)(bits >> (6 - i % 4 * 2));
         }

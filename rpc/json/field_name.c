@@ -76,6 +76,7 @@ bool field_is_map(const ProtobufCFieldDescriptor *field)
         return false;
     }
     const char *rest = field->name;
+    /* Check that the entry's name is the field's JSON name, capitalized and followed by "Entry". */
     const char *entry_name = entry->short_name;
     if (*entry_name != to_upper(next_json_char(&rest))) {
         return false;

@@ -103,6 +103,7 @@ static void append_character(struct buffer *out, uint32_t code)
         *at++ = (uint8_t)(0x80 | (code >> 12 & 63));
         *at++ = (uint8_t)(0x80 | (code >> 6 & 63));
     }
+    /* Every multi-byte sequence ends with the lowest six bits. */
     if (code >= 0x80) {
         *at++ = (uint8_t)(0x80 | (code & 63));
     }
@@ -123,7 +124,8 @@ static bool is_low_surrogate(int32_t unit)
  * a surrogate pair of two escapes, and this function consumes both. */
 static bool take_escape(struct json_input *input)
 {
-    static const char letters[] = "\"\"\\\\//b\bf\fn\nr\rt\t"; /* pairs: escape letter, character */
+    /* Pairs of an escape letter and the character that it stands for, such as 'n' and a newline. */
+    static const char letters[] = "\"\"\\\\//b\bf\fn\nr\rt\t";
     const struct bytes left = input->left;
     for (int i = 0; left.len > 1 && letters[i] != '\0'; i += 2) {
         if (left.data[1] == (uint8_t)letters[i]) {
@@ -141,6 +143,7 @@ static bool take_escape(struct json_input *input)
     }
     uint32_t code = (uint32_t)unit;
     if (is_pair) {
+        /* Each surrogate holds ten bits of the code point's offset from U+10000. */
         code = 0x10000 + ((code & 0x3ff) << 10 | ((uint32_t)second & 0x3ff));
     }
     append_character(&input->decoded, code);
@@ -326,13 +329,16 @@ static bool take_next_item(struct json_input *input, enum json_kind container, s
                                      : json_take_element(input, count);
 }
 
+/* Skips nested values without recursion. `open` is the stack of containers that are still open. */
 bool json_skip_value(struct json_input *input, const struct json_value *value)
 {
     enum json_kind open[LIMIT_JSON_DEPTH];
     size_t depth = 0;
     struct json_value inner = *value;
     for (;;) {
-        size_t count = 1; /* 0 if the innermost container has just been opened */
+        /* The number of items read from the innermost container. Only zero or nonzero matters:
+         * it decides whether a comma must come next. */
+        size_t count = 1;
         if (inner.kind == VALUE_OBJECT || inner.kind == VALUE_LIST) {
             if (depth == LIMIT_JSON_DEPTH) {
                 return set_syntax_error(input, "fewer levels of nesting");

@@ -60,6 +60,7 @@ static bool parse_integer(struct bytes text, struct integer *integer)
             }
         }
     }
+    /* `i` is now at the 'e', or at the end of the text if there is no exponent. */
     long exponent = 0;
     bool exponent_is_negative = i + 1 < text.len && text.data[i + 1] == '-';
     i += exponent_is_negative ? 2 : 1; /* skip "e-" or "e" */
@@ -68,6 +69,8 @@ static bool parse_integer(struct bytes text, struct integer *integer)
             exponent = exponent * 10 + (text.data[i] - '0');
         }
     }
+    /* The digits were read without the decimal point. For example, 1.5e3 is 15 times 10 to the
+     * power 3 - 1. */
     return scale_by_power_of_ten(integer, (exponent_is_negative ? -exponent : exponent) - places);
 }
 
@@ -112,7 +115,8 @@ const char *json_to_integer(const struct json_value *value, ProtobufCType type, 
     }
     *bits = integer.is_negative ? 0 - integer.magnitude : integer.magnitude;
     if (type == PROTOBUF_C_TYPE_SINT32 || type == PROTOBUF_C_TYPE_SINT64) {
-        *bits = *bits << 1 ^ (0 - (*bits >> 63)); /* zigzag */
+        /* Zigzag encoding maps 0, -1, 1, -2, ... to 0, 1, 2, 3, ... */
+        *bits = *bits << 1 ^ (0 - (*bits >> 63));
     }
     return check_range(type, integer);
 }

@@ -21,6 +21,7 @@ static size_t write_step(const struct json_path *location, char out[KEY_BYTES])
     }
     struct bytes left = location->key;
     size_t len = json_write_text(out, KEY_BYTES, &left) - 1; /* drop the closing quote */
+    /* The dot replaces the opening quote. */
     out[0] = '.';
     return len;
 }
@@ -36,6 +37,8 @@ static const char *write_path(const struct json_path *location, char path[PATH_B
     path[at] = '\0';
     for (; location->up != NULL; location = location->up) {
         size_t len = write_step(location, step);
+        /* `at` bytes are still free. Three of them are always kept for the "..." of a truncated
+         * path. */
         if (len + 3 > at) {
             at -= 3;
             memcpy(path + at, "...", 3);
@@ -63,6 +66,7 @@ bool json_path_error(const struct json_path *location, struct error *error, cons
 
 bool json_error_list_add(struct buffer *list, size_t len)
 {
+    /* The first item needs no separator. */
     buffer_append(list, ", ", list->len > 0 ? 2 : 0);
     if (list->len + len > LIST_BYTES) {
         buffer_append(list, "...", 3);

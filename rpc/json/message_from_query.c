@@ -61,7 +61,8 @@ static struct json_value value_of(ProtobufCType type, struct bytes text)
     return value;
 }
 
-/* Appends one element of a repeated field, or the entire value of a field. */
+/* Appends the value of one parameter. For a repeated field, a value that is not an array is a
+ * single element. Any other value is the entire field, and null leaves the field absent. */
 static bool read_field_or_element(const struct decoder *decoder,
                                   const ProtobufCFieldDescriptor *field,
                                   const struct json_path *location, const struct json_value *value)
@@ -102,6 +103,8 @@ static bool read_parameter(const struct decoder *decoder, const ProtobufCMessage
     const ProtobufCFieldDescriptor *field = field_by_name(type, key, &next);
     bool may_repeat =
         field != NULL && field->label == PROTOBUF_C_LABEL_REPEATED && !field_is_map(field);
+    /* read_key reports an unknown or duplicate key. A repeated field skips that check, because
+     * its key appears once per value. */
     if (!may_repeat) {
         field = read_key(decoder, type, &root, supplied, key, &next);
     }
@@ -131,6 +134,7 @@ static bool read_query(const struct decoder *decoder, const ProtobufCMessageDesc
     assert(type->n_fields <= LIMIT_MESSAGE_FIELDS);
     buffer_reserve(&decoded, query.len);
     while (ok && query.len > 0) {
+        /* Take one "key=value" pair. Splitting off the key leaves only the value in `text`. */
         struct bytes text = split_at(&query, '&');
         struct bytes key = split_at(&text, '=');
         if (key.len == 0 && text.len == 0) {

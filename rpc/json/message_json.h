@@ -34,14 +34,13 @@
 bool message_from_json(const ProtobufCMessageDescriptor *type, struct bytes json,
                        struct buffer *out, struct error *error);
 
-/*
- * A field that needs an extra check in hand-written JSON. There are two kinds:
- * - A number must be present, because 0 is a meaningful value.
- * - A list must not be empty, because protobuf treats an empty list as omitted, which means "all".
- *
- * `field` names a field of `type`. If `list` is set, `field` instead names a field of the elements
- * of the repeated field `list` of `type`.
- */
+/* A field that needs an extra check in hand-written JSON. The check depends on the field:
+ * - A number must be present, because an omitted number would silently become 0, which is a
+ *   meaningful value.
+ * - A list may be omitted, which means "all", but must not be empty. Protobuf cannot distinguish
+ *   an empty list from an omitted one.
+ * If `list` is NULL, `field` names a field of `type`. Otherwise `list` names a repeated field of
+ * `type`, and `field` names a field of its elements, as in lines[].quantity. */
 struct json_requirement {
     const ProtobufCMessageDescriptor *type;
     const char *list; /* may be NULL */

@@ -72,7 +72,8 @@ static bool invalid_message_error(const struct encoder *encoder,
     return error_set(encoder->error, "the data is not a valid %s", type->name);
 }
 
-/* Returns the field's first record, or a record with the default value if the field is absent. */
+/* Returns the record at which `found` starts, or a record with the default value if the field is
+ * absent. For a singular scalar field, that is the record that determines its value. */
 static struct wire_record first_record(const ProtobufCFieldDescriptor *field,
                                        struct wire_field found)
 {
@@ -83,6 +84,7 @@ static struct wire_record first_record(const ProtobufCFieldDescriptor *field,
     return record;
 }
 
+/* Writes a Timestamp or a Duration as a string. Both have two fields: seconds and nanos. */
 static bool write_well_known(struct encoder *encoder, const ProtobufCMessageDescriptor *type,
                              enum well_known known, struct bytes message)
 {
@@ -160,6 +162,8 @@ static bool write_list(struct encoder *encoder, const ProtobufCFieldDescriptor *
     return true;
 }
 
+/* Writes a map as an object. On the wire, each entry is a message with two fields: key and
+ * value. */
 static bool write_map(struct encoder *encoder, const ProtobufCFieldDescriptor *field,
                       struct wire_field found)
 {

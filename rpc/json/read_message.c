@@ -24,7 +24,8 @@ static bool read_single(const struct decoder *decoder, const ProtobufCFieldDescr
     if (!read_value(decoder, field, location, value)) {
         return false;
     }
-    /* Every default value is encoded as zero bytes only. If this is one, remove the field. */
+    /* The encoding of a default value (0, false or "") consists of zero bytes only. If the value
+     * just written is all zeros, remove the field and its tag again. */
     if (!field_has_presence(field)) {
         while (at < out->len && out->data[at] == 0) {
             at++;
@@ -179,8 +180,11 @@ static const struct supplied *find_oneof_conflict(const ProtobufCMessageDescript
     return NULL;
 }
 
-/* Returns whether the field is listed in `needs`. `enclosing` is the state of the enclosing
- * message, whose current field holds this message. */
+/* Returns whether `needs` lists `field` of the message `type`. A requirement identifies that
+ * message in one of two ways:
+ * - Without `list`, by the message's own type.
+ * - With `list`, by the parent message's type and the repeated field that holds the message.
+ *   `enclosing` is the parent's decoder, which has both. */
 static bool is_required(const struct decoder *enclosing, const ProtobufCMessageDescriptor *type,
                         const ProtobufCFieldDescriptor *field)
 {
@@ -313,7 +317,8 @@ static bool read_members(const struct decoder *decoder, const ProtobufCMessageDe
         if (inner.field == NULL || !read_member(&inner, type, &member, supplied, inner.field)) {
             return false;
         }
-        /* `next` follows the field's index, so it grows while the fields are in order. */
+        /* read_key has set `next` to the field's index plus one. If `next` did not grow, this
+         * field belongs before the previous one. */
         is_in_order = is_in_order && next > before;
     }
     if (decoder->input->expected != NULL) {

@@ -20,6 +20,7 @@
 /* Formats `text` as a JSON string, truncated with "..." if it does not fit. */
 static void quote_text(struct bytes text, char out[SHOWN_BYTES])
 {
+    /* json_write_text leaves in `text` the part that did not fit. */
     size_t len = json_write_text(out, SHOWN_BYTES - sizeof "...", &text);
     snprintf(out + len, SHOWN_BYTES - len, "%s", text.len > 0 ? "..." : "");
 }

@@ -24,7 +24,7 @@ struct decoder {
 bool read_value(const struct decoder *decoder, const ProtobufCFieldDescriptor *field,
                 const struct json_path *location, const struct json_value *value);
 
-/* Sets the error "<place>: expected <wanted>, got <value>". Returns false. */
+/* Sets the error "<location>: expected <expected>, got <value>". Returns false. */
 bool read_type_error(const struct decoder *decoder, const struct json_path *location,
                      const char *expected, const struct json_value *value);
 

@@ -40,13 +40,15 @@ static int64_t days_before_year(int64_t year)
     return 365 * year + year / 4 - year / 100 + year / 400;
 }
 
-/* Returns the number of days from March 1 to the start of `month`, where March is 0. Month lengths
- * repeat the pattern 31, 30, 31, 30, 31. */
+/* Returns the number of days from March 1 to the start of `month`, where March is 0. Month
+ * lengths repeat the pattern 31, 30, 31, 30, 31, which is 153 days per 5 months. Adding 2 makes
+ * the division round to the right day: 0, 31, 61, 92, 122, 153, ... */
 static int64_t days_before_month(int64_t month)
 {
     return (153 * month + 2) / 5;
 }
 
+/* Returns the number of days from 1970-01-01 to `date`. date_of_days is the inverse. */
 static int64_t days_of_date(struct date date)
 {
     bool is_jan_or_feb = date.month < 3; /* January and February belong to the previous year */
@@ -86,6 +88,8 @@ static char *put_digits(char *at, int64_t value, int digits)
     return at + digits;
 }
 
+/* Writes the fraction of a second with 3, 6 or 9 digits, whichever is the fewest that is exact.
+ * Writes nothing for 0. */
 static char *put_fraction(char *at, int64_t nanos)
 {
     if (nanos == 0) {
@@ -130,6 +134,7 @@ static bool append_timestamp(struct instant instant, struct buffer *out)
 static bool append_duration(struct instant instant, struct buffer *out)
 {
     bool is_negative = instant.seconds < 0 || instant.nanos < 0;
+    /* Both parts must be in range, and must not have opposite signs. */
     if (instant.seconds < -LONGEST_SECONDS || instant.seconds > LONGEST_SECONDS ||
         instant.nanos <= -NANOS_PER_SECOND || instant.nanos >= NANOS_PER_SECOND ||
         (is_negative && (instant.seconds > 0 || instant.nanos > 0))) {

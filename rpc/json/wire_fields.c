@@ -8,6 +8,7 @@
 
 bool wire_take_value(struct bytes *in, enum wire_type type, struct wire_record *record)
 {
+    /* The size of a fixed-width value. For WIRE_BYTES, the encoded length replaces it below. */
     uint64_t len = type == WIRE_FIXED64 ? 8 : 4;
     record->type = type;
     if (type == WIRE_VARINT) {
@@ -66,7 +67,7 @@ static bool accepts_wire_type(const ProtobufCFieldDescriptor *field, enum wire_t
 bool wire_find_fields(const ProtobufCMessageDescriptor *type, struct bytes message,
                       struct wire_field *fields)
 {
-    size_t location = 0;
+    size_t location = 0; /* index of the previous field, where the next search starts */
     struct wire_record record;
     memset(fields, 0, type->n_fields * sizeof *fields);
     while (message.len > 0) {

@@ -42,6 +42,8 @@ void wire_end_delimited(struct buffer *out, size_t value_offset)
 {
     uint8_t length[VARINT_BYTES];
     size_t len = out->len - value_offset;
+    /* wire_begin_delimited reserved one byte, just before value_offset. The length needs `more`
+     * bytes in addition. */
     size_t more = write_varint(length, len) - 1;
     if (more > 0) {
         buffer_reserve(out, more);

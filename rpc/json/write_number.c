@@ -30,7 +30,8 @@ static struct integer decode_integer(ProtobufCType type, uint64_t bits)
     case PROTOBUF_C_TYPE_SINT32:
     case PROTOBUF_C_TYPE_SINT64:
         bits &= type == PROTOBUF_C_TYPE_SINT32 ? UINT32_MAX : UINT64_MAX;
-        bits = bits >> 1 ^ (0 - (bits & 1)); /* undo the zigzag encoding */
+        /* Undo the zigzag encoding: 0, 1, 2, 3, ... stand for 0, -1, 1, -2, ... */
+        bits = bits >> 1 ^ (0 - (bits & 1));
         break;
     case PROTOBUF_C_TYPE_INT64:
     case PROTOBUF_C_TYPE_SFIXED64:
@@ -69,7 +70,9 @@ static void write_real(struct buffer *out, double value, bool is_float)
         put_string(out, value > 0 ? "\"Infinity\"" : "\"-Infinity\"");
         return;
     }
-    /* The type always preserves min_digits decimal digits, and max_digits identify any value. */
+    /* Try more and more digits until the text parses back exactly. max_digits is always enough.
+     * There is no need to start below min_digits, the type's guaranteed precision, because %g
+     * drops trailing zeros. */
     int min_digits = is_float ? 6 : 15;
     int max_digits = is_float ? 9 : 17;
     for (int digits = min_digits; digits <= max_digits; digits++) {

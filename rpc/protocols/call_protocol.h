@@ -17,7 +17,8 @@
 struct call_refusal {
     enum rpc_status status;
     int http_status; /* if 0, it is derived from `status` */
-    /* An extra response header, or NULL. The name and the value are not copied. */
+    /* The name and the value of an extra response header. `field` is NULL if there is none. The
+     * strings are not copied. */
     const char *field;
     const char *value;
     char text[sizeof(((struct error *)0)->text)];

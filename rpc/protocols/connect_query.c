@@ -24,6 +24,7 @@ void connect_query_read(struct bytes query, struct connect_query *out)
 {
     *out = (struct connect_query){0};
     while (query.len > 0) {
+        /* Take one "key=value" pair. Splitting off the key leaves only the value. */
         struct bytes value = split_at(&query, '&');
         struct bytes key = split_at(&value, '=');
         if (bytes_equal(key, BYTES_LITERAL("connect"))) {
@@ -50,6 +51,8 @@ bool connect_query_message(const struct connect_query *query, struct buffer *out
             spaced.data[i] = ' '; /* form encoding */
         }
     }
+    /* Plain text is percent-decoded straight into `out`. Base64 text goes into `decoded` first,
+     * and is then base64-decoded into `out`. */
     grpc_percent_decode(query->is_base64 ? &decoded : out, buffer_bytes(&spaced));
     bool ok = !query->is_base64 || base64_decode(out, buffer_bytes(&decoded));
     buffer_free(&spaced);

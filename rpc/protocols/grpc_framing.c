@@ -73,6 +73,8 @@ void grpc_message_reader_reset(struct grpc_message_reader *reader)
 
 bool grpc_begins_with_message(struct bytes data)
 {
+    /* A nonzero flag byte counts as a message too, because the reader needs no more input to
+     * reject it. */
     return data.len >= GRPC_PREFIX_BYTES &&
            (data.data[0] != 0 || data.len - GRPC_PREFIX_BYTES >= prefix_length(data.data));
 }
@@ -129,8 +131,8 @@ void grpc_timeout_format(uint64_t timeout_ms, char out[GRPC_TIMEOUT_TEXT_BYTES])
     if (value > MAX_TIMEOUT_VALUE) {
         value = MAX_TIMEOUT_VALUE;
     }
-    /* This runs for every call, and printf would take longer than building all the other
-     * headers. */
+    /* Write the digits by hand, from last to first. This runs for every call, and printf would
+     * take longer than building all the other headers. */
     size_t len = 1;
     for (uint64_t rest = value; rest >= 10; rest /= 10) {
         len++;

@@ -25,7 +25,8 @@ bool grpc_take_message(struct rpc_call *call, struct bytes data, struct call_ref
     switch (grpc_message_reader_feed(&call->message, data, limit)) {
     case GRPC_MESSAGE_INCOMPLETE:
     case GRPC_MESSAGE_COMPLETE:
-        /* The length prefix is not stored, so it is not charged to the memory limit. */
+        /* All of `data` was charged to the memory limit above. Refund the bytes that were not
+         * stored in the body, which are those of the length prefix. */
         call_uncharge(call, data.len - (call->message.body.len - before));
         return true;
     case GRPC_MESSAGE_COMPRESSED:
@@ -106,9 +107,9 @@ static bool append(const struct rpc_call *call, struct buffer *out, struct bytes
 static void add_status(struct answer_fields *fields, const struct call_registry *registry,
                        enum rpc_status status, const char *status_message, struct buffer *storage)
 {
-    /* Reserve for both values at once, so that `text` stays valid: 4 bytes for the status number,
-     * and up to 3 for each percent-encoded byte. The modulo only shows the compiler that the number
-     * fits. */
+    /* `storage` receives the status number, directly followed by the encoded message. Reserve
+     * space for both at once, so that `text` stays valid: 4 bytes for the number, and up to 3
+     * for each byte of the message. The modulo only shows the compiler that the number fits. */
     uint8_t *text = buffer_reserve(storage, 4 + 3 * strlen(status_message));
     int len = snprintf((char *)text, 4, "%u", (unsigned)status % 100);
     storage->len = (size_t)len;
@@ -173,6 +174,8 @@ static void fail(struct rpc_call *call, enum rpc_status status, int http_status,
     struct buffer storage = {0};
     struct buffer details = {0};
     struct header_list all = {0};
+    /* The call has trailers or error details. This response is a single header block, so the
+     * trailers are sent among the headers. */
     if (call->ending != NULL) {
         call_ending_merge_headers(call, metadata, "", &all);
         metadata = &all;

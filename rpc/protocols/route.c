@@ -137,7 +137,8 @@ static bool is_verb(const char *verb)
     return i < VERBS;
 }
 
-/* Returns the value for route->fields (route.h), and asserts that the route is valid. */
+/* Returns a mask with one bit per path segment, starting at the highest bit. A bit is set if its
+ * segment is a field such as {sku}. Also asserts that the route is valid. */
 static uint32_t field_segment_mask(const struct route *route)
 {
     const struct rpc_method *method = &route->target->method;
@@ -173,7 +174,8 @@ void route_table_add(struct route_table *table, const struct rpc_route *route,
         assert(strcmp(table->routes[i].verb, added.verb) != 0 ||
                strcmp(table->routes[i].path, added.path) != 0);
     }
-    /* Insert the route so that the table stays sorted by `fields`. */
+    /* Keep the table sorted by the `fields` mask. A literal segment (bit 0) then sorts before a
+     * field (bit 1), so route_find's first match is the most specific one. */
     for (; at > 0 && table->routes[at - 1].fields > added.fields; at--) {
         table->routes[at] = table->routes[at - 1];
     }

@@ -94,6 +94,8 @@ static bool store_message(struct rpc_call *call, struct buffer *message, struct 
            call_refuse(why, RPC_RESOURCE_EXHAUSTED, CALL_BYTES_EXHAUSTED);
 }
 
+/* Adds the fields from a REST route's path to the converted request, and stores the result in
+ * the call. Returns false if the call must be refused. */
 static bool store_request(struct rpc_call *call, struct conversion *from, struct call_refusal *why)
 {
     if (from->ok && call->route != NULL) {
@@ -138,9 +140,9 @@ struct call_work {
     struct buffer from; /* the input, moved out of the call during the conversion */
 };
 
-/* Charges the input to the memory limit until the job is done, even if the call ends first. A
- * request's charge moves from the call to the job, and back afterwards. A reply is charged here for
- * the first time. */
+/* Keeps the input charged to the memory limit until the job is done, even if the call ends
+ * first. A request is already charged to the call, so its charge moves to the job, and
+ * uncharge_job moves it back. A reply has not been charged yet, so its charge is new. */
 static void charge_job(struct call_work *work, struct rpc_call *call)
 {
     work->registry = call->registry;
@@ -251,6 +253,8 @@ static enum call_step read_query(struct rpc_call *call, struct call_refusal *why
         conversion.ok = (conversion.is_common ? message_from_common_query : message_from_query)(
             conversion.type, web_query_of(call), &conversion.to, &conversion.error);
     } else {
+        /* With Connect, the query's `message` parameter holds the whole message. Protobuf is
+         * decoded straight into the result. JSON goes into `text`, and is converted from there. */
         connect_query_read(web_query_of(call), &query);
         conversion.ok =
             connect_query_message(&query, call->form->is_json ? &text : &conversion.to) ||

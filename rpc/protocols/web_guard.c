@@ -135,6 +135,8 @@ static bool check_host(const struct rpc_call *call, struct call_refusal *why)
     const struct call_registry *registry = call->registry;
     const char *authority = authority_of(call);
     struct bytes host = host_of(authority);
+    /* Allow a missing host, an IP address, a private name or a configured name. A host in
+     * brackets is meant to be an IPv6 address, so it never counts as a private name. */
     if (host.len == 0 || is_address(host) || (authority[0] != '[' && is_private_name(host)) ||
         is_listed(host, registry->host_names)) {
         return true;
@@ -168,6 +170,8 @@ static bool is_foreign_fetch(const struct rpc_call *call, const char *site)
     const char *mode = header_of(call, "sec-fetch-mode");
     bool is_navigation = call->headers.is_get && !calls_method(call) && mode != NULL &&
                          strcmp(mode, "navigate") == 0;
+    /* "same-site" is foreign too: it means another origin on the same site, such as another
+     * port. Our own pages send "same-origin". */
     return !is_navigation && (strcmp(site, "cross-site") == 0 || strcmp(site, "same-site") == 0);
 }
 

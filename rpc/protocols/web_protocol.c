@@ -163,6 +163,7 @@ static void begin(const struct rpc_call *call, struct answer_fields *head)
 /* Fills in the prefix of the envelope that starts at offset `at` and ends at the end of `out`. */
 static void write_prefix(struct buffer *out, size_t at, uint8_t flags)
 {
+    /* A Connect envelope has gRPC's prefix, with its own flags in the first byte. */
     grpc_prefix_write(out->data + at, out->len - at - GRPC_PREFIX_BYTES);
     out->data[at] = flags;
 }
@@ -221,6 +222,8 @@ static void append_metadata(struct buffer *out, const struct header_list *metada
 {
     const char *comma = "";
     for (struct header_cursor at = {0}; header_list_next(metadata, &at);) {
+        /* header_list_find returns the first value of a name, so a different pointer means that
+         * this header repeats an earlier name. */
         if (header_list_find(metadata, (const char *)at.name.data) != (const char *)at.value.data) {
             continue; /* already written with the first value of this name */
         }
@@ -294,6 +297,7 @@ static void fail(struct rpc_call *call, enum rpc_status status, int http_status,
     struct header_list all = {0};
     if (answer->form->framing == WEB_ENVELOPES) {
         append_end(call, body, status, status_message, call_trailers(call));
+        /* A Connect stream reports its error in the body, so the HTTP status is 200. */
         fill_head(&head, registry, 200, answer->form->type, metadata);
     } else {
         append_error(call, body, status, status_message);

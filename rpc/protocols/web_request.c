@@ -69,6 +69,8 @@ static void find_route(struct rpc_call *call)
 static bool refuse_path(const struct rpc_call *call, struct call_refusal *why)
 {
     const char *allowed = route_allowed_methods(&call->registry->routes, web_path_of(call));
+    /* Start with the "unknown path" error. It is replaced below if a route has this path with
+     * another HTTP method. */
     (void)call_refuse_unknown(call, why);
     if (allowed == NULL) {
         return set_http_error(why, 404, NULL, NULL);
@@ -89,6 +91,8 @@ static bool check_target(const struct rpc_call *call, struct call_refusal *why)
     bool is_page = target->method.handler == NULL;
     bool may_get = is_page || (target->method.reads && target->method.input != NULL &&
                                !target->method.client_streaming);
+    /* POST is allowed for methods but not for pages. GET is allowed for pages, and for read-only
+     * methods whose request can be given in the query string. */
     bool is_allowed = call->headers.is_post ? !is_page : call->headers.is_get && may_get;
     if (is_allowed) {
         return true;
@@ -278,6 +282,7 @@ bool web_check_headers(struct rpc_call *call, struct call_refusal *why)
     if (!web_guard(call, why) || !check_target(call, why)) {
         return false;
     }
+    /* A page has no message format, encoding or timeout to check. */
     if (call->target->method.handler == NULL) {
         return true;
     }

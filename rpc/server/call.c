@@ -276,6 +276,8 @@ static bool is_within_share(const struct rpc_call *call)
     for (const struct rpc_call *at = call->session->calls; at != NULL; at = at->next) {
         held += at->held_bytes;
     }
+    /* The connection's calls may hold up to CONNECTION_SHARE times the memory that is still
+     * free. */
     return held / CONNECTION_SHARE <= left;
 }
 
@@ -304,6 +306,7 @@ void call_handle(struct rpc_call *call)
     call_keep_deadline_only(call);
     call->registry->stats.calls_total++;
     call->in_handler = true;
+    /* Trace only unary calls, and not those of built-in methods (number SIZE_MAX). */
     if (call->registry->tracing_enabled && call->target->number != SIZE_MAX &&
         !call->target->method.streams && !call->target->method.client_streaming) {
         call->trace = call->registry->call_tracer.begin(call->registry->hook_context, call);
@@ -351,6 +354,8 @@ bool call_become_stream(struct rpc_call *call, struct call_refusal *why)
 void call_report_outcome(struct rpc_call *call, enum rpc_status status, struct bytes reply)
 {
     const struct call_registry *registry = call->registry;
+    /* Only calls of the owner's methods are reported: not unknown paths, pages or built-in
+     * methods. */
     bool is_counted = call->target != NULL && call->target->method.handler != NULL &&
                       call->target->number != SIZE_MAX;
     if ((registry->on_outcome == NULL && call->trace == NULL) || call->outcome_reported ||
@@ -385,7 +390,9 @@ void call_notify_cancelled(struct rpc_call *call)
 
 void call_abandon(struct rpc_call *call)
 {
-    /* The handler has already replied if the reply is being converted to JSON. */
+    /* call->work is a JSON conversion in the thread pool. In HANDLED, it converts a request
+     * message if a client stream is being received. Otherwise it converts the reply, so the
+     * handler has already answered. */
     bool is_answered = call->work != NULL && call->intake == NULL;
     if (call->state != CALL_HANDLED || is_answered) {
         call_end(call);
@@ -435,10 +442,12 @@ void call_registry_expire(struct call_registry *registry)
            entry->due_ms <= registry->now_ms) {
         struct rpc_call *call = call_of_deadline(entry);
         bool deadline_passed = call->deadline_ms <= registry->now_ms;
+        /* A client stream has stalled in the middle of a message. */
         if (!deadline_passed && call_intake_stall_deadline_ms(call) <= registry->now_ms) {
             call_intake_time_out(call);
             continue;
         }
+        /* A streaming response handles its own deadline and stall timeout. */
         if (call->stream != NULL) {
             server_stream_expire(call);
             continue;
@@ -447,6 +456,7 @@ void call_registry_expire(struct call_registry *registry)
             call_answer_failure(call, RPC_DEADLINE_EXCEEDED, 0,
                                 rpc_status_text(RPC_DEADLINE_EXCEEDED), &call->reply_headers);
         } else if (call->is_stream) {
+            /* A client stream made progress after its entry was queued. Reschedule it. */
             deadline_queue_remove(&registry->deadlines, entry);
             call_update_timeout(call);
             continue;
@@ -454,6 +464,7 @@ void call_registry_expire(struct call_registry *registry)
             call_answer_failure(call, RPC_UNAVAILABLE, 0,
                                 "timed out receiving the request: nothing was executed", NULL);
         } else {
+            /* More of the request arrived in the meantime, so the stall timeout is later now. */
             deadline_queue_remove(&registry->deadlines, entry);
             deadline_queue_add(&registry->deadlines, entry, receive_deadline_ms(call));
             continue;

@@ -52,12 +52,12 @@ struct rpc_call {
     const struct route *route; /* NULL unless the path matched a REST route */
     int32_t stream_id;
     enum call_state state;
-    bool in_handler; /* the handler is running, so the message must stay valid */
-    bool released_in_handler;
-    bool is_stream;        /* counted against the stream limit, not the call limit */
-    bool outcome_reported; /* the outcome has been reported */
-    bool is_not_overload;  /* see rpc_call_set_not_overload */
-    size_t held_bytes;     /* this call's share of stats.call_bytes */
+    bool in_handler;          /* the handler is running, so the message must stay valid */
+    bool released_in_handler; /* the call ended during the handler; release it on return */
+    bool is_stream;           /* counted against the stream limit, not the call limit */
+    bool outcome_reported;    /* the outcome has been reported */
+    bool is_not_overload;     /* see rpc_call_set_not_overload */
+    size_t held_bytes;        /* this call's share of stats.call_bytes */
     /* Entry in the deadline queue. In RECEIVING, it also enforces the stall timeout. */
     struct deadline_entry deadline;
     uint64_t deadline_ms; /* UINT64_MAX if there is no deadline */
@@ -98,7 +98,8 @@ struct rpc_call {
     void *account; /* see rpc_call_set_account; may be NULL */
     struct rpc_denial
         *fallback_denial; /* replaces a validation error (rpc_call_set_fallback_denial), or NULL */
-    /* The error to send if a deferred call is admitted. NULL if the call is for a page. */
+    /* If the `admit` hook has deferred its decision: the validation error to send once the call
+     * is admitted. NULL if the request is for a page, which is then sent instead. */
     struct call_refusal *refusal;
     void *trace; /* NULL if the call is not traced */
 };

@@ -17,6 +17,8 @@
 
 /* ---- for sessions ---- */
 
+/* Copies up to `length` bytes of a unary response: first the length prefix, then the body.
+ * body_sent counts the bytes of both. */
 static size_t read_body(struct rpc_call *call, uint8_t *out, size_t length)
 {
     size_t prefix = call->prefix_bytes;
@@ -345,6 +347,8 @@ void rpc_call_reply_take(struct rpc_call *call, struct buffer *message)
  * character boundary. In invalid text, every non-ASCII byte becomes '?'. */
 static size_t sanitize_message(char *text, size_t len, bool truncated)
 {
+    /* text[len] is the first byte that is cut off. If it is a UTF-8 continuation byte
+     * (10xxxxxx), the cut splits a character, so move the cut back. */
     while (truncated && len > 0 && ((unsigned char)text[len] & 0xc0) == 0x80) {
         len--;
     }

@@ -120,7 +120,7 @@ void call_ending_append_details(const struct rpc_call *call, struct buffer *out)
         return;
     }
     struct bytes details = buffer_bytes(&call->ending->details);
-    const char *begin = ",\"details\":[";
+    const char *begin = ",\"details\":["; /* precedes the first detail; later ones get a comma */
     /* Each detail is an Any with two fields, in the order in which rpc_call_add_detail wrote them.
      */
     while (wire_take_record(&details, &detail) && wire_take_record(&detail.part, &type) &&

@@ -2,8 +2,8 @@
  * call_intake.c - splits a client stream into messages, at the pace that the handler requests.
  *
  * Invariants:
- * - Input is buffered only while no message is requested, a message is in the thread pool, or the
- *   delivery task is queued.
+ * - Input is buffered only while no message is requested, a message is being converted from JSON
+ *   in the thread pool (call->work), or the delivery task is queued.
  * - The reader holds a partial message only while a message is requested.
  * - The client gets flow-control credit for exactly the bytes that were fed to the reader.
  * - All buffered input counts against the server's memory limit for calls.
@@ -120,6 +120,8 @@ static void after_delivery(struct rpc_call *call, size_t used)
 
 /* ---- buffered input ---- */
 
+/* Drops the delivered bytes from the front of the buffer. To limit copying, the rest is moved
+ * only once more than half of the buffer has been consumed. */
 static void discard_consumed(struct call_intake *intake)
 {
     struct buffer *waiting = &intake->waiting;
@@ -138,6 +140,8 @@ static void run_task(struct stream_task *task)
     struct call_intake *intake =
         (struct call_intake *)(void *)((char *)task - offsetof(struct call_intake, task));
     struct rpc_call *call = intake->call;
+    /* At shutdown, end a client stream that is still arriving. If the response is a stream too,
+     * server_stream.c ends the call instead. */
     if (call->registry->stopping && call->stream == NULL && !intake->input_ended) {
         struct call_refusal why;
         call_refuse(&why, RPC_UNAVAILABLE, STREAM_STOPPING);
@@ -146,8 +150,10 @@ static void run_task(struct stream_task *task)
     }
     size_t left = intake->waiting.len - intake->consumed;
     size_t used;
+    /* This task can run from within a handler, if that handler closes the server. The handler
+     * still uses the current message then, so the next one must not be read. */
     if (left == 0 || call->in_handler) {
-        return; /* a handler that is closing the server still uses its message */
+        return;
     }
     call->received_ms = call->registry->now_ms;
     size_t len = left < BYTES_PER_TASK ? left : BYTES_PER_TASK;
@@ -164,6 +170,8 @@ void call_intake_feed(struct rpc_call *call, struct bytes data)
     struct call_intake *intake = call->intake;
     size_t used = 0;
     call->received_ms = call->registry->now_ms;
+    /* Deliver straight from `data` only if no earlier input is buffered, to keep the order.
+     * Whatever is not delivered is charged and buffered. */
     if (intake->waiting.len == 0 && !deliver(call, data, false, &used)) {
         return;
     }

@@ -56,7 +56,8 @@ struct call_registry {
     bool tracing_enabled;
     char date[32]; /* cached Date header, valid until date_until_ms */
     uint64_t date_until_ms;
-    /* The current time. The owner keeps it accurate to a fraction of the shortest timeout. */
+    /* The current time. The owner must update it often enough that its lag is small compared
+     * with the shortest timeout. */
     uint64_t now_ms;
     struct deadline_queue deadlines;
     struct rpc_server_stats stats;

@@ -20,8 +20,8 @@
 
 struct call_times;
 
-/* Creates the histograms. `verdicts` is one more than the highest verdict number, or 0 or 1 if
- * replies have no verdicts. The methods' paths must outlive the result. */
+/* Creates the histograms. `verdicts` is one more than the highest verdict number. If replies
+ * have no verdicts, pass either 0 or 1. The methods' paths must outlive the result. */
 struct call_times *call_times_new(const struct rpc_method *methods, size_t count, size_t verdicts);
 void call_times_free(struct call_times *times);
 

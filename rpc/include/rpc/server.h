@@ -82,8 +82,8 @@ struct rpc_request_target {
     size_t method;               /* index in the method table, or SIZE_MAX */
     const struct rpc_page *page; /* NULL if the target is not a page */
     bool is_health;              /* the target is grpc.health.v1 */
-    /* The request is invalid. If it is admitted, the client gets the validation error (see
-     * rpc_call_set_fallback_denial). */
+    /* True if the request has already failed validation. If the hook admits it anyway, the
+     * client gets the validation error (see rpc_call_set_fallback_denial). */
     bool is_refused;
 };
 
@@ -209,10 +209,11 @@ struct rpc_server_config {
     /* Releases a caller that was set with rpc_call_set_caller, when its call is freed. It can run
      * after the server has closed. */
     void (*release_caller)(void *caller);
-    /* Optional per-caller concurrency limit. The first hook runs for an admitted call with valid
-     * headers, and returns false if the caller may not start another call. It may set an account
-     * with rpc_call_set_account. The second hook receives that account when the call is freed,
-     * which can be after the server has closed. */
+    /* Optional per-caller concurrency limit. acquire_call_slot runs for an admitted call with
+     * valid headers, and returns false if the caller may not start another call. It may attach
+     * an account, which is the owner's record of the caller's usage, with rpc_call_set_account.
+     * release_call_slot receives that account when the call is freed, which can be after the
+     * server has closed. */
     bool (*acquire_call_slot)(void *context, struct rpc_call *call, size_t method,
                               struct rpc_denial *denial);
     void (*release_call_slot)(void *account, size_t method);
