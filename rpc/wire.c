@@ -51,6 +51,8 @@ int wire_write(struct wire *wire)
         buffer_clear(&wire->gathered);
         return 0;
     }
+    /* libuv needs the unsent bytes to stay in place, so swap the buffers. The owner continues
+     * with the empty one. */
     struct buffer spare = wire->in_flight;
     wire->in_flight = wire->gathered;
     wire->gathered = spare;

@@ -28,9 +28,10 @@ bool call_refuse(struct call_refusal *why, enum rpc_status status, const char *f
     return false;
 }
 
-/* Returns the error to send. If the `admit` hook set a denial with rpc_call_set_fallback_denial,
- * that denial replaces an INVALID_ARGUMENT error, and is stored in `replacement`. Otherwise returns
- * `why`. */
+/* Returns the error to send, which is normally `why`. A caller that is not authenticated yet
+ * must not learn why its message is invalid. If the `admit` hook has set a denial for that case
+ * (rpc_call_set_fallback_denial), an INVALID_ARGUMENT error is replaced: this function fills
+ * `replacement` from the denial and returns it. */
 static const struct call_refusal *mask_refusal(const struct rpc_call *call,
                                                const struct call_refusal *why,
                                                struct call_refusal *replacement)
@@ -185,6 +186,7 @@ static bool check_grpc(struct rpc_call *call, struct call_refusal *why)
 
 static bool check_headers(struct rpc_call *call, struct call_refusal *why)
 {
+    /* gRPC needs trailers, which only an HTTP/2 session can send. */
     bool is_grpc =
         call->headers.is_grpc && call->headers.is_post && call->session->type->send_trailers;
     bool is_valid = is_grpc ? check_grpc(call, why) : web_check_headers(call, why);
@@ -228,6 +230,8 @@ static void deny(struct rpc_call *call, const struct rpc_denial *denial)
 /* Defers the call. The `admit` hook now owns it, as a handler would. */
 static void defer_admission(struct rpc_call *call, const struct rpc_request_target *request_target)
 {
+    /* Only a request that will not reach a handler can be deferred: a page, an unknown path or
+     * an invalid request. */
     assert((request_target->method == SIZE_MAX && !request_target->is_health) ||
            request_target->is_refused);
     /* Position 0 means that the call is not in the deadline queue. */
@@ -245,6 +249,8 @@ void rpc_call_admit(struct rpc_call *call)
     assert(call->state == CALL_HANDLED && !call->in_handler);
     call->cancelled = NULL; /* the hook is done with the call */
     if (call->session != NULL && !call->session->disconnected) {
+        /* A deferred call never has a handler. It gets its saved validation error, or else its
+         * headers are checked again, which yields either the page or an error. */
         if (call->refusal != NULL) {
             call_refuse_request(call, call->refusal);
         } else if (check_headers(call, &why)) {
@@ -331,6 +337,8 @@ void call_end_headers(struct rpc_call *call)
 {
     struct call_refusal why;
     call->headers.complete = true;
+    /* Validate first, because that also selects the protocol in which a denial is sent. A
+     * validation error is reported only after the request has been admitted. */
     bool headers_valid = check_headers(call, &why);
     if (!run_admission(call)) {
         return;

@@ -6,8 +6,9 @@
 
 #include <stdlib.h>
 
-/* STATUSES is the number of status columns. The verdict columns follow them. An OK call with a
- * verdict is recorded under its verdict only. */
+/* This enum only counts the statuses: STATUSES, its last member, is the number of status
+ * columns. The verdict columns follow them. A verdict is the application's own result code. An
+ * OK call with a verdict is recorded under its verdict only. */
 enum {
 #define X(name, number, http, text) PLACE_OF_##name,
     RPC_STATUSES(X)
@@ -51,6 +52,7 @@ void call_times_add(struct call_times *times, const struct rpc_call_outcome *out
     if (outcome->status != RPC_OK || verdict == 0 || column >= times->column_count) {
         column = outcome->status;
     }
+    /* The histogram takes microseconds. */
     durations_add(&times->cells[outcome->method * times->column_count + column],
                   1000 * (now_ms - outcome->received_ms));
 }

@@ -63,6 +63,8 @@ void health_open(struct health *health)
 
 void health_add_service_of(struct health *health, const char *path)
 {
+    /* A path has the form "/package.Service/Method". The service is the part between the
+     * slashes. */
     const char *method = strrchr(path, '/');
     assert(path[0] == '/' && method > path);
     add(health, bytes_of(path + 1, (size_t)(method - path) - 1));
@@ -191,8 +193,8 @@ static void on_check(void *context, struct rpc_call *call, struct bytes message)
     if (request == NULL) {
         return;
     }
-    /* A header can name the service too. Earlier releases ignore the header, so a probe that uses
-     * it also works with them. */
+    /* If the request names no service, a header can name it. Earlier releases ignore the header
+     * and report on the whole server, so a probe that uses the header also works with them. */
     const char *header = rpc_call_metadata(call, "holdfast-health-service");
     const char *service = request->service[0] == '\0' && header != NULL ? header : request->service;
     size_t i = find(health, bytes_of_string(service));

@@ -40,7 +40,9 @@ static void start_next(struct pool_queue *queue)
         struct pool_work *work = queue->first;
         queue->first = work->next;
         work->request.data = work;
-        work->is_skipped = work->is_cancelled; /* a snapshot, since is_cancelled can still change */
+        /* The pool thread reads this copy, because the loop thread can still change
+         * is_cancelled. */
+        work->is_skipped = work->is_cancelled;
         int result = uv_queue_work(queue->loop, &work->request, run, after_run);
         assert(result == 0);
         queue->running++;

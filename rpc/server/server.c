@@ -201,6 +201,8 @@ static void stop_streams(struct rpc_server *server)
 
 /* ---- the thread pool ---- */
 
+/* Queues a job. The job counts as an open resource, so the server is not freed before it is
+ * done. The pool's `after` callback, on_resource_closed, decrements the count. */
 static void run_in_pool(void *context, struct pool_work *work)
 {
     struct rpc_server *server = context;

@@ -182,7 +182,8 @@ static bool read_budget_spent(struct server_shared *shared, uv_loop_t *loop)
     return uv_hrtime() / 1000000 >= iteration_ms + LOOP_READ_BUDGET_MS;
 }
 
-/* Returns whether the connection has buffer space for more requests and their responses. */
+/* Returns whether the connection may keep reading. It may not if the session has buffered too
+ * much input, or if a write is blocked and too much output is waiting behind it. */
 static bool has_buffer_space(const struct server_connection *connection)
 {
     const struct server_session *session = connection->session;
@@ -214,6 +215,8 @@ static void flush(struct server_connection *connection)
         if (connection->wire.gathered.len == 0) {
             break;
         }
+        /* gather stops at LIMIT_WRITE_BYTES, so a full buffer means that more output may be
+         * waiting. */
         bool more = connection->wire.gathered.len >= LIMIT_WRITE_BYTES;
         if (wire_write(&connection->wire) != 0) {
             server_connection_close(connection, NULL); /* the client has disconnected */
@@ -222,6 +225,7 @@ static void flush(struct server_connection *connection)
         if (!more) {
             break;
         }
+        /* This flush has used all of its writes. Schedule another one for the remaining output. */
         if (i == WRITES_PER_FLUSH - 1) {
             deferred_queue_add(&connection->shared->deferred_work, &connection->item);
         }
@@ -381,6 +385,8 @@ static void on_read(uv_stream_t *stream, ssize_t len, const uv_buf_t *buffer)
 
 void server_connection_start_reading(struct server_connection *connection)
 {
+    /* After a half-close there is nothing to read while OPEN. In LINGERING, reading starts
+     * again, so that the end of input is reported once more and closes the connection. */
     bool input_ended = connection->is_half_closed && connection->state == CONNECTION_OPEN;
     if (connection->reading || input_ended) {
         return;

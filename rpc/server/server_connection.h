@@ -14,7 +14,9 @@ struct server_connection;
 struct tls_shared {
     struct buffer plain_in;  /* decrypted input; used by one connection at a time */
     struct buffer plain_out; /* output before encryption; likewise shared */
-    uint64_t pass;           /* the deferred-work pass to which spent_ns applies */
+    /* Handshakes have a time budget for each pass, which is one run through deferred_work.
+     * spent_ns is the time that they have used in pass number `pass`. */
+    uint64_t pass;
     uint64_t spent_ns;
     size_t pending_handshakes; /* number of half-finished handshakes with input pending */
 };

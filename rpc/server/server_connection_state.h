@@ -37,9 +37,12 @@ struct server_connection {
     uint64_t opened_ms;   /* when the preface timeout started */
     uint64_t shutdown_ms; /* when the graceful shutdown started */
     uint64_t linger_ms;   /* when the connection entered LINGERING */
-    uint64_t progress;    /* output byte count, last seen to change at progress_ms */
+    /* For detecting a stall: the count of output bytes at the last check, and when that count
+     * last changed or no output was waiting. */
+    uint64_t progress;
     uint64_t progress_ms;
-    /* When input last arrived, or when the connection was last seen not to need any. */
+    /* The start of the silence or idle timeout. It is the time of the last input, but is also
+     * moved forward while the timeout does not apply (server_timeouts.c). */
     uint64_t last_input_ms;
     uint64_t ping_sent_ms; /* when the unanswered PING was sent; 0 if there is none */
 };

@@ -97,6 +97,8 @@ void server_stream_end(struct rpc_call *call, enum rpc_status status, const char
     resume(call);
 }
 
+/* Sets the final status, which is sent after the buffered messages. The client then has only a
+ * short time to read them (server_stream_stall_deadline_ms). */
 static void abort_after_flush(struct rpc_call *call, enum rpc_status status,
                               const char *status_message)
 {
@@ -122,6 +124,7 @@ static void abort_now(struct rpc_call *call, enum rpc_status status, const char 
         if (call->protocol->send_trailers == NULL) {
             call->session->type->abort_response(call->session, call->stream_id);
         } else {
+            /* Clear a pending OK, because set_final_status would not replace it. */
             if (stream->status == RPC_OK) {
                 free(stream->status_message);
                 stream->ending = false;
@@ -230,7 +233,9 @@ size_t server_stream_read(struct rpc_call *call, uint8_t *out, size_t length)
         call_uncharge(call, stream->excess_bytes);
         stream->excess_bytes = 0;
     }
-    /* Wait until half of the buffer is free, so that the handler is not woken for each message. */
+    /* If the handler is waiting to send a message of wanted_bytes, wake it once that message
+     * fits. Also wait until half of the buffer is free, so that the handler is not woken for
+     * each message. */
     size_t limit = call->registry->limits.stream_bytes;
     if (stream->wanted_bytes != 0 && held <= limit / 2 && held + stream->wanted_bytes <= limit) {
         stream->wanted_bytes = 0;
@@ -321,6 +326,7 @@ bool rpc_call_send(struct rpc_call *call, struct bytes message)
         stream->wanted_bytes = len < limit ? len : limit;
         return false;
     }
+    /* The message fits, or the buffer is empty. An empty buffer accepts a message of any size. */
     compact_buffer(stream, len);
     size_t before = stream->waiting.len;
     if (!call->protocol->append(call, &stream->waiting, message, &error)) {

@@ -34,6 +34,7 @@ static void check_liveness(struct server_connection *connection, uint64_t now)
  * (protocol_detection.c), but cannot tell whether a live client will send another request. */
 static void check_idle(struct server_connection *connection, uint64_t now)
 {
+    /* Repeating the half-close makes the session probe whether the client is still there. */
     if (connection->is_half_closed) {
         server_session_half_close(connection->session);
     }
@@ -47,6 +48,9 @@ static void check_idle(struct server_connection *connection, uint64_t now)
 static void check_open_connection(struct server_connection *connection, uint64_t now)
 {
     struct server_session *session = connection->session;
+    /* Only a change of this sum matters: it grows whenever the socket accepts bytes or the
+     * session frames more of a response. Output is stalled if some is waiting and the sum stays
+     * the same. */
     uint64_t progress = wire_progress(&connection->wire) + session->framed_bytes;
     bool waiting = connection->wire.busy || server_session_waiting_bytes(session) > 0;
     if (!waiting || progress != connection->progress) {

@@ -71,6 +71,8 @@ void server_tls_defer(struct server_connection *connection, struct bytes input)
     deferred_queue_add(&connection->shared->deferred_work, &connection->item);
 }
 
+/* Returns whether time is left for handshakes. The budget is renewed for each run through the
+ * deferred-work queue (a pass). */
 static bool has_handshake_budget(struct server_shared *shared)
 {
     struct tls_shared *budget = &shared->tls_shared;
@@ -100,6 +102,8 @@ static bool may_run_step(struct server_connection *connection)
 {
     struct server_shared *shared = connection->shared;
     struct server_tls *tls = connection->tls;
+    /* Wait if the time budget is used up, or if this handshake is new and started ones are
+     * waiting. */
     if (!has_handshake_budget(shared) ||
         (!tls->handshake_started && shared->tls_shared.pending_handshakes > 0)) {
         deferred_queue_add(&shared->deferred_work, &connection->item);
