@@ -108,8 +108,9 @@ static int64_t now_ns(void)
     return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
 }
 
-/* Truncates the file only if it has no remaining links. If a truncation fails, closing the file
- * frees the rest. */
+/* Closes a removed file, after shrinking it in steps so that its blocks are freed gradually. A
+ * file that still has a link is only closed. The final close frees whatever is left, even if a
+ * truncation failed. */
 static void posix_close_gently(struct file *file)
 {
     struct stat status;

@@ -11,11 +11,13 @@
 
 #include "formats.h"
 
-/* A step size that covers any file, but does not overflow when it is added to an offset. */
+/* Passed as a check's max_bytes, so that one step checks the whole file. The value exceeds any
+ * file size, but does not overflow when it is added to an offset. */
 #define WHOLE_FILE_BYTES (UINT64_C(1) << 62)
 
-#define TAG_NEW_TABLE   103u
-#define TAG_IGNORABLE   8192u /* flag in a tag: the field is a single string */
+#define TAG_NEW_TABLE 103u
+/* If this bit is set in a tag, the field is a single string that a reader may skip. */
+#define TAG_IGNORABLE   8192u
 #define TABLE_FIELD_END 1u
 
 struct listed_table {

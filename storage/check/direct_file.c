@@ -144,6 +144,7 @@ bool direct_file_read(struct direct_file *file, uint64_t offset, uint64_t len, s
     *data = bytes_of(NULL, 0);
     bool is_in_file = offset <= file->size && len <= file->size - offset && len <= MAX_READ_BYTES;
     if (is_in_file && !is_in_window(file, offset, len)) {
+        /* O_DIRECT needs an aligned range, so round the start down and the length up. */
         uint64_t begin = offset - offset % ALIGNMENT;
         size_t needed = (size_t)(offset + len - begin + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
         size_t window_bytes = needed > READ_AHEAD_BYTES ? needed : READ_AHEAD_BYTES;
@@ -151,6 +152,8 @@ bool direct_file_read(struct direct_file *file, uint64_t offset, uint64_t len, s
             return false;
         }
     }
+    /* The range can still be missing from the window, if the file has shrunk since it was
+     * opened. */
     if (!is_in_file || !is_in_window(file, offset, len)) {
         return direct_file_fail_damaged(file,
                                         "%" PRIu64 " bytes are expected at offset %" PRIu64

@@ -13,12 +13,15 @@
 
 #define MANIFEST_PREFIX   "MANIFEST-"
 #define MAX_CURRENT_BYTES 32u
-/* A step size that covers any file, but does not overflow when it is added to an offset. */
+/* Passed as a check's max_bytes, so that one step checks the whole file. The value exceeds any
+ * file size, but does not overflow when it is added to an offset. */
 #define WHOLE_FILE_BYTES (UINT64_C(1) << 62)
 
 typedef bool (*format_check)(struct direct_file *file, struct file_check *check,
                              uint64_t max_bytes);
 
+/* Checks the node's own manifest, which holds two copies (slots) of one record. It is unrelated
+ * to RocksDB's MANIFEST, which run_state_manifest_check checks. */
 static bool check_manifest(struct direct_file *file, struct file_check *check, uint64_t max_bytes)
 {
     (void)max_bytes;
@@ -51,7 +54,8 @@ static enum check_result run_check(format_check function, const char *path,
     return check->offset < file.size ? CHECK_MORE : CHECK_SOUND;
 }
 
-/* CURRENT holds "MANIFEST-<digits>\n". */
+/* Reads the name of the current MANIFEST from RocksDB's file CURRENT. That file holds
+ * "MANIFEST-<digits>\n", and `name` gets this text without the newline. */
 static bool read_current(struct direct_file *file, char name[MAX_CURRENT_BYTES + 1])
 {
     struct bytes data;

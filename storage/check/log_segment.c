@@ -17,6 +17,7 @@ static bool check_next_batch(struct direct_file *file, struct file_check *check)
     struct bytes data;
     uint64_t offset = check->offset;
     uint64_t left = file->size - offset;
+    /* Read one alignment unit, which is also the size of a batch header. */
     uint64_t header_bytes = left < sizeof zeros ? left : sizeof zeros;
     if (!direct_file_read(file, offset, header_bytes, &data)) {
         return false;

@@ -25,7 +25,8 @@ static bool check_block(struct direct_file *file, uint64_t offset, struct bytes 
         size_t len = read_u16(&in);
         struct bytes record = read_raw(&in, 1 + len); /* the type byte and the data */
         if (in.failed) {
-            /* RocksDB may still be appending this record. */
+            /* The record is cut short. That is not damage if this is the last, partial block and
+             * the file's size has changed, because RocksDB is then still appending the record. */
             return (block.len < BLOCK_BYTES && direct_file_size_has_changed(file)) ||
                    direct_file_fail_damaged(file, "truncated record at offset %" PRIu64,
                                             record_offset);

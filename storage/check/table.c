@@ -45,6 +45,7 @@
 
 #define INDEX_TYPE_PARTITIONED 2u
 
+/* The position of a block in the file. */
 struct handle {
     uint64_t offset;
     uint64_t size; /* without the trailer */
@@ -207,8 +208,8 @@ static bool next_entry(struct reader *in, struct buffer *key, struct bytes *valu
     return !in->failed;
 }
 
-/* Reads an entry of an index block. Every index entry is a restart point, so its key and handle are
- * not delta-encoded. */
+/* Reads an entry of an index block. In these tables every index entry is stored in full (it is a
+ * restart point), so it shares no prefix with the previous key and `shared` must be 0. */
 static bool next_handle(struct reader *in, struct handle *handle)
 {
     if (reader_left(in) == 0) {
@@ -258,9 +259,11 @@ static bool check_partitions(const struct table *table, struct handle top, struc
 
 /* ---- meta blocks ---- */
 
-/* When RocksDB ingests a file, it overwrites one property in place without updating the checksum.
- * The checksum covers the original value, zero. RocksDB refuses to open the table unless the value
- * is zero or the table's sequence number. */
+/* Checks the properties block, and notes whether the index is partitioned.
+ * When RocksDB ingests a file, it overwrites one property, the sequence number, without updating
+ * the checksum. The checksum is therefore verified on a copy in which that property has its
+ * original value, zero. The stored value is checked separately: RocksDB refuses to open the
+ * table unless it is zero or the table's sequence number. */
 static bool check_properties(struct table *table, struct handle handle)
 {
     struct bytes block;
@@ -332,7 +335,8 @@ static bool check_meta_blocks(struct table *table, bool is_first_step)
 /* ---- data blocks ---- */
 
 /* Checks the data blocks that begin in [*offset, end). `index` holds the index entries without
- * restart arrays. */
+ * restart arrays. Advances *offset to the next unchecked block, or to the file's size if there
+ * is none. */
 static bool check_data_blocks(const struct table *table, struct bytes index, uint64_t *offset,
                               uint64_t end)
 {

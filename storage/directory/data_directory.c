@@ -1,6 +1,9 @@
 /*
  * data_directory.c - opens a node's data directory and updates its manifest.
  *
+ * The manifest is stored twice, in two slots of one file. It names the current state generation,
+ * which is the numbered directory that holds the state database.
+ *
  * Opening takes these steps:
  * 1. Create the directory if it is absent, and lock it.
  * 2. Read the manifest, check that it belongs to this node, and rewrite both slots (manifest.h).
@@ -219,6 +222,8 @@ static bool load_manifest(struct data_directory *directory,
                            "cluster or --cluster-id to join one",
                            directory->path);
     } else {
+        /* Create the manifest if there is none. Then read it, and rewrite both slots, so that
+         * they agree and are durable before the record is used. */
         loaded = contents->manifest || create_manifest(directory, options, path, error);
         if (loaded) {
             directory->manifest_file = files->open(files->context, path, false, error);
@@ -541,6 +546,8 @@ bool data_directory_clear_lineage(struct data_directory *directory, uint64_t gen
                                   struct error *error)
 {
     struct manifest next = begin_manifest_update(directory);
+    /* There is nothing to clear. Abandon the update by releasing the mutex that
+     * begin_manifest_update took. */
     if (next.state_generation != generation || next.lineage.count == 0) {
         pthread_mutex_unlock(directory->mutex);
         return true;
@@ -593,7 +600,7 @@ static bool sync_staging(const struct data_directory *directory, struct error *e
 }
 
 /* Makes the staged state the current generation in `next`, and stores that manifest. `next` must
- * come from begin_manifest_update. */
+ * come from begin_manifest_update, which locked the mutex. The mutex is released on every path. */
 static bool store_staged(struct data_directory *directory, struct manifest *next,
                          const struct lineage *lineage, struct error *error)
 {

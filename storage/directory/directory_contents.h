@@ -12,8 +12,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* File name of the enrollment plan, the only note that may exist before the manifest
- * (empty_directory.h). */
+/* File name of the enrollment plan, which records the identity that a joining node has agreed to
+ * take. The plan is written before the manifest exists (empty_directory.h). */
 #define ENROLLMENT_PLAN_NAME "enrollment"
 
 struct directory_contents {

@@ -57,6 +57,7 @@ void manifest_encode(const struct manifest *manifest, struct buffer *slot)
     memset(buffer_reserve(slot, rest), 0, rest);
     slot->len += rest;
     write_u64(slot, manifest->predecessor_id);
+    /* Fill in the crc placeholder, through a temporary buffer that covers just those four bytes. */
     struct buffer crc_field = {.data = slot->data + CRC_OFFSET, .len = 0, .capacity = CRC_BYTES};
     write_u32(&crc_field, slot_crc(slot->data));
 }
@@ -179,6 +180,9 @@ bool manifest_choose(struct bytes content, const char *path, struct manifest *ma
                          path);
     }
     if (statuses[0] == SLOT_VALID && statuses[1] == SLOT_VALID) {
+        /* An interrupted update can leave different sequence numbers, and the newer record then
+         * wins. The slots must still belong to the same node, and equal sequence numbers must
+         * mean equal records. */
         bool contradict =
             !same_node(&slots[0], &slots[1]) ||
             (slots[0].sequence == slots[1].sequence && !same_record(&slots[0], &slots[1]));

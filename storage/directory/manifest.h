@@ -33,8 +33,8 @@
  * - One damaged slot is harmless. The other slot holds either the last acknowledged record or the
  *   unacknowledged one after it, and both are safe to use. Raft lets a node raise its term or vote
  *   without informing anyone, and a snapshot's data is durable before the manifest names it.
- * - A torn write need not be distinguished from later damage. With alternating slots it would have
- *   to be, because falling back to the older slot could lose a vote.
+ * - A torn write need not be distinguished from later damage. If updates alternated between the
+ *   slots, the difference would matter: falling back to the older slot could then lose a vote.
  * - Two damaged slots cannot result from a crash, so the node must not start.
  *
  * Opening the directory rewrites the chosen record to both slots before the record is used.

@@ -26,7 +26,9 @@ static void encode(const struct note_location *location, struct bytes content, s
     buffer_free(&body);
 }
 
-/* Bytes may follow the content: a crash can leave a longer temporary file, which is then reused. */
+/* Verifies a stored note and extracts its content. Returns false if the note is damaged or
+ * belongs to another directory. Bytes after the content are ignored: a crash can leave a longer
+ * temporary file behind, which the next store overwrites without truncating it. */
 static bool decode(const struct note_location *location, struct bytes stored, struct bytes *content)
 {
     struct reader in = reader_of(stored);

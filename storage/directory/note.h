@@ -1,5 +1,6 @@
 /*
- * note.h - the file format behind data_directory_store_note.
+ * note.h - notes: small, checksummed files in a data directory (data_directory_store_note). These
+ * are the fields of a note, each with its byte offset:
  *
  *   0 crc u32, 4 format u32, 8 cluster id u64, 16 incarnation u64, 24 length u32, 28 content
  *

@@ -13,7 +13,7 @@
 #define MAGIC                    0x424c4648u /* "HFLB" */
 #define HEADER_MARK              0xa5c3965au /* contains no zero byte */
 #define END_MARK                 0xa5u
-#define CHAINED_BYTES            52u
+#define CHAINED_BYTES            52u /* the header bytes before `crc`, which that field covers */
 #define HEADER_CRC_COVERED_BYTES 56u
 #define MAX_BATCH_BYTES          (LIMIT_LOG_BATCH_BYTES)
 
@@ -51,6 +51,8 @@ size_t log_batch_length_with(const struct buffer *out, size_t data_bytes)
     return padded(out->len + LOG_ENTRY_HEADER_BYTES + data_bytes);
 }
 
+/* Computes a batch's checksum. It is seeded with the previous batch's checksum, and skips the
+ * last 12 header bytes, which hold the two checksums and the mark. */
 static uint32_t chained_crc(struct bytes batch, uint32_t previous_crc)
 {
     uint32_t crc = crc32c(previous_crc, batch.data, CHAINED_BYTES);
@@ -133,6 +135,8 @@ static bool looks_torn(struct bytes batch, size_t length, uint64_t offset)
     if (batch.len < length || batch.data[length - 1] == 0) {
         return true;
     }
+    /* Check the batch one sector at a time. `offset` is its position in the file, so the first
+     * and last parts may be shorter than a sector. */
     size_t from = 0;
     while (from < length) {
         size_t sector_left = LOG_SECTOR_BYTES - (size_t)((offset + from) % LOG_SECTOR_BYTES);

@@ -93,6 +93,7 @@ const struct log_place *log_index_find(const struct log_index *index, uint64_t e
     if (entry_index <= index->before || entry_index > log_index_last(index)) {
         return NULL;
     }
+    /* The entry is in the last batch that begins at or before it. */
     size_t before = count_batches_before(index, entry_index + 1);
     return before == 0 ? NULL : &index->places[before - 1];
 }

@@ -1,5 +1,6 @@
 /*
- * log_mark.c - reads and writes the two slots of the log's mark (log_mark.h).
+ * log_mark.c - reads and writes the log's mark, a small file that records a recent end of the Raft
+ * log, so that lost entries can be detected. Updates alternate between two slots (log_mark.h).
  */
 #include "storage/log_mark.h"
 
@@ -103,8 +104,9 @@ struct log_mark *log_mark_open(const struct file_system *files, const char *dire
     if (mark == NULL) {
         return NULL;
     }
-    /* The previous run may have left its last record in the page cache only. A sync alone is not
-     * enough, because a failed sync can leave the page marked as clean. */
+    /* The previous run may have left its last record in the page cache only, so write that
+     * record again. Syncing alone is not enough: after a failed sync, the page can be marked as
+     * clean although it never reached the disk. Sequence 0 means that there is no record. */
     bool is_durable = (mark->sequence == 0 || write_slot(mark, *found, error)) &&
                       files->sync_directory(files->context, directory, error);
     if (!is_durable) {
@@ -169,8 +171,9 @@ unsigned log_mark_valid_slots(const struct log_mark *mark)
  * - Batch numbers restart in an empty log, which an earlier release may have extended without
  *   updating the mark.
  *
- * An empty log never counts as a loss. It follows a snapshot that replaced the marked entries. If
- * it had lost them instead, it would have failed to open (log_store_options.begun).
+ * An empty log (end.batch == 0) never counts as a loss. It follows a snapshot that replaced the
+ * marked entries. If it had lost them instead, it would have failed to open
+ * (log_store_options.begun).
  */
 bool log_mark_shows_loss(struct log_end marked, struct log_end end)
 {

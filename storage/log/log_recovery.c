@@ -168,11 +168,13 @@ static bool accept_batch(struct recovery *recovery, const char *path, uint64_t s
     if (header->segment != segment) {
         return fail_damaged(error, path, offset, "the batch belongs to another segment");
     }
+    /* Segment 0 means that no batch has been accepted yet. */
     if (tail->segment == 0) {
         begin_chain(recovery, header);
     }
     if (offset == 0 && recovery->end.segment != 0 && header->number > tail->next_number) {
-        /* The end of the previous segment has been lost. */
+        /* This segment's first batch skips batch numbers, so the end of the previous segment has
+         * been lost. */
         return fail_damaged_mid_log(recovery, path, offset, error);
     }
     if (header->number != tail->next_number || header->previous_crc != tail->crc) {
@@ -423,6 +425,7 @@ static bool check_against_snapshot(const struct recovery *recovery,
     const struct log_store_options *options = recovery->options;
     const struct log_index *index = &recovery->out->index;
     *is_superseded = false;
+    /* The log has no valid batch. That is an error only if it is known to have had entries. */
     if (recovery->out->tail.segment == 0) {
         return !options->begun || fail_empty_log(options, segments, error);
     }
@@ -503,6 +506,7 @@ static bool sync_tail(const struct recovery *recovery, struct error *error)
         return false;
     }
     bool ok = PLANTED(LAST_BATCH_NOT_REWRITTEN) || rewrite_last_batch(recovery, file, error);
+    /* Zero a torn batch only if it is in this segment. A later segment is removed as a whole. */
     if (ok && !PLANTED(TORN_BATCH_NOT_ZEROED) && recovery->end.torn_bytes > 0 &&
         recovery->end.segment == recovery->out->tail.segment) {
         ok = write_zeros(files, file, recovery->end.offset, recovery->end.torn_bytes, error);

@@ -318,6 +318,8 @@ static size_t copy_places(struct log_read *log_read, struct log_place *places, s
     const struct log_place *place = log_index_find(&store->index, log_read->next_index);
     const struct log_place *end = store->index.places + store->index.count;
     while (place != NULL && place < end && count < LIMIT_LOG_READ_BATCHES) {
+        /* Always take the first batch. Stop at a later one if the earlier batches already hold
+         * max_count of the wanted entries, or if it would exceed max_bytes. */
         bool enough =
             count > 0 && (place->first_index - log_read->next_index >= log_read->max_count ||
                           *total_bytes + place->length > log_read->max_bytes);
@@ -349,6 +351,8 @@ static bool read_batch(struct log_read *log_read, const struct log_place *place,
                 files->read(log_read->file, place->offset, memory, place->length, &got, error);
     if (read) {
         enum log_batch_status status = log_batch_read(bytes_of(memory, got), place->offset, header);
+        /* The batch may have more entries than its place in the index, because a truncation
+         * shortens only the place. */
         if (status != LOG_BATCH_VALID || header->crc != place->crc ||
             header->first_index != place->first_index || header->count < place->count) {
             pthread_mutex_lock(&log_read->store->lock);
@@ -589,6 +593,8 @@ bool log_store_next_segment(struct log_store *store, uint64_t from,
     pthread_mutex_lock(&store->lock);
     bool found = index->count > 0 && from <= index->places[index->count - 1].segment;
     if (found) {
+        /* `last` is the last batch in or before segment `number`. If it is in an earlier
+         * segment, all batches of this segment have been superseded, and written_bytes is 0. */
         uint64_t number = from > index->places[0].segment ? from : index->places[0].segment;
         size_t count = count_batches_up_to(index, number);
         const struct log_place *last = &index->places[count - 1];

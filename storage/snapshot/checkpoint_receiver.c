@@ -250,7 +250,8 @@ static bool write_part(struct checkpoint_receiver *receiver, struct bytes data, 
     receiver->crc = crc32c(receiver->crc, data.data, data.len);
     receiver->offset += data.len;
     receiver->bytes += data.len;
-    /* Sync periodically, so that the final sync does not have to write the whole file. */
+    /* Sync whenever the offset crosses a multiple of CHECKPOINT_SYNC_BYTES, so that the final
+     * sync does not have to write the whole file. */
     bool is_sync_due = receiver->offset / CHECKPOINT_SYNC_BYTES != old_interval;
     return !is_sync_due || receiver->files->sync(receiver->file, error);
 }

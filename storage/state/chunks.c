@@ -54,6 +54,7 @@ static struct chunk *new_chunk(struct chunks *chunks, size_t min_size)
 
 void *chunks_alloc(struct chunks *chunks, size_t size)
 {
+    /* Round the size up to a multiple of the pointer size. */
     size_t aligned = (size + sizeof(void *) - 1) & ~(sizeof(void *) - 1);
     struct chunk *chunk = chunks->filled;
     if (chunk == NULL || chunk->size - chunk->used < aligned) {

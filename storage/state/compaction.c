@@ -42,8 +42,9 @@ struct compaction {
 
 /* ---- the thread ---- */
 
-/* Starts RocksDB's compaction thread from a temporary low-priority thread. A new thread inherits
- * its creator's priority, and a thread cannot raise its own priority again. */
+/* Runs on a temporary thread, which lowers its own priority and then starts RocksDB's compaction
+ * thread. That thread inherits the low priority. The calling thread cannot do this itself,
+ * because it could not raise its priority again. */
 static void *start_at_low_priority(void *argument)
 {
     int priority = nice(COMPACTION_NICE); /* affects only this thread */
@@ -66,6 +67,7 @@ static void start_thread(void)
 
 unsigned compaction_records_per_pause(unsigned long level0_files)
 {
+    /* Compaction is so far behind that commits are being slowed down. 0 means no pauses. */
     if (level0_files >= THROTTLE_SLOWDOWN_FILES) {
         return 0;
     }

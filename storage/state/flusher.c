@@ -57,9 +57,9 @@ static bool file_failed(const struct sorted_file *file, char *message)
     return state_fail(file->error, file->flusher->path, "written", message);
 }
 
-/* Removes the previous flush file, which must never be overwritten because it may be a live table.
- * RocksDB ingests a file by linking it under a new name, and ignores a failure to remove the old
- * name. */
+/* Removes the previous flush file, so that it is not overwritten. RocksDB ingests a file by
+ * hard-linking it under a new name, and ignores a failure to remove the old name. If the old
+ * name still exists, writing to it would therefore corrupt a live table. */
 static bool remove_last_file(const struct flusher *flusher, struct error *error)
 {
     const char *path = file_path(flusher);
@@ -125,9 +125,9 @@ static bool add_applied_index(struct sorted_file *file, uint64_t applied_index)
     return ok;
 }
 
-/* Yields the processor unless flushing is urgent. Otherwise a thread that wakes on this processor
- * would wait for milliseconds. A low priority would also work, but could not be raised again when
- * the flusher falls behind. */
+/* Yields the processor unless flushing is urgent. Without this, another thread that wakes on
+ * this processor would wait for milliseconds. Giving the flusher a low priority would also work,
+ * but the priority could not be raised again when the flusher falls behind. */
 static void yield_unless_urgent(const struct flusher *flusher)
 {
     if (!memtables_is_urgent(flusher->memtables)) {
@@ -135,6 +135,8 @@ static void yield_unless_urgent(const struct flusher *flusher)
     }
 }
 
+/* Writes all records of one kind, which is the first byte of their keys, in key order. `part` is
+ * the set of changes that this flush covers. */
 static bool add_kind(struct sorted_file *file, const struct memtable_part *part, uint8_t kind)
 {
     struct overlay_range range = {.kind = kind};

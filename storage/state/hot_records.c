@@ -1,5 +1,6 @@
 /*
- * hot_records.c - the cache, as shards with a young and an old overlay each. A record that is found
+ * hot_records.c - a cache of recently used records, split into shards. Each shard has two overlays
+ * (in-memory hash tables, overlay.h), a young one and an old one. A record that is found
  * in the old overlay is copied to the young one. When the young overlay is full, the old one is
  * emptied and the two swap roles.
  *
@@ -76,8 +77,11 @@ enum overlay_found hot_records_find(struct hot_records *hot, const struct overla
     }
     struct shard *shard = shard_of(hot, key->hash);
     enum overlay_found found = overlay_find(shard->young, key, OVERLAY_NEWEST, value);
+    /* OVERLAY_UNCHANGED means that the overlay does not have the key. */
     if (found == OVERLAY_UNCHANGED) {
         found = overlay_find(shard->old, key, OVERLAY_NEWEST, value);
+        /* Do not swap a full overlay here: that would empty the old one, into which `value`
+         * points. */
         if (found == OVERLAY_PUT && !is_full(hot, shard)) {
             overlay_put(shard->young, key, *value);
         }

@@ -24,6 +24,8 @@ struct hot_records;
 struct hot_records *hot_records_new(uint8_t kind, size_t bytes);
 void hot_records_free(struct hot_records *hot);
 
+/* Looks up a key. Returns OVERLAY_PUT and the value, OVERLAY_REMOVED if the record is known not
+ * to exist, or OVERLAY_UNCHANGED if the key is not cached. */
 enum overlay_found hot_records_find(struct hot_records *hot, const struct overlay_key *key,
                                     struct bytes *value);
 /* Prefetches the memory for an upcoming lookup into the CPU cache. Returns false if the key is of
@@ -33,6 +35,7 @@ bool hot_records_prefetch(struct hot_records *hot, const struct overlay_key *key
  * nor `value` may point into a result of hot_records_find. */
 void hot_records_put(struct hot_records *hot, const struct overlay_key *key, struct bytes value);
 void hot_records_put_absent(struct hot_records *hot, const struct overlay_key *key);
+/* Updates the cache with the changes of a commit. */
 void hot_records_commit(struct hot_records *hot, const struct overlay *changes);
 /* Returns the memory used by the cached records. */
 size_t hot_records_bytes(const struct hot_records *hot);

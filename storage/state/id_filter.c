@@ -203,10 +203,11 @@ static uint64_t hash_of(struct bytes kind_and_key)
 
 /* ---- building a set ---- */
 
-/* Returns true if a new set should be built, either because there is none or because many ids of
- * the active set have been purged. A set that has overflowed is useless, so it is rebuilt after
- * fewer purges. Growth alone is no reason, because a rebuild would give the same result. The caller
- * holds the mutex. */
+/* Returns true if a new set should be built. That is the case if there is none yet, or if too
+ * many ids of the active set have been purged from the database, because their bits stay set.
+ * The threshold is the number of keys that the set was built with, plus first_keys. A set that
+ * has overflowed is useless, so only a quarter of its keys counts. Growth alone is no reason to
+ * rebuild, because the result would be the same. The caller holds the mutex. */
 static bool needs_rebuild(const struct id_filter *filter)
 {
     const struct id_set *active = filter->active;

@@ -5,6 +5,10 @@
  * hold the mutex. The owner can therefore look up keys without the mutex, while other threads must
  * take it.
  *
+ * The list is ordered from newest to oldest. A full table is sealed, and takes no more changes. An
+ * epoch is a version of one table's contents: overlay_freeze ends it, so that a view or a flush can
+ * read that version while commits continue.
+ *
  * A table is retired once it has been flushed and no view holds it. Emptying a retired table takes
  * milliseconds, so the flusher thread does that work. The table and its memory are then reused for
  * the next memtable.
@@ -143,6 +147,8 @@ struct memtables *memtables_new(size_t table_bytes, uint64_t node_id, uint64_t a
     pthread_cond_init(&memtables->work, NULL);
     pthread_cond_init(&memtables->flushed, NULL);
     begin_table(memtables);
+    /* Even an empty table has a size, so only the rest is capacity for changes. The first table
+     * is sealed early by a node-specific amount, so that the nodes flush at different times. */
     size_t empty_bytes = overlay_bytes(memtables->newest.tables[0]->changes);
     size_t capacity = table_bytes > empty_bytes ? table_bytes - empty_bytes : 0;
     memtables->full_bytes = table_bytes - stagger_offset(capacity, node_id);
@@ -341,6 +347,8 @@ static bool next_part(struct memtables *memtables, struct memtable_part *part)
             break;
         }
     }
+    /* Leave an unsealed table alone if no requested flush needs it, or if it has no unflushed
+     * commit. */
     if (!table->is_sealed && (memtables->requested_flush_index <= table->flushed_index ||
                               table->applied_index == table->flushed_index)) {
         return false;

@@ -68,7 +68,8 @@ size_t memtables_fetch(struct memtables *memtables, const struct memtables_view 
 
 /* ---- flushing ---- */
 
-/* The changes for one flush: those of `table` after since_epoch, up to and including `epoch`. */
+/* The changes for one flush: those of `table` after since_epoch, up to and including `epoch`.
+ * Epochs number the successive frozen versions of a table (overlay.h). */
 struct memtable_part {
     struct memtable *table;
     uint32_t since_epoch;

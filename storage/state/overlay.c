@@ -9,6 +9,9 @@
  * One byte of each hash is stored in a separate array of tags. That array is small enough to stay
  * in the CPU cache, and a lookup of an absent key usually reads nothing else.
  *
+ * Changes belong to numbered epochs. overlay_freeze ends the current epoch, and a reader can then
+ * look up the versions as of that epoch while changes continue.
+ *
  * A put of an existing key overwrites the value in place if it fits, so a stock level that a
  * thousand orders change needs memory for only one value. A value from an older epoch is never
  * overwritten, because a reader may be using it.
@@ -428,6 +431,8 @@ size_t overlay_fetch_some(struct overlay *overlay, struct overlay_range *range,
             break;
         }
         const struct overlay_version *version = version_at(entry, range->epoch);
+        /* Return the entry if it existed at range->epoch and that version is newer than
+         * since_epoch. */
         if (version != NULL && version->epoch > range->since_epoch) {
             records[count++] = (struct overlay_record){
                 .kind_and_key = bytes_of(entry->kind_and_key, entry->key_len),
@@ -437,7 +442,9 @@ size_t overlay_fetch_some(struct overlay *overlay, struct overlay_range *range,
             continue;
         }
         skipped++;
-        /* The scan cannot stop at an empty key, because an empty `to` means no bound. */
+        /* After skipping many entries, return early with a narrowed range, so that the caller
+         * can release its lock. This is not possible at an empty key, because an empty `to`
+         * means no bound. */
         if (skipped == OVERLAY_MAX_SKIPPED && overlay_entry_key(entry).len > 0) {
             narrow_range(range, entry);
             *more = true;

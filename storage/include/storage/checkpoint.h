@@ -37,8 +37,9 @@ struct checkpoint_file {
 struct checkpoint_list {
     struct checkpoint_file *files; /* sorted by name, without duplicates */
     size_t count;
-    uint64_t bytes;         /* total size of the files */
-    struct lineage lineage; /* lineage of the sender's state; set by the caller */
+    uint64_t bytes; /* total size of the files */
+    /* The nodes that the sender's state was itself copied from. The caller sets this field. */
+    struct lineage lineage;
 };
 
 /* Lists the files in the directory and computes their checksums. The directory must not change any

@@ -37,7 +37,9 @@ struct data_directory_options {
     const char *path;
     uint64_t cluster_id; /* 0 accepts any cluster, but requires an existing directory */
     uint64_t node_id;
-    uint64_t new_incarnation; /* random, from the caller; used when the directory is new */
+    /* A random number that identifies this directory, as opposed to an earlier directory of the
+     * same node. It is used only if the directory is new. */
+    uint64_t new_incarnation;
 };
 
 /* options->path and options->files are copied. The file system's context must stay valid until the

@@ -54,10 +54,11 @@ struct log_store_options {
     uint64_t snapshot_index;
     uint64_t snapshot_term;
     bool begun;
-    /* Stores `begun` durably. Called if `begun` is false, once the log's first entry is durable and
-     * before that entry becomes visible. It runs in log_store_open or on the appending thread.
-     * Returning false is fatal. If this is NULL, a lost log cannot be distinguished from a new
-     * one. */
+    /* A callback that durably records that the log has held an entry, so that `begun` is true at
+     * the next start. It is called only if `begun` is false, after the log's first entry is
+     * durable and before that entry becomes visible. It runs in log_store_open or on the
+     * appending thread. Returning false is fatal. If this is NULL, a lost log cannot be
+     * distinguished from a new one. */
     bool (*begin)(void *context, struct error *error);
     void *begin_context;
 };

@@ -86,9 +86,10 @@ void state_db_list_tables(const struct state_db *db, state_db_table_visit visit,
  * opened. */
 uint64_t state_db_slowed_us(const struct state_db *db);
 
-/* Prefetching reads stock levels on other threads before they are needed. Add each key, begin the
- * batch, run each of its parts, and end it. The store may be used meanwhile, but a commit causes
- * the results to be discarded. Closing the database waits for the parts to finish. */
+/* Prefetching reads stock levels on other threads before they are needed. A batch takes four
+ * steps: state_db_prefetch_add for each key, state_db_prefetch_begin, state_db_prefetch_run for
+ * each part, and state_db_prefetch_end. The store may be used meanwhile, but a commit causes the
+ * results to be discarded. Closing the database waits for the parts to finish. */
 /* Returns true if recent commits have missed the stock cache often enough to make prefetching
  * worthwhile. */
 bool state_db_should_prefetch(const struct state_db *db);
