@@ -13,7 +13,8 @@
  * value from the newest epoch is valid until the next change. A value from an older epoch is valid
  * until overlay_reset.
  *
- * Memory: overlay_reset frees everything except the hash table and kept_bytes.
+ * Memory: overlay_reset keeps the hash table, and up to kept_bytes (see overlay_new) of the memory
+ * for entries. It frees the rest.
  *
  * Threads: one thread makes changes, and may call overlay_find without locking. Other threads may
  * read older epochs if the owner provides a lock. That lock must exclude changes during a read, and

@@ -22,8 +22,9 @@
 /* A walk prefetches the entry this many positions ahead in the same run. */
 #define PREFETCH_DISTANCE 4
 
-/* Returns the key's sort prefix. A key that lacks the common prefix gets 0 or UINT64_MAX, depending
- * on whether it sorts before or after that prefix. */
+/* Returns the key's sort prefix: the eight bytes after the order's common prefix, as a number.
+ * Comparing these numbers decides most comparisons without reading the keys. A key that lacks
+ * the common prefix gets 0 if it sorts before that prefix, and UINT64_MAX if it sorts after it. */
 static uint64_t prefix_of(const struct overlay_order *order, struct bytes key)
 {
     size_t len = key.len < order->common_len ? key.len : order->common_len;
@@ -93,12 +94,15 @@ static void merge_halves(struct order_item *items, size_t half, size_t count,
     size_t left = 0;
     size_t right = half;
     while (left < half && right < count) {
-        /* Take the smaller item and advance its side by one, without a branch. */
+        /* Take the smaller item and advance its side by one, without a branch. So far, `left`
+         * items have come from the left half and right - half from the right half. Their sum is
+         * the next output position. */
         bool is_left = is_below(&scratch[left], &items[right]);
         items[left + right - half] = *(is_left ? &scratch[left] : &items[right]);
         left += is_left;
         right += !is_left;
     }
+    /* Copy the rest of the left half. Any rest of the right half is already in place. */
     memcpy(items + left + right - half, scratch + left, (half - left) * sizeof *items);
 }
 
@@ -146,6 +150,7 @@ static void merge_runs(struct order_run *first, struct order_run *second)
     size_t half = first->count;
     run_append(first, second->items, second->count);
     if (!is_below(&first->items[half - 1], &first->items[half])) {
+        /* The second run's items have been copied, so its array can serve as scratch space. */
         run_reserve(second, half);
         merge_halves(first->items, half, first->count, second->items);
     }
@@ -304,6 +309,7 @@ void order_walk_begin(struct order_walk *walk, struct overlay_order *order,
                 (struct run_cursor){run->items + first, run->items + end};
         }
     }
+    /* Arrange the cursors as a heap, so that cursors[0] has the next entry. */
     for (size_t position = walk->cursor_count / 2; position > 0; position--) {
         sift_down(walk, position - 1);
     }

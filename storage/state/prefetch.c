@@ -1,4 +1,5 @@
-/* prefetch.c - see prefetch.h. Each part is one MultiGet on its own slice of the arrays. */
+/* prefetch.c - reads a batch of records from RocksDB ahead of time. The batch is split into
+ * parts that run on other threads. Each part is one MultiGet on its own slice of the arrays. */
 #include "prefetch.h"
 
 #include <assert.h>
@@ -108,6 +109,8 @@ size_t prefetch_take(struct prefetch *prefetch, struct hot_records *hot)
         const uint8_t *bytes = (const uint8_t *)prefetch->keys[i];
         const struct overlay_key key =
             overlay_key_of(bytes[0], bytes_of(bytes + 1, prefetch->key_lens[i] - 1));
+        /* No value and no error means that the record does not exist, which is cached too. After
+         * a read error, nothing is cached. */
         if (hot != NULL && prefetch->values[i] != NULL) {
             hot_records_put(hot, &key, bytes_of(prefetch->values[i], prefetch->value_lens[i]));
             found++;

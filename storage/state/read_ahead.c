@@ -1,5 +1,6 @@
 /*
- * read_ahead.c - the cache, as a few windows. Each window holds consecutive records of one kind,
+ * read_ahead.c - caches the next records of the ledger's queues, to save RocksDB seeks. The cache
+ * consists of a few windows. Each window holds consecutive records of one kind,
  * starting at some key. A seek outside all windows replaces the least recently used one.
  */
 #include "read_ahead.h"

@@ -10,9 +10,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Returns a fraction of `whole` that depends on the node id, or 0 for id 0. The fractions are
- * multiples of the golden ratio (158/256) modulo 1, which are well spread for any number of
- * nodes. */
+/* Returns a fraction of `whole` that depends on the node id. For the ids 0, 1, 2 and 3, the
+ * fractions are 0, 0.62, 0.23 and 0.85. Each id adds 158/256, the fractional part of the golden
+ * ratio, modulo 1. That spreads the fractions well for any number of nodes. */
 static inline size_t stagger_offset(size_t whole, uint64_t node_id)
 {
     return whole / 256 * (node_id * 158 % 256);

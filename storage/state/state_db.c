@@ -221,6 +221,7 @@ void state_db_enter_thread(void)
  * nonexistent key and flushes the deletion. */
 static bool drop_empty_logs(const struct state_db *db, struct error *error)
 {
+    /* No record has a key that is only this kind byte. */
     const char unused_key = APPLIED_INDEX_KIND;
     char *message = NULL;
     rocksdb_writeoptions_t *write = rocksdb_writeoptions_create();
@@ -421,6 +422,7 @@ static void db_prefetch(void *store, enum ledger_kind kind, struct bytes key)
 {
     struct state_db *db = store;
     const struct overlay_key hashed = overlay_key_of((uint8_t)kind, key);
+    /* hot_records_prefetch returns true for a stock level, which needs no other prefetching. */
     if (db->is_read_only || hot_records_prefetch(db->hot, &hashed)) {
         return;
     }
@@ -563,6 +565,7 @@ void state_db_prefetch_end(struct state_db *db)
 {
     size_t found =
         prefetch_take(db->prefetch, db->prefetch_index == db->applied_index ? db->hot : NULL);
+    /* Prefetched records count as misses too. Otherwise prefetching would turn itself off. */
     db->recent_misses += found;
     db->stock_prefetched += found;
 }

@@ -12,9 +12,10 @@
 #define BLOOM_BITS   10
 #define TABLE_FORMAT 5
 #define BLOCK_BYTES  (8u << 10)
-/* Level-0 files are compacted when their total size reaches the size limit of the base level. That
- * limit is two to three write buffers, depending on the node id. A write buffer full of checkouts
- * gives a file of a fifth of its size, so this amounts to ten to fifteen files. */
+/* The size limit of the base level, in write buffers. Up to one more buffer is added, depending
+ * on the node id. Level-0 files are compacted when their total size reaches this limit. Under a
+ * typical load of orders, a flushed file has a fifth of its write buffer's size, so the limit
+ * amounts to ten to fifteen files. */
 #define BASE_LEVEL_BUFFERS 2
 /* Level-0 files are also compacted when there are this many, because each file adds a lookup to
  * every read. With a lower trigger, RocksDB under load would keep compacting into the base level,

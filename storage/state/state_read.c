@@ -222,6 +222,8 @@ static bool comes_before(const struct walk *walk, const struct overlay_record *a
 /* Sets walk->change to the newest change of the next key, and skips older changes of that key. */
 static void advance_change(struct walk *walk)
 {
+    /* The sources are ordered newest first, so of several changes of one key, the newest is
+     * chosen. */
     const struct overlay_record *best = NULL;
     for (size_t i = 0; i < walk->source_count; i++) {
         const struct overlay_record *record = peek_change(walk, i);
@@ -380,6 +382,7 @@ bool state_reader_scan(struct state_reader *reader, const struct state_range *ra
 {
     assert(range->kind < UINT8_MAX);
     set_key(&reader->key, range->kind, range->from);
+    /* An empty `to` means no upper bound, so the scan ends where the next kind begins. */
     if (range->to.len > 0) {
         set_key(&reader->bound, range->kind, range->to);
     } else {

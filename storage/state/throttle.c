@@ -48,6 +48,9 @@ uint64_t throttle_delay_us(unsigned long files, size_t bytes, uint64_t took_us)
     }
     unsigned long beyond =
         (files < THROTTLE_STOP_FILES ? files : THROTTLE_STOP_FILES) - THROTTLE_SLOWDOWN_FILES;
+    /* The time that these bytes would take at the allowed rate, which halves for every two files
+     * beyond THROTTLE_SLOWDOWN_FILES. The commit waits for the part of that time that has not
+     * passed yet. */
     uint64_t required_us = (uint64_t)bytes * 1000000 / (INITIAL_RATE >> (beyond / 2));
     uint64_t wait_us = required_us > took_us ? required_us - took_us : 0;
     return wait_us < THROTTLE_MAX_DELAY_US ? wait_us : THROTTLE_MAX_DELAY_US;
@@ -63,6 +66,7 @@ void throttle_commit(struct throttle *throttle, rocksdb_t *db, size_t bytes)
     throttle->level0_files = level0_files(db);
     uint64_t wait_us =
         throttle_delay_us(throttle->level0_files, throttle->bytes, now_us() - throttle->since_us);
+    /* The first exempt_bytes after startup are not throttled, so that the log replays quickly. */
     if (throttle->exempt_bytes > 0) {
         throttle->exempt_bytes -=
             throttle->bytes < throttle->exempt_bytes ? throttle->bytes : throttle->exempt_bytes;
