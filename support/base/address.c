@@ -61,6 +61,8 @@ static bool check_name(const char *text, const char *host, struct error *error)
     size_t label_len = 0;
     for (const char *at = host;; at++) {
         if (*at == '.' || *at == '\0') {
+            /* A label ends here. An empty label is allowed only at the very end, after a final
+             * dot. */
             bool root_dot = *at == '\0' && label_len == 0 && at != host;
             if (label_len == 0 && !root_dot) {
                 return error_set(error, "address \"%s\": host name \"%s\" has an empty label", text,
@@ -72,6 +74,7 @@ static bool check_name(const char *text, const char *host, struct error *error)
                     "address \"%s\": host name \"%s\" has a label of %zu bytes (maximum: 63)", text,
                     host, label_len);
             }
+            /* Check the label's last and first characters. */
             if (!root_dot && (at[-1] == '-' || *(at - label_len) == '-')) {
                 return error_set(error,
                                  "address \"%s\": host name \"%s\" has a label that begins or "

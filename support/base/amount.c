@@ -34,6 +34,7 @@ bool amount_parse(const char *text, const struct amount_unit *units, uint64_t de
 {
     static const char digits[] = "0123456789";
     uint64_t sum = 0;
+    /* Each iteration parses one number and its unit, such as the "1h" and the "30m" of "1h30m". */
     const char *at = text;
     do {
         uint64_t number = 0;

@@ -108,6 +108,8 @@ uint32_t bytes_character(struct bytes text, size_t *len)
     return character;
 }
 
+/* The ranges cover control characters, the soft hyphen, zero-width spaces, directional marks,
+ * line and paragraph separators, other invisible format characters and the byte order mark. */
 bool character_is_hidden(uint32_t character)
 {
     static const struct {
@@ -126,9 +128,10 @@ bool character_is_hidden(uint32_t character)
     return false;
 }
 
-/* Returns true if the text is ASCII without NUL, which is the common case. For such text, neither a
- * byte nor that byte minus one has its top bit set. Eight bytes are tested at a time, and the last
- * group may overlap the previous one. */
+/* Returns true if the text is ASCII without NUL, which is the common case. A non-ASCII byte has
+ * its top bit set, and a NUL gets its top bit set when 1 is subtracted. So this function ORs
+ * together every byte and every byte minus one, and then tests the top bits. It handles eight
+ * bytes at a time, and the last group may overlap the previous one. */
 static inline bool is_ascii_without_nul(struct bytes text)
 {
     const uint64_t ones = 0x0101010101010101;
@@ -223,6 +226,8 @@ struct bytes bytes_trim(struct bytes text)
 int bytes_shown_len(struct bytes text, size_t max_bytes)
 {
     size_t len = text.len < max_bytes ? text.len : max_bytes;
+    /* If the first byte that is cut off is a continuation byte (10xxxxxx), the cut splits a
+     * character. Move the cut back to the start of that character. */
     while (len < text.len && len > 0 && (text.data[len] & 0xc0) == 0x80) {
         len--;
     }

@@ -17,9 +17,11 @@ enum first_bytes first_bytes_classify(struct bytes input)
     if (input.len > 0 && input.data[0] == TLS_HANDSHAKE) {
         return FIRST_BYTES_TLS;
     }
+    /* The HTTP/2 connection preface begins with "PRI * HTTP/2.0". */
     if (begins_with(input, BYTES_LITERAL("PRI "))) {
         return FIRST_BYTES_HTTP2;
     }
+    /* An HTTP/1.1 request begins with a method name in capital letters, followed by a space. */
     size_t letters = 0;
     while (letters < input.len && letters < METHOD_BYTES && input.data[letters] >= 'A' &&
            input.data[letters] <= 'Z') {

@@ -26,12 +26,14 @@ struct hash128 hash128_of_pair(struct bytes a, struct bytes b)
     /* Seeding the second hash with the first avoids a copy and makes the boundary significant. */
     XXH128_hash_t first = XXH3_128bits(a.data, a.len);
     XXH128_hash_t second = XXH3_128bits_withSeed(b.data, b.len, first.low64);
+    /* The seed holds only half of the first hash, so mix the whole of it into the result. */
     return (struct hash128){second.low64 ^ first.high64, second.high64 + first.low64};
 }
 
 uint32_t crc32c(uint32_t crc, const void *data, size_t len)
 {
-    /* ISA-L does not invert the CRC before and after, and it takes the length as an int. */
+    /* CRC-32C inverts the value before and after the computation. ISA-L leaves that to its
+     * caller. It also takes the length as an int, so long input is passed in parts. */
     const uint8_t *next = data;
     uint32_t state = ~crc;
     while (len > 0) {

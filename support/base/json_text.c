@@ -93,8 +93,11 @@ size_t json_write_text(char *out, size_t size, struct bytes *text)
     while (text->len > 0) {
         struct bytes rest = *text;
         struct bytes piece = take_piece(&rest, scratch);
+        /* One byte is kept for the closing quote. */
         size_t left = size - 1 - len;
         if (piece.len > left) {
+            /* Only part of this piece fits. Plain text, which points into the input, is cut at a
+             * character boundary. An escape sequence cannot be cut, so it is left out. */
             bool is_plain = piece.data == text->data;
             size_t fits = is_plain ? (size_t)bytes_shown_len(piece, left) : 0;
             memcpy(out + len, piece.data, fits);

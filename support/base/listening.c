@@ -105,6 +105,7 @@ static bool bind_all(struct listening *listening, const char *text, struct endpo
 {
     int reason = 0;
     for (size_t i = 0; i < count; i++) {
+        /* Use the port of the sockets bound so far, which the system chose if 0 was requested. */
         if (listening->port != 0) {
             set_port(&endpoints[i], listening->port);
         }
@@ -183,6 +184,8 @@ bool listening_bind(struct listening *listening, const char *text, struct error 
     }
     struct address address;
     bool any_port = address_parse(text, ADDRESS_TO_LISTEN, &address, error) && address.port == 0;
+    /* With port 0, the port that the first address got may be in use on another. Start over
+     * then, so that the system chooses a new one. */
     for (int tries = 1; !bind_all(listening, text, endpoints, count, error); tries++) {
         if (!any_port || errno != EADDRINUSE || tries == PORT_TRIES) {
             return false;

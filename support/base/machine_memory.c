@@ -37,6 +37,7 @@ static uint64_t lowest_limit(const char *root, const char *mount, const char *gr
                              const char *name)
 {
     uint64_t limit = UINT64_MAX;
+    /* Drop one path component at a time: "/a/b", then "/a", then "" for the root. */
     for (const char *end = group + strlen(group); end != NULL;
          end = memrchr(group, '/', (size_t)(end - group))) {
         char path[PATH_MAX];

@@ -89,6 +89,8 @@ void metric_ms(struct metrics_text *text, int64_t ms)
 void metric_durations(struct metrics_text *text, const struct durations *durations)
 {
     uint64_t count = 0;
+    /* Prometheus buckets are cumulative: each counts all samples up to its bound, the label
+     * "le". */
     for (unsigned i = 0; i < DURATION_BOUNDS; i++) {
         char end[24];
         snprintf(end, sizeof end, "le=\"%g\"", duration_bounds_us[i] / 1e6);

@@ -111,6 +111,8 @@ static bool read_node(struct bytes message, const struct record *record, struct 
     char host[NS_MAXDNAME];
     char text[NS_MAXDNAME + sizeof ":65535"];
     struct error ignored;
+    /* The record's data is the three numbers and then a host name, which must fill the rest
+     * exactly. */
     if (record->type != ns_t_srv || record->len <= numbers_len ||
         name_at(message, record->at + numbers_len, host) != record->len - numbers_len) {
         return false;

@@ -143,6 +143,7 @@ static bool convert(struct text_reader *reader, struct error *error)
         if (code == EILSEQ) {
             return fail_invalid(reader, error);
         }
+        /* iconv produced nothing, so it needs more input. */
         long len = fill_raw(reader, error);
         if (len < 0) {
             return false;

@@ -14,8 +14,8 @@
 #include "base/text_reader.h"
 #include "daemon/option_value.h"
 
-/* A word of this length is treated as a secret and is not quoted in errors. Option names are
- * shorter, whereas generated tokens and the lines of a PEM key are longer. */
+/* A word of at least this length is treated as a secret and is not repeated in errors. Option
+ * names are shorter, whereas generated tokens and the lines of a PEM key are longer. */
 #define MIN_SECRET_BYTES 40
 
 static long read_stream(void *user, void *into, size_t size, struct error *error)
@@ -34,6 +34,7 @@ static bool read_all(struct buffer *text, FILE *stream, struct error *error)
 {
     struct text_reader *reader = text_reader_open(read_stream, stream, NULL, error);
     long len = 1;
+    /* Read up to one byte more than the limit, to detect a file that is too large. */
     while (len > 0 && text->len <= CONFIG_FILE_BYTES) {
         uint8_t *end = buffer_reserve(text, CONFIG_FILE_BYTES + 1);
         len = text_reader_read(reader, end, CONFIG_FILE_BYTES + 1 - text->len, error);
@@ -112,7 +113,8 @@ static bool split(struct config_file *file, char *line, const char **name, char 
                          "%s:%u: sections such as '%s' are not supported; use one file per %s",
                          file->path, file->line, line, file->program);
     }
-    /* The text before the separator is one long word, so it must not be quoted. */
+    /* The text before the separator is one long word, which may be a secret. This error
+     * therefore does not repeat it. */
     if (len >= MIN_SECRET_BYTES && strcspn(line, " \t") >= len) {
         return error_set(error,
                          "%s:%u: expected `name = value`, found what may be a token or a key; put "

@@ -84,8 +84,9 @@ static void log_lost_count(uint64_t lost)
                  "log lines were dropped because the disk of --log-file was full or too slow"));
 }
 
-/* Swaps the empty buffer `lines` with the next queued lines, and returns their file descriptor.
- * Sets *should_close if that file should be closed afterwards. The caller holds the mutex. */
+/* Takes the next lines to write, by swapping their buffer with the empty buffer `lines`, and
+ * returns their file descriptor. Lines for the previous file come first, and *should_close is
+ * then set. The caller holds the mutex. */
 static int take_queued(struct buffer *lines, bool *should_close)
 {
     *should_close = file.old_fd >= 0;
@@ -177,7 +178,9 @@ static void retire_current_file(void)
     buffer_clear(&file.queued);
     if (file.old_fd < 0) {
         file.old_fd = file.fd;
-    } else { /* an older file is still pending, and gets these lines too */
+    } else {
+        /* The thread has not taken over the previous file yet. These lines go to that file too,
+         * so the current one can be closed at once. */
         close(file.fd);
     }
     pthread_cond_signal(&file.work);

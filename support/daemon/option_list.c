@@ -134,6 +134,7 @@ void option_list_print(const struct option_list *list)
            "SIGHUP reloads the configuration. These options apply immediately; the others need a "
            "restart:\n",
            list->environment);
+    /* The first name is preceded by an indent, and each later one by a comma. */
     const char *separator = "   ";
     for (int i = 0; i < list->count; i++) {
         if (list->rows[i].reloads) {

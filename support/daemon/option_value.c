@@ -58,6 +58,8 @@ char *option_value(const char *text, enum option_kind kind, bool in_file, struct
     }
     const uint8_t *end = memchr(value.data + 1, quote, value.len - 1);
     if (end == NULL) {
+        /* A path option may have been given a secret by mistake, which the error must not
+         * repeat. */
         const char *after_quote = text + strspn(text, " \t\"'");
         bool may_be_shown = kind != OPTION_PATH || path_may_be_shown(after_quote);
         error_set(why, "unterminated quote in %.200s", may_be_shown ? text : "the file name");

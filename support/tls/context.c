@@ -220,7 +220,8 @@ static void set_up_server(SSL_CTX *ssl, struct tls_context *context)
     SSL_CTX_set_alpn_select_cb(ssl, choose_protocol, context);
     /* Clients store their own tickets, so the server needs no session cache. */
     SSL_CTX_set_session_cache_mode(ssl, SSL_SESS_CACHE_OFF);
-    SSL_CTX_set_num_tickets(ssl, context->is_between_nodes ? 0 : 1); /* one per handshake */
+    /* Issue one ticket per handshake, but none between nodes. */
+    SSL_CTX_set_num_tickets(ssl, context->is_between_nodes ? 0 : 1);
     SSL_CTX_set_session_id_context(ssl, name, sizeof name - 1);
     SSL_CTX_set_timeout(ssl, TICKET_S);
     SSL_CTX_set_session_ticket_cb(ssl, NULL, validate_ticket, NULL);
@@ -320,7 +321,8 @@ enum tls_reload_result tls_context_poll(struct tls_context *context, uint64_t no
     context->checked_ms = now_ms;
     bool found = stat_files(context, &now, why);
     if (!found) {
-        now = (struct file_stamps){0}; /* missing files count as one more version of the files */
+        /* Treat missing files like any other change, so that the problem is reported once. */
+        now = (struct file_stamps){0};
     }
     /* A server waits until two polls see the same files, because a certificate and its key are
      * replaced one after the other. */

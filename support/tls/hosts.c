@@ -76,7 +76,7 @@ static bool is_valid_for(X509 *certificate, struct bytes host)
     if (as_address != -2) { /* -2: the text is not an IP address */
         return as_address == 1;
     }
-    /* OpenSSL writes the pattern "*.DOMAIN" as ".DOMAIN". */
+    /* To match any subdomain, OpenSSL expects ".DOMAIN", so skip the '*' of "*.DOMAIN". */
     return X509_check_host(certificate, is_pattern(host) ? text + 1 : text, 0, flags, NULL) == 1;
 }
 

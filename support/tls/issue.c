@@ -120,6 +120,8 @@ static bool set_serial(X509 *certificate)
 static bool set_name(X509 *certificate, const char *name)
 {
     X509_NAME *subject = X509_get_subject_name(certificate);
+    /* The arguments -1, -1, 0 mean: the string is NUL-terminated, append it, and make it a
+     * separate component of the name. */
     return X509_NAME_add_entry_by_NID(subject, NID_organizationName, MBSTRING_UTF8,
                                       (const unsigned char *)"Holdfast", -1, -1, 0) == 1 &&
            X509_NAME_add_entry_by_NID(subject, NID_commonName, MBSTRING_UTF8,

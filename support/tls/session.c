@@ -182,6 +182,8 @@ struct tls_session *tls_session_connect(struct tls_target *target, struct buffer
     session->target = target;
     SSL_set_connect_state(session->ssl);
     expect_host(session->ssl, target->host);
+    /* Resume the previous session only if the context has not been reloaded since, and the
+     * server's certificate has not expired. Resuming skips the verification of that certificate. */
     if (target->ticket != NULL && target->generation == session->generation &&
         !certificate_has_expired(SSL_SESSION_get0_peer(target->ticket))) {
         SSL_set_session(session->ssl, target->ticket); /* a stale ticket causes a full handshake */
@@ -236,6 +238,9 @@ bool session_note_issuer(struct tls_session *session, X509 *certificate, const X
     if (!has_separate_client_ca(session)) {
         return true;
     }
+    /* With separate CAs, a certificate from other_authorities identifies a client. One from
+     * `authorities` counts only as a node certificate. Between nodes, only the latter is
+     * accepted. */
     uint8_t uses =
         authorities_contain(trust->other_authorities, authority) ? MAY_IDENTIFY_CLIENT : 0;
     if (authorities_contain(trust->authorities, authority) && certificate_is_of_node(certificate)) {

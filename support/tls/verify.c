@@ -162,6 +162,8 @@ int verify_certificate(int preverify_ok, X509_STORE_CTX *store)
         X509_STORE_CTX_set_error(store, X509_V_ERR_INVALID_PURPOSE);
         return 0;
     }
+    /* The last certificate of the chain is the trusted CA. It determines whether the peer may
+     * act as a client, as a node, or not at all. */
     STACK_OF(X509) *chain = X509_STORE_CTX_get0_chain(store);
     if (is_leaf &&
         !session_note_issuer(session, certificate, sk_X509_value(chain, sk_X509_num(chain) - 1))) {

@@ -156,7 +156,9 @@ static void pack_span(struct buffer *out, const struct trace_span *span)
     put_message(out, SCOPE_SPANS_SPANS, &message.base);
 }
 
-/* Builds an ExportRequest with all queued spans. */
+/* Builds an ExportRequest with all queued spans. Its parts are already encoded, so only the two
+ * enclosing field headers are added: ResourceSpans { resource, ScopeSpans { scope, spans } }.
+ * `head` is the header of ScopeSpans, whose size counts toward the outer length. */
 static struct buffer pack_request(const struct tracer *tracer)
 {
     struct buffer head = {0};
@@ -233,7 +235,9 @@ static void on_outcome(void *context, const struct rpc_outcome *outcome)
         log_collector_status(tracer, outcome);
     }
     schedule_export(tracer);
-    if (tracer->is_closing) { /* the RPC client cannot be closed from its own callback */
+    /* Finish closing from the timer, because the RPC client cannot be closed from its own
+     * callback. */
+    if (tracer->is_closing) {
         uv_timer_start(&tracer->timer, on_timer, 0, 0);
     }
 }

@@ -143,6 +143,8 @@ static inline int64_t read_i64(struct reader *in)
     return (int64_t)read_little(in, 8);
 }
 
+/* These read big-endian numbers. htole32 restores the bytes to their order in the input, and
+ * be32toh then interprets them as big-endian. */
 static inline uint32_t read_u32_be(struct reader *in)
 {
     return be32toh(htole32(read_u32(in)));

@@ -50,16 +50,16 @@
  * This allows at least a thousand orders of up to three lines. A single command may have more
  * lines, up to LIMIT_LINES. */
 #define LIMIT_ENTRY_LINES 4000
-/* An atomic Execute cannot be split, so it may touch this multiple of LIMIT_ENTRY_LINES. Beyond
- * that, its next command is refused. This allows 10,000 commands with one order line each. Without
- * the limit, a few hundred kB of commands for one large order could exhaust every node's memory,
- * and do so again after each restart. */
+/* An atomic Execute cannot be split across entries, so it may touch LIMIT_BATCH_ENTRIES times
+ * LIMIT_ENTRY_LINES lines. Beyond that, its next command is refused. This allows 10,000 commands
+ * with one order line each. Without the limit, a few hundred kB of commands for one large order
+ * could exhaust every node's memory, and do so again after each restart. */
 #define LIMIT_BATCH_ENTRIES 10
 /* The event loop starts applying no further entry once an iteration has taken this long. */
 #define LOOP_APPLY_BUDGET_MS 10
-/* Size of an Execute's reply up to which its results list all failed and placed lines. Each later
- * result lists only its first failed line, and a placed line only if it has exactly one. This keeps
- * the reply within the size that clients accept. */
+/* Until an Execute's reply reaches this size, each result lists all of its failed and placed
+ * lines. After that, a result lists only its first failed line, and lists a placed line only if
+ * it has exactly one. This keeps the reply within the size that clients accept. */
 #define LIMIT_BATCH_REPLY_LINES_BYTES (2u << 20)
 /* Maximum failed lines in all results of one entry. Beyond that, each command lists only one. */
 #define LIMIT_ENTRY_FAILED_LINES 20000
@@ -86,10 +86,11 @@
 /* Maximum failed lines in the result that is stored for retries. The first reply lists all of them.
  * A refused command that has no lines of its own stores only one. */
 #define LIMIT_STORED_FAILED_LINES 100
-/* Maximum and minimum number of history rows that a CHANGES record refers to. The maximum keeps a
- * record within 67 kB, because the change feed reads one record at a time. At the end of an entry,
- * a record is written only if the minimum has been reached. Fewer keys are cheaper to keep in the
- * clock record, which is rewritten anyway. */
+/* Maximum and minimum number of history rows that a CHANGES record, the unit of the change feed,
+ * refers to. The maximum keeps a record within 67 kB, because the feed reads one record at a
+ * time. At the end of an entry, a record is written only if the minimum has been reached. Until
+ * then, the rows' keys are kept in the ledger's clock record. That is cheaper, because the clock
+ * record is rewritten anyway. */
 #define LIMIT_CHANGES_PER_RECORD 256
 #define MIN_CHANGES_PER_RECORD   16
 /* Maximum lines of a stock count that one entry trims. A count can have 100,000 lines, and the
@@ -103,10 +104,13 @@
 #define LIMIT_WAITING_COMMAND_BYTES (64u << 10)
 /* Maximum people who add to one line of a count. None of them may approve it. */
 #define LIMIT_COUNT_CONTRIBUTORS 16
-/* Maximum complete feeds that are remembered for a warehouse, and for one SKU prefix in it. */
+/* A complete feed is an import that sets every SKU that it omits to 0. The ledger stores a
+ * cutoff for each one. These are the maximum cutoffs for a warehouse, and for one SKU prefix in
+ * it. */
 #define LIMIT_CUTOFFS            256
 #define LIMIT_CUTOFFS_PER_PREFIX 4
-/* The smallest allowance of unmatched units while approvals are off. */
+/* Lower bound of the allowance for unmatched units while approvals are off. Unmatched units are
+ * those whose departure and arrival do not both change the books (docs/guides/adjustments.md). */
 #define LIMIT_SMALLEST_ALLOWANCE 100
 /* An as_of or occurred_at up to this far ahead of ledger time is treated as the current time. */
 #define LIMIT_TIME_AHEAD_MS 10000
@@ -290,8 +294,8 @@
 
 /* Limits for Watch:
  * - LIMIT_WATCHED: maximum items of each kind in a request's filter.
- * - LOOP_WATCH_BUDGET_US: time budget per event-loop iteration for all watchers, during which
- * orders wait.
+ * - LOOP_WATCH_BUDGET_US: time budget per event-loop iteration for all watchers. Orders wait
+ *   during that time.
  * - WATCH_QUIET_MS: time without an event after which a watcher is sent its current position.
  * - WATCH_PATIENCE_TIMEOUTS: election timeouts for which a node may be unsure that its state is
  *   current, before it sends its watchers to other nodes.
@@ -430,8 +434,9 @@
 /* A node's wall clock is trusted if it is within this distance of the time that a majority of the
  * voters agrees on. NTP keeps machines within a tenth of that. */
 #define LIMIT_CLOCK_SKEW_MS 1000
-/* A larger difference between the majority's time and ledger time is a step, which is followed only
- * after CLOCK_STEP_WAIT_MS. A smaller one is slewed within ten minutes. */
+/* If ledger time differs from the majority's time by more than LIMIT_CLOCK_STEP_MS, the
+ * difference is a step, and ledger time follows it only after CLOCK_STEP_WAIT_MS. A smaller
+ * difference is corrected gradually, within ten minutes. */
 #define LIMIT_CLOCK_STEP_MS 60000
 #define CLOCK_STEP_WAIT_MS  900000
 /* The leader of a new cluster waits at most this long for the other initial members to report their

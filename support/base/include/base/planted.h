@@ -258,7 +258,8 @@ enum planted_bug {
 #ifdef HOLDFAST_PLANT_BUGS
 #define PLANTED(bug) (planted_chosen == PLANTED_##bug)
 #else
-#define PLANTED(bug) (PLANTED_##bug == PLANTED_NONE) /* rejects a misspelled name */
+/* Always false. Using the enum constant makes a misspelled name a compile error. */
+#define PLANTED(bug) (PLANTED_##bug == PLANTED_NONE)
 #endif
 
 /* The following are defined only in test programs (tests/lib/planted.c). */

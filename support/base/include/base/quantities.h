@@ -24,7 +24,8 @@
     X(confirmed, argument)                                                                         \
     STOCK_MARKS(X, argument)
 
-/* These two take a pointer to any struct that has the quantities as members. */
+/* These two take a pointer to any struct that has the quantities as members. STOCK_UNSELLABLE(s)
+ * expands to (0 + s->damaged + s->inspection). */
 #define STOCK_UNSELLABLE(stock) (0 STOCK_MARKS(STOCK_PLUS_MEMBER, stock))
 #define STOCK_SELLABLE(stock)   ((stock)->on_hand - STOCK_UNSELLABLE(stock))
 
