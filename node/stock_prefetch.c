@@ -1,4 +1,5 @@
-/* stock_prefetch.c - see stock_prefetch.h. */
+/* stock_prefetch.c - loads the stock levels that an entry needs in the thread pool, before the
+ * entry is applied. See stock_prefetch.h. */
 #include "stock_prefetch.h"
 
 #include "storage/state_db.h"
@@ -24,6 +25,9 @@ static void add_key(void *db, struct bytes key)
     state_db_prefetch_add(db, key);
 }
 
+/* The core calls this repeatedly for the same entry, until it returns false. The first call starts
+ * the prefetch. Later calls return true while it runs. The last call ends the prefetch, and returns
+ * false because the entry has already been examined (prefetch->index). */
 bool stock_prefetch_delays(struct stock_prefetch *prefetch, struct core *core,
                            const struct entry *entry)
 {

@@ -24,6 +24,7 @@ static void transfer_leadership(struct stopping *stopping, struct core *core)
     bool accepted;
     replica_status_get(core->replica, &status);
     if (status.transferring_to == 0) {
+        /* The target 0 lets the core choose. If it refuses, transferring_to stays 0. */
         node_must("replication", core_transfer_leadership(core, 0, &accepted, &why, &error),
                   &error);
         replica_status_get(core->replica, &status);

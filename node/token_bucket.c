@@ -1,5 +1,6 @@
 /*
- * token_bucket.c - see token_bucket.h.
+ * token_bucket.c - a rate limiter that stores no token count, but only full_ns: the time at which
+ * the bucket will be full again. See token_bucket.h.
  *
  * The arithmetic cannot overflow within the documented limits. The worst case is 2^30 bytes at 2^10
  * bytes per second, which takes 2^20 seconds, or about 2^50 nanoseconds.
@@ -29,11 +30,13 @@ struct token_bucket token_bucket_of(uint64_t rate, uint64_t burst_bytes)
 
 uint64_t token_bucket_wait_ns(const struct token_bucket *bucket, uint64_t now_ns)
 {
+    /* An empty bucket takes burst_ns to fill. If filling takes less, some tokens are left.
+     * Otherwise the caller waits until that is the case. */
     uint64_t filling_ns = bucket->full_ns > now_ns ? bucket->full_ns - now_ns : 0;
     if (filling_ns == 0 || filling_ns < bucket->burst_ns) {
         return 0;
     }
-    return filling_ns - bucket->burst_ns + 1; /* + 1, because the bucket must not be empty */
+    return filling_ns - bucket->burst_ns + 1; /* + 1, to get past exactly empty */
 }
 
 void token_bucket_take(struct token_bucket *bucket, uint64_t now_ns, size_t bytes)

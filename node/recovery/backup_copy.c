@@ -35,7 +35,9 @@ static bool read_whole(const char *path, struct buffer *out, struct error *error
     uint64_t size = 0;
     size_t got = 0;
     bool read = file != NULL && files->size(file, &size, error);
-    if (read && size > LIMIT_PEER_FRAME_BYTES) { /* the same limit bounds the list of files */
+    /* The description is mostly a list of files. Such a list must fit into one peer message, so
+     * that limit applies here too. */
+    if (read && size > LIMIT_PEER_FRAME_BYTES) {
         read = error_set(error, "%s is too large", path);
     }
     read =
@@ -84,6 +86,7 @@ static bool read_file(const struct backup_copy *copy, struct checkpoint_reader *
         read =
             checkpoint_reader_read(reader, file_index, offset, CHECKPOINT_READ_BYTES, &part, error);
         sum = read ? crc32c(sum, part.data, part.len) : 0;
+        /* The checksum covers the whole file, so it is compared after the last part. */
         if (read && offset + part.len == file->size && sum != file->crc) {
             read = error_set(error, "%s/%s is damaged: it has changed since the backup was taken",
                              copy->state, file->name);

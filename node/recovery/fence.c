@@ -1,9 +1,11 @@
 /*
- * fence.c - see fence.h.
+ * fence.c - keeps a node from serving once its cluster has been replaced by a recovered one, the
+ * successor. Such a node is fenced. See fence.h.
  *
- * The note "replacement" is an empty file. The note "fence" has these little-endian fields: format
- * u32 (1), the successor's cluster id u64, lifted u8, the time of fencing u64. If that note is
- * lost, the next handshake fences the node again.
+ * A note is a small file in the data directory. The note "replacement" is empty, and exists if this
+ * cluster replaces the one that it was recovered from. The note "fence" has these little-endian
+ * fields: format u32 (1), the successor's cluster id u64, lifted u8, the time of fencing u64. If
+ * that note is lost, the next handshake fences the node again.
  */
 #include "fence.h"
 
@@ -14,8 +16,8 @@
 
 #define FENCE_NOTE   "fence"
 #define FENCE_FORMAT 1
-/* How long a sighting counts as a split brain. A running node tries to connect to each member at
- * least once per PEER_BACKOFF_LAST_MS. */
+/* How long a split brain is reported after the last contact (sighting) with the other cluster. A
+ * running node tries to connect to each member at least once per PEER_BACKOFF_LAST_MS. */
 #define SIGHTING_MS (UINT64_C(15) * PEER_BACKOFF_LAST_MS)
 
 /* ---- notes ---- */
@@ -103,6 +105,8 @@ static void note_sighting(struct fence *fence, const struct fence_sighting *node
 
 void fence_saw_predecessor(struct fence *fence, const struct fence_sighting *node, bool is_fenced)
 {
+    /* A fenced node accepts no writes, so it is no split brain. If the recorded sighting is of that
+     * very node, discard it. */
     if (!is_fenced) {
         note_sighting(fence, node);
     } else if (fence->sighting.cluster_id == node->cluster_id &&
@@ -114,6 +118,8 @@ void fence_saw_predecessor(struct fence *fence, const struct fence_sighting *nod
 void fence_saw_successor(struct fence *fence, const struct fence_sighting *node,
                          bool is_replacement, int64_t wall_ms)
 {
+    /* successor_id is kept when an operator lifts the fence, so that the same successor cannot
+     * fence this node again. */
     if (is_replacement && !fence_is_set(fence) && node->cluster_id != fence->successor_id) {
         fence->successor_id = node->cluster_id;
         fence->fenced_ms = wall_ms;

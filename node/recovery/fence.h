@@ -9,8 +9,8 @@
  * If the operator declared the recovery a replacement, the old node also fences itself. A fenced
  * node ignores its peers, proposes nothing, and refuses commands, linearizable reads, Watch and
  * membership changes. The fence lasts across restarts until an operator lifts it. After that, the
- * same successor cannot fence the node again. Earlier ancestors report the split brain, but are not
- * fenced.
+ * same successor cannot fence the node again. After several recoveries, only the direct predecessor
+ * is fenced. Older clusters merely report the split brain.
  *
  * The fence is stored in small files in the data directory, called notes. A failure to write one
  * terminates the process.

@@ -48,11 +48,15 @@ bool new_cluster_apply(struct ledger *ledger, const struct state_store *state, u
 bool new_cluster_start_timeline(const struct state_store *state, uint64_t highest_index,
                                 struct ledger_timeline *timeline, struct error *error)
 {
+    /* The new history (timeline) branches off at the last applied entry. Its log starts far above
+     * every old index, so that an index saved from the old cluster cannot name a new entry. */
     timeline->branch_index = state->ops->applied_index(state->state);
     if (highest_index < timeline->branch_index) {
         highest_index = timeline->branch_index;
     }
-    /* Log indexes must stay exact as JSON numbers, and must fit in the setting history_exported. */
+    /* Log indexes must not exceed LIMIT_QUANTITY (2^53 - 1), so that they stay exact as JSON
+     * numbers and fit in the setting history_exported. Leave room for two gaps: one that is skipped
+     * below, and one for the new cluster's entries. */
     if (highest_index > (uint64_t)LIMIT_QUANTITY - 2 * RESTORED_LOG_GAP) {
         return error_set(error, "log index %" PRIu64 " is too high to start a timeline above it",
                          highest_index);

@@ -1,5 +1,7 @@
 /*
- * peer_marks.c - see peer_marks.h.
+ * peer_marks.c - stores the last log mark that each peer has announced. A mark shows how far a
+ * node's data directory has advanced. The peer gets it back at the next handshake, and can then
+ * detect that its directory was replaced by an older copy. See peer_marks.h.
  *
  * The file starts with the format number (u32, always 1). For each peer, it then holds the id,
  * incarnation, session, sequence and term (u64 each). All fields are little-endian.
@@ -84,6 +86,7 @@ bool peer_marks_open(struct peer_marks *marks, struct core *core, struct error *
     bool loaded = data_directory_load_note(core->directory, NOTE_NAME, &note, &is_found, error);
     struct reader in = reader_of(note.len > 0 ? buffer_bytes(&note) : BYTES_LITERAL(""));
     bool is_readable = loaded && is_found && read_u32(&in) == FORMAT;
+    /* The file has no count. The loop ends when a read runs past the end of the file. */
     for (size_t i = 0; is_readable && i < LIMIT_PEERS_KNOWN; i++) {
         struct peer_mark mark;
         uint64_t id = read_u64(&in);

@@ -94,6 +94,7 @@ static bool open_old(struct recovery *recovery, struct error *error)
         return false;
     }
     recovery->last_index = log_store_last_index(recovery->old.log);
+    /* The term of the last entry that was loaded from the log, or of the snapshot if none was. */
     recovery->last_term =
         found->count > 0 ? found->entries[found->count - 1]->term : found->snapshot.term;
     recovery->term = data_directory_term(recovery->old.directory);
@@ -164,6 +165,8 @@ static bool check_undamaged(const struct recovery *recovery, struct error *error
     if (recovery->options->accept_damage) {
         return true;
     }
+    /* Only the log is damaged. If the state is damaged too, the error below reports that
+     * instead. */
     if (survivor_state_is_intact(&recovery->check) && recovery->check.log_loss.text[0] != '\0') {
         return error_set(error,
                          "nothing was created: the log in %s has lost acknowledged entries. Use "

@@ -176,11 +176,14 @@ static bool build_state_with_fallback(struct restore *restore, struct backup_fin
     bool is_base_suspect;
     while (!build_state(restore, findings, &is_base_suspect, error)) {
         struct error ignored; /* these errors do not matter, or would hide the first one */
+        /* Give up if the base backup is not to blame, if the data needs a newer release, if the
+         * restore was interrupted, or if there is no earlier base backup. */
         if (!is_base_suspect || error->kind == ERROR_NEWER || !restore_may_continue(&ignored) ||
             !restore_source_fall_back(&restore->source, error)) {
             return false;
         }
-        /* Report this at once, because the archiver ends its trial restore here. */
+        /* Print this at once. The archiver runs trial restores, and may end one as soon as it sees
+         * this line. */
         printf("skipped_bases   %zu\n", restore->source.skipped_bases);
         fflush(stdout);
         close_state(restore, &ignored);
@@ -192,8 +195,8 @@ static bool build_state_with_fallback(struct restore *restore, struct backup_fin
     return true;
 }
 
-/* Sets the new timeline's predecessor, purpose and ancestors. A rehearsal gets no ancestors, so
- * that no archiver mistakes it for the successor of the original timeline. */
+/* Sets the new timeline's predecessor, purpose and ancestors. A rehearsal (a trial restore) gets no
+ * ancestors, so that no archiver mistakes it for the successor of the original timeline. */
 static bool record_ancestry(struct restore *restore, struct error *error)
 {
     const struct node_options *options = restore->options;
@@ -237,6 +240,9 @@ static bool start_timeline(struct restore *restore, struct error *error)
            new_cluster_start_timeline(state, highest_index, &restore->timeline, error);
 }
 
+/* Makes the restored state the directory's current one. Only a restore for real use records its
+ * predecessor. data_directory_install comes last, because it makes the manifest refer to the
+ * state. */
 static bool install(struct restore *restore, struct error *error)
 {
     const struct file_system *files = &file_system_posix;

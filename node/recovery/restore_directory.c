@@ -1,5 +1,7 @@
 /*
- * restore_directory.c - see restore_directory.h.
+ * restore_directory.c - manages the target directory of a restore. The directory contains a locked
+ * marker file until the restore has finished, and no node starts from it during that time. See
+ * restore_directory.h.
  */
 #include "restore_directory.h"
 
@@ -107,7 +109,8 @@ bool restore_directory_claim(struct restore_directory *directory, const char *pa
         return error_set(error, "cannot lock %s: another restore is using it", path);
     }
     *directory = (struct restore_directory){path, has_existed, marker};
-    /* Make a new marker durable. An old marker means that a killed restore left files behind. */
+    /* If the marker is new, make it durable. If it already existed, an earlier restore was killed,
+     * so remove that restore's files. */
     return is_new ? files->sync_directory(files->context, path, error)
                   : remove_contents(path, error);
 }

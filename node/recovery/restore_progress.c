@@ -21,6 +21,8 @@ static void on_signal(int number)
 
 const atomic_bool *restore_watch_signals(void)
 {
+    /* With SA_RESETHAND, the handler runs only once, so a repeated signal terminates the
+     * process. */
     const struct sigaction action = {.sa_handler = on_signal,
                                      .sa_flags = (int)(SA_RESETHAND | SA_RESTART)};
     sigaction(SIGINT, &action, NULL);

@@ -1,5 +1,7 @@
 /*
- * restore_source.c - see restore_source.h.
+ * restore_source.c - reads the source of a restore: a plain backup, or an archive. An archive has
+ * base backups and the log after them. source->store is NULL for a plain backup. See
+ * restore_source.h.
  */
 #include "restore_source.h"
 
@@ -224,8 +226,10 @@ bool restore_source_replay(const struct restore_source *source, const struct sta
     replay.ledger =
         ledger_open_knowing(state->ops->records(state->state), build_ledger_version_known(), error);
     bool replayed = replay.ledger != NULL && replay_log(source, &replay, error);
-    /* The base backup is ruled out only by a failure outside it, such as an unreadable log. After a
-     * successful replay it stays suspect, because the audit that follows may still fail. */
+    /* *is_base_suspect tells the caller that an earlier base backup is worth trying after a
+     * failure. It is false only if the replay failed between entries, for example because the log
+     * is unreadable. It stays true after a successful replay, because the audit that follows may
+     * still fail. */
     *is_base_suspect = replayed || replay.ledger == NULL || replay.is_applying;
     ledger_close(replay.ledger);
     *index = replay.index;

@@ -47,6 +47,7 @@ static bool list_user(void *context, const struct user_record *user, struct byte
     append_grants(line, &user->grants);
     buffer_printf(line, "; %s", user->token_count > 0 ? "tokens" : "no tokens");
     for (uint32_t i = 0; i < user->token_count; i++) {
+        /* A token's id is the first digits of its hash. */
         buffer_printf(line, " %.*s", TOKEN_ID_DIGITS, (const char *)user->tokens[i].hash.data);
     }
     buffer_printf(line, "\n");

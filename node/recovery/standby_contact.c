@@ -1,5 +1,6 @@
 /*
- * standby_contact.c - see standby_contact.h.
+ * standby_contact.c - records the time up to which a remote standby has every acknowledged write.
+ * See standby_contact.h.
  *
  * The record is stored in the data directory as the note "contact", with these little-endian
  * fields: format u32 (1), time i64, index u64. An older record remains true, so a failure to write
@@ -66,6 +67,8 @@ static void sample(struct standby_contact *contact)
     uint64_t now_ms = core_now_ms(core);
     uint64_t age_ms;
     contact->sampled_ms = now_ms;
+    /* The state was up to date at now_ms - age_ms. Keep the sample only if that moment is later
+     * than the previous sample's. */
     if (replica_state_age(core->replica, now_ms, &age_ms) && now_ms - age_ms > contact->state_ms) {
         contact->state_ms = now_ms - age_ms;
         contact->record = (struct contact_record){wall_ms - (int64_t)age_ms - ROUNDING_MS,

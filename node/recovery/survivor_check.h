@@ -3,8 +3,8 @@
  * cluster.
  *
  * The new cluster's only member has no peer to repair it from, and every later member starts with a
- * copy of its state. Damage that has been harmless on a standby would therefore prevent the new
- * cluster from adding members.
+ * copy of its state. A damaged state would therefore prevent the new cluster from adding members,
+ * even if the old node never noticed the damage.
  */
 #ifndef NODE_SURVIVOR_CHECK_H
 #define NODE_SURVIVOR_CHECK_H

@@ -117,6 +117,8 @@ static void encode(struct decoding *decoding, struct admitted *admitted)
     }
     ledger_command_encode(&admitted->encoded, command);
     admitted->command_count++;
+    /* Only commands that revoke access are accepted when disk space is low. For a batch,
+     * admit_atomic takes this flag from the batch's commands. */
     admitted->needs_disk_reserve |=
         command->kind != LEDGER_BATCH && !command_is_revocation(command);
 }
@@ -126,6 +128,8 @@ static bool admit(struct decoding *decoding, struct admitted *admitted, struct e
     struct ledger_command *command = &decoding->command;
     struct ledger_command_form form;
     command->resent |= admitted->resent;
+    /* This flag ties the request id to the authenticated user. Older ledger versions do not support
+     * it. */
     command->authenticated = admitted->actor.len > 0 && command->request_id.len > 0 &&
                              admitted->ledger_version >= LEDGER_VERSION_REQUEST_OWNERS;
     set_actor(command, admitted);
@@ -138,7 +142,9 @@ static bool admit(struct decoding *decoding, struct admitted *admitted, struct e
     if (!is_permitted(command, admitted, error)) {
         return false;
     }
-    /* Apply admitted->times, but only to a command that its order id identifies. */
+    /* After the wall clocks have jumped forward, an older ledger version would refuse a correct
+     * requested_at as too far in the future. Replace such a time (see core_request_times), but only
+     * if a retry of the command can be recognized by its order id. */
     if (command->requested_at_ms > admitted->times.after_ms &&
         command->requested_at_ms <= admitted->times.until_ms && command->order_id.len != 0 &&
         !ledger_command_needs_request_id(command)) {
@@ -241,7 +247,8 @@ static bool admit_batch_command(void *context, struct message_reading *reading,
            error_set(error, "commands[0..%u] have more than %d lines in total", at, LIMIT_LINES);
 }
 
-/* Admits an atomic batch as a single LEDGER_BATCH command. */
+/* Admits an atomic batch as a single LEDGER_BATCH command. Its commands are first encoded into
+ * `members`. Those bytes then become the payload of the batch command. */
 static bool admit_atomic(struct batch *batch, struct bytes message, struct admitted *admitted,
                          struct error *error)
 {

@@ -59,7 +59,9 @@ struct admitted {
     struct buffer encoded;
     uint32_t command_count;
     uint32_t line_count;
-    bool needs_disk_reserve; /* at least one command is not a revocation */
+    /* True if the call must be refused when disk space is low. That is the case unless all its
+     * commands only revoke access. */
+    bool needs_disk_reserve;
 };
 
 struct admission *admission_new(void);

@@ -115,6 +115,7 @@ static struct account *find_account(struct call_limits *limits, char kind, const
                                     uint64_t now_ms)
 {
     struct hash128 key = hash128_of(bytes_of_string(who));
+    /* Mix in the kind, so that a user and an address with the same text get different accounts. */
     key.high ^= (uint64_t)kind;
     struct account *set = limits->accounts[key.low % SETS];
     struct account *victim = NULL;
@@ -299,6 +300,8 @@ bool call_limits_begin_call(struct call_limits *limits, struct rpc_call *call, s
                             struct rpc_denial *denial)
 {
     const struct service_method *info = &limits->service->info[method];
+    /* Only methods of the Ledger service are limited. They are the ones with
+     * may_defer_authorization. */
     struct account *account = info->may_defer_authorization ? account_of(limits, call) : NULL;
     if (account == NULL || account->count == 0) {
         return true;

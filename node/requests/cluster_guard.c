@@ -1,6 +1,7 @@
 /*
- * cluster_guard.c - see cluster_guard.h. An unauthenticated caller cannot discover a cluster id
- * here. It can only confirm an id that it already knows.
+ * cluster_guard.c - keeps a client from reaching the wrong cluster (cluster_guard.h). An
+ * unauthenticated caller cannot discover a cluster id here. It can only confirm an id that it
+ * already knows.
  */
 #include "cluster_guard.h"
 
@@ -50,6 +51,8 @@ bool cluster_guard_learn_predecessor(struct cluster_guard *guard, struct core *c
 bool cluster_guard_check(const struct cluster_guard *guard, const struct rpc_call *call,
                          struct rpc_denial *denial)
 {
+    /* `expected` names the cluster or node that the client wants to reach. `retired` lists the ids
+     * of clusters that the client knows to have been replaced. */
     const char *expected = rpc_call_metadata(call, RPC_EXPECT);
     const char *retired = rpc_call_metadata(call, RPC_RETIRED);
     if (retired != NULL && strstr(retired, guard->cluster) != NULL) {
@@ -73,8 +76,9 @@ bool cluster_guard_check(const struct cluster_guard *guard, const struct rpc_cal
 void cluster_guard_label(const struct cluster_guard *guard, struct rpc_call *call,
                          const struct rpc_request_target *target, bool is_authenticated)
 {
-    /* The method is SIZE_MAX if the request is not for a method in the table. A health check gets
-     * the id only if it named it in RPC_EXPECT, which cluster_guard_check has verified. */
+    /* An authenticated call of a known method (not SIZE_MAX) gets the cluster ids. A health check
+     * gets this cluster's id only if the client already sent it in RPC_EXPECT. cluster_guard_check
+     * has verified that value, so nothing new is revealed. */
     if (target->method != SIZE_MAX && is_authenticated) {
         rpc_call_set_metadata(call, RPC_CLUSTER, guard->cluster);
         if (guard->predecessor[0] != '\0') {

@@ -30,8 +30,8 @@ struct command_reader {
 
 /* ---- mapping fields by name ---- */
 
-/* Returns the index in ledger_fields of the candidate with this name. `candidates` is a bit set,
- * and each round of the loop clears its lowest bit. */
+/* Returns the index in ledger_fields of the field with this name. `candidates` has a bit set for
+ * each index to search. Each round of the loop clears the lowest set bit. */
 static unsigned find_field(ledger_field_set candidates, const char *name)
 {
     for (; candidates != 0; candidates &= candidates - 1) {
@@ -44,6 +44,8 @@ static unsigned find_field(ledger_field_set candidates, const char *name)
     return 0;
 }
 
+/* Builds the map for one command kind. `member` is that kind's field in the Command message. Its
+ * field number is the kind, and its type is the request message. */
 static struct field_map make_field_map(const ProtobufCFieldDescriptor *member)
 {
     const struct ledger_command_row *row = ledger_command_row(member->id);
@@ -274,6 +276,8 @@ static bool read_field(void *context, struct message_reading *reading,
 {
     struct decoding *decoding = context;
     const struct field_map *field_map = decoding->field_map;
+    /* `field` points into the descriptor's array, so the subtraction gives its position there. `to`
+     * describes the member of the command that receives the value. */
     const struct ledger_field *to =
         &ledger_fields[field_map->numbers[field - field_map->descriptor->fields]];
     void *member = (char *)decoding->command + to->offset;

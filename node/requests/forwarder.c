@@ -150,6 +150,8 @@ void forwarder_add_hint(const struct forwarder *forwarder, struct rpc_call *call
     }
 }
 
+/* Relays the leader's reply to the client. If the call was sent but not answered, a command may
+ * have been executed, so its status is UNKNOWN. */
 static void on_outcome(void *context, const struct rpc_outcome *outcome)
 {
     struct forwarded *forwarded = context;

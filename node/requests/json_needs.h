@@ -9,6 +9,8 @@
 #include "message_json.h"
 #include "method_list.h"
 
+/* JSON_NEEDS is generated (method_list.h), and calls X once for each requirement. The final {0}
+ * ends the array. */
 #define X(name, list, field) {&holdfast__v1__##name##_request__descriptor, list, field},
 static const struct json_requirement json_needs[] = {JSON_NEEDS(X){0}};
 #undef X

@@ -34,6 +34,8 @@ static bool check_number(const char *message, const ProtobufCFieldDescriptor *fi
     if (field->type == PROTOBUF_C_TYPE_UINT32) {
         fits = value <= UINT32_MAX;
     } else if (field->type == PROTOBUF_C_TYPE_INT32) {
+        /* Protobuf sends a negative int32 sign-extended to 64 bits. The value fits if cutting it to
+         * 32 bits does not change it. */
         fits = (int64_t)value == (int32_t)value;
     }
     return fits || error_set(error, "%s.%s is out of range", message, field->name);
@@ -120,6 +122,8 @@ bool message_read(struct message_reading *reading, const ProtobufCMessageDescrip
 {
     const struct walk walk = {reading, descriptor, visit, context};
     const char *name = descriptor->short_name;
+    /* The position of the previous field in the descriptor. Fields usually arrive in order, so the
+     * next lookup starts there. */
     size_t field_hint = 0;
     if (++reading->parts > LIMIT_MESSAGE_PARTS) {
         return error_set(reading->error, "more than %d nested messages in one request",

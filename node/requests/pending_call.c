@@ -84,6 +84,7 @@ static void command_result(struct proposal *proposal, const struct ledger_result
     }
     size_t before = reply->len;
     result_reply_pack_item(reply, arena, result);
+    /* The reply has grown too large, so replace the result just written with its short form. */
     if (reply->len > LIMIT_BATCH_REPLY_LINES_BYTES) {
         const struct ledger_result shortened = shorten(result);
         reply->len = before;
@@ -190,6 +191,8 @@ void pending_call_propose(struct requests *requests, struct rpc_call *call,
 
 /* ---- commands that wait for a new leader to catch up ---- */
 
+/* Such a command is queued as a linearizable read, which becomes ready once the leader has applied
+ * all committed entries. `resume` then handles the command from the start. */
 struct deferred_command {
     struct state_read read; /* must be first: the callbacks cast it to this struct */
     struct requests *requests;
@@ -301,16 +304,17 @@ static void trace_read_step(const struct pending_read *pending, const char *name
     }
 }
 
-/* Computes the age of the state for a stale read. Returns false if it is unknown. A fenced node has
- * no contact with a leader, so it reports the time since its last applied entry or since it was
- * fenced, whichever is longer. The last entry alone is not enough, because a lone voter applies a
- * new barrier at each start. */
+/* Computes the age of the state for a stale read. Returns false if it is unknown. */
 static bool find_stale_age(const struct requests *requests, uint64_t *age_ms)
 {
     const struct core *core = requests->core;
     if (!core->is_fenced) {
         return core_state_age(core, age_ms);
     }
+    /* A fenced node belongs to a cluster that was replaced, and has no contact with a leader. Its
+     * age counts from its last applied entry or from the fencing, whichever was earlier. The entry
+     * alone would make the state look too fresh, because a cluster's only voter applies a new entry
+     * at each start. */
     int64_t applied_ms = core->applier.facts.time_ms;
     int64_t now_ms = core->env.wall_ms(core->env.context);
     int64_t fenced_ms = requests->peers->fence.fenced_ms;

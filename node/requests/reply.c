@@ -85,6 +85,7 @@ Holdfast__V1__Stock *reply_stock(struct arena *arena, struct bytes sku, uint32_t
     message->observed_at = timestamp(arena, observed_ms != NEVER_OBSERVED_MS ? observed_ms : 0);
     message->shortfall = stock->observed.shortfall;
     message->backorder_limit = stock->backorder_limit;
+/* Copy each quantity that STOCK_QUANTITIES lists. */
 #define X(name, unused) message->name = stock->name;
     STOCK_QUANTITIES(X, )
 #undef X
@@ -348,16 +349,19 @@ static struct stock_record stock_after(const struct history_record *row)
 static void add_availability(Holdfast__V1__HistoryRow *message, const struct history_record *row)
 {
     const struct stock_record stock = stock_after(row);
+    /* For an alarm row, `available` is computed from the row's quantities. Other rows store it. */
     message->available = history_op_is_alarm(row->op) ? stock_available(&stock) : row->available;
     message->overcommitted = row->op == HISTORY_OVERCOMMITTED ? stock_overcommitted(&stock) : 0;
     if (!row->has_available) {
         return;
     }
+    /* These protobuf oneof selectors mark the two fields below as present, even if they are 0. */
     message->known_before_case = HOLDFAST__V1__HISTORY_ROW__KNOWN_BEFORE_AVAILABLE_BEFORE;
     message->known_after_case = HOLDFAST__V1__HISTORY_ROW__KNOWN_AFTER_AVAILABLE_AFTER;
     message->available_before = row->warehouse_disabled ? 0 : row->available_before;
     message->available_after = row->warehouse_disabled ? 0 : row->available_after;
     message->available_if_enabled = row->available_after;
+/* For each quantity that STOCK_MARKS lists, set its fields <name>_change and <name>_after. */
 #define X(name, unused)                                                                            \
     message->name##_change = row->name##_after - row->name##_before;                               \
     message->name##_after = row->name##_after;
@@ -399,6 +403,7 @@ Holdfast__V1__HistoryRow *reply_history(struct arena *arena, const struct histor
     message->confirmed_after = row->confirmed_after;
     message->approved_by = copy_text(arena, row->approved_by);
     message->asked_by = copy_text(arena, row->asked_by);
+    /* occurred_at is omitted (0) if it equals the row's time. */
     message->occurred_at =
         timestamp(arena, row->occurred_ms != row->time_ms ? row->occurred_ms : 0);
     message->import_id = copy_text(arena, row->import_id);
@@ -436,7 +441,8 @@ Holdfast__V1__WatchEvent *reply_event(struct arena *arena, struct bytes sku, uin
 Holdfast__V1__WatchEvent *reply_crossing(struct arena *arena, struct bytes sku, uint32_t warehouse,
                                          const struct history_record *row)
 {
-    /* The event reports every quantity as unchanged, so that consumers that add up changes do not
+    /* Build an extra event for a row in which the available quantity reached zero or rose above it.
+     * The event reports every quantity as unchanged, so that consumers that add up changes do not
      * count this row twice. */
     struct history_record alert = {
         .index = row->index,

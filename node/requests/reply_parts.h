@@ -42,6 +42,8 @@ static inline char *copy_text(struct arena *arena, struct bytes text)
     return copy;
 }
 
+/* Converts Unix milliseconds. Returns NULL if `ms` is not positive, so that the field is
+ * omitted. */
 static inline Google__Protobuf__Timestamp *timestamp(struct arena *arena, int64_t ms)
 {
     return proto_time_to(must_alloc(arena, sizeof(Google__Protobuf__Timestamp)), ms);

@@ -31,8 +31,8 @@ static void move_to(struct disk_scan *scan, size_t index)
 static void resume(struct disk_scan *scan, const struct scan_position *from)
 {
     move_to(scan, scan_plan_seek(&scan->plan, from->kind, from->number));
-    /* The node writes a new state manifest whenever it starts, so a saved offset into that file
-     * cannot be reused. */
+    /* Reuse the saved offset only if the scan resumes in the very same file. That never holds for
+     * the state's manifest, because the node writes a new one whenever it starts. */
     if (!disk_scan_is_finished(scan) && from->kind != FILE_KIND_STATE_MANIFEST &&
         scan->check.kind == from->kind && scan->plan.targets[scan->index].number == from->number) {
         scan->check.offset = from->offset;

@@ -100,6 +100,7 @@ bool scan_plan_is_live(const struct scan_plan *plan, const struct core *core, si
     if (scan_target_is_state(target) && plan->state_generation != core->state_generation) {
         return false;
     }
+    /* The file is still in use if a plan made now lists it too. */
     struct scan_plan now;
     scan_plan_make(&now, core);
     size_t found = scan_plan_seek(&now, target->kind, target->number);

@@ -154,12 +154,13 @@ static void on_step(struct disk_scan *scan)
     }
 }
 
-/* Returns true if a pass should begin or resume. After startup, none is due until START_DELAY_MS or
- * the interval has passed, whichever is shorter. A pass is also due if the wall clock is earlier
- * than the start of the last pass, so that setting the clock back does not postpone scrubbing. */
+/* Returns true if a pass should begin or resume. No pass runs until the node has been up for
+ * START_DELAY_MS or for the interval, whichever is shorter. */
 static bool is_pass_due(const struct scrubber *scrubber, uint64_t interval_ms)
 {
     uint64_t up_ms = core_now_ms(scrubber->core) - scrubber->opened_ms;
+    /* This is negative if the wall clock was set back. A pass is then due at once, so that a clock
+     * change cannot postpone scrubbing. */
     int64_t since_ms = wall_ms(scrubber) - scrubber->record.begun_ms;
     return (up_ms >= START_DELAY_MS || up_ms >= interval_ms) &&
            (scrubber->record.is_in_pass || since_ms < 0 || (uint64_t)since_ms >= interval_ms);

@@ -78,8 +78,9 @@ static void end_not_leading(struct cluster_change *change)
 
 /* ---- replies ---- */
 
-/* Appends the --node-hosts option for a joining node. That node does not know the members yet, so
- * it needs their hosts, unless their certificates were made by `holdfast cert node`. */
+/* Appends the --node-hosts option that a joining node needs. With TLS, a node accepts a peer's
+ * certificate if it names a member's host, and a joining node does not know the members yet. The
+ * option is not needed for certificates made by `holdfast cert node`. */
 static void print_node_hosts(const struct peers *peers, struct buffer *out)
 {
     const struct tls_context *own = peers->certificates->peers.accept;
@@ -146,6 +147,7 @@ static bool members_match(const struct peers *peers, const struct replica_change
     while (i < count && members[i].id != requested->id) {
         i++;
     }
+    /* `i` is the node's position among the members, or `count` if it is not a member. */
     switch (requested->kind) {
     case REPLICA_ADD_STANDBY:
         return i < count && strcmp(members[i].address, requested->address) == 0;
@@ -196,6 +198,8 @@ static void on_not_confirmed(struct state_read *read, enum read_failure failure)
     }
 }
 
+/* Prepares to answer "unchanged". A linearizable read first confirms that this node is still the
+ * leader, because a deposed leader may have an outdated membership. */
 static void confirm(struct cluster_change *change)
 {
     static const struct state_read_ops ops = {.answer = on_confirmed, .failed = on_not_confirmed};

@@ -65,6 +65,8 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     response.cluster_id = cluster_id_text(cluster_id, peers->core->cluster_id);
     response.predecessor_cluster_id = (char *)(uintptr_t)service->guard->predecessor;
     const struct ledger_timeline *timeline = &peers->core->applier.timeline;
+    /* The state has a timeline with this cluster's id if a restore or a recovery created the
+     * cluster. */
     if (timeline->id == peers->core->cluster_id) {
         response.branch_index = timeline->branch_index;
         response.timeline_start_index = timeline->start_index;
@@ -105,7 +107,8 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     struct error refuses = {0};
     /* The free space stays 0 until it is measured. */
     disk_watch_free_bytes(peers->core->disk_watch, &response.disk_free_bytes);
-    /* Only the messages of the following checks are used. Each stays "" if there is no problem. */
+    /* The following checks are called only for their messages, which stay "" if there is no
+     * problem. `refuses` gets the first reason why this node refuses commands. */
     if (!peers_is_cut_off(peers, &refuses)) {
         (void)disk_watch_refuses(peers->core->disk_watch, &refuses);
     }
@@ -211,6 +214,7 @@ void cluster_service_transfer_leadership(void *context, struct rpc_call *call, s
     if (request == NULL) {
         return;
     }
+    /* 0 is allowed here. It lets the leader choose its successor. */
     if (!check_node_id(request->node_id, 0, &error)) {
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
         return;

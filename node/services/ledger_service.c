@@ -11,6 +11,9 @@
  * - RESOURCE_EXHAUSTED if the queue is full
  * - UNAVAILABLE if no leader is known, the leader has only just been elected, or a forwarded call
  *   reached a node that cannot answer it
+ *
+ * A call is "undecided" (access_is_undecided) if this node could not authorize it from its own
+ * state. A follower leaves that decision to the leader.
  */
 #include <stdio.h>
 
@@ -74,9 +77,10 @@ static bool forward_unless_leader(struct requests *requests, struct rpc_call *ca
     return true;
 }
 
-/* Fails a call that admission rejected. A failed precondition is reported as UNAVAILABLE while the
- * leader is not serving yet, because the ledger version may be about to rise. A new leader may
- * still have to apply its log, or to raise the version of a new cluster. */
+/* Fails a call that admission rejected. ERROR_PRECONDITION can mean that the ledger version is too
+ * low. While a new leader is not serving yet, that version may still rise: the leader may have log
+ * entries to apply, or may be raising the version of a new cluster. The status is then UNAVAILABLE,
+ * so that the client retries. */
 static void refuse_unadmitted(const struct requests *requests, struct rpc_call *call,
                               const struct error *why)
 {
@@ -155,6 +159,8 @@ static void handle_commands(struct ledger_service *service, struct rpc_call *cal
         if (authorization.has_admin_command && shape == PENDING_BATCH) {
             access_audit_batch(requests->access, call);
         }
+        /* The commands are decoded now. Check the disk space unless all of them only revoke
+         * access. */
         if (!admitted.needs_disk_reserve || !pending_call_refused_for_disk(requests, call)) {
             call_batch_charge(&rate_count);
             pending_call_propose(requests, call, &admitted, shape, &authorization.scope.claims);
@@ -205,6 +211,8 @@ void ledger_service_read(void *context, struct rpc_call *call, struct bytes mess
         pending_call_shed_read(requests, call, message.len)) {
         return;
     }
+    /* A follower forwards the read if its state is unusable. It also forwards a linearizable read
+     * if it is far behind. A stale read needs no leader. */
     if (!query_check(query, &requests->arena, message, &freshness, &error)) {
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
     } else if (!core_has_usable_state(requests->core) && !core_leads(requests->core)) {

@@ -106,6 +106,8 @@ static void read_entries(struct pool_work *work)
 
 /* ---- the reply ---- */
 
+/* Points each entry at its bytes in read->data. This could not be done earlier, because that buffer
+ * may move while it grows. */
 static void attach_entries(struct log_read *read, Holdfast__V1__ReadLogResponse *response)
 {
     Holdfast__V1__LogEntry *entries = (Holdfast__V1__LogEntry *)(void *)read->entries.data;
@@ -152,6 +154,7 @@ static void reply(struct log_read *read)
     Google__Protobuf__Duration age;
     struct ancestor_messages ancestors;
     Holdfast__V1__Registration *nodes = memory_alloc(applier->node_count * sizeof *nodes);
+    /* An array with one text buffer for each node. */
     char(*incarnations)[CLUSTER_ID_TEXT_BYTES] =
         memory_alloc(applier->node_count * sizeof *incarnations);
     Holdfast__V1__ReadLogResponse response = HOLDFAST__V1__READ_LOG_RESPONSE__INIT;

@@ -80,6 +80,7 @@ void cluster_members_fill(const struct peers *peers, struct cluster_members *out
             fill_as_leader(peers, member);
         }
         if (core_clock_offset(peers->core, from->id, &member->clock_offset_ms)) {
+            /* This protobuf oneof selector marks clock_offset_ms as present. */
             member->clock_case = HOLDFAST__V1__MEMBER__CLOCK_CLOCK_OFFSET_MS;
         }
         out->pointers[i] = member;

@@ -142,6 +142,7 @@ static void add_methods(struct service *service, const ProtobufCServiceDescripto
             .path = info->path, .input = method->input, .output = method->output};
         if (descriptor == &holdfast__v1__ledger__descriptor) {
             describe_ledger(method->input, info, out);
+            /* Watch is the only streaming method of this service, and has a context of its own. */
             out->context = out->streams ? (void *)contexts->watches : contexts->ledger;
         } else {
             describe_cluster(method->name, contexts, out);

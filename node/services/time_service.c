@@ -59,6 +59,7 @@ static bool propose(struct confirm_call *confirm, int64_t expected_ms)
 {
     struct core *core = confirm->requests->core;
     struct error why;
+    /* 0 is the queue key that no client uses. `false` means that the disk space check applies. */
     if (pending_call_shed_command(confirm->requests, confirm->call, confirm->proposal.data.len, 0,
                                   false)) {
         return false;

@@ -82,6 +82,7 @@ static void propose(struct requests *requests, struct rpc_call *call, unsigned v
     raise->requests = requests;
     raise->call = call;
     core_fill_raise_version(&raise->proposal, version);
+    /* 0 is the queue key that no client uses. `false` means that the disk space check applies. */
     if (pending_call_shed_command(requests, call, raise->proposal.data.len, 0, false)) {
         buffer_free(&raise->proposal.data);
         free(raise);
@@ -98,6 +99,7 @@ static void propose(struct requests *requests, struct rpc_call *call, unsigned v
 static unsigned default_target_version(const struct core *core)
 {
     unsigned known = core_version_supported_by_all(core);
+    /* The cluster already runs at its current version, so a lower result means "unknown". */
     return known >= core->applier.facts.version ? known : core->config.ledger_version_known;
 }
 

@@ -166,6 +166,7 @@ static void end_if_done(struct verify *verify)
         return;
     }
     clear_refuted_damage(verify);
+    /* Also report all damage that is still on record, even if this verification did not find it. */
     for (enum damage_kind kind = 0; kind < DAMAGE_KINDS; kind++) {
         const struct damage *known = damage_find(verify->service->requests->core, kind);
         if (known != NULL) {
@@ -265,7 +266,9 @@ static void begin(struct verify_service *service, struct rpc_call *call, uint64_
     verify->call = call;
     verify->was_state_damaged = damage_find(service->requests->core, DAMAGE_STATE) != NULL;
     verify->is_auditing = audit_start(&verify->audit, service->requests->core, &why, &error);
-    /* A node with a damaged state reports the known damage, even if the audit cannot start. */
+    /* If the audit cannot start, the call normally fails. If the state is known to be damaged,
+     * carry on instead, so that the reply reports the damage. An index that has already passed
+     * always fails the call. */
     if (!verify->is_auditing &&
         (why == AUDIT_INDEX_PASSED || damage_find(service->requests->core, DAMAGE_STATE) == NULL)) {
         rpc_call_fail(call, status_of(why), "%s", error.text);

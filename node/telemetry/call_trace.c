@@ -179,8 +179,9 @@ static struct traced_command *add_command(struct call_trace *trace)
     return traced;
 }
 
-/* Returns true if `parent`, the command's trace_id, is a sampled traceparent of a different trace
- * than the call's. Stores the parsed context in *caller. */
+/* Returns true if the command belongs in a trace other than the call's. `parent` is the command's
+ * trace_id, which must be a sampled W3C traceparent. The call must either not be sampled or have a
+ * different trace id. Stores the parsed traceparent in *caller. */
 static bool has_own_trace(const struct call_trace *trace, struct bytes parent,
                           struct trace_context *caller)
 {
@@ -199,6 +200,8 @@ static void trace_command(const struct command_hook *hook, uint32_t command_inde
     struct call_trace *trace = rpc_call_trace(call);
     struct trace_context caller;
     bool is_separate_trace = has_own_trace(trace, command->trace_id, &caller);
+    /* The call itself is not traced, but this command is. Create an unsampled record for the call,
+     * to hold the command and the steps. */
     if (trace == NULL && is_separate_trace) {
         trace = new_trace(traces, call);
         if (trace != NULL) {
@@ -238,6 +241,8 @@ struct command_trace_hook call_trace_command_hook(struct call_traces *traces, st
 
 void call_trace_result(struct call_trace *trace, const struct ledger_result *result)
 {
+    /* Every command has a result, in order, but `commands` holds only the traced ones. `next` is
+     * the first of those that has no result yet. */
     uint32_t command_index = trace->results++;
     if (trace->next == trace->command_count ||
         trace->commands[trace->next].command_index != command_index) {

@@ -7,8 +7,9 @@
 
 #include "call_trace.h"
 
-/* Maximum number of steps. An Execute repeats its steps whenever some commands are left over for
- * another entry. Time beyond the limit is added to the last step. */
+/* Maximum number of steps. If the commands of an Execute need several log entries, its steps repeat
+ * for each entry. Steps beyond the limit are not recorded, and their time is added to the last
+ * recorded step. */
 #define MAX_TRACE_STEPS 12
 
 struct trace_step {

@@ -85,8 +85,8 @@ static void export_steps(const struct span_batch *span_batch,
     const struct call_trace *trace = span_batch->trace;
     for (size_t i = 0; i < trace->step_count; i++) {
         const struct trace_step *step = &trace->steps[i];
-        /* Under the call's span, a step keeps its recorded span id. Its copy in a command's own
-         * trace needs a new id. */
+        /* is_own is true if the parent is the call's own span. The step then keeps its recorded
+         * span id. Otherwise the step is copied into a command's trace, and needs a new id. */
         bool is_own = parent_span == &trace->context;
         bool is_last = i + 1 == trace->step_count;
         struct attributes attributes = {.count = 0};

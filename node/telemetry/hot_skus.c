@@ -1,4 +1,6 @@
-/* hot_skus.c - keeps the counters in a set-associative table, like a CPU cache. */
+/* hot_skus.c - finds the most ordered SKUs with a fixed number of counters (the Space-Saving
+ * algorithm). The counters are in a set-associative table, like a CPU cache: the low half of a
+ * SKU's hash selects a set, and the high half identifies the SKU within it. */
 #include "hot_skus.h"
 
 #include <assert.h>
@@ -48,6 +50,9 @@ void hot_skus_add(struct hot_skus *hot, struct bytes sku)
             coldest = slot;
         }
     }
+    /* The SKU has no slot, so it takes over the one with the lowest count. It continues from that
+     * count, which keeps it from being evicted at once. The inherited part is subtracted when the
+     * SKU is reported. */
     coldest->hash = hash.high;
     coldest->inherited = coldest->orders;
     coldest->orders++;

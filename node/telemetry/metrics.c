@@ -296,8 +296,8 @@ static void write_damage(const struct metrics *metrics, struct metrics_text *tex
 
 /* ---- stock and orders ---- */
 
-/* Returns true for the kinds of rows that the history stores. The other kinds occur only in Watch
- * events. */
+/* Returns true for the kinds of rows that the history stores. The kinds from EXPIRING to
+ * BACK_IN_STOCK occur only in Watch events. */
 static bool is_change(int op)
 {
     return op != HOLDFAST__V1__HISTORY_ROW__OP__OP_UNSPECIFIED &&
@@ -394,6 +394,7 @@ void metrics_page(struct metrics *metrics, struct buffer *out)
     write_state(metrics, &text);
     write_damage(metrics, &text);
     write_stock_and_orders(metrics, &text);
+    /* Write the last count of stock levels, and start a new one for a later scrape if it is due. */
     stock_census_write(&metrics->census, &text);
     stock_census_refresh(&metrics->census, metrics->peers->core);
     call_times_write_metrics(metrics->call_times, verdict_name, &text);

@@ -5,13 +5,14 @@
 #include "daemon/log.h"
 #include "query/view_breaks.h"
 
-/* After a count, the node waits PAUSE_FACTOR times as long as the count took. A count sleeps for
- * half of its duration, so counting uses at most 1 % of one CPU. */
+/* After a count, the node waits PAUSE_FACTOR times as long as the count took. Counts therefore run
+ * at most 2 % of the time. A count sleeps for half of its duration, so counting uses at most 1 % of
+ * one CPU. */
 enum { PAUSE_FACTOR = 50, MINIMUM_PAUSE_MS = 1000 };
 
 /* Runs the count. Returns true even on a storage error, because returning false would stop the
- * node. Damage that only this background count has found must not cost availability, and the
- * scrubber will trigger the repair. */
+ * node. A count for metrics is not worth that. The scrubber, which scans the files in the
+ * background, will find the damage and trigger the repair. */
 static bool count_levels(struct view_read *read, struct ledger *ledger)
 {
     struct stock_census *census = (struct stock_census *)read;

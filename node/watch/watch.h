@@ -10,8 +10,8 @@
  *
  * A watch has a position but no queue. Events are read from the state only when the stream has
  * buffer space. Watches are served in round-robin order, for up to LOOP_WATCH_BUDGET_US per
- * event-loop iteration. A slow client therefore costs the ledger nothing, and without watches an
- * iteration costs one comparison.
+ * event-loop iteration. A slow client therefore does not slow down the ledger. If there are no
+ * watches, the only cost per iteration is one comparison.
  *
  * Threads: event loop only. Bounds: up to LIMIT_STREAMS watches, each of which stores one request.
  */

@@ -32,6 +32,7 @@ bool watch_batch_seek(struct watch_batch *batch, struct ledger *ledger, uint64_t
                       struct ledger_position at, bool *is_retained, struct error *error)
 {
     *is_retained = true;
+    /* Nothing needs to be read if from <= at < to. */
     if (!ledger_position_is_before(at, batch->from) && ledger_position_is_before(at, batch->to)) {
         return true;
     }
@@ -44,6 +45,7 @@ bool watch_batch_seek(struct watch_batch *batch, struct ledger *ledger, uint64_t
     if (!*is_retained) {
         return true;
     }
+    /* This call reads the changes from batch->to on, and advances batch->to past them. */
     if (!ledger_list_change_refs(ledger, &batch->to, add_change, batch, error)) {
         return false;
     }
@@ -70,6 +72,7 @@ bool watch_batch_load(struct watch_batch *batch, struct ledger *ledger, struct w
     }
     arena_reset(arena);
     Holdfast__V1__WatchEvent *event = reply_event(arena, sku, change->warehouse, &row);
+    /* A change that sells out the stock, or brings it back, has a second event: the crossing. */
     Holdfast__V1__WatchEvent *crossing =
         row.crossed_zero ? reply_crossing(arena, sku, change->warehouse, &row) : NULL;
     change->op = row.op;

@@ -18,8 +18,9 @@
 /* Maximum number of holds that one call of watch_feed examines. */
 #define MAX_HOLDS_PER_CALL 32
 
-/* Sends an encoded event with the given position. Returns false if the stream does not accept
- * it. */
+/* Sends an encoded event, together with the position from which the client can resume. `next`,
+ * `change_sent` and `expiring` make up that position, as in struct watch. Returns false if the
+ * stream does not accept it. */
 static bool send_event(struct watch *watch, struct ledger_position next, bool change_sent,
                        const char *expiring, struct bytes event)
 {
@@ -60,6 +61,8 @@ static bool send_change(struct watch *watch, const struct watch_change *change)
     }
     watch->next = change->at;
     if (!watch->change_sent && watch_wants_change(watch->request, change->op, order_id)) {
+        /* If a crossing follows, a client that resumes here must return to this change, but skip
+         * the change's own event. */
         const struct ledger_position resume_at = crosses ? change->at : after;
         if (!send_event(watch, resume_at, crosses, watch->expiring,
                         bytes_of(events, change->event_len))) {
