@@ -37,8 +37,9 @@ static bool check_id(const char *field, const char *id, size_t min_len, struct e
                      LIMIT_ID_BYTES);
 }
 
-/* Checks the range of expiring_ahead. If `ops` is not empty, expiring_ahead must be set exactly if
- * `ops` lists EXPIRING. If `ops` is empty, it is optional. */
+/* Validates expiring_ahead, the time before a hold expires at which its EXPIRING event is sent. The
+ * field is required if `ops` lists EXPIRING, and forbidden if `ops` lists only other operations. If
+ * `ops` is empty, the field is optional. */
 static bool check_expiring_ahead(const Holdfast__V1__WatchRequest *request,
                                  int64_t *expiring_lead_ms, struct error *error)
 {

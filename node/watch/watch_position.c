@@ -22,6 +22,7 @@ static bool read_number(const char **text, uint64_t max, uint64_t *number)
     }
     for (; *at >= '0' && *at <= '9'; at++) {
         uint64_t digit = (uint64_t)(*at - '0');
+        /* Fail if value * 10 + digit would exceed `max`. This form of the test cannot overflow. */
         if (value > (max - digit) / 10) {
             return false;
         }
@@ -55,6 +56,8 @@ static bool read_parts(const char *text, struct watch_position *position)
     if (position->change_sent) {
         text++;
     }
+    /* The text either ends here, which leaves `expiring` empty, or continues with a dot and a
+     * non-empty cursor. */
     position->expiring = *text == '.' ? text + 1 : text;
     struct error ignored;
     return *text == '\0' || (*text == '.' && position->expiring[0] != '\0' &&

@@ -10,8 +10,9 @@
  * The cluster id is included because a cluster that was restored or recovered may lack changes that
  * the client has already seen. The string is opaque to clients.
  *
- * `expiring` is a cursor of ledger_list_orders in hexadecimal. After watch_position_read, it points
- * into the parsed string.
+ * The cursor (`expiring`) records how far the watch has scanned the holds that expire soon. It is a
+ * cursor of ledger_list_orders in hexadecimal. After watch_position_read, it points into the parsed
+ * string.
  */
 #ifndef NODE_WATCH_POSITION_H
 #define NODE_WATCH_POSITION_H

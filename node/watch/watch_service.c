@@ -82,9 +82,12 @@ static bool refuse_other_timeline(const struct watch *watch, struct watch_positi
     } else {
         buffer_printf(&why, ", for example after a restore");
     }
-    /* True if the client has received a change that the restore discarded. */
+    /* The restore discarded everything from first_lost on. The client has received such a change if
+     * its position is past first_lost, or is at it with that change already sent. */
     bool has_lost_changes = ledger_position_is_before(first_lost, from.next) ||
                             (from.next.index == first_lost.index && from.change_sent);
+    /* If the client has seen no discarded change and its position is still retained, offer it the
+     * same position under this cluster's id. */
     if (is_predecessor && !has_lost_changes && !ledger_position_is_before(from.next, *oldest)) {
         buffer_printf(&why, ". No change before the position was lost. To continue, use position ");
         from.cluster_id = core->cluster_id;
@@ -302,8 +305,9 @@ static void feed(struct watch *watch)
     }
 }
 
-/* Returns false while the thread pool is applying a large entry, because the state cannot be read
- * then. */
+/* There is work if a watch has events to send, or if watches are waiting and a new entry has been
+ * applied. Returns false while the thread pool is applying a large entry, because the state cannot
+ * be read then. */
 bool watch_service_has_work(const struct watches *watches)
 {
     struct requests *requests = watches->requests;

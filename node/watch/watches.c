@@ -1,6 +1,6 @@
 /*
  * watches.c - the lists of watches. Each watch is in exactly one list from the start of its stream
- * to the end.
+ * to the end. Before the stream starts, the watch is in no list and is not included in `count`.
  */
 #include <assert.h>
 #include <stdlib.h>
