@@ -47,6 +47,7 @@ static void note_applied(struct replica *replica, const struct entry *entry)
     replica->applied_term = entry->term;
     replica->applied_entries++;
     replica->applied_bytes += entry->data.len;
+    /* inflight_bytes counts only the entries that this leader appended itself. */
     if (replica->state == REPLICA_LEADER && entry->index >= replica->own_first_index) {
         replica->inflight_bytes -= entry->data.len;
     }
@@ -97,6 +98,7 @@ bool replica_apply_committed(struct replica *replica, struct error *error)
             return false;
         }
         bool succeeded = true;
+        /* The loop does not break early, because every entry that was read must be released. */
         for (size_t i = 0; i < count; i++) {
             if (succeeded && can_continue) {
                 succeeded = apply_entry(replica, entries[i], &can_continue, error);

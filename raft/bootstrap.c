@@ -3,8 +3,8 @@
  *
  * The members are sorted by id, so every node encodes the same list to the same bytes. The cluster
  * id is a hash of these bytes. Nodes that were configured with different initial members therefore
- * get different cluster ids and refuse each other's connections. Otherwise they would treat logs
- * with different first entries as matching.
+ * get different cluster ids and refuse each other's connections. This is necessary because entry 1
+ * always has term 1, and Raft assumes that entries with the same index and term are identical.
  */
 #include <stdio.h>
 #include <stdlib.h>

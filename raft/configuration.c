@@ -20,6 +20,7 @@ struct server_view {
     struct bytes address;
 };
 
+/* Validates servers[position], and checks that no earlier server has the same id or address. */
 static bool check_server(const struct server_view *servers, size_t position, uint8_t role,
                          struct error *why)
 {

@@ -171,6 +171,7 @@ static void truncate_from(struct replica *replica, uint64_t index)
 {
     /* Rule 4: the completions of earlier writes refer to truncated entries and must be ignored. */
     replica->generation++;
+    /* Subtract the removed entries that were not durable yet from unsynced_bytes. */
     for (uint64_t i = replica->last_index; i >= index && i > replica->durable_index; i--) {
         struct entry *entry = tail_get(&replica->tail, i);
         assert(entry != NULL);
@@ -235,6 +236,7 @@ static bool write_new_entries(struct replica *replica, const struct raft_update 
 {
     uint64_t index = update->entries.index;
     unsigned count = update->entries.n;
+    /* The new entries must leave no gap after the log, and must not overwrite a committed entry. */
     if (count == 0 || index == 0 || index > replica->last_index + 1 ||
         index <= replica->commit_index) {
         return error_set(error,
@@ -294,17 +296,19 @@ static bool note_commit(struct replica *replica, struct error *error)
  * forever.
  *
  * A leader delays its TIMEOUT by up to one heartbeat interval, until heartbeats are due for all
- * followers at once. The reason is that libraft marks a follower as lost if it has not replied
- * since the last TIMEOUT (timeout.c, checkContactQuorum). With staggered heartbeats, the TIMEOUT
- * for one follower would mark the others as lost. A lost follower receives new entries only with
- * its next heartbeat, until it has acknowledged a heartbeat (progress.c, progressShouldReplicate).
- * That would delay the first write after an idle period.
+ * followers at once. This keeps the first write after an idle period fast. libraft marks a follower
+ * as lost if it has not replied since the last TIMEOUT (timeout.c, checkContactQuorum). If each
+ * follower had its own TIMEOUT, that event would mark the other followers as lost. libraft then
+ * holds back their new entries until the next heartbeat, and keeps doing so until they reply
+ * (progress.c, progressShouldReplicate).
  */
 static void arm_timer(struct replica *replica)
 {
     uint64_t timeout = raft_timeout(&replica->raft);
     uint64_t gap = REPLICA_TIMER_GAP_MS;
     if (replica->state == REPLICA_LEADER && !PLANTED(HEARTBEATS_NOT_ALIGNED)) {
+        /* all_due is one heartbeat interval after the last append to any follower. Move the timeout
+         * forward to it, but by no more than one interval. */
         uint64_t all_due = replica->last_append_ms + replica->heartbeat_ms;
         uint64_t latest = timeout + replica->heartbeat_ms;
         gap = replica->heartbeat_ms;

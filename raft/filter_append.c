@@ -2,19 +2,19 @@
  * filter_append.c - splits and rewrites a received AppendEntries before libraft sees it. The files
  * cited below are libraft's, except for receive.c.
  *
- * Splitting (rule 7). Each ENTRY_CHANGE begins a new part, and at least one part, possibly empty,
- * precedes it. There are two reasons:
+ * Splitting (rule 7). Each ENTRY_CHANGE (a membership change) begins a new part. If the message
+ * starts with one, an empty part goes first. There are two reasons:
  * - libraft records a new configuration under the index of the message's first new entry
  *   (replication.c, replicationAppend calls membershipUncommittedChange with `index`).
  * - libraft tracks only one uncommitted configuration. A change must therefore be reported as
  *   committed, with a CONFIGURATION event, before the next change arrives. Otherwise a rollback of
  *   the second change would undo both.
  *
- * The message's commit index may not cover the earlier change, because a restarted leader does not
- * yet know that it is committed. The change is committed nevertheless, since a leader starts a
- * change only after the previous one has committed (dissertation, section 4.1). Once the preceding
- * part has been accepted, the local log is known to match the leader's up to that point, so the
- * earlier change can be reported (receive.c, settle_earlier_changes).
+ * When a new change arrives, the earlier one is always committed, because a leader starts a change
+ * only after the previous one has committed (dissertation, section 4.1). The message's commit index
+ * may not show this if the leader has restarted. The part before the new change is therefore fed
+ * first. If libraft accepts it, the local log matches the leader's up to there, and the earlier
+ * change can be reported as committed (receive.c, settle_earlier_changes).
  *
  * Commit index. Each part's leader_commit is capped at the part's last index. Whenever
  * leader_commit exceeds its commit index, libraft sets the commit index to min(leader_commit, last
@@ -46,7 +46,9 @@ bool filter_append_next(const struct peer_message *append, struct filter_append_
     if (cursor->begun && first == count) {
         return false;
     }
-    /* If the message begins with a configuration change, the first part is empty. */
+    /* Extend the part up to the next configuration change. A change may be the first entry of any
+     * part but the first. If the message begins with a change, the first part is therefore
+     * empty. */
     bool may_begin_with_change = cursor->begun || PLANTED(CHANGE_NOT_SETTLED);
     while (end < count && (entries[end]->type != ENTRY_CHANGE ||
                            (end == first && may_begin_with_change) || PLANTED(APPEND_NOT_SPLIT))) {
@@ -78,6 +80,7 @@ void filter_append_skip_trimmed(struct peer_message *append, uint64_t first_inde
     }
     struct entry **entries = append->append_entries.entries;
     size_t count = append->append_entries.entry_count;
+    /* Drop the leading entries that the snapshot covers, which may be all of them. */
     uint64_t covered = snapshot_index - prev;
     size_t skipped = covered < count ? (size_t)covered : count;
     for (size_t i = 0; i < skipped; i++) {

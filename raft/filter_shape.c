@@ -85,6 +85,8 @@ static bool append_entries_is_valid(const struct peer_message *message, struct e
             why, "invalid AppendEntries: it has term %" PRIu64 " and was sent in term %" PRIu64,
             term, message->sent_term);
     }
+    /* The previous index and the previous term must both be 0, at the start of the log, or both be
+     * positive. */
     if (!is_plausible(index) || !is_plausible(message->append_entries.leader_commit) ||
         (index == 0) != (last_term == 0) || last_term > term) {
         return error_set(why,
@@ -134,6 +136,8 @@ static bool install_snapshot_is_valid(const struct peer_message *message, struct
             why, "invalid snapshot message: it has term %" PRIu64 " and was sent in term %" PRIu64,
             term, message->sent_term);
     }
+    /* The snapshot's last entry must not be from a later term than the message, and its
+     * configuration must be one of the entries that it covers. */
     if (index == 0 || !is_plausible(index) || last_term == 0 || last_term > term ||
         configuration->index == 0 || configuration->index > index) {
         return error_set(why,

@@ -7,9 +7,10 @@
  * an InstallSnapshot with success. The garbage index could make the leader commit entries that no
  * follower has.
  *
- * The replica sends a rejection itself instead of ignoring the request. A node that is one term
- * ahead of a live leader gets messages only from that leader, which steps down only if it sees the
- * higher term in a reply (dissertation, section 3.3 and figure 3.1).
+ * The replica sends a rejection itself instead of ignoring the request. Suppose that this node is
+ * one term ahead of a live leader. Only that leader sends it messages, so ignoring them would leave
+ * this node cut off. The rejection shows the leader the higher term, and the leader steps down
+ * (dissertation, section 3.3 and figure 3.1).
  *
  * Every reply echoes the term in which its request was sent. These replies are dropped:
  * - A reply to a request from an earlier term. It refers to another election, or to a log that may
@@ -91,6 +92,7 @@ bool filter_reply_is_current(const struct peer_message *reply,
     if (reply->append_entries_result.term > context->current_term) {
         return true;
     }
+    /* 0 means success. A rejection of an index that the peer is known to have is an old message. */
     uint64_t rejected = reply->append_entries_result.rejected;
     return rejected == 0 || rejected > context->match_index || PLANTED(LATE_REJECTION_COUNTS);
 }

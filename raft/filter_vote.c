@@ -6,8 +6,8 @@
  * the echo hides the voter's higher term from the candidate.
  *
  * Without this fix, the echo can block elections forever. Suppose that two of three nodes are
- * alive, one with the longer log and the other with the higher term. The first is denied because of
- * its term, the second because of its log, and the first never learns the higher term. In the
+ * alive: A has the longer log, and B has the higher term. B denies A because of A's term, and A
+ * denies B because of B's log. A could win in a higher term, but never learns of B's term. In the
  * dissertation, every reply carries currentTerm so that the candidate can update itself (section
  * 9.6 and figure 3.1).
  */

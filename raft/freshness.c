@@ -12,10 +12,11 @@
  *
  * On a follower: each append carries the leader's commit index, the age A of the leader's confirmed
  * time, and an echo E of the follower's clock. The append was sent after E, so the confirmed time
- * is later than E - A on the follower's clock.
+ * is later than E - A on the follower's clock. For example, if E is 5000 ms and A is 30 ms, that
+ * commit index covers every entry that was committed by 4970 ms on the follower's clock.
  *
  * A time and its commit index form a struct replica_moment. Invariants:
- * - A moment takes effect only when the highest commit index that any leader had reported by then
+ * - A moment counts only after the highest commit index that any leader had reported by then
  *   is applied.
  * - An entry of the leader's term, or of a later term, must also be applied (rule 10). Until its
  *   barrier commits, a leader may not know what its predecessor committed.

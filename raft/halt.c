@@ -36,6 +36,8 @@ bool replica_postpones_campaign(const struct replica *replica)
     if (replica->abstains || PLANTED(HALTED_NEVER_CAMPAIGNS)) {
         return true;
     }
+    /* The delay counts from the last contact with a leader, or from when this replica started or
+     * last led, whichever is later. */
     uint64_t since_ms = replica->leader_contact_ms > replica->last_led_ms
                             ? replica->leader_contact_ms
                             : replica->last_led_ms;
@@ -46,10 +48,11 @@ bool replica_postpones_campaign(const struct replica *replica)
 /*
  * Returns true if the last entry that the copy has applied is known to be committed.
  *
- * Normally that requires the local commit index to reach the entry. An abstaining replica cannot
- * wait for this, because its abstention may prevent the election of a leader. It trusts the sender
- * instead, once its own term has reached the sender's. This is safe because no leader of that term
- * or a later one replaces the entry, and the replica no longer follows earlier leaders.
+ * Normally that requires the local commit index to reach the entry. A replica that abstains from
+ * voting cannot wait for that: without its vote there may be no leader to advance the commit index.
+ * It trusts the copy's sender instead, once its own term has reached the sender's. This is safe
+ * because no leader of that term or a later one replaces the entry, and the replica no longer
+ * follows earlier leaders.
  */
 static bool is_known_committed(const struct replica *replica, const struct replica_copy *copy)
 {
@@ -70,6 +73,8 @@ bool replica_check_copy(struct replica *replica, const struct replica_copy *copy
         *fit = PLANTED(REPAIR_AHEAD_OF_LOG) ? REPLICA_COPY_FITS : REPLICA_COPY_IS_AHEAD;
         return true;
     }
+    /* The copy matches this log if its last entry has the same term here. At the snapshot's own
+     * index, the snapshot supplies that term. */
     uint64_t term = replica->snapshot.term;
     if (copy->index > replica->snapshot.index &&
         !replica_term_of(replica, copy->index, &term, error)) {

@@ -43,11 +43,11 @@ struct replica_limits replica_limits_complete(const struct replica_limits *given
     assert(limits.append_iteration_bytes <= LIMIT_APPEND_ITERATION_BYTES);
     /* The queue of log writes must have space for all of a leader's in-flight entries. */
     assert(limits.inflight_entries <= LIMIT_INFLIGHT_ENTRIES);
-    /* The replica must reach its in-flight limit before libraft reaches its own. The log must also
-     * keep enough trailing entries that a slightly lagging follower needs no snapshot (rule 12).
-     * The second check applies only if raft_inflight_entries is overridden, so that snapshot tests
-     * can use a short log. */
+    /* The replica must reach its in-flight limit before libraft reaches its own. */
     assert(limits.inflight_entries < limits.raft_inflight_entries);
+    /* The log must keep enough trailing entries that a slightly lagging follower needs no snapshot
+     * (rule 12). This is checked only if raft_inflight_entries is overridden, so that snapshot
+     * tests can use a short log. */
     assert(given->raft_inflight_entries == 0 ||
            2 * limits.raft_inflight_entries <= limits.trailing_entries);
     /* Unsynced entries exist only in the in-memory tail, so they must fit into it. A single entry

@@ -15,10 +15,13 @@
  * replaced by an older copy. In that case a peer may remember a later state of the directory
  * (replica_note_reverted).
  *
- * If no peer does, only the leader's behavior reveals the loss. The leader ignores rejections of
- * entries that this replica has acknowledged (rule 5), and repeats the same append with the same
- * clock echo. A leader would also do that if the rejections never reached it. The replica therefore
- * requests a read index after each rejection. An answer proves that its messages reach the leader.
+ * If no peer remembers one, only the leader's behavior reveals the loss. The replica rejects an
+ * append, because it lacks the previous entry. The leader knows that this entry was acknowledged,
+ * so it drops the rejection as stale (rule 5) and sends the same append again, with the same clock
+ * echo. It would also do that if the rejections were lost in transit. To tell the two cases apart,
+ * the replica requests a read index after each rejection. An answer proves that its messages reach
+ * the leader. After LOST_LOG_ROUND_TRIPS such answers, the replica concludes that it has lost
+ * entries.
  */
 #include "base/planted.h"
 #include "replica_internal.h"
@@ -75,7 +78,9 @@ static bool step_down(struct replica *replica, uint64_t peer_id, struct error *e
 bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t term,
                            uint64_t now_ms, struct error *error)
 {
-    /* An entry of a later term proves nothing if this replica helped to elect its leader. */
+    /* proven_term is the latest term whose entries prove that the log is complete. Entries received
+     * after a vote do not count, because that vote may have elected a leader that lacks committed
+     * entries. */
     uint64_t proven_term = replica->has_voted ? replica->term_before_vote : durable_term(replica);
     /* Ignore a report of a loss that is already known or already repaired, or whose term is
      * invalid. */
@@ -125,6 +130,7 @@ bool replica_check_repeated_append(struct replica *replica, const struct peer_me
             .term = replica->term, .prev_index = prev_index, .echo_ms = echo_ms};
         return true;
     }
+    /* Request a read index to test the connection. replica_note_round_trip counts the answer. */
     if (repeated->round_trips < LOST_LOG_ROUND_TRIPS) {
         repeated->awaits_read_answer = true;
         replica->reads.wanted = true;

@@ -5,10 +5,10 @@
  * a server's replication progress by its position in the list.
  *
  * A change is accepted only if no other change is uncommitted, and this replica is the leader and
- * has applied its barrier. The barrier is required because a leader must commit an entry of its own
- * term before it changes the membership (rule 10; section 4.1, as corrected in 2015). The new
- * configuration is derived from the latest one and is submitted like any other entry. It takes
- * effect as soon as it is in the log.
+ * has applied its barrier. The barrier is the entry that a leader submits first in its term. It is
+ * required because a leader must commit an entry of its own term before it changes the membership
+ * (rule 10; section 4.1, as corrected in 2015). The new configuration is derived from the latest
+ * one and is submitted like any other entry. It takes effect as soon as it is in the log.
  *
  * A refused change has no effect, and returns a message that is meant for the operator.
  */
@@ -103,6 +103,8 @@ static bool may_change(const struct replica *replica, struct error *why)
         (!replica_barrier_is_applied(replica) && !PLANTED(CHANGE_BEFORE_BARRIER))) {
         return error_set(why, "this node is not the leader, or was only just elected");
     }
+    /* A change is in progress if libraft has an uncommitted configuration, or if one has not been
+     * reported to libraft as committed yet (change_count). */
     if ((replica->raft.configuration_uncommitted_index != 0 || replica->change_count > 0) &&
         !PLANTED(CHANGE_BEFORE_CHANGE)) {
         return error_set(why, "another membership change is in progress; wait for it to finish");

@@ -163,6 +163,8 @@ static void start_queued_reads(struct replica *replica)
 {
     struct replica_reads *reads = &replica->reads;
     reads->in_progress = true;
+    /* The owner sees its own sequence of round numbers, separate from reads->number, which goes to
+     * peers. own_round is 0 if only followers are waiting for this round. */
     reads->own_round = reads->wanted ? reads->next_round++ : 0;
     reads->wanted = false;
     for (size_t i = 0; i < LIMIT_PEERS_KNOWN; i++) {
@@ -272,6 +274,8 @@ static void tick_as_follower(struct replica *replica)
 static bool feed_commit(struct replica *replica, uint64_t index, struct error *error)
 {
     const struct entry *entry = tail_get(&replica->tail, index);
+    /* Do nothing unless the log is known to match the current leader's up to `index`, that index is
+     * not committed here yet, and its entry is in memory. */
     if (replica->matched_term != replica->term || index > replica->matched_index ||
         index <= replica->commit_index || entry == NULL) {
         return true;
@@ -342,6 +346,7 @@ uint64_t replica_reads_next_ms(const struct replica *replica)
 void replica_reads_fail(struct replica *replica)
 {
     struct replica_reads *reads = &replica->reads;
+    /* Local reads may be waiting in two rounds: the one in flight and the next. 0 means none. */
     uint64_t own_round = reads->in_progress ? reads->own_round : 0;
     uint64_t next_round = reads->wanted ? reads->next_round++ : 0;
     reads->in_progress = false;

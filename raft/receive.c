@@ -101,6 +101,7 @@ static void note_match(struct replica *replica, const struct peer_message *appen
     uint64_t term = count > 0 ? append->append_entries.entries[count - 1]->term
                               : append->append_entries.prev_log_term;
     const struct entry *ours = tail_get(&replica->tail, index);
+    /* A match that was recorded for an earlier leader is replaced. Within a term, it only grows. */
     bool is_newer = replica->matched_term != replica->term || index > replica->matched_index;
     if (ours != NULL && ours->term == term && is_newer) {
         replica->matched_index = index;
@@ -152,6 +153,8 @@ static bool receive_append_entries(struct replica *replica, uint64_t peer_id,
     replica->answering = append;
     replica->rejected = false;
     bool fed = true;
+    /* Feed the parts in order. replica_send sets `rejected` if libraft rejects one, and the rest
+     * are then dropped. */
     while (fed && !replica->rejected && filter_append_next(append, &cursor, &part)) {
         if (part.first > 0 && backlog_is_full(replica)) {
             replica->dropped_count++;

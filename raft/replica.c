@@ -5,7 +5,7 @@
  * Calls must not be nested (rule 1). After the event has been fed, replica_call_end does the
  * follow-up work:
  *   1. It reports newly committed configurations to libraft (rule 8).
- *   2. It submits the barrier if the replica has just become the leader (rule 10).
+ *   2. It submits the barrier, a leader's first entry, if the replica was just elected (rule 10).
  *   3. It applies committed entries (rule 9).
  *   4. It advances a leadership transfer or a snapshot install.
  *   5. It evicts entries from the in-memory tail.
@@ -170,6 +170,7 @@ static bool tick(struct replica *replica, struct error *error)
     if (replica->now_ms < replica->timer_ms && !PLANTED(EARLY_TIMEOUT)) {
         return true; /* rule 14: never feed TIMEOUT early */
     }
+    /* This replica must not campaign now, so withhold the TIMEOUT and check again later. */
     if (replica_postpones_campaign(replica) || replica_has_lost_entries(replica)) {
         replica->timer_ms = replica->now_ms + replica->heartbeat_ms;
         return true;
@@ -209,6 +210,8 @@ uint64_t replica_next_ms(const struct replica *replica)
 /* Returns the number of entries that this leader has appended in its term but not yet applied. */
 static size_t inflight_entries(const struct replica *replica)
 {
+    /* The last index that does not count: the applied index, or the last entry from before this
+     * leader's term if that is higher. */
     uint64_t done = replica->applied_index + 1 > replica->own_first_index
                         ? replica->applied_index
                         : replica->own_first_index - 1;

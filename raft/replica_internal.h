@@ -53,7 +53,8 @@ struct replica_peer {
 };
 
 /* The state of read rounds (read_index.c). At most one round is in flight. Reads that arrive
- * meanwhile join the next round. */
+ * meanwhile join the next round. A round has two unrelated numbers: `number` identifies it in
+ * messages to peers, and own_round identifies it to the owner. */
 struct replica_reads {
     uint64_t number;     /* round number in the last request sent to peers */
     uint64_t next_round; /* round number that replica_read_join gives to new reads */

@@ -24,9 +24,10 @@
 #include "filter.h"
 #include "replica_internal.h"
 
-/* Nodes outside the latest configuration also get a slot, because such a node may be a member, or
- * even the leader, of a later configuration (dissertation, section 4.1). The transport has already
- * verified the node's id and cluster (rule 15). */
+/* Returns the peer's slot, and assigns one if necessary. Nodes outside the latest configuration
+ * also get a slot, because such a node may be a member, or even the leader, of a later
+ * configuration (dissertation, section 4.1). The transport has already verified the node's id and
+ * cluster (rule 15). */
 struct replica_peer *replica_peer_slot(struct replica *replica, uint64_t peer_id)
 {
     struct replica_peer *vacant = NULL;
@@ -51,7 +52,9 @@ struct replica_peer *replica_peer_slot(struct replica *replica, uint64_t peer_id
     return vacant;
 }
 
-/* Read requests are left out, because their replies do not depend on `asked` (filter_term.c). */
+/* Returns true for the requests that set peer->asked, without which the peer's replies are dropped
+ * as stale. Replies to read requests need no such flag, because their round number identifies the
+ * request (filter_term.c). */
 static bool is_request(enum peer_message_type type)
 {
     return type == PEER_REQUEST_VOTE || type == PEER_APPEND_ENTRIES || type == PEER_TIMEOUT_NOW ||
@@ -135,6 +138,8 @@ static bool send_append_entries(struct replica *replica, uint64_t peer_id,
                          " of term %llu, but this node's log ends at %" PRIu64 " in term %" PRIu64,
                          end, append->term, replica->last_index, replica->term);
     }
+    /* Send one frame in each round. There is always at least one, because an append without entries
+     * is a heartbeat. */
     do {
         size_t count = 0;
         if (end > prev_index) {

@@ -28,14 +28,18 @@
  * - libraft's log never begins before the log on disk, so every entry that libraft sends can be
  *   read.
  * - During an install, no entry is applied or written, the commit index does not change, and
- *   neither a SNAPSHOT event nor another offer is fed. libraft would treat a heartbeat at the
- *   snapshot's index as committing the snapshot before it is durable. It would also leak a second
- *   InstallSnapshot message, and it answers neither message.
+ *   neither a SNAPSHOT event nor another offer is fed. Otherwise a heartbeat at the snapshot's
+ *   index would make libraft commit the snapshot before it is durable, and a second offer would
+ *   leak memory in libraft. libraft would reply to neither of those messages.
  * - An install never discards committed entries that the snapshot does not cover.
  *   replica_begin_install checks this.
  *
  * Errors: a failure of libraft or of the owner's disk is fatal (rule 2). After a failed fetch, the
  * offer is discarded.
+ *
+ * A "settled" configuration is a membership change that has been reported to libraft as committed.
+ * replica->settled lists them, oldest first, so that a snapshot can find the one in effect at its
+ * index.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -182,6 +186,7 @@ static bool feed_snapshot(struct replica *replica, const struct replica_snapshot
                          trail->snapshot.index, trail->snapshot.term, snapshot->index,
                          snapshot->term);
     }
+    /* The log keeps its last `kept` entries up to the snapshot, and may lose all earlier ones. */
     *trim_up_to = snapshot->index > kept ? snapshot->index - kept : 0;
     if (*trim_up_to + 1 > replica->first_index) {
         replica->first_index = *trim_up_to + 1;
@@ -353,6 +358,7 @@ static void discard_log(struct replica *replica)
     replica->matched_term = 0;
     tail_free(&replica->tail);
     replica->unsynced_bytes = 0;
+    /* The uncommitted entries are discarded, so they no longer count as durable. */
     if (replica->durable_index > replica->commit_index) {
         replica->durable_index = replica->commit_index;
     }

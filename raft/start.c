@@ -21,10 +21,9 @@
  * for itself first (rule 11).
  *
  * The applied state is presented to libraft as a snapshot, because it is durable and committed.
- * Otherwise libraft would learn that the state is committed only from a leader or from a majority's
- * replies. That could deadlock a leader whose only follower needs a snapshot. The leader's state is
- * ahead of its last snapshot, so the leader must take a new snapshot. It cannot do so until libraft
- * knows that the state is committed, and libraft can learn that only from the follower's
+ * Without this, a restarted leader whose only follower needs a snapshot could deadlock. The
+ * follower would wait for a new snapshot of the leader's state. That snapshot would wait until
+ * libraft knows that the state is committed. And libraft would learn that only from the follower's
  * acknowledgement.
  */
 #include <inttypes.h>
@@ -143,6 +142,7 @@ static struct entry *entry_at(const struct replica_disk *disk, uint64_t index)
 static bool check_entries(const struct replica_disk *disk, struct error *error)
 {
     uint64_t first = first_index_of(disk);
+    /* The lowest term that the next entry may have. Terms never decrease along the log. */
     uint64_t term = 1;
     for (size_t i = 0; i < disk->entry_count; i++) {
         const struct entry *entry = disk->entries[i];
@@ -398,7 +398,9 @@ static bool start_log(struct replica *replica, const struct replica_disk *disk, 
     }
     const struct entry *last = entry_at(disk, last_index_of(disk));
     uint64_t last_term = last != NULL ? last->term : disk->snapshot.term;
-    /* Rule 16: a loss is repaired only once the log has an entry of a later term. */
+    /* Rule 16: disk->lost_term is the term in which acknowledged entries were lost, or 0. The loss
+     * is repaired only once the log has an entry of a later term. Until then, the replica starts in
+     * a term after the loss, so that the old leader steps down. */
     if (last_term <= disk->lost_term) {
         replica->lost_term = disk->lost_term;
     }

@@ -60,6 +60,7 @@ void tail_truncate(struct tail *tail, uint64_t from_index)
         entry_release(last);
     }
     if (tail->count == 0) {
+        /* from_index may lie before the entries that were cached. */
         tail->first_index = from_index;
     }
 }

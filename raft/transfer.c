@@ -1,15 +1,17 @@
 /*
  * transfer.c - leadership transfer (rule 13; dissertation, section 3.10).
  *
- * The replica must be the leader and have applied its barrier. The target must be another voter
- * that is not far behind. During the transfer, replica_can_submit returns false. The leader waits
- * until it has applied its whole log, so that every proposal has its result, and until the target
- * has all entries. It then feeds TRANSFER to libraft, which tells the target to start an election
- * immediately. If the target does not win, this replica can remain the leader.
+ * The replica must be the leader and have applied its barrier, the first entry of its term. The
+ * target must be another voter that is not far behind. During the transfer, replica_can_submit
+ * returns false. The leader waits until it has applied its whole log, so that every proposal has
+ * its result, and until the target has all entries. It then feeds TRANSFER to libraft, which tells
+ * the target to start an election immediately. If the target does not win, this replica can remain
+ * the leader.
  *
- * libraft can wait for the target itself, but it mistakes any acknowledgement for the final one
- * (replication.c, replicationUpdate, compares the match index with the message's own index). It
- * then sends its only TIMEOUT_NOW too early, and the target ignores it.
+ * This file waits for the target, instead of leaving that to libraft. libraft mistakes any
+ * acknowledgement for the final one (replication.c, replicationUpdate, compares the match index
+ * with the message's own index). It then sends its only TIMEOUT_NOW too early, and the target
+ * ignores it.
  *
  * The target has WAIT_TIMEOUTS election timeouts to catch up. This deadline needs no timer of its
  * own, because it is checked with every heartbeat. After TRANSFER, libraft allows one more election
@@ -119,6 +121,8 @@ bool replica_abdicate(struct replica *replica, uint64_t to, uint64_t now_ms, boo
     return begin_transfer(replica, to, true, now_ms, accepted, why, error);
 }
 
+/* Returns true once the target has the whole log, and this leader has applied it. An abdication is
+ * a transfer by a leader that may be unable to apply entries, so its log need only be durable. */
 static bool is_ready(const struct replica *replica)
 {
     if (PLANTED(TRANSFER_UNREADY)) {

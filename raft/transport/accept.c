@@ -135,6 +135,8 @@ static bool lacks_tls(const struct connection *connection)
     return connection->tls == NULL && connection->transport->tls.is_required;
 }
 
+/* Returns true if this cluster was recovered from the sender's cluster, directly or through several
+ * recoveries. */
 static bool is_from_ancestor_cluster(const struct transport *transport, const struct hello *theirs)
 {
     const struct transport_events *events = &transport->events;
@@ -158,6 +160,7 @@ static struct frame *answer(const struct connection *connection, const struct he
     if (refusal[0] == '\0') {
         ours.seen_mark = marks_recall(connection->transport, theirs->node_id);
     }
+    /* Despite its name, this function builds an ordinary answer if removed_index is 0. */
     return frame_of_removal(&ours, refusal, removed_index);
 }
 
@@ -187,6 +190,7 @@ static void refuse_certificate(struct connection *connection, const struct hello
     char who[128];
     snprintf(who, sizeof who, "an unidentified peer from %s",
              address_plain(connection->remote_host));
+    /* checks_hosts is set by the releases that understand a temporary refusal. */
     if (theirs->checks_hosts) {
         bool queued =
             connection_send(connection, frame_of_temporary_refusal(&anonymous_hello, reason));

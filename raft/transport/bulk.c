@@ -80,8 +80,8 @@ static bool handle_answer(struct peer *peer, const struct frame_content *content
         return true;
     }
     bool accepted = dial_accepts(peer, &content->hello, error);
-    /* Stop if the peer is not accepted, or if a callback has closed the transport, which ends the
-     * connection. */
+    /* Returning false ends the connection with `error`. If the connection has already ended, a
+     * callback has closed the transport, and nothing more may be done. */
     if (connection->ended || !accepted) {
         return accepted;
     }

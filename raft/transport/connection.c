@@ -160,6 +160,7 @@ static bool dispatch_frames(struct connection *connection, size_t *consumed, siz
             connection_fail(connection, CONNECTION_PROTOCOL_ERROR, error.text);
             return false;
         }
+        /* The next frame is incomplete. A size of 0 means that even its prefix is incomplete. */
         if (*need_bytes == 0 || *need_bytes > rest.len) {
             return true;
         }
@@ -334,6 +335,7 @@ static void write_rest(struct connection *connection, uv_buf_t *parts, struct ga
                        size_t written)
 {
     size_t first = 0;
+    /* Skip the buffers that were written completely, and then the written start of the next one. */
     while (written >= parts[first].len) {
         written -= parts[first].len;
         first++;

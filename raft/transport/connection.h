@@ -75,6 +75,7 @@ struct connection {
     size_t queued_bytes;
     size_t writing_count;
     bool writing;
+    /* The connection is in transport->dirty, the list of connections to flush. */
     bool dirty;
     TAILQ_ENTRY(connection) next_dirty;
     bool handshake_queued; /* the connection is in transport->handshakes */

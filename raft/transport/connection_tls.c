@@ -143,7 +143,8 @@ void connection_tls_leave_queue(struct connection *connection)
 
 uint64_t connection_tls_deadline(const struct transport *transport)
 {
-    /* Wait 1 ms, because libuv would run a timer that is already due before it polls for I/O. */
+    /* Wait 1 ms, so that the loop handles I/O between batches of handshakes. libuv would run a
+     * timer that is already due before it polls. */
     return TAILQ_EMPTY(&transport->handshakes) ? NO_DEADLINE : uv_now(transport->loop) + 1;
 }
 
@@ -183,6 +184,8 @@ uv_buf_t connection_tls_encrypt(struct connection *connection, const uv_buf_t *p
     struct buffer *coalesced = &connection->transport->plaintext;
     for (size_t i = 0; i < count; i++) {
         struct bytes part = bytes_of(parts[i].base, parts[i].len);
+        /* Collect small parts, and encrypt them together when the next part would not fit. A large
+         * part is encrypted directly, without a copy. */
         if (coalesced->len + part.len > GATHER_BYTES) {
             encrypt_part(tls, buffer_bytes(coalesced));
             buffer_clear(coalesced);

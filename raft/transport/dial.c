@@ -257,6 +257,7 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
     if (content->kind != FRAME_ANSWER || peer->state != DIAL_AWAITING_ANSWER) {
         return error_set(error, "the peer sent something other than a handshake response");
     }
+    /* A temporary refusal counts as an ordinary connection failure, and is retried. */
     if (content->is_temporary) {
         return error_set(error, "%s", content->refusal);
     }
@@ -388,6 +389,7 @@ static void resolve(struct peer *peer)
 static void choose_address(struct peer *peer)
 {
     struct error ignored; /* hello_check has validated the address */
+    /* Use the advertised address after every odd number of failures. */
     bool may_have_moved = peer->advertised_text[0] != '\0' && peer->failures % 2 == 1;
     const char *text = may_have_moved ? peer->advertised_text : peer->address_text;
     peer->dialled = peer->address;

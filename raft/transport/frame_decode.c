@@ -327,9 +327,9 @@ static void decode_pong(const Pong *proto, struct peer_message *message)
     message->pong.ledger_time_ms = has_ledger_time ? proto->ledger_time_ms : 0;
 }
 
-/* Decodes in two stages. The switch copies the messages that need no validation, and points `inner`
- * at the protobuf message. The messages that need validation are decoded after `inner` has been
- * checked for unknown fields. */
+/* Decodes a message in two stages. The switch points `inner` at the protobuf message, and copies
+ * the fields of the simple message types. After the check for unknown fields, the code below the
+ * switch decodes the types that need validation. */
 static bool decode_message(const Header *header, struct bytes body, struct peer_message *message,
                            struct error *error)
 {
@@ -503,6 +503,7 @@ bool frame_decode(struct bytes frame, struct frame_content *content, struct erro
     struct bytes body = read_raw(&in, body_bytes);
     assert(reader_finished(&in));
 
+    /* The CRC covers the whole frame except for its own field, the last 4 bytes of the prefix. */
     uint32_t crc = crc32c(0, frame.data, FRAME_PREFIX_BYTES - sizeof crc);
     crc = crc32c(crc, frame.data + FRAME_PREFIX_BYTES, frame.len - FRAME_PREFIX_BYTES);
     if (crc != expected) {

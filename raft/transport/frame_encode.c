@@ -37,8 +37,9 @@ static struct frame *build(const Header *header, struct entry *const *entries, s
     write_u32(head, FRAME_MAGIC);
     write_u32(head, (uint32_t)header_bytes);
     write_u32(head, (uint32_t)body_bytes);
-    /* Pack the header at its final position, beyond head->len. This leaves a gap for the CRC, which
-     * covers the header and is therefore written last. */
+    /* `head` now has 12 bytes, and the CRC comes next. The CRC covers the header, so the header is
+     * packed first, at its final offset of 16. head->len does not include it until the CRC has been
+     * written into the gap. */
     uint8_t *packed = head->data + FRAME_PREFIX_BYTES;
     holdfast__peer__v1__header__pack(header, packed);
 

@@ -33,13 +33,15 @@ struct hello {
     /* The cluster from which the sender's cluster was recovered; 0 if none or unknown. */
     uint64_t predecessor_id;
     bool checks_hosts;         /* the sender understands member_hosts and temporary refusals */
-    bool replaces_predecessor; /* the predecessor's nodes must fence themselves */
+    bool replaces_predecessor; /* the predecessor's nodes must stop serving */
+    /* The sender has stopped serving, because a recovered cluster has replaced its own. */
     bool is_fenced;
     /* Set in an answer if the dialing node's cluster is an ancestor of the answering node's
      * cluster. */
     bool succeeds_caller;
     bool keeps_marks; /* the sender understands announced marks */
-    /* The last mark that the receiver of this hello announced to its sender. */
+    /* Returns to the receiver the last mark (raft/peer_mark.h) that it announced, so that it can
+     * detect that its data directory has been replaced by an older copy. */
     struct peer_mark seen_mark;
 };
 

@@ -3,9 +3,9 @@
  * advanced. Each node announces its mark to its peers. In every later handshake, a peer sends back
  * the last mark that it received from that node (rule 16 in docs/internals/replication.md).
  *
- * Both connections between two nodes begin with a handshake. The transport's owner therefore learns
- * which mark a peer remembers before any message from that peer arrives, and before a new
- * announcement replaces the remembered mark.
+ * Two nodes have one connection in each direction, and each begins with a handshake. A node
+ * therefore learns which mark a peer remembers before any message from that peer arrives. It also
+ * learns this before its own next announcement overwrites the remembered mark.
  */
 #include "transport_private.h"
 
@@ -20,6 +20,8 @@ void marks_report_remembered(const struct peer *peer, const struct hello *theirs
 {
     const struct transport *transport = peer->transport;
     const struct peer_mark *seen = &theirs->seen_mark;
+    /* The mark matters only if it exists, describes this data directory (the same incarnation), and
+     * was announced by an earlier run of the process (another session). */
     bool is_from_earlier_run = seen->sequence != 0 &&
                                seen->incarnation == transport->self.incarnation &&
                                seen->session != transport->self.session;
@@ -36,8 +38,9 @@ void marks_learn(const struct peer *peer, const struct peer_mark *mark)
     }
 }
 
-/* If the send queue is full, the announcement is dropped. That is harmless, because a peer that
- * remembers an earlier mark cannot make this node's directory look outdated. */
+/* Sends this node's mark to a peer that is connected and supports marks. If the send queue is full,
+ * the announcement is dropped. That is harmless: the peer then remembers an earlier mark, which
+ * cannot make this node's directory look outdated. */
 void marks_announce(struct peer *peer)
 {
     struct transport *transport = peer->transport;

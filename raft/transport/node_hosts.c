@@ -1,5 +1,6 @@
 /*
- * node_hosts.c - maintains the list of node hosts and checks certificates against it.
+ * node_hosts.c - maintains the list of hosts on which this cluster's nodes may run. A peer's TLS
+ * certificate must be valid for one of these hosts. See node_hosts.h.
  */
 #include "node_hosts.h"
 
@@ -48,6 +49,8 @@ void node_hosts_update(struct transport *transport)
             append_host_of(all, transport->peers[i].advertised_text);
         }
     }
+    /* A peer has announced a newer membership than this node knows. Accept its hosts too, because
+     * the current leader may be among them. */
     if (hosts->announced.index > hosts->committed.index) {
         append_hosts(all, hosts->announced.hosts);
     }

@@ -197,6 +197,8 @@ struct peer *peers_find_or_add(struct transport *transport, const struct hello *
     if (peer == NULL) {
         peer = peer_new(transport, theirs->node_id);
     }
+    /* A non-member is dialed at the address in its hello. A member keeps its configured address,
+     * and the one in its hello becomes the alternative. */
     if (!peer->is_member && theirs->peer_address[0] != '\0') {
         set_address(peer, theirs->peer_address, &ignored);
     } else if (peer->is_member) {

@@ -304,6 +304,8 @@ void transport_set_fenced(struct transport *transport, bool is_fenced)
 
 uint64_t transport_learn_predecessor(struct transport *transport)
 {
+    /* If this node does not know the cluster that its own was recovered from, take the id from the
+     * first peer that has reported one. */
     for (size_t i = 0; i < transport->peer_count && transport->self.predecessor_id == 0; i++) {
         transport->self.predecessor_id = transport->peers[i].predecessor_id;
     }

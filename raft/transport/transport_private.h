@@ -19,8 +19,9 @@
 #include "node_hosts.h"
 #include "raft/transport.h"
 
-/* The maximum number of buffers in one vectored write: the regular limit, plus a single frame that
- * exceeds the limit by itself. */
+/* The maximum number of buffers in one vectored write. A write normally has at most
+ * LIMIT_PEER_WRITE_PARTS. Its first frame is always included, however, and can have one buffer for
+ * its header and one for each entry. */
 #define TRANSPORT_PARTS (LIMIT_PEER_WRITE_PARTS + LIMIT_APPEND_ENTRIES + 1)
 #define NO_DEADLINE     UINT64_MAX
 

@@ -40,7 +40,7 @@ enum peer_message_type {
     /* Exchange of clock readings and supported ledger versions. */
     PEER_PING = 18,
     PEER_PONG = 19,
-    PEER_DIGEST_BORNE_OUT = 20, /* like PEER_DIGEST_DIFFERS, but the majority's digest matches */
+    PEER_DIGEST_BORNE_OUT = 20, /* leader to member: the majority has the same digest */
 };
 
 /* Monotonic timestamps from which nodes compute the age of their state (freshness.c). now_ms is the
@@ -63,6 +63,7 @@ struct peer_message {
             uint64_t candidate_id;
             uint64_t last_log_index;
             uint64_t last_log_term;
+            /* Asks for a vote even if the voter has a live leader, as in a leadership transfer. */
             bool disrupt_leader;
             bool pre_vote;
         } request_vote;
@@ -87,6 +88,7 @@ struct peer_message {
             uint64_t term;
             uint64_t rejected; /* the rejected index; 0 on success */
             uint64_t last_log_index;
+            /* The follower's disk status (enum peer_disk), set by the replica's owner. */
             uint32_t capacity;
             struct peer_clock clock;
         } append_entries_result;

@@ -9,6 +9,7 @@
 #include <stdint.h>
 
 struct peer_mark {
+    /* Identifies the data directory. It is chosen at random when the directory is created. */
     uint64_t incarnation;
     uint64_t session; /* identifies the run of the process */
     /* The sequence number from storage/log_mark.h, or 0 if no mark was announced. */

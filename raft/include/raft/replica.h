@@ -69,8 +69,10 @@ struct replica_env {
 
     /* Queues a log write, which truncates the log at first_index and then appends the entries. The
      * entries have consecutive indexes from first_index. Writes must complete in the order of the
-     * calls. When a write is synced, the owner calls replica_log_written with the same generation.
-     * The owner takes its own references to the entries. A failed write must stop the process. */
+     * calls. When a write is synced, the owner calls replica_log_written with the same
+     * `generation`. That number changes with each truncation, so that the replica can recognize
+     * outdated writes. The owner takes its own references to the entries. A failed write must stop
+     * the process. */
     void (*write_log)(void *context, uint64_t generation, uint64_t first_index,
                       struct entry *const *entries, size_t count);
 
@@ -316,8 +318,9 @@ bool replica_snapshot_installed(struct replica *replica, uint64_t now_ms, struct
 
 /* Reports that a peer has revealed this node's data directory to be an older copy. `term` is the
  * term that the peer remembers this node reaching (rule 16). The replica calls env.log_lost with
- * index 0, and stops voting and campaigning. It ignores the report if its log had an entry of a
- * later term before it first voted or campaigned in this run. */
+ * index 0, and stops voting and campaigning. It ignores the report if its log has already caught
+ * up, which an entry of a later term proves. Such an entry counts only if it arrived before the
+ * replica first voted or campaigned in this run. */
 bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t term,
                            uint64_t now_ms, struct error *error);
 

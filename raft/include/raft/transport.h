@@ -10,6 +10,10 @@
  * hello. A node is refused if it has another cluster id or protocol version, has been removed, or
  * has an incarnation other than the one registered in the log. Both sides learn the reason.
  *
+ * Names: a node's incarnation is a random id of its data directory. After a restore or a forced
+ * recovery, the old cluster is the predecessor and the new one its successor. A fenced node has
+ * stopped serving because a successor has replaced its cluster.
+ *
  * Membership: transport_set_members sets the list of members. An admitted node that is not on the
  * list may connect too, because it may have a newer configuration in which it is a member. While it
  * stays connected, the transport dials it back at the address in its hello.
