@@ -54,6 +54,9 @@ static bool load_clock(struct ledger *ledger, struct error *error)
         return false;
     }
     ledger->clock.changes = (struct bytes){NULL, 0}; /* kept in ledger->changes instead */
+
+    /* The stored clock never decreases. Subtract the total by which ledger time has been set
+     * back. */
     ledger->clock.time_ms -= ledger->times.rewound_ms;
     ledger->clock.credits_ms -= ledger->times.rewound_ms;
     return true;
@@ -209,6 +212,8 @@ static void dispatch(struct ledger *ledger, const struct ledger_command *command
     ledger->result = NULL;
 }
 
+/* Executes a valid command. If the nodes' clocks differ from ledger time (wall_offset_ms), first
+ * converts any times that the client gave to ledger time. */
 static void execute(struct ledger *ledger, const struct ledger_command *command,
                     struct ledger_result *result)
 {
@@ -288,6 +293,7 @@ static bool apply_commands(struct ledger *ledger, struct ledger_entry_reader *re
     struct ledger_command command;
     uint32_t touched_by_sweep = ledger->touched;
     bool is_bounded = ledger_has(ledger, FEATURE_BOUNDED_ENTRIES);
+    /* `position` counts a batch as one command. log_position counts each command in a batch. */
     uint32_t log_position = 0;
     struct ledger_entry_reader ahead = *reader;
     for (uint32_t position = 0; ledger_entry_next(reader, &command, &ledger->command_lines, error);
@@ -331,6 +337,7 @@ static void store_clock_and_digest(struct ledger *ledger)
     struct buffer *value = ledger_encode_buffer(ledger);
     struct clock_record clock = ledger->clock;
     clock.changes = buffer_bytes(&ledger->changes);
+    /* The inverse of the subtraction in load_clock. */
     clock.time_ms += ledger->times.rewound_ms;
     clock.credits_ms += ledger->times.rewound_ms;
     clock_record_encode(value, &clock);

@@ -87,6 +87,8 @@ static void collect_order_times(const struct ledger *ledger, struct spans *spans
         last_ms = time_from_stored(&ledger->times, read_i64(&change_times));
         add_time(spans, last_ms);
     }
+    /* The count includes the creation time, so this means that all LIMIT_ORDER_TIMES slots are
+     * used. */
     bool is_full = spans->count > LIMIT_ORDER_TIMES;
     if (order->closed_ms != 0) {
         add_time(spans, order->closed_ms);
@@ -107,6 +109,8 @@ static void collect_order_times(const struct ledger *ledger, struct spans *spans
     spans->count = kept;
 }
 
+/* Fills `spans` with the time ranges to search, clipped to the filter's range. Returns false on
+ * error. */
 static bool collect_spans(struct history_search *search, struct spans *spans)
 {
     const struct ledger_history_filter *filter = search->filter;
@@ -188,6 +192,8 @@ static bool search_span(struct history_search *search, struct span span,
     if (!find_start(&in, cursor, &at)) {
         return false;
     }
+    /* Each call lists one record of the change feed. A call that examines no row has reached the
+     * end. */
     uint32_t before;
     do {
         before = search->examined;

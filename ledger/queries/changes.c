@@ -104,6 +104,7 @@ static void store_changes(struct ledger *ledger)
     ledger->state.changes_count = 0;
     ledger->state.changes_loaded = 0;
     ledger->state.changes_hash = (struct hash128){0};
+    /* Purging never removes the newest record, so it may have been waiting for this one. */
     if (ledger->awaits_changes) {
         ledger->history_due_ms = 0;
     }
@@ -402,9 +403,10 @@ struct other_end {
     bool finished;
 };
 
-/* Looks for the other row of a transfer. If the known row is the destination's, the source is the
- * last other warehouse in which the SKU changed before it. If the known row is the source's, the
- * destination is the next one. */
+/* Scan callback that looks for the other row of a transfer, among the consecutive rows with the
+ * same log entry and SKU. If the known row is the destination's (is_inbound), the source is the
+ * last other warehouse before it. If the known row is the source's, the destination is the first
+ * other warehouse after it. */
 static bool visit_end(void *context, struct ledger_position at, struct bytes sku,
                       uint32_t warehouse)
 {
@@ -444,6 +446,8 @@ bool ledger_find_other_end(struct ledger *ledger, struct ledger_position at, str
     struct other_end end = {.at = at, .sku = sku, .warehouse = warehouse, .is_inbound = is_inbound};
     bool ok = true;
     if (is_inbound) {
+        /* The source's row comes before the destination's. Search a window of rows before `at`, and
+         * widen it until the source is found or the window reaches the start of the log entry. */
         uint32_t first_sub = at.sub;
         for (uint64_t rows = ROWS_SEARCHED_FIRST; ok && end.other == 0 && first_sub > 0;
              rows *= 4) {

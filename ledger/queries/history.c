@@ -99,6 +99,8 @@ bool ledger_search_stock(struct history_search *search, struct bytes cursor)
     const struct store_ops *store = search->ledger->store.ops;
     struct ledger_position from = {0, 0};
     struct ledger_position to = {UINT64_MAX, UINT32_MAX};
+    /* Start at the cursor, or else at the edge of the time range where the scan begins. visit_row
+     * stops the scan at the other edge. */
     if (cursor.len != 0) {
         struct ledger_position at;
         if (!read_cursor(filter, cursor, &at)) {

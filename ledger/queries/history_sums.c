@@ -97,6 +97,8 @@ static bool sum_stock(void *context, struct bytes sku, uint32_t warehouse,
     if (!record_progress(sums)) {
         return false;
     }
+    /* Read the history only if the level can have rows in the range, and is in the wanted
+     * warehouse. */
     if (stock->updated_ms >= filter->since_ms && stock->created_ms < filter->until_ms &&
         (filter->warehouse == 0 || filter->warehouse == warehouse)) {
         memset(sums->kinds, 0, sizeof sums->kinds);

@@ -1,7 +1,9 @@
-/*
- * import_extent.c - tests the stock levels, pending adjustments and cutoffs of an import, so that a
- * node can authorize its undo, or a command that adds to it.
- */
+/* import_extent.c - finds everything that an import affects, so that a node can authorize undoing
+ * the import or adding to it. An import is a group of stock updates that can be undone together.
+ *
+ * Each affected SKU and warehouse is passed to the caller's test->accept. They come from the
+ * import's stock levels, its pending adjustments, and its cutoffs. A cutoff records that the import
+ * was a complete feed of a warehouse, or of a SKU prefix in it (commands/stock/cutoffs.h). */
 #include "commands/stock/imports.h"
 #include "ledger/extent.h"
 #include "records/store_access.h"
@@ -56,12 +58,15 @@ static bool test_adjustment(struct extent *extent, struct bytes value)
         !stored_adjustment_decode(&extent->ledger->times, value, &record, &extent->ledger->error)) {
         return false;
     }
+    /* Undoing the import would withdraw its pending SetStock commands. Other adjustments do not
+     * matter. */
     bool is_withdrawn = record.is_set && bytes_equal(record.import_id, extent->import_id);
     return !is_withdrawn || test_level(extent, record.sku, record.warehouse);
 }
 
-/* The index of pending adjustments is much smaller than their records, which include the superseded
- * ones. Every adjustment of an import is in that index. */
+/* Collects an adjustment's number from the PENDING index. Scanning this index is cheaper than
+ * scanning the adjustment records, which also include superseded adjustments. Every adjustment of
+ * an import is in the index. */
 static bool collect_adjustment_number(void *context, struct bytes key, struct bytes value)
 {
     uint64_t number = 0;

@@ -87,6 +87,8 @@ static bool select_word(struct search *search, uint8_t number)
     return true;
 }
 
+/* Returns the position of the query word that has the fewest index rows. Counting a word's rows
+ * stops at the lowest count so far. */
 static uint8_t rarest_word(struct search *search)
 {
     uint8_t rarest = 0;

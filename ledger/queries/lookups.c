@@ -146,6 +146,7 @@ bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *rese
     ledger_check_availability(&check, NULL, reserve->allow_backorder);
     for (uint32_t i = 0; i < check.lines->count; i++) {
         struct summed_line *line = &check.lines->items[i];
+        /* Duplicate lines have added up to more than the limit. */
         if (line->quantity > LIMIT_QUANTITY) {
             line->quantity = LIMIT_QUANTITY;
             line->reason = LEDGER_OVERFLOW;
@@ -229,8 +230,10 @@ static int compare_warehouse_keys(const void *a, const void *b)
     return memcmp(a, b, WAREHOUSE_KEY_BYTES);
 }
 
-/* Returns whether to end this scan and seek ahead. If so, sets list->seek to the SKU's level in the
- * wanted warehouse, or to the end of the SKU's keys if the scan has already passed that level. */
+/* Called for each level in a listing of one warehouse. Returns true if the scan has passed
+ * LEVELS_BEFORE_SEEK other warehouses in a row, so that seeking is cheaper than reading on. In that
+ * case, sets list->seek to the SKU's level in the wanted warehouse, or to the end of the SKU's keys
+ * if the scan has already passed that level. */
 static bool plan_seek(struct stock_list *list, struct stock_key level)
 {
     if (list->warehouse == 0) {
@@ -453,8 +456,10 @@ static int compare_numbers(const void *a, const void *b)
     return (left > right) - (left < right);
 }
 
-/* Continues a list through the index of pending adjustments, because a frequent feed can leave any
- * number of superseded records. The index has every adjustment that is newer than such a record. */
+/* Finishes a listing that has met too many superseded adjustments. A frequent stock feed can leave
+ * any number of those, so the rest of the listing reads the PENDING index instead of scanning the
+ * records. Nothing is missed, because every pending adjustment that is newer than a superseded one
+ * is in that index. */
 static bool list_indexed_adjustments(struct adjustment_list *list)
 {
     const struct bytes none = {NULL, 0};

@@ -25,6 +25,8 @@ struct order_list {
     struct error *error;
 };
 
+/* Returns true if the filter names no SKU, or if the order has a line with that SKU and
+ * warehouse. */
 static bool matches_sku(const struct ledger_order_filter *filter, const struct order_record *order)
 {
     for (uint32_t i = 0; i < order->line_count; i++) {

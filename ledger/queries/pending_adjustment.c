@@ -1,5 +1,5 @@
 /*
- * pending_adjustment.c - gets a pending adjustment, and the command that waits in it.
+ * pending_adjustment.c - gets a pending adjustment, and decodes the command that awaits approval.
  */
 #include "records/store_access.h"
 
@@ -26,6 +26,8 @@ bool ledger_get_adjustment(struct ledger *ledger, uint64_t number,
         !ledger_load(ledger, ledger_key_adjustment(&key, number), &value, found, error)) {
         return false;
     }
+    /* Numbers are assigned in sequence. A used number without a record belongs to an adjustment
+     * that is over. */
     *has_ended = !*found && number <= totals.last;
     return !*found || stored_adjustment_decode(&ledger->times, value, adjustment, error);
 }
@@ -39,6 +41,7 @@ bool ledger_waiting_command(const struct adjustment_record *adjustment,
                (ledger_command_row(command->kind) != NULL ||
                 ledger_contradiction(error, "a pending adjustment has an unknown command"));
     }
+    /* An adjustment from before ledger version 5 does not store its command. */
     *command = (struct ledger_command){
         .kind = adjustment->is_set ? LEDGER_SET_STOCK : LEDGER_ADJUST_STOCK,
         .sku = adjustment->sku,

@@ -125,6 +125,9 @@ static int64_t promisable(const struct ledger *ledger, const struct ledger_stock
         then.on_hand += place->arriving;
         return stock_available(&then);
     }
+    /* Simulate the arrival on a copy, with the same rules as a real one (signed_stock.h). A
+     * shortfall is the amount by which the stock is below zero. Whatever remains of it is passed to
+     * signed_stock_cap, which computes the quantities that readers would see. */
     const struct movement arrival = {.change.on_hand = place->arriving, .time_ms = by_ms};
     struct signed_stock level = signed_stock_of(&then);
     struct stock_quantities after = stock_quantities_of(&then);

@@ -57,6 +57,8 @@ static bool visit_batch(struct stock_walk *walk, uint8_t list_type, const struct
     return ok;
 }
 
+/* A cursor is the list's type letter, followed by a stock key. Sets `next` to the smallest key
+ * after that one, by appending a NUL. Returns false if the cursor is invalid. */
 static bool read_cursor(uint8_t list_type, struct bytes cursor, struct buffer *next)
 {
     struct stock_key level;

@@ -133,6 +133,8 @@ bool count_line_decode(struct bytes value, struct count_line *line, struct error
     if (format >= OBSERVATION_FORMAT) {
         line->from = read_row_link(&in);
         line->until_ms = read_time(&in);
+        /* From format 2 on, `expected` may be negative or exceed LIMIT_QUANTITY, so it has its own
+         * bound. */
         in.failed = in.failed || line->expected < -2 * LIMIT_EXPECTED ||
                     line->expected > 2 * LIMIT_EXPECTED;
     }

@@ -26,6 +26,7 @@
 static void write_fixed(struct buffer *out, const struct history_record *row)
 {
     bool is_approved = row->approved_by.len != 0;
+    /* Format 3 extends format 2, so an approved row has the backorder fields even if they are 0. */
     bool has_backordered = is_approved || (row->backordered_before | row->backordered_after) != 0;
     write_u8(out, is_approved       ? APPROVED_FORMAT
                   : has_backordered ? BACKORDER_FORMAT
@@ -159,6 +160,7 @@ static void write_sparse(struct buffer *out, const struct history_record *row)
                             (row->crossed_zero ? ROW_CROSSED_ZERO : 0) |
                             (row->forced ? ROW_FORCED : 0)));
     sparse_write(out, row, numbers, SPARSE_COUNT(numbers));
+    /* Write a placeholder for the mask, and fill it in once the texts have been written. */
     size_t mask_at = out->len;
     unsigned mask = 0;
     write_u16(out, 0);
@@ -198,6 +200,7 @@ static void read_sparse(struct reader *in, struct history_record *row)
 
 void history_record_encode(struct buffer *out, const struct history_record *row)
 {
+    /* has_available marks a row from ledger version 4 or later. */
     if (row->has_available) {
         write_sparse(out, row);
     } else {

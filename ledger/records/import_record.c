@@ -84,7 +84,7 @@ bool import_record_decode(struct bytes value, struct import_record *import, stru
 
 /* The order is part of the format: append only. */
 static const struct sparse_number numbers[] = {
-    NUMBER(flags, 2 * IMPORTED_REPLACED_RECORD - 1),
+    NUMBER(flags, 2 * IMPORTED_REPLACED_RECORD - 1), /* the maximum has all flags set */
     NUMBER(as_of_ms, LIMIT_TIME_MS),
     {offsetof(struct imported_level, quantity), -LIMIT_QUANTITY, LIMIT_QUANTITY},
     NUMBER(from.index, INT64_MAX),
@@ -137,6 +137,7 @@ bool imported_level_decode(struct bytes value, struct imported_level *level, str
         observed_read(&in, &level->replaced.before);
     }
     bool is_extended = has_replaced || observed_has_extension(&level->before);
+    /* The format must be the one that the encoder would choose. */
     in.failed = in.failed || is_extended != (format == EXTENDED_FORMAT);
     return read_end(&in, "imported level", error);
 }

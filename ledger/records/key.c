@@ -246,6 +246,7 @@ struct ledger_key *ledger_key_count_line(struct ledger_key *key, const struct co
 struct ledger_key *ledger_key_count_end(struct ledger_key *key, const struct count_record *count)
 {
     struct count_record next = *count;
+    /* The upper bound is the lower bound of the count that would have been opened next. */
     next.opened_sub++;
     return ledger_key_count_line(key, &next, bytes_of(NULL, 0));
 }
@@ -328,6 +329,7 @@ bool ledger_key_read_node(struct bytes key, uint64_t *node_id)
     return reader_finished(&in);
 }
 
+/* An adjustment key has the same layout as a node key: one u64. */
 bool ledger_key_read_adjustment(struct bytes key, uint64_t *number)
 {
     return ledger_key_read_node(key, number) && *number != 0;
@@ -400,6 +402,7 @@ bool ledger_key_read_purge(struct bytes key, int64_t *when_ms, enum ledger_kind 
         return false;
     }
     uint64_t number;
+    /* Adjustments and imports are identified by a nonzero u64, and the other kinds by a text id. */
     return *kind == LEDGER_KIND_ADJUSTMENT || *kind == LEDGER_KIND_IMPORT
                ? ledger_key_read_adjustment(*id, &number)
                : valid_id(*id) &&

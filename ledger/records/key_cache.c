@@ -32,6 +32,8 @@ bool key_cache_has_prefix(struct ledger *ledger, struct key_cache *cache, enum l
         ledger_scan(ledger, kind, bytes_of(NULL, 0), bytes_of(NULL, 0), add_key, cache);
         cache->is_valid = !ledger_failed(ledger);
     }
+    /* Binary search for the first key that is not less than the prefix. If any key has the prefix,
+     * that one does. */
     uint32_t low = 0;
     for (uint32_t high = cache->count; low < high;) {
         uint32_t middle = low + (high - low) / 2;

@@ -3,7 +3,7 @@
  *
  * Some kinds are checked for every stock level that a command touches, but seldom have a matching
  * record. In the store, each such miss would search every file. The cache loads the keys on the
- * first lookup, and again after key_cache_invalidate. Errors are sticky (state.h).
+ * first lookup, and again after key_cache_invalidate. A store error is kept in ledger->error.
  */
 #ifndef LEDGER_RECORDS_KEY_CACHE_H
 #define LEDGER_RECORDS_KEY_CACHE_H

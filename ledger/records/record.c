@@ -121,8 +121,9 @@ static uint8_t optional_line_parts(const struct order_record *order)
     return 0;
 }
 
-/* Returns the flag that describes the order's departures, or 0 if it has none. Most orders are sold
- * in one step and on time, and need no bytes for them. */
+/* Returns the flag that says how the order's departures (when its sold units left) are stored, or 0
+ * if it has none. Usually all units leave when the order closes. ORDER_LEFT_AT_CLOSING then implies
+ * the departures, and they take no bytes. */
 static uint8_t departure_part(const struct order_record *order)
 {
     bool has_any = false;
@@ -160,6 +161,7 @@ void order_record_encode(struct buffer *out, const struct order_record *order)
         (uint8_t)((order->tombstone ? ORDER_TOMBSTONE : 0) | line_parts | departure_part(order) |
                   (order->changed.len != 0 ? ORDER_CHANGED : 0));
     bool is_third_format = order->confirmed_ms != 0 || order->replaced_by.len != 0;
+    /* Format 1 has no optional parts. Its only flag is ORDER_TOMBSTONE. */
     bool is_first_format = !is_third_format && order->expires_ms == 0 && !has_request(order) &&
                            parts <= ORDER_TOMBSTONE;
     if (!is_first_format && order->state != ORDER_ACTIVE && order->expires_hold_ms != 0) {
@@ -301,6 +303,8 @@ bool order_record_decode(struct bytes value, struct order_record *order,
     bool expires_in_ledger_time = format >= ORDER_FORMAT && order->state != ORDER_ACTIVE &&
                                   (parts & ORDER_CLOSED_AT_VERSION_1) == 0;
     bool never_expires = format == CONFIRMED_FORMAT && order->state == ORDER_ACTIVE;
+    /* The record has one expiry field, which fills one of two members. An open confirmed order's
+     * value is beyond the range that read_time accepts, and is validated in read_confirmation. */
     *(expires_in_ledger_time ? &order->expires_ms : &order->expires_hold_ms) =
         never_expires ? read_i64(&in) : read_time(&in);
     order->closed_ms = read_time(&in);
@@ -359,6 +363,9 @@ void request_record_encode(struct buffer *out, const struct request_record *requ
 {
     assert(request->failed_line_count <= LIMIT_STORED_FAILED_LINES);
     uint8_t stock_format = request->has_stock ? stock_fields_format(&request->stock) : 0;
+    /* Format 4 (APPROVAL_FORMAT) is also used without an approval, if the stock level is in format
+     * 3. Only format 4 stores the stock level's format separately. In request formats 1 and 2, the
+     * stock level has the same format number as the request. */
     bool stores_stock_format =
         request->adjustment != 0 || stock_format == STOCK_FORMAT_OBSERVATIONS;
     if (request->owner != 0) {

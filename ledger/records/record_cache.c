@@ -56,6 +56,7 @@ static void ensure_capacity(struct record_cache *cache, size_t bytes)
 
 static inline void *allocate(struct record_cache *cache, size_t bytes)
 {
+    /* Round up, so that the next allocation is aligned too. */
     bytes = (bytes + alignof(max_align_t) - 1) & ~(alignof(max_align_t) - 1);
     if (cache->block == NULL || bytes > cache->block->capacity - cache->used) {
         ensure_capacity(cache, bytes);
@@ -85,6 +86,7 @@ struct cache_entry record_cache_entry(struct record_cache *cache, const struct l
     const struct bytes whole_key = bytes_of(key->data, key->len);
     const uint64_t hash = hash64_of(whole_key);
     struct cache_node **link = &cache->root;
+    /* Each level of the trie uses the next BRANCH_BITS bits of the hash to choose a child. */
     for (uint64_t path = hash; *link != NULL; path >>= BRANCH_BITS) {
         struct cache_node *node = *link;
         if (node->hash == hash && bytes_equal(bytes_of(node->key.data, node->key.len), whole_key)) {

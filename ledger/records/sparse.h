@@ -56,6 +56,8 @@ static inline uint64_t read_nonzero_varint(struct reader *in)
         uint8_t byte = read_u8(in);
         value |= (uint64_t)(byte & 0x7f) << shift;
         if (byte < 0x80) {
+            /* A last byte of 0 means a zero value or padding. The tenth byte can hold only bit
+             * 63. */
             in->failed = in->failed || byte == 0 || (shift == 63 && byte > 1);
             return value;
         }
@@ -70,6 +72,7 @@ static inline void sparse_read(struct reader *in, void *record, const struct spa
 {
     uint64_t mask = read_u32(in);
     in->failed = in->failed || mask >> count != 0;
+    /* Visit the set bits from lowest to highest. Each iteration clears the lowest one. */
     for (; mask != 0 && !in->failed; mask &= mask - 1) {
         const struct sparse_number *number = &table[__builtin_ctzll(mask)];
         int64_t value = (int64_t)read_nonzero_varint(in);

@@ -29,6 +29,7 @@
     X(marks[STOCK_MARK_##name].assumed, -LIMIT_QUANTITY, LIMIT_QUANTITY)                           \
     X(marks[STOCK_MARK_##name].stated_ms, 0, LIMIT_TIME_MS)
 
+/* Returns true if any member of the extension is nonzero. The macro ORs them all together. */
 static inline bool observed_has_extension(const struct stock_observed *observed)
 {
 #define X(member, minimum, maximum) | observed->member

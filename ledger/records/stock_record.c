@@ -8,18 +8,18 @@
  *               if flag 2 is set         backorder_limit, backordered i64
  *               if backordered is not 0  waits_index u64, waits_sub u32
  *   format 3  format 2, then the members in STOCK_NUMBERS (encoded as in sparse.h)
- *   format 4  u8: the earlier format that holds the other members, plus flags; the fields of that
- *             format; then:
+ *   format 4  a u8 with an embedded format (1 to 3) in its low three bits and flags in the
+ *             others, then the fields of the embedded format, then:
  *               if flag 8 is set    allowance.unexplained_since_ms i64
  *               if flag 16 is set   allowance.observed i64
  *               if flag 32 is set   allowance.unexplained, allowance.unexplained_ms i64
  *               if flag 64 is set   allowance.used i64
  *               if flag 128 is set  the extension of `observed` (stock_parts.h)
- *             Nearly every stock level has an allowance, and every order decodes it, so it has
- *             fixed-width numbers.
+ *             The allowance uses fixed-width numbers for speed, because nearly every stock level
+ *             has one, and it is decoded for every order.
  *
- * A request record stores a stock level in one of the first three formats, because replies show
- * nothing of format 4.
+ * A request record stores a stock level in one of the first three formats, because replies do not
+ * show the members that format 4 adds.
  */
 #include "stock_record.h"
 
@@ -74,6 +74,7 @@ static bool has_backorders(const struct stock_record *stock)
 
 uint8_t stock_fields_format(const struct stock_record *stock)
 {
+/* Format 3 is needed if any of its members is nonzero. The macro ORs them all together. */
 #define X(member, maximum) | stock->member
     if ((0 STOCK_NUMBERS(X)) != 0) {
         return STOCK_FORMAT_OBSERVATIONS;
@@ -201,6 +202,8 @@ static bool is_positive_quantity(int64_t units)
 static void read_signed_format(struct reader *in, struct stock_record *stock)
 {
     struct stock_allowance *allowance = &stock->allowance;
+    /* The low three bits of this byte are the embedded format (1 to 3). The other bits are
+     * flags. */
     unsigned flags = read_u8(in);
     uint8_t format = flags & STOCK_EARLIER_FORMAT;
     flags -= format;

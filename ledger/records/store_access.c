@@ -146,6 +146,7 @@ void ledger_undo(struct ledger *ledger)
     struct undo_log *undo = &ledger->undo;
     assert(undo->is_open);
     undo->is_open = false;
+    /* Restore the newest entry first. Each entry ends with its length, as a u32. */
     for (size_t end = undo->records.len; end > 0 && !ledger_failed(ledger);) {
         struct reader length = reader_of(bytes_of(undo->records.data + end - 4, 4));
         size_t entry = read_u32(&length);

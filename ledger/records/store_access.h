@@ -1,6 +1,9 @@
 /*
  * store_access.h - reads and writes records. Writes also update the digest, and the undo log while
- * it is open. Errors are sticky (state.h), except those of ledger_load.
+ * it is open. The digest is the sum of the hashes of all records.
+ *
+ * Errors are sticky: the first one is kept in ledger->error, and later calls do nothing (state.h).
+ * Only ledger_load returns its error directly.
  */
 #ifndef LEDGER_RECORDS_STORE_ACCESS_H
 #define LEDGER_RECORDS_STORE_ACCESS_H

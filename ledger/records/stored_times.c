@@ -1,6 +1,8 @@
-/*
- * stored_times.c - see stored_times.h.
- */
+/* stored_times.c - wraps the record codecs, converting times between ledger time and stored time.
+ *
+ * Ledger time can be set back (a rewind), but records are not rewritten when that happens. They
+ * hold stored time, which never decreases (time_record.h). The two are equal until the first
+ * rewind, so each wrapper skips the conversion while rewind_count is 0. */
 #include "records/stored_times.h"
 
 #include <stdlib.h>
@@ -93,7 +95,8 @@ void stored_history_encode(const struct time_record *times, struct buffer *out,
     history_record_encode(out, &stored);
 }
 
-/* `lines` is writable memory for the record's lines. It may be the memory that they are in. */
+/* record->lines is const, so the converted lines are written to `lines`, and the record is pointed
+ * there. `lines` may be the same array as record->lines. */
 static void convert_order(const struct time_record *times, conversion convert,
                           struct order_record *record, struct order_line *lines)
 {

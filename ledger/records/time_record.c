@@ -85,6 +85,7 @@ bool time_record_decode(struct bytes value, struct time_record *record, struct e
 
 int64_t time_after_rewind(const struct time_rewind *rewind, int64_t time_ms)
 {
+    /* Times before the end of the gap were right. Later ones move back, but not past the pivot. */
     if (time_ms < rewind->gap_end_ms) {
         return time_ms;
     }
@@ -99,6 +100,9 @@ int64_t time_from_stored(const struct time_record *record, int64_t stored_ms)
     return stored_ms;
 }
 
+/* The inverse of time_from_stored: takes back the rewinds, newest first. A rewind's step is added
+ * only if the time is at or after its pivot, and the sum is past its gap. Otherwise
+ * time_after_rewind would not subtract the step again. The additions stop at LIMIT_TIME_MS. */
 int64_t time_to_stored(const struct time_record *record, int64_t time_ms)
 {
     int64_t max_ms = time_ms > LIMIT_TIME_MS ? time_ms : LIMIT_TIME_MS;

@@ -21,6 +21,9 @@ static void add_ancestor(struct ledger_timeline *timeline, struct ledger_ancesto
     }
 }
 
+/* Loads the purpose and the ancestors. If the ancestry record is missing or belongs to an earlier
+ * timeline, it does not list the direct predecessor, so that one is added from the timeline
+ * record. */
 static bool load_ancestry(struct ledger_store store, struct ledger_timeline *timeline,
                           struct error *error)
 {

@@ -28,8 +28,9 @@ void transfer_lines_free(struct transfer_lines *lines)
 
 static uint8_t format_of(const struct transfer_record *transfer)
 {
-    /* All lines leave together, so the first line shows whether departures were recorded. A
-     * delivery from outside has none, and no condition either. */
+    /* A departure records when a line's units left the source. All lines leave together, so it is
+     * enough to test the first. A delivery from outside has neither departures nor a condition, so
+     * it never needs format 3. */
     if (transfer->line_count != 0 && transfer->lines[0].departure.last_ms != 0) {
         return DEPARTURE_FORMAT;
     }

@@ -47,6 +47,8 @@ bool abc_classify(struct abc *abc, struct report_class classes[REPORT_CLASSES], 
     for (size_t i = 0; i < count; i++) {
         total += (double)sales[i];
     }
+    /* Find the lowest sales in classes A and B. Go down from the best seller for as long as the
+     * SKUs before the current one account for less than the class's share of the total. */
     for (int k = 0; k < REPORT_CLASSES - 1; k++) {
         double before = 0;
         abc->minimum[k] = INT64_MAX;
@@ -56,6 +58,7 @@ bool abc_classify(struct abc *abc, struct report_class classes[REPORT_CLASSES], 
         }
     }
     abc->is_classified = true;
+    /* SKUs without net sales are in class C. */
     classes[REPORT_CLASSES - 1].skus = abc->skus - abc->selling_skus;
     for (size_t i = 0; i < count; i++) {
         struct report_class *sum = &classes[abc_class_of(abc, sales[i]) - 'A'];

@@ -1,9 +1,7 @@
-/*
- * demand.c - see demand.h.
+/* demand.c - computes a stock level's weekly demand from its history. demand.h has the rules.
  *
- * A history row does not say whether a sale was a backorder, or where returned units were sold. The
- * rows of a stock level are therefore grouped by order.
- */
+ * A history row does not say whether a sale had been backordered, or when returned units were sold.
+ * The rows are therefore collected as steps, and the steps are grouped by order. */
 #include "reports/demand.h"
 
 #include <assert.h>
@@ -26,13 +24,15 @@ enum step_kind { STEP_NONE, STEP_BACKORDER, STEP_SALE, STEP_RELEASE, STEP_RETURN
 struct order_step {
     uint64_t order; /* a hash of its id */
     int64_t units;
-    uint32_t position;
-    uint16_t day; /* day_count if the step occurred before the period */
+    uint32_t position; /* in the history; keeps an order's steps in sequence when sorting */
+    uint16_t day;      /* day_count if the step occurred before the period */
     uint8_t kind;
 };
 
 _Static_assert(LIMIT_REPORT_DAYS < UINT16_MAX, "a day must fit in order_step.day");
 
+/* Returns how many days before the end of the period the time is, so day 0 is the newest. Returns
+ * day_count for a time before the period. */
 static uint32_t day_of(const struct demand *demand, int64_t time_ms)
 {
     assert(time_ms < demand->until_ms);
@@ -151,9 +151,12 @@ static void add_order(struct demand *demand, struct order_step *steps, uint32_t 
             steps[kept++] = step;
         } else if (step.kind == STEP_SALE) {
             report_add(&sold, step.units);
+            /* Units that were backordered have already been counted. */
             step.units -= take(&backordered, step.units);
             steps[kept++] = step;
         } else {
+            /* A return takes back sold units, and a release takes back backordered ones. Subtract
+             * them from the newest steps, and pop each step that becomes empty. */
             int64_t units = take(step.kind == STEP_RETURN ? &sold : &backordered, step.units);
             while (units > 0 && kept > 0) {
                 units -= take(&steps[kept - 1].units, units);
@@ -185,7 +188,9 @@ static void add_orders(struct demand *demand)
 void demand_finish(struct demand *demand, int64_t since_ms)
 {
     uint32_t selling_days = 0;
-    uint32_t implied_end = 0; /* the days below this number are selling days without stock */
+    /* The loop goes from the newest day to the oldest. Demand on a day without stock makes that day
+     * and the six days before it selling days. implied_end is the first day index beyond them. */
+    uint32_t implied_end = 0;
     bool has_demand = false;
     if (demand->step_count == 0 || since_ms >= demand->until_ms) {
         return;

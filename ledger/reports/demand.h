@@ -1,14 +1,13 @@
-/*
- * demand.h - the weekly demand for one stock level, as the reorder report defines it.
+/* demand.h - the weekly demand for one stock level, as the reorder report defines it.
  *
  * Each ordered unit counts once: on the day of its backorder, or else on the day of its sale. It is
- * taken off that same day if the backorder is given up, or if the unit comes back to this stock
- * level in sellable condition.
+ * subtracted from that same day if the backorder is cancelled, or if the unit is returned to this
+ * stock level in sellable condition.
  *
- * A week consists of seven selling days, on which demand could be seen. These are the days on which
- * units were available at some time. Demand on any other day shows that orders were taken without
- * stock, so that day and the six days before it are selling days too.
- */
+ * Days on which nothing could be sold would understate the demand, so a week consists of seven
+ * "selling days". A selling day is one on which units were available at some time. If a day without
+ * stock has demand, orders were evidently being taken anyway. That day and the six days before it
+ * then count as selling days too. */
 #ifndef LEDGER_REPORTS_DEMAND_H
 #define LEDGER_REPORTS_DEMAND_H
 

@@ -60,6 +60,7 @@ static double forecast(const int64_t *weeks, uint32_t week_count, struct report_
         variance += error * error / predicted;
         if (week < evaluated) {
             figures->forecast_error += fabs(error) / evaluated;
+            /* For comparison, the error of simply predicting the previous week's demand. */
             figures->last_week_error += fabs((double)(weeks[week] - weeks[week + 1])) / evaluated;
         }
         level += SMOOTHING * error;
@@ -99,7 +100,9 @@ static bool has_units(const struct demand *demand)
 void reorder_advise(const struct reorder_rule *rule, const struct stock_record *stock,
                     const struct demand *demand, struct report_figures *figures)
 {
-    /* Arrivals repay a shortfall before they can be sold. */
+    /* The inventory position: the units that are here or due within the lead time, minus those
+     * already promised. If the stock is below zero (a shortfall), arrivals must make up for that
+     * first. */
     int64_t position = stock_sellable(stock) - stock->observed.shortfall - stock->reserved -
                        stock->backordered + figures->incoming_due;
     int64_t reorder_point = 0;
@@ -112,6 +115,7 @@ void reorder_advise(const struct reorder_rule *rule, const struct stock_record *
     } else if (has_units(demand)) {
         reorder_point = suggest_policy(rule, demand, figures);
     }
+    /* Order enough to reach the reorder point, plus one week of demand. */
     if (position <= reorder_point) {
         figures->order_quantity =
             to_units((double)(reorder_point - position) + figures->weekly_forecast);

@@ -1,9 +1,10 @@
-/*
- * late_movements.c - see late_movements.h.
+/* late_movements.c - finds the movements that occurred before a count, but were booked only after
+ * the count was posted.
  *
- * A count line does not store when it was posted. But each row that changes on_hand also raises the
- * stock level's version by one, so the versions tell how many such rows have followed.
- */
+ * The stock level's history is read backwards, newest row first. A count line does not store when
+ * it was posted, only the stock level's version afterwards. Each row that changes on_hand raised
+ * that version by one, so counting the version down shows when the scan reaches the posting.
+ * "Later" rows were booked after the posting, and "earlier" rows up to it. */
 #include "reports/late_movements.h"
 
 #include "commands/stock/signed_stock.h"
@@ -17,6 +18,8 @@ struct late_search {
     struct late_movements found;
 };
 
+/* Adds the row if it is a movement that is dated after query->after_ms, and no later than the
+ * count. */
 static void add_later_row(struct late_search *search, const struct history_record *row)
 {
     struct late_movements *found = &search->found;
@@ -34,7 +37,9 @@ static void add_later_row(struct late_search *search, const struct history_recor
     }
 }
 
-/* Returns false once no older row can be an observation that includes a late movement. */
+/* Looks for the previous observation (a SetStock or another count), which may already include some
+ * of the late movements. Returns false to stop the scan: when that observation is found, or when
+ * the rows are older than all late movements. */
 static bool add_earlier_row(struct late_search *search, const struct history_record *row)
 {
     const struct late_query *query = search->query;

@@ -1,5 +1,5 @@
 /*
- * late_movements.h - finds the movements that a count saw, but that were booked only after the
+ * late_movements.h - finds the movements that occurred before a count, but were booked after the
  * count was posted. They change what the ledger should have expected.
  */
 #ifndef LEDGER_REPORTS_LATE_MOVEMENTS_H
@@ -12,15 +12,16 @@ struct late_query {
     struct bytes count_id;
     int64_t counted_ms;
     uint64_t version; /* the stock level's version after the line was posted */
-    /* A movement up to this time belongs to an earlier observation. */
+    /* Movements up to this time are ignored, because an earlier observation (a count or SetStock)
+     * already includes them. */
     int64_t after_ms;
 };
 
 struct late_movements {
     int64_t change;      /* of on_hand */
     int64_t earliest_ms; /* the time of the earliest one; 0 if there are none */
-    /* The time of the previous observation that has a history row, if it is not before earliest_ms.
-     * Otherwise it is some earlier time. */
+    /* The time of the previous observation that has a history row. It is reliable only if it is at
+     * or after earliest_ms, because the search ends there. Otherwise it may be 0. */
     int64_t observed_ms;
 };
 

@@ -1,6 +1,7 @@
-/*
- * occurrence.c - see occurrence.h.
- */
+/* occurrence.c - replays the history of a stock level in the order in which its changes occurred,
+ * instead of the order in which they were booked. occurrence.h has the rules.
+ *
+ * An observation is a count or SetStock, which reports the units on hand at some time. */
 #include "reports/occurrence.h"
 
 #include <stdlib.h>
@@ -56,6 +57,7 @@ static int64_t add_observation(struct occurrence *occurrence, const struct histo
                        sizeof *occurrence->observations);
         occurrence->observations[occurrence->observation_count++] = time_ms;
     }
+    /* The observation that created the stock level gives its opening balance. */
     if (!occurrence->has_rows && row->time_ms == occurrence->stock->created_ms) {
         occurrence->has_opening = true;
         return BEFORE_ALL_MS;
@@ -63,6 +65,9 @@ static int64_t add_observation(struct occurrence *occurrence, const struct histo
     return time_ms;
 }
 
+/* Returns when a CORRECTION row takes effect. If the row offsets a movement that was reported late,
+ * that is the time of the first observation at or after the movement. Otherwise it is when the row
+ * was booked. */
 static int64_t correction_ms(const struct occurrence *occurrence, const struct history_record *row)
 {
     int64_t movement_ms = history_occurred_ms(row);
@@ -82,7 +87,8 @@ static int64_t correction_ms(const struct occurrence *occurrence, const struct h
     if (low < occurrence->observation_count) {
         return low == 0 && occurrence->has_opening ? BEFORE_ALL_MS : occurrence->observations[low];
     }
-    /* An observation that made no correction has no row. The newest one is known nevertheless. */
+    /* No observation with a row follows the movement. An observation that made no correction has no
+     * row, but the stock record has the time of the newest one, so try that. */
     int64_t basis_ms = stock_basis_ms(occurrence->stock);
     return movement_ms <= basis_ms ? smaller(basis_ms, row->time_ms) : row->time_ms;
 }
@@ -137,7 +143,7 @@ static void sort_changes(struct occurrence *occurrence)
     }
 }
 
-/* A sum is negative if the report of an earlier change is missing. */
+/* Clamps the sums, which can be negative if an earlier change has not been reported yet. */
 static struct level_state state_of(const struct level_change *sum)
 {
     struct level_state state = {.on_hand = clamp(sum->on_hand, 0, LIMIT_QUANTITY)};
@@ -152,6 +158,7 @@ struct level_state occurrence_replay(struct occurrence *occurrence, int64_t unti
 {
     const struct stock_record *stock = occurrence->stock;
     const struct level_change *rows = &occurrence->sum;
+    /* Start with the state before all rows, which is the current state minus the rows' sum. */
     struct level_change sum = {
         .on_hand = stock->on_hand - rows->on_hand,
         .unsellable = stock_unsellable(stock) - rows->unsellable,

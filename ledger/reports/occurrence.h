@@ -1,14 +1,14 @@
-/*
- * occurrence.h - replays the history of one stock level in the order in which its changes occurred.
+/* occurrence.h - replays the history of one stock level in the order in which its changes occurred.
  *
- * A movement or an observation takes effect at its own time. A CORRECTION row that offsets a late
- * movement takes effect at the next observation: that observation's correction would have been
- * smaller by as much, had the movement been booked on time. Other CORRECTION rows take effect when
- * they were booked.
+ * A movement (such as a sale) or an observation (a count or SetStock) takes effect at its own time.
  *
- * If movements are dated before the SetStock that created the stock level, the level starts with
- * the quantity that leads to the one that was set.
- */
+ * If a movement is reported after an observation that already reflects it, the ledger cancels it
+ * out with a CORRECTION row. In the replay, that row takes effect at the first observation after
+ * the movement, because it amends that observation's correction. Other CORRECTION rows take effect
+ * when they were booked.
+ *
+ * Movements may be dated before the SetStock that created the stock level. The opening quantity is
+ * then chosen so that those movements lead to the quantity that was set. */
 #ifndef LEDGER_REPORTS_OCCURRENCE_H
 #define LEDGER_REPORTS_OCCURRENCE_H
 
@@ -54,8 +54,9 @@ static inline int64_t history_occurred_ms(const struct history_record *row)
 
 /* `stock` must stay valid until the replay. */
 void occurrence_begin(struct occurrence *occurrence, const struct stock_record *stock);
-/* Pass each row from some position to the end of the history to one of these two, in order. The
- * replay leaves out the skipped rows. occurrence_add returns false if there are too many rows. */
+/* Pass every row from the starting position to the end of the history, in order, to one of these
+ * two functions. occurrence_add includes the row in the replay, and returns false if there are too
+ * many rows. occurrence_skip leaves it out. */
 bool occurrence_add(struct occurrence *occurrence, const struct history_record *row);
 void occurrence_skip(struct occurrence *occurrence, const struct history_record *row);
 

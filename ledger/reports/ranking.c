@@ -39,6 +39,8 @@ void ranking_offer(struct ranking *ranking, double rank, struct bytes id, uint32
     if (rows->items == NULL) {
         rows->items = memory_alloc(2 * (size_t)ranking->size * sizeof *rows->items);
     }
+    /* Build the key in the next free slot. The row is kept only if the count is incremented
+     * below. */
     struct report_row *row = &rows->items[rows->count];
     row->key.rank = rank;
     row->key.warehouse = warehouse;

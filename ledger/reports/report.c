@@ -2,8 +2,9 @@
  * report.c - builds a report: determines the period, runs a scan, and ranks the results.
  *
  * No state is kept between pages, so each page repeats the scan. The cursor holds the period and
- * the key of the last row. By time of occurrence, it also holds the time of the first page, because
- * a movement that is booked later could change the period's figures.
+ * the key of the last row. If changes count when they occurred (by_occurred), it also holds the
+ * time of the first page, because a movement that is booked later could change the period's
+ * figures.
  */
 #include <float.h>
 #include <math.h>
@@ -45,7 +46,8 @@ static void add_figures(struct report_figures *sum, const struct report_figures 
 
 /* ---- rows ---- */
 
-/* Without a forecast, sellable units last longer than any others. */
+/* Returns how many weeks the sellable units will last, or DBL_MAX if there are some but no demand
+ * is forecast. */
 static double weeks_of_supply(const struct report_figures *figures)
 {
     return figures->sellable > 0 && figures->weekly_forecast <= 0
@@ -148,6 +150,7 @@ static void visit(void *context, struct scanned *scanned)
         ranking_offer(&builder->low_stock, (double)report_net_sold(figures), scanned->id,
                       scanned->warehouse, figures);
     }
+    /* The other reports have one row for each SKU. Its stock levels arrive consecutively. */
     if (!bytes_equal(scanned->id, buffer_bytes(&builder->sku))) {
         end_sku(builder);
         buffer_append_bytes(&builder->sku, scanned->id);

@@ -133,7 +133,8 @@ static struct stock_key level_of(const struct count_walk *walk, const struct pos
 
 /* ---- late movements ---- */
 
-/* Collects when each stock level was counted. The history lacks the counts that matched. */
+/* Collects when each stock level was counted. The history cannot supply these times, because a
+ * count that found no difference writes no row. */
 static void load_count_times(struct report_scan *scan, struct level_table *times)
 {
     struct count_walk walk = begin_walk(scan, 0, scan->until_ms);
@@ -150,8 +151,9 @@ static void load_count_times(struct report_scan *scan, struct level_table *times
     end_walk(&walk);
 }
 
-/* Returns the quantity that the count should have found. A late movement belongs to the first
- * observation after it. `count_times` is loaded when it is first needed. */
+/* Returns the quantity that the count should have found: the expected quantity, plus the movements
+ * that occurred before the count but were booked after it. `count_times` is loaded when it is first
+ * needed. */
 static int64_t expected_units(const struct count_walk *walk, const struct posted_line *posted,
                               struct level_table *count_times)
 {
@@ -170,6 +172,8 @@ static int64_t expected_units(const struct count_walk *walk, const struct posted
     if (count_times->count == 0) {
         load_count_times(walk->scan, count_times);
     }
+    /* A late movement affects only the first count or SetStock after it. Find the time of the
+     * previous one. If a movement is as old as that, search again without such movements. */
     query.after_ms = larger(late.observed_ms,
                             level_table_largest_below(count_times, query.level, query.counted_ms));
     if (late.earliest_ms <= query.after_ms && !walk->scan->failed) {

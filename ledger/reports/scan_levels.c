@@ -10,7 +10,8 @@
  * period, or by the level's own record if there is no such row. No row from before the period is
  * needed.
  *
- * By time of occurrence, any later row may belong to the period. The scan then reads each level's
+ * With by_occurred, a row counts at the time when its change occurred, so a row that was booked
+ * later may still belong to the period. The scan then reads each level's
  * history to its end, and takes the intervals from a replay (occurrence.h).
  */
 #include <stdlib.h>
@@ -27,8 +28,9 @@ enum {
     HISTORY_KEY_SUFFIX = 8 + 4, /* index and sub, after the key of the stock level */
 };
 
-/* A late movement from just before the period may have been offset by an observation before the
- * period or within it. The rows of this long before the period are read to find out which. */
+/* A movement that is reported late is offset at the first count or SetStock after it. For a
+ * movement from just before the period, that may be before the period or within it. The scan starts
+ * this much earlier to find out which. */
 #define OBSERVATION_LOOKBACK_MS REPORT_WEEK_MS
 
 struct batch_level {
@@ -225,6 +227,8 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
         return report_scan_check(scan, ledger_contradiction(scan->error, "invalid history key"));
     }
     struct bytes level_key = bytes_of(key.data, key.len - HISTORY_KEY_SUFFIX);
+    /* Finish the levels that sort before this row. Afterwards `order` is 0 if the row belongs to
+     * the current level, and positive if it belongs to an earlier level that is not needed. */
     int order = 0;
     while (walk->at < walk->count) {
         order = bytes_compare(ledger_key_bytes(&walk->levels[walk->at].key), level_key);

@@ -10,6 +10,16 @@
  * Threads: no shared state.
  * Errors: decoding fails if the bytes are truncated, too long, invalid or in an unknown format. The
  * message names the record.
+ *
+ * Terms used below:
+ * - Stock level: the stock of one SKU in one warehouse.
+ * - Observation: a report of how many units were there at a given time, such as a count.
+ * - Movement: units that arrive or leave, such as a sale. It may be reported late.
+ * - Mark: a number of units on hand that are not sellable, such as `damaged`.
+ * - Signed quantity: on_hand as the reports imply it, which may be negative. on_hand itself is then
+ *   0, and the difference is the shortfall.
+ * - Import: a group of SetStock and SetPolicy commands that can be undone together. Records refer
+ *   to an import by a number, its tag.
  */
 #ifndef LEDGER_RECORD_H
 #define LEDGER_RECORD_H
@@ -87,27 +97,31 @@ struct stock_observed {
     int64_t shortfall;    /* the units by which the signed quantity is below zero */
     int64_t shortfall_ms; /* when the shortfall was recorded, if that was at ledger version 4 */
     /* From ledger version 5 on: */
-    int64_t orders_until_ms; /* of the observation that on_hand is based on, if earlier than it */
-    /* The time of the newest report that was refused or ended because of a newer one. If an undo
-     * withdraws the newer one, the stock level lacks that report. */
+    /* The orders_until of the observation at basis_ms, if it is earlier than that observation. */
+    int64_t orders_until_ms;
+    /* The time of the newest observation that was dropped because a newer one existed. If that
+     * newer one is undone, the stock level is missing the dropped one. */
     int64_t stale_ms;
-    /* The time of the newest unchanged feed row that an undo went past, because it was no longer
-     * recorded (commands/stock/imports.c). */
+    /* Set by an undo that had to go back past a feed row, because that row had made no correction
+     * and was no longer recorded. It is the time of the newest such row
+     * (commands/stock/imports.c). */
     int64_t skipped_ms;
     struct mark_state marks[STOCK_MARK_COUNT];
     int64_t assumed_ms;       /* the newest observation that changed mark_state.assumed */
     int64_t restorable_marks; /* the marks that keep_missing_marks may still bring back */
 };
 
-/* What limits the unmatched units of a stock level (commands/stock/limits.h). */
+/* The data for limiting a stock level's unmatched units, which are units that moved without a
+ * matching change of on_hand (commands/stock/limits.h). */
 struct stock_allowance {
     int64_t observed; /* the quantity that the newest observation reported */
     /* The signed difference that the newest correcting observation found, less the part that late
      * movements have explained since. */
     int64_t unexplained;
-    /* Only a movement after unexplained_since_ms and by unexplained_ms can explain it. These are
-     * the times of the observation before it, if any, and of that observation. Both are 0 once
-     * nothing is unexplained. */
+    /* A late movement can explain the difference only if it occurred between two observations.
+     * unexplained_ms is the time of the observation that found the difference (inclusive), and
+     * unexplained_since_ms that of the previous one, if any (exclusive). Both are 0 once nothing is
+     * unexplained. */
     int64_t unexplained_ms;
     int64_t unexplained_since_ms;
     int64_t used; /* the unmatched units since the newest observation */
@@ -752,8 +766,8 @@ struct import_record {
 
 enum {
     IMPORTED_STOCK = 1, /* the import observed the stock level */
-    /* One of the import's observations was more than a feed row that needed no correction. Without
-     * IMPORTED_STOCK, that observation had to wait for approval. */
+    /* The import made an observation other than a feed row that merely confirmed the quantity. If
+     * IMPORTED_STOCK is not set, that observation had to wait for approval. */
     IMPORTED_CHANGE = 2,
     IMPORTED_REVIVAL = 4,
     IMPORTED_POLICY = 8, /* shifted left by enum stock_policy */
@@ -770,8 +784,8 @@ struct imported_level {
     struct stock_observed before;
     int64_t policies[STOCK_POLICIES]; /* the values before the import changed them */
     int64_t policy_import[STOCK_POLICIES];
-    /* With IMPORTED_REPLACED_RECORD: `from` and `before` of the record of the import before.import,
-     * which was removed when this record was written. */
+    /* Set with IMPORTED_REPLACED_RECORD. Writing this record removed the record of an earlier
+     * import (the one with the tag before.import). These are that record's `from` and `before`. */
     struct {
         struct row_link from;
         struct stock_observed before;

@@ -1,14 +1,13 @@
-/*
- * report.h - reports on sales, turnover, reordering and counts. docs/guides/reports.md defines the
+/* report.h - reports on sales, turnover, reordering and counts. docs/guides/reports.md defines the
  * metrics.
  *
  * A report is computed from the stock levels, their history and the counts, and stores nothing. It
  * may read millions of records, so it runs on a snapshot, off the thread that applies entries.
- * Memory: one page of rows, and for ABC classes 8 bytes for each SKU that sold. By time of
- * occurrence, also the changes of one stock level, and the lines of transfers or counts.
+ *
+ * Memory: one page of rows. An ABC report also needs 8 bytes for each SKU that sold. A report with
+ * by_occurred also keeps the changes of one stock level, and the lines of transfers or counts.
  * Errors: ERROR_ARGUMENT for an invalid or too large request. Any other error means that the store
- * failed or the `yield_hook` callback cancelled the read.
- */
+ * failed or the `yield_hook` callback cancelled the read. */
 #ifndef LEDGER_REPORT_H
 #define LEDGER_REPORT_H
 
@@ -43,7 +42,7 @@ struct report_request {
     int64_t lead_time_ms;
     double service_level;
     bool keep_safety_stock;
-    bool by_occurred;
+    bool by_occurred; /* count changes when they occurred, not when they were booked */
 };
 
 /* Each metric is additive across stock levels or counts. Sums saturate at INT64_MAX. */

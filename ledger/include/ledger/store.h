@@ -13,6 +13,9 @@
  * Threads: one at a time.
  * Errors: a store that cannot read or write sets the error and returns false or STORE_ERROR. The
  * caller must then stop the node.
+ *
+ * In the keys below, "index sub" is the position of a history row: a log index, and a sequence
+ * number within that entry. NUL is a zero byte.
  */
 #ifndef LEDGER_STORE_H
 #define LEDGER_STORE_H

@@ -27,8 +27,7 @@ enum timeline_purpose {
 
 struct ledger_ancestor {
     uint64_t id;
-    /* The ancestor's last log index, as far as the recovery that branched from the ancestor
-     * knew. */
+    /* The highest log index of this ancestor that was known when its successor was created. */
     uint64_t known_index;
     int64_t left_ms; /* Unix time of that recovery; 0 if an older release did not record it */
 };

@@ -48,8 +48,8 @@ bool ledger_grants_check(const struct ledger_grants *grants, struct error *error
 bool ledger_grants_read(const struct ledger_grants *grants,
                         struct ledger_grant decoded[LIMIT_GRANTS]);
 
-/* Returns the ledger version that the grants' roles require, or 0 if the roles have existed for as
- * long as users have. */
+/* Returns the first ledger version that has all roles in the grants, or 0 if they use only the
+ * original roles (READ, SELL, STOCK and ADMIN). */
 unsigned ledger_grants_since(const struct ledger_grants *grants);
 
 /* A rate and concurrency limit for a user, which each node applies separately. */
