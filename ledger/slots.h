@@ -16,9 +16,9 @@ struct stock_slot {
     struct stock_key key;
     const struct ledger_key *record_key; /* in the cache */
     bool found;
-    /* The status that the history last reported. A command can change the stock level in several
-     * steps, by setting `more_follows` on all but the last. These three flags are updated only
-     * after the last step. */
+    /* The status as of the last posting, which is compared with the new status to detect alerts
+     * such as low stock. If a command changes the stock level in several postings (`more_follows`),
+     * these three flags are updated only after the last one. */
     bool is_low;
     bool is_overcommitted;
     bool in_stock;
@@ -32,7 +32,8 @@ struct order_slot {
     struct bytes id;
     const struct ledger_key *record_key; /* in the cache */
     bool found;
-    /* The value of ledger->state.sub when the order was loaded. */
+    /* The number of history rows that the current entry had written when the order was loaded
+     * (ledger->state.sub). It shows whether any were written since. */
     uint32_t sub;
     struct hash128 hash;
     struct order_record record;

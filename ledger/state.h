@@ -44,7 +44,7 @@ struct ledger_state {
     bool has_disabled_warehouse;
     uint32_t sub;              /* the position of the entry's next history row */
     struct ledger_moves moves; /* totals for the current entry */
-    /* The rows in ledger->changes: */
+    /* The next four describe the history rows that are buffered in ledger->changes. */
     uint32_t changes_count;
     uint32_t changes_loaded;     /* rows that were loaded when the ledger was opened */
     struct hash128 changes_hash; /* the sum of the hashes of the other rows */
@@ -135,9 +135,9 @@ struct ledger {
     /* The progress of history purging (trim_history.c). */
     struct trimmed_record trimmed;
     struct ledger_key old_from; /* trimmed.old_from points into this */
-    /* The history needs no maintenance before history_due_ms. awaits_changes is true if maintenance
-     * is waiting only for another change-feed record. Both are exact, except just after the ledger
-     * is opened. */
+    /* Maintenance of the history (purging or backfilling) is not needed before history_due_ms.
+     * awaits_changes is true if purging is blocked only because the newest change-feed record must
+     * be kept. Both may be inexact until the first maintenance after the ledger was opened. */
     int64_t history_due_ms;
     bool awaits_changes;
     bool history_waits; /* purging is waiting for the history to be exported */
@@ -231,7 +231,8 @@ bool ledger_take_error(struct ledger *ledger, struct error *error);
 #define ledger_inconsistent(ledger, ...)                                                           \
     ((void)(ledger_failed(ledger) || ledger_contradiction(&(ledger)->error, __VA_ARGS__)))
 
-/* Adds lines to the entry's work. Fails the entry if that exceeds the limit of ledger_try. */
+/* Charges work to the current entry. Work is measured in order lines. Fails the entry if the total
+ * exceeds the limit of ledger_try. */
 void ledger_touch(struct ledger *ledger, uint32_t lines);
 
 #endif

@@ -64,13 +64,18 @@ enum ledger_feature {
     /* The names of unauthenticated actors were compared byte by byte. */
     FEATURE_NORMALIZED_ACTORS = LEDGER_VERSION_OBSERVATIONS,
 
-    /* Only an earlier arrival repaid a shortfall, marks shrank for good, releases had no time, and
-     * units could return before they had left (commands/stock/legacy_movement.c). */
+    /* The rules of commands/stock/legacy_movement.c applied:
+     * - Stock below zero (a shortfall) was made up only by an arrival that was dated before it.
+     * - Damaged and inspection marks that had to be reduced were never restored.
+     * - A release could not be backdated.
+     * - Units could be returned at a time before they had left. */
     FEATURE_SIGNED_STOCK = LEDGER_VERSION_SIGNED_STOCK,
-    /* largest_adjustment limited only SetStock, AdjustStock, counts and MarkStock, and only the
-     * first two could wait for approval. A stock level could have several pending SetStocks. */
+    /* The setting largest_adjustment limited only SetStock, AdjustStock, counts and MarkStock. Only
+     * SetStock and AdjustStock could wait for approval. A stock level could have several pending
+     * SetStocks. */
     FEATURE_LIMITS_BY_EFFECT = LEDGER_VERSION_SIGNED_STOCK,
-    /* An undo left the import's pending adjustments, and lost track of repeated feeds. */
+    /* Undoing an import did not withdraw its pending adjustments, and did not account for stock
+     * feeds that were repeated. */
     FEATURE_COMPLETE_UNDO = LEDGER_VERSION_SIGNED_STOCK,
     /* Overcommitted units did not count against the backorder limit. */
     FEATURE_OVERCOMMIT_IS_BACKORDER = LEDGER_VERSION_SIGNED_STOCK,
