@@ -1,9 +1,8 @@
-/*
- * bulk_sender.c - see bulk_sender.h.
+/* bulk_sender.c - limits the rate at which the parts of a snapshot are sent to other nodes.
  *
  * A part is sent immediately if the queue is empty and the token bucket has tokens. Otherwise it is
- * queued, and the timer sends it later. The timer is active if and only if the queue is not empty.
- */
+ * queued, and the timer sends it later. The timer is active if and only if the queue is not
+ * empty. */
 #include "bulk_sender.h"
 
 #include <assert.h>
@@ -93,7 +92,7 @@ void bulk_sender_send(struct bulk_sender *sender, uint64_t peer_id,
     } else {
         queue_part(sender, peer_id, message);
         if (!uv_is_active((uv_handle_t *)&sender->timer)) {
-            on_timer(&sender->timer);
+            on_timer(&sender->timer); /* starts the timer */
         }
     }
 }

@@ -19,6 +19,8 @@
 #include "services/pages.h"
 #include "services/service.h"
 
+/* A call is "undecided" if a follower cannot authorize it, and admits it so that it can be checked
+ * against the latest users (should_defer_decision). */
 #define MAX_UNDECIDED_PER_S 200
 
 /* ---- startup ---- */
@@ -357,11 +359,13 @@ bool access_admit(struct access *access, struct rpc_call *call,
             return refuse(denial, RPC_RESOURCE_EXHAUSTED);
         }
         mask_reason(hides_reason, denial);
+        /* Admit the call. If it fails before it can be forwarded, the client gets this refusal. */
         rpc_call_set_fallback_denial(call, denial);
         rpc_call_set_caller(call, caller_retain(access->undecided));
         return true;
     }
     finish_denial(access, call, requested_path(method, target), caller, hides_reason, denial);
+    /* A browser that asked for an HTML page gets the login page instead of an error. */
     if (denial->status != RPC_UNAVAILABLE && target->page != NULL &&
         login_replaces_error(target->page)) {
         denial->page = access->login;
@@ -522,6 +526,7 @@ void access_audit_outcome(struct access *access, const struct rpc_call_outcome *
                           enum ledger_verdict verdict)
 {
     const struct service_method *method = &access->service->info[outcome->method];
+    /* Skip undecided calls, which the leader logs, and refusals, which have already been logged. */
     if (!access_is_on(access) || (method->need != NEED_ADMIN && method->need != NEED_BACKUP) ||
         !access_is_audited(method->path) || access_is_undecided(access, outcome->call) ||
         outcome->status == RPC_PERMISSION_DENIED || outcome->status == RPC_UNAUTHENTICATED) {

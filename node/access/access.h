@@ -89,8 +89,9 @@ struct access_authorization {
     bool has_admin_command;  /* at least one command requires the admin role */
 };
 
-/* Prepares the authorization of a call's commands, which must follow without interruption. Returns
- * false as access_caller does. Afterwards, scope.claims must be released. */
+/* Prepares to authorize a call's commands. The handler must authorize all of them before it returns
+ * to the event loop, and must later release scope.claims. Returns false if the caller is no longer
+ * admitted, as access_caller does. */
 bool access_begin_commands(struct access *access, struct rpc_call *call,
                            struct access_authorization *authorization);
 

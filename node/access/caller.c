@@ -93,6 +93,7 @@ bool caller_may_touch(const struct caller *caller, enum access_need need, struct
     return false;
 }
 
+/* Two SKU prefixes have SKUs in common if one begins with the other. */
 bool caller_may_touch_some(const struct caller *caller, enum access_need need, struct bytes prefix,
                            uint32_t warehouse)
 {
@@ -135,6 +136,8 @@ bool caller_covers(const struct caller *caller, enum access_need need, const str
 void caller_narrow(const struct caller *caller, enum access_need need, struct bytes *prefix,
                    uint32_t *warehouse)
 {
+    /* Find the longest SKU prefix that all relevant grants share, and whether they all name the
+     * same warehouse. */
     const struct caller_grant *first = NULL;
     struct bytes common = {NULL, 0};
     bool has_one_warehouse = true;
@@ -152,6 +155,7 @@ void caller_narrow(const struct caller *caller, enum access_need need, struct by
             common.len--;
         }
     }
+    /* Use the shared prefix only if it is at least as narrow as the requested one. */
     if (bytes_begin_with(common, *prefix)) {
         *prefix = common;
     }

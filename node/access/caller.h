@@ -73,8 +73,9 @@ bool caller_may_touch_anywhere(const struct caller *caller, enum access_need nee
 /* Returns true if `caller` has `need` for every stock level for which `other` has `other_need`. */
 bool caller_covers(const struct caller *caller, enum access_need need, const struct caller *other,
                    enum access_need other_need);
-/* Narrows the filter of a list, without losing a stock level for which the caller has the
- * permission. *prefix may then point into the caller. */
+/* Narrows a list's filter (SKU prefix and warehouse) to what the caller's grants can cover, so that
+ * the list scans less. No permitted stock level is excluded. *prefix may afterwards point into the
+ * caller. */
 void caller_narrow(const struct caller *caller, enum access_need need, struct bytes *prefix,
                    uint32_t *warehouse);
 

@@ -251,6 +251,7 @@ static enum callers_result look_up(const struct callers *callers, enum credentia
                    ? find_jwt(callers, text, now_s, out, why)
                    : find_token(callers, text, now_s, out, why);
     }
+    /* `text` is a user name: the one in a client certificate, or `anonymous`. */
     *out = new_user_caller(callers, text);
     return CALLER_FOUND;
 }
@@ -287,7 +288,8 @@ enum callers_result callers_find(struct callers *callers, const struct credentia
     const struct users *users = &callers->config.users;
     bool was_busy = users->is_busy(users->context);
     enum callers_result answer = look_up(callers, kind, text, now_s, &caller, why);
-    if (!was_busy && users->is_busy(users->context)) { /* a read failed, so roles may be missing */
+    /* The ledger becomes busy during a lookup only if a read failed. Roles may then be missing. */
+    if (!was_busy && users->is_busy(users->context)) {
         caller_release(caller);
         error_set(why, "this node cannot read its state; nothing was executed, try another node");
         return CALLER_UNAVAILABLE;

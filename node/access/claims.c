@@ -1,6 +1,10 @@
-/*
- * claims.c - see claims.h. A document is identified by a hash, so a collision only causes a retry.
- */
+/* claims.c - detects commands in flight whose authorizations conflict (see claims.h).
+ *
+ * A document is an order, transfer, count or import. One command "relies" on a document if it was
+ * authorized for the stock levels that the document has now. Another "extends" it if it may add
+ * stock levels. The two conflict if the added levels could be outside the first caller's scope.
+ *
+ * A document is identified by a hash. A collision is harmless, because it only causes a retry. */
 #include "claims.h"
 
 #include <stdlib.h>
@@ -19,7 +23,8 @@ struct claim {
 static bool conflict(enum claim_subject subject, const struct claim *relying,
                      const struct claim *extending)
 {
-    /* The sender of a transfer needs no access to its destination. */
+    /* A transfer always conflicts. Its sender needs no access to the destination, so the sender's
+     * grants do not bound the stock levels that it adds. */
     return subject == CLAIM_TRANSFER ||
            !caller_covers(relying->caller, relying->need, extending->caller, extending->need);
 }
@@ -34,7 +39,8 @@ static enum claim_outcome find_conflict(const struct claim_table *table, enum cl
     LIST_FOREACH(other, opposite, in_bucket)
     {
         bool is_in_call = other->call == claim->call;
-        /* The commands of a call are executed in order, so a later one cannot affect an earlier. */
+        /* Within one call, commands run in order. A new extending command therefore cannot affect
+         * an earlier command of the same call. */
         if (other->document != claim->document || (is_in_call && !relies)) {
             continue;
         }
@@ -45,7 +51,8 @@ static enum claim_outcome find_conflict(const struct claim_table *table, enum cl
     return CLAIM_GRANTED;
 }
 
-/* A call is admitted without interruption, so its claims are at the front of the bucket. */
+/* Returns true if the call already has this claim. All claims of a call are added consecutively, so
+ * only the front of the bucket needs to be searched. */
 static bool is_duplicate(const struct claim_bucket *bucket, const struct claim *claim)
 {
     for (const struct claim *other = LIST_FIRST(bucket);

@@ -1,18 +1,19 @@
-/*
- * claims.h - keeps the authorization of a command valid until the command is executed.
+/* claims.h - keeps the authorization of a command valid until the command is executed.
  *
- * A scoped command that refers to a document, such as a Deduct without lines, is authorized against
- * the stock levels that the document has in the leader's state. Other commands may be executed
- * first, and may add stock levels to the document. The leader therefore keeps a claim for each
- * command in flight that relies on a document or can extend one. It admits no command whose claim
- * conflicts with an earlier one. The client retries that command, and is authorized again.
+ * A document is an order, transfer, count or import. If a caller's rights are limited to some SKUs
+ * or warehouses, a command such as a Deduct without lines is authorized against the stock levels
+ * that its document has at that moment. But another command may be executed first, and add stock
+ * levels to the document.
+ *
+ * The leader therefore keeps a claim for each command in flight that relies on a document or can
+ * extend one. It refuses a command whose claim conflicts with an earlier one. The client retries
+ * that command, and is authorized again.
  *
  * A new leader needs no claims from its predecessor, because it applies its log before it admits
  * commands.
  *
- * Ownership: a call owns its claims, and releases them once its commands have ended.
- * Threads: event loop only.
- */
+ * Ownership: a call owns its claims, and releases them once its commands have ended. Threads: event
+ * loop only. */
 #ifndef NODE_ACCESS_CLAIMS_H
 #define NODE_ACCESS_CLAIMS_H
 
@@ -30,8 +31,8 @@ enum claim_subject {
 };
 
 enum claim_mode {
-    CLAIM_RELIES,  /* the caller must have the need for all stock levels of the document */
-    CLAIM_EXTENDS, /* the command may add any stock level for which the caller has the need */
+    CLAIM_RELIES,  /* the authorization depends on the document's current stock levels */
+    CLAIM_EXTENDS, /* the command may add any stock level within its caller's scope */
     CLAIM_MODES
 };
 

@@ -39,6 +39,7 @@ static void read_certificate(const struct rpc_call *call, struct credential *out
         }
         return;
     }
+    /* METADATA_FOR marks a call from a proxy, whose certificate does not identify the client. */
     if (subject != NULL && rpc_call_metadata(call, METADATA_FOR) == NULL &&
         subject_common_name(subject, out->name)) {
         out->kind = CREDENTIAL_CERTIFICATE;

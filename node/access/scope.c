@@ -84,8 +84,9 @@ enum scope_answer scope_charge_lines(struct scope_call *call, uint32_t lines, st
     return charge_records(call, lines / LINES_PER_RECORD, error);
 }
 
-/* Returns the needs for which the call has just accepted this document. The ledger does not change
- * while a call is admitted. */
+/* The call caches the last document that passed a check, which is safe because the ledger does not
+ * change while a call is admitted. Returns the bit set of the permissions that were verified for
+ * this document, or 0 if it is not the cached one. */
 static uint32_t known_needs(const struct scope_call *call, enum claim_subject subject,
                             struct bytes id)
 {
@@ -154,6 +155,11 @@ enum scope_answer scope_order(struct scope_call *call, enum access_need need, st
     return SCOPE_WITHIN;
 }
 
+/* Returns true if the caller has access to every line at the relevant end of the transfer:
+ * - For a receipt or a delivery from outside, the destination.
+ * - For any other command, the source.
+ * - For a read (`command` is NULL), either end.
+ * A receipt that lists lines is checked only for those lines. */
 static bool may_touch_transfer(const struct caller *caller, enum access_need need,
                                const struct transfer_record *transfer,
                                const struct ledger_command *command)

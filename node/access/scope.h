@@ -1,7 +1,9 @@
-/*
- * scope.h - checks a request against the SKUs and warehouses that the caller's grants cover. Unless
- * the result is SCOPE_WITHIN, each function sets `error`. They need a ledger, but no node.
- */
+/* scope.h - checks a request against the caller's scope, that is, the SKUs and warehouses that its
+ * grants cover. A "need" is a required permission (needs.h), and a "document" is an order,
+ * transfer, count or import.
+ *
+ * Each function sets `error` unless its result is SCOPE_WITHIN. The functions use only a ledger,
+ * and do not depend on a running node. */
 #ifndef NODE_ACCESS_SCOPE_H
 #define NODE_ACCESS_SCOPE_H
 
@@ -46,8 +48,8 @@ enum scope_answer scope_unavailable(struct error *error);
 enum scope_answer scope_refuse_unknown(const char *what, struct bytes id, struct error *error);
 enum scope_answer scope_refuse_large_batch(struct error *error);
 
-/* Adds the lines of a decoded order, transfer or command to call->records_read. Refuses the call
- * if that exceeds the limit. The checks of documents below do so themselves. */
+/* Charges the cost of decoding `lines` lines to call->records_read, and refuses the call if that
+ * exceeds the limit. The functions below that load a document call this themselves. */
 enum scope_answer scope_charge_lines(struct scope_call *call, uint32_t lines, struct error *error);
 
 /* These functions return true if the caller may read the whole document. */
@@ -97,8 +99,8 @@ enum scope_answer scope_command(const struct caller *caller, enum access_need ne
 
 /* ---- scope_warehouses.c ---- */
 
-/* Checks that an order command would not create a warehouse by creating this stock level, unless
- * the caller has the role `stock` for it. */
+/* An order command can create a stock level, and with it a new warehouse. Refuses that unless the
+ * warehouse already exists, or the caller has the role `stock` for this stock level. */
 enum scope_answer scope_existing_warehouse(struct scope_call *call, struct bytes sku,
                                            uint32_t warehouse, struct error *error);
 

@@ -6,6 +6,10 @@
  *
  * For each command, `scope` in proto/methods.toml names the function in this file that checks it.
  * apply_rule builds the table.
+ *
+ * Orders, transfers, counts and imports are called documents. A document can gain stock levels
+ * between the check and the execution of a command. To prevent that, commands take claims on
+ * documents (claims.h), and a command whose claim conflicts with another is refused.
  */
 #include "base/planted.h"
 #include "scope.h"
@@ -71,7 +75,8 @@ static enum scope_answer claim(const struct scope_check *scope_check, enum claim
     return SCOPE_WITHIN;
 }
 
-/* Keeps `answer`, which depends on the stock levels of a document, valid until the execution. */
+/* If `answer` is SCOPE_WITHIN, claims the document, so that no other command can add foreign stock
+ * levels to it before this one is executed. Otherwise returns `answer` unchanged. */
 static enum scope_answer rely_on(const struct scope_check *scope_check, enum scope_answer answer,
                                  enum claim_subject subject, struct bytes id)
 {
@@ -97,8 +102,9 @@ static enum scope_answer claim_creation(const struct scope_check *scope_check,
                  : claim(scope_check, CLAIM_EXTENDS, subject, id);
 }
 
-/* A shipment cannot go without a claim, because a command in flight may close the transfer that has
- * its id. It is refused instead if that transfer belongs to another scope. */
+/* Claims the transfer id of a ShipTransfer. Unlike in claim_creation, the claim is needed even if
+ * the transfer exists, because a command in flight may close it and free the id. To keep a caller
+ * from delaying another scope's transfer, such a command is refused without a claim. */
 static enum scope_answer claim_shipment(const struct scope_check *scope_check)
 {
     struct scope_call *call = scope_check->call;
@@ -217,9 +223,10 @@ static enum scope_answer check_order(const struct scope_check *scope_check, stru
     return must_exist ? answer : rely_on(scope_check, answer, CLAIM_NEW_ORDER, order_id);
 }
 
-/* Checks a command that creates an order or changes an existing one. An edit needs access to all
- * lines that the order already has, so that it cannot lock the order's owner out. So does
- * `confirm`, which confirms them. */
+/* Checks a command that creates an order or changes an existing one. An edit also needs access to
+ * all lines that the order already has. Otherwise it could add a line that the order's owner may
+ * not access, which would lock the owner out. `confirm` needs the same access, because it confirms
+ * those lines. */
 static enum scope_answer authorize_new_order(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;
@@ -269,7 +276,8 @@ static enum scope_answer check_returned_skus(const struct scope_check *scope_che
     return rely_on(scope_check, answer, CLAIM_ORDER, command->order_id);
 }
 
-/* A return to another warehouse changes stock only there, so it only has to read the order. */
+/* Checks a command on an existing order. A return to another warehouse changes stock only there, so
+ * read access is enough for the order's own lines. */
 static enum scope_answer authorize_order(const struct scope_check *scope_check)
 {
     if (!scope_check->command->has_destination) {
@@ -287,6 +295,8 @@ static enum scope_answer authorize_force(const struct scope_check *scope_check)
     const struct ledger_command *command = scope_check->command;
     const struct scope_check forcing = with_need(scope_check, NEED_RECORD);
     enum scope_answer answer;
+    /* A caller who lacks the role everywhere is always refused. The first branch only builds the
+     * message. */
     if (!caller_may(scope_check->call->caller, NEED_RECORD)) {
         answer = command->line_count > 0 ? check_lines(&forcing)
                                          : check_stock(&forcing, bytes_of(NULL, 0), 0);
@@ -317,8 +327,10 @@ static enum scope_answer check_new_levels(const struct scope_check *scope_check)
                                           : SCOPE_WITHIN;
 }
 
-/* Sets lacks_stock_role on an order command that can book unmatched units. The other commands that
- * can do so require the role `stock` anyway. */
+/* A backdated command, a return or a Cancel can move units without a matching change of on_hand.
+ * The ledger limits such "unmatched" units if the caller lacks the role `stock`. This function
+ * repeats the command's check with that role, and records the outcome in lacks_stock_role. Commands
+ * other than order commands require the role anyway. */
 static enum scope_answer note_stock_role(const struct scope_check *scope_check,
                                          struct ledger_command *command)
 {
@@ -332,7 +344,8 @@ static enum scope_answer note_stock_role(const struct scope_check *scope_check,
     const struct scope_check as_stock = {scope_check->call, NEED_STOCK, command, &why};
     enum scope_answer answer =
         caller_may(call->caller, NEED_STOCK) ? apply_rule(&as_stock) : SCOPE_OUTSIDE;
-    /* The rule only reads the source of a return, but unmatched units are booked there too. */
+    /* For a return with a destination, authorize_order required only read access to the order's
+     * lines. Unmatched units are booked there too, so check those lines for the role `stock`. */
     if (answer == SCOPE_WITHIN && command->has_destination) {
         answer = check_affected_lines(&as_stock);
     }
@@ -472,8 +485,9 @@ static bool test_import(const struct scope_check *scope_check, import_query quer
     return true;
 }
 
-/* A row from another scope would keep an import's owner from undoing it. An import can have
- * millions of stock levels, so only its first is checked, and only once in a call. */
+/* Checks a command that adds to an import. A stock level from another scope would keep the import's
+ * owner from undoing it, so the caller must have access to the import. An import can have millions
+ * of stock levels, so only the first one is checked, and only once in a call. */
 static enum scope_answer check_extended_import(const struct scope_check *scope_check)
 {
     struct scope_call *call = scope_check->call;
@@ -481,7 +495,7 @@ static enum scope_answer check_extended_import(const struct scope_check *scope_c
     if (caller_may_all(call->caller, scope_check->need)) {
         return SCOPE_WITHIN;
     }
-    uint64_t hash = hash128_of(id).low | 1;
+    uint64_t hash = hash128_of(id).low | 1; /* never 0, which means "no import" */
     bool is_accepted;
     if (hash == call->known_import) {
         return SCOPE_WITHIN;
@@ -525,6 +539,7 @@ static enum scope_answer authorize_import(const struct scope_check *scope_check)
     return rely_on(scope_check, SCOPE_WITHIN, CLAIM_IMPORT, id);
 }
 
+/* Decodes the command of a pending adjustment, and runs `check` on that command. */
 static enum scope_answer check_waiting_command(const struct scope_check *scope_check,
                                                struct adjustment_record adjustment,
                                                command_check check)
@@ -547,7 +562,7 @@ static enum scope_answer check_waiting_command(const struct scope_check *scope_c
     return answer;
 }
 
-/* The caller must be allowed to send the command that waits. */
+/* To approve or reject an adjustment, the caller must be allowed to send its command. */
 static enum scope_answer authorize_adjustment(const struct scope_check *scope_check)
 {
     struct ledger *ledger = scope_check->call->ledger;
@@ -574,7 +589,7 @@ static enum scope_answer authorize_adjustment(const struct scope_check *scope_ch
     return answer;
 }
 
-/* An approval executes the command that waits, so it takes the claim of that command. */
+/* An approval executes the adjustment's command, so it takes that command's claim. */
 static enum scope_answer claim_approval(const struct scope_check *scope_check)
 {
     struct ledger *ledger = scope_check->call->ledger;

@@ -93,6 +93,8 @@ static enum scope_answer authorize_prefix(const struct scope_check *scope_check)
                          warehouse_of(scope_check));
 }
 
+/* Accepts a list's filter if the caller may read any part of it. Otherwise authorize_sku fails too,
+ * and supplies the error message. */
 static enum scope_answer authorize_overlap(const struct scope_check *scope_check,
                                            const char *prefix, uint32_t warehouse)
 {
@@ -245,6 +247,8 @@ static enum scope_answer authorize_watched(const struct scope_check *scope_check
 static enum scope_answer authorize_watch(const struct scope_check *scope_check)
 {
     const Holdfast__V1__WatchRequest *request = scope_check->request;
+    /* Check the prefix if there is one. With neither a prefix nor SKUs, the empty prefix stands for
+     * all SKUs. */
     enum scope_answer answer = request->sku_prefix[0] != '\0' || request->n_skus == 0
                                    ? authorize_watched(scope_check, request->sku_prefix)
                                    : SCOPE_WITHIN;

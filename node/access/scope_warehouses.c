@@ -37,7 +37,9 @@ static bool is_granted(const struct caller *caller, uint32_t warehouse)
     return false;
 }
 
-/* Returns false on a storage error. */
+/* Sets search->found if the warehouse exists. Tries the SKU's own stock level, then the warehouse
+ * record, and then a scan of the stock levels while the call may still read records. Returns false
+ * on a storage error. */
 static bool find_warehouse(struct search *search, struct bytes sku)
 {
     const struct bytes none = {NULL, 0};
@@ -61,6 +63,7 @@ enum scope_answer scope_existing_warehouse(struct scope_call *call, struct bytes
                                            uint32_t warehouse, struct error *error)
 {
     struct search search = {.call = call, .warehouse = warehouse};
+    /* ledger_warehouse(0) is the default warehouse, which always exists. */
     if (warehouse == ledger_warehouse(0) || warehouse == call->known_warehouse ||
         is_granted(call->caller, warehouse) ||
         caller_may_touch(call->caller, NEED_STOCK, sku, warehouse)) {

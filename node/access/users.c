@@ -61,6 +61,7 @@ static bool grant(void *context, struct bytes name, struct caller *to)
 static int64_t token_lifetime_ms(const struct core *core, int64_t expires_ms)
 {
     int64_t now_ms = core_ledger_now_ms(core);
+    /* If no leader has announced the time yet, use that of the last applied entry. */
     if (now_ms == 0) {
         now_ms = core->applier.facts.time_ms;
     }

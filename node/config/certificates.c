@@ -17,6 +17,7 @@ static void warn_if_client_host_uncovered(const struct certificates *certificate
 static void warn_if_peer_host_uncovered(const struct certificates *certificates)
 {
     const char *host = certificates->peer_host;
+    /* If both ports share the certificate and the host, the client port's check has covered it. */
     bool is_already_checked =
         !certificates->has_server_cert && strcmp(host, certificates->client_host) == 0;
     if (host[0] != '\0' && !is_already_checked) {
@@ -49,6 +50,7 @@ static bool open_peer_port(struct transport_tls *peers, const struct node_option
     if (!open_context(&peers->accept, &config, error)) {
         return false;
     }
+    /* Reuse the configuration for outgoing connections, which use TLS from the step DIAL on. */
     config.is_server = false;
     config.other_authorities = NULL;
     return options->tls < TLS_STEP_DIAL || open_context(&peers->dial, &config, error);

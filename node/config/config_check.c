@@ -136,6 +136,8 @@ static bool check_addresses(const struct node_options *options, struct error *er
         !address_parse(options->peer_address, ADDRESS_TO_LISTEN, &peer, error)) {
         return false;
     }
+    /* The addresses collide if they have the same fixed port, and the same host or a wildcard
+     * host. */
     return client.port == 0 || client.port != peer.port ||
            (strcmp(client.host, peer.host) != 0 && !is_wildcard(&client) && !is_wildcard(&peer)) ||
            error_set(error,

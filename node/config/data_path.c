@@ -71,7 +71,8 @@ char *data_path_find(const char *value, const char *legacy_path, uint64_t node_i
                   legacy_path, value);
         return memory_strdup(legacy_path);
     }
-    /* The first release cut a value off at '#', which is now part of the path. */
+    /* The first release treated every '#' as the start of a comment. Now a '#' without a space
+     * before it is part of the path, which the user may not intend. */
     size_t len = strlen(legacy_path);
     if (strncmp(value, legacy_path, len) == 0 && value[len] == '#') {
         error_set(

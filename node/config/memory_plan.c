@@ -23,8 +23,8 @@ struct memory_plan memory_plan_of(uint64_t bytes)
     uint64_t scale = bytes < full ? bytes : full;
     uint64_t caches = bytes - scale / 2 - FIXED_RESERVE_BYTES - bytes / 8;
     size_t peer_queue = LIMIT_PEER_SEND_BYTES * scale / full;
-    /* A larger budget implies a larger ledger, so the id filter grows at the expense of the
-     * caches. The growth counts twice, because two filters exist during a rebuild. Budgets are
+    /* A larger budget implies a larger ledger, so the filter of known ids grows at the expense of
+     * the caches. The growth counts twice, because two filters exist during a rebuild. Budgets are
      * converted to MiB so that the product cannot overflow. */
     size_t id_filter = LIMIT_ID_FILTER_BYTES * (bytes >> 20) / (full >> 20);
     if (bytes > full) {
@@ -46,7 +46,8 @@ struct memory_plan memory_plan_of(uint64_t bytes)
         .peer_queue = peer_queue > MIN_PEER_QUEUE_BYTES ? peer_queue : MIN_PEER_QUEUE_BYTES,
         .write_buffer = write_buffer,
         .id_filter = id_filter,
-        /* The caches are split 2:1. The `+ 1` is the spare write buffer. */
+        /* The stock cache gets two thirds of `caches`. The block cache gets the rest, minus the
+         * growth of all write buffers, including the spare one. */
         .stock_cache = caches / 3 * 2,
         .block_cache = caches / 3 - (STATE_WRITE_BUFFERS + 1) * growth,
     };

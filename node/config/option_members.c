@@ -17,6 +17,8 @@
 static bool parse_member(char *item, const char *where, struct replica_member *member,
                          struct error *error)
 {
+    /* strtoull would accept a sign or leading space, so the first character is tested
+     * separately. */
     char *end;
     errno = 0;
     unsigned long long id = strtoull(item, &end, 10);

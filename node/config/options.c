@@ -156,6 +156,7 @@ static bool parse_choice(const struct raw_options *raw_options, enum option_name
 static bool parse_tls(struct node_options *options, struct raw_options *raw_options,
                       struct error *error)
 {
+    /* The steps are in the order of enum tls_step. */
     static const char *const steps[] = {"off", "accept", "dial", "require", NULL};
     static const char *const needs[] = {"none", "require", NULL};
     int step;
@@ -424,7 +425,8 @@ static bool parse_join(struct node_options *options, const struct raw_options *r
     static const enum option_name others[] = {OPTION_INITIAL_CLUSTER, OPTION_CLUSTER_ID, OPTION_ID};
     const char *where = raw_options->where[OPTION_JOIN];
     if (raw_options->value[OPTION_JOIN] == NULL || options->restore != NULL) {
-        /* A restore ignores --join, because it needs --id but may use the node's config file. */
+        /* A restore needs --id, which conflicts with --join. It ignores --join so that it can use
+         * the node's usual config file. */
         return true;
     }
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {

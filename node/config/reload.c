@@ -11,6 +11,7 @@
 #include "daemon/reload.h"
 #include "identity.h"
 
+/* Swaps instead of copying, so that the old string is freed together with the fresh options. */
 static void swap_text(char **to, char **from)
 {
     char *old = *to;

@@ -3,6 +3,9 @@
  *
  * After an error of the ledger or its database, no more entries are applied. If the pool refuses
  * the work, the entry is applied on the event loop, however long that takes.
+ *
+ * A "light" entry touches at most light_lines order lines, and is applied on the event loop. A
+ * "heavy" entry touches more, and goes to the pool.
  */
 #include "applier.h"
 
@@ -173,6 +176,8 @@ bool applier_replace(struct applier *applier, const struct state_store *state,
     *old_state = applier->state;
     applier->state = *state;
     applier->is_halted = false;
+    /* `facts` still describes the old state. The new one may be behind it, and must not be read
+     * until it has caught up. */
     if (applier->facts.applied_index > applier->readable_index && !PLANTED(REPAIR_SERVES_EARLY)) {
         applier->readable_index = applier->facts.applied_index;
     }
@@ -269,8 +274,8 @@ static void apply_in_pool_done(struct pool_work *work)
 static enum replica_apply begin_in_pool(struct applier *applier, struct entry *entry,
                                         struct error *error)
 {
-    /* Let ready reads go first, because they cannot be answered while the pool applies the entry.
-     * Once an iteration has ended they have had their turn, so they cannot starve the entry. */
+    /* Reads cannot be answered while the pool applies an entry, so let ready reads go first. They
+     * get only until the end of one event-loop iteration, so that they cannot starve the entry. */
     if (applier->env.has_reads(applier->env.context) && !applier->iteration_ended) {
         return REPLICA_APPLY_LATER;
     }

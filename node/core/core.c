@@ -70,6 +70,7 @@ static void receive_checkpoint_message(struct core *core, uint64_t peer_id,
 bool core_receive(struct core *core, uint64_t peer_id, struct peer_message *message,
                   struct error *error)
 {
+    /* Read these fields now, because replica_receive takes over the message's contents. */
     bool from_leader = message->type == PEER_APPEND_ENTRIES;
     int64_t leader_time_ms = from_leader ? message->append_entries.ledger_time_ms : 0;
     uint64_t leader_term = from_leader ? message->append_entries.term : 0;
@@ -168,11 +169,14 @@ bool core_upkeep(struct core *core, struct error *error)
     struct replica_status status;
     replica_status_get(core->replica, &status);
     ledger_clock_still_leading(&core->clock, core_now_ms(core));
+    /* The barrier is a leader's first entry. Until it is applied, the state may be out of date. */
     if (!status.barrier_applied) {
         return true;
     }
     core_register_members(core);
     core_auto_raise_version(core);
+    /* A tick is an empty entry that lets the ledger do work that is due, such as expiring holds.
+     * None is needed while other entries are pending. */
     if (!applier_is_frozen(&core->applier) && core_wants_tick(core) &&
         status.applied_index == status.last_index) {
         proposer_want_tick(core->proposer);

@@ -271,9 +271,9 @@ bool core_accepts_messages(struct core *core, uint64_t peer_id);
 uint64_t core_removed_at(const struct core *core, uint64_t id);
 /* Records that a peer has refused this node because this node was removed from the cluster. */
 void core_report_removed(struct core *core, uint64_t removed_index);
-/* Fences or unfences the core. Fencing fails all pending proposals. A fenced core proposes nothing,
- * not even the empty entries that expire holds. A sole voter needs this, because it can lead
- * without its peers. May be called any time after core_open. */
+/* Fences or unfences the core. A fenced core fails all pending proposals and proposes nothing, not
+ * even the empty entries that expire holds. Cutting a node off from its peers would not be enough,
+ * because a sole voter can lead without them. May be called any time after core_open. */
 void core_set_fenced(struct core *core, bool is_fenced);
 /* Records a new connection to a peer, and the incarnation from its hello message. */
 void core_peer_connected(struct core *core, uint64_t peer_id, uint64_t incarnation);

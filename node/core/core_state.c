@@ -15,6 +15,8 @@ uint64_t core_now_ms(const struct core *core)
 
 int64_t core_ledger_now_ms(const struct core *core)
 {
+    /* The clock runs in stored time, which never decreases. Ledger time is that time minus the
+     * total by which it has been set back. 0 means that the time is unknown. */
     int64_t stored_ms = ledger_clock_now(&core->clock, core_now_ms(core));
     return stored_ms != 0 ? stored_ms - core->applier.facts.rewound_ms : 0;
 }
@@ -156,6 +158,7 @@ void core_halt(struct core *core)
 {
     if (!core_is_halted(core)) {
         core->applier.is_halted = true;
+        /* `true` lets the node keep voting while it is halted. */
         replica_halt(core->replica, true);
     }
 }

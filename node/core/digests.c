@@ -10,6 +10,10 @@
  * has caught up.
  *
  * No function here can fail. Invalid messages are ignored.
+ *
+ * A state that was received as a snapshot is a copy, and shares any error of its source. Its
+ * lineage lists those sources. States with a shared lineage are not independent, and count as one
+ * vote.
  */
 #include "digests.h"
 
@@ -481,6 +485,8 @@ static void receive_mismatch(struct digests *digests, uint64_t peer_id,
                              const struct peer_message *message)
 {
     const struct record *record = recorded_digest_at(digests, message->digest_differs.index);
+    /* Act only on a notice from the current leader that quotes this node's own digest, and names a
+     * different one for the majority. */
     if (is_leader(digests) || peer_id != digests->leader_id ||
         message->sent_term != digests->term || record == NULL ||
         !hash128_equal(record->digest, message->digest_differs.digest) ||
@@ -530,6 +536,7 @@ static void report(struct digests *digests, const struct record *record)
 /* Reports the digests that the current leader has not received yet, oldest first. */
 static void report_new_digests(struct digests *digests)
 {
+    /* Start at the oldest index that the ring buffer can still hold. */
     uint64_t span = (DIGEST_NOTES - 1) * digests->interval;
     uint64_t index =
         digests->last_recorded > span ? digests->last_recorded - span : digests->interval;

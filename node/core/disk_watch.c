@@ -120,7 +120,8 @@ static size_t voters_after(const struct core *core, const struct contacts_view *
         for (size_t i = 0; i < view->member_count; i++) {
             uint64_t id = view->members[i].id;
             bool is_in_lap = lap == 0 ? id > self : id < self;
-            /* The differences are distances around the circle. They wrap for ids below `self`. */
+            /* `id - self` is the distance from this node around the circle of ids. The unsigned
+             * subtraction wraps for ids below `self`, which puts them last. */
             if (is_in_lap && id - self > after - self && view->members[i].role == REPLICA_VOTER &&
                 contacts_is_reachable(&core->contacts, view, id)) {
                 ids[count++] = id;
@@ -156,12 +157,13 @@ static size_t successors(const struct disk_watch *watch, uint64_t *ids)
         PLANTED(LOW_DISK_GOES_ROUND)) {
         return voters_after(core, &view, core->config.id, ids);
     }
+    /* An unchanged term means that the target never started an election. */
     bool has_failed = watch->transfer_term == core->term ||
                       !contacts_is_reachable(&core->contacts, &view, watch->transfer_target);
     if (has_failed) {
         return voters_after(core, &view, watch->transfer_target, ids);
     }
-    /* Until this leader's barrier is applied, the followers' disk reports may date from its
+    /* Until this leader has applied its first entry, the followers' disk reports may date from its
      * previous term. */
     return core_is_caught_up_leader(core) ? voters_with_space(core, &view, ids) : 0;
 }

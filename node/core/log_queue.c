@@ -1,5 +1,6 @@
 /*
- * log_queue.c - a ring buffer of log writes and a list of their completions. See log_queue.h.
+ * log_queue.c - a ring buffer of log writes and a list of their completions. See log_queue.h. A
+ * "run" is a sequence of consecutive writes that share one append and one sync.
  *
  * Completions within a generation are cumulative, so only the highest index of each is kept. The
  * list is no longer than the ring, because each generation in it had at least one write.

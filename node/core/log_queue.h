@@ -10,6 +10,9 @@
  * has no lock: node/log_writer.c guards it with a mutex, and the simulator needs none. Only
  * log_run_append does I/O, and it does not touch the queue. The queue holds up to LIMIT_LOG_WRITES
  * writes.
+ *
+ * A generation is a number that the replica gives to each write and gets back with its completion.
+ * It lets the replica recognize completions of entries that have since been overwritten.
  */
 #ifndef NODE_CORE_LOG_QUEUE_H
 #define NODE_CORE_LOG_QUEUE_H

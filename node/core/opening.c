@@ -45,8 +45,8 @@ static void set_defaults(struct core_config *config)
     if (config->election_timeout_ms == 0) {
         config->election_timeout_ms = DEFAULT_ELECTION_TIMEOUT_MS;
     }
-    /* A checkpoint is created after a snapshot offer had to be skipped for lack of one. It must be
-     * kept at least until the next offer. */
+    /* If the replica wants to offer a snapshot and no checkpoint exists, it skips the offer and one
+     * is created. That checkpoint must be kept at least until the next offer. */
     uint64_t two_offers_ms =
         UINT64_C(2) * REPLICA_OFFER_ELECTION_TIMEOUTS * config->election_timeout_ms;
     if (config->checkpoint_kept_ms < two_offers_ms) {
@@ -54,8 +54,8 @@ static void set_defaults(struct core_config *config)
     }
 }
 
-/* Asserts that the replica allows more entries in flight than the proposer, which leaves room for
- * the barrier (base/limits.h). */
+/* Asserts that the replica allows more entries in flight than the proposer. That leaves room for
+ * the barrier, which is the first entry of a new leader (base/limits.h). */
 static void assert_limits(const struct core_config *config)
 {
     struct replica_limits replica = replica_limits_complete(&config->replica_limits);

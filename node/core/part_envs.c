@@ -29,8 +29,9 @@ static void digests_stop(void *context, const struct error *why)
     core_fail(context, why);
 }
 
-/* Clears the lineage of the generation that the digests belong to. The manifest may already name
- * the next generation. */
+/* Called when the majority has confirmed this node's state, so that it no longer counts as an
+ * unverified copy. Clears its list of sources (the lineage) on disk. The generation identifies the
+ * confirmed state, because the manifest may already name a newer one. */
 static void digests_confirmed(void *context)
 {
     struct core *core = context;
@@ -94,7 +95,7 @@ static void applier_applied(void *context, const struct entry *entry)
         return;
     }
     if (entry->type == ENTRY_COMMAND && core_leads(core) && entry->term == core->term) {
-        core_clocks_applied(core); /* the entry is this leader's barrier or a later one */
+        core_clocks_applied(core); /* this leader wrote the entry in its current term */
     }
     if (digests_wants(core->digests, entry->index)) {
         digests_applied(core->digests, entry->index, core->applier.facts.digest);

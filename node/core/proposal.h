@@ -49,8 +49,9 @@ struct proposal {
     /* Both counts decrease if an entry executes only some of the commands. */
     uint32_t command_count;
     uint32_t line_count;
-    /* Identifies the caller, and selects the lane for fair queuing (waiting.h). A caller keeps its
-     * number at least for a while. The cluster's own commands use 0. */
+    /* Identifies the caller for fair queuing, in which each caller has its own queue, or lane
+     * (waiting.h). The number is stable for a while, but not forever. The cluster's own commands
+     * use 0. */
     uint32_t caller;
     bool is_revocation; /* if set, accepted even when free space is below the disk reserve */
 

@@ -37,7 +37,8 @@ struct proposer {
     struct buffer entry;
 };
 
-/* Fails a proposal. Its owner may free it before this function returns. */
+/* Fails a proposal. If an earlier entry executed some of its commands, the outcome is reported as
+ * unknown instead of `failure`. The owner may free the proposal before this function returns. */
 static void end_failed(struct proposal *proposal, enum proposal_failure failure)
 {
     buffer_free(&proposal->data);
@@ -254,6 +255,7 @@ static void restore_unexecuted(struct proposal *proposal, struct ledger_entry_re
                                struct ledger_command_lines *scratch)
 {
     uint32_t lines;
+    /* Skip the commands that were executed. */
     read_commands(reader, scratch, proposal->results, &lines);
     proposal->command_count -= proposal->results;
     buffer_append_bytes(&proposal->data,
@@ -304,6 +306,7 @@ void proposer_applied(struct proposer *proposer, const struct entry *entry)
     if (flight == NULL) {
         return;
     }
+    /* A proposal still awaits results if the entry reached its work limit and skipped commands. */
     if (flight->current != NULL) {
         requeue_unexecuted(proposer, flight, entry);
     }

@@ -18,6 +18,7 @@ void contacts_note(struct contacts *contacts, uint64_t peer_id, uint64_t now_ms)
             oldest = i;
         }
     }
+    /* A new peer gets a free slot, or else replaces the peer that has been silent longest. */
     size_t slot = oldest;
     if (contacts->count < LIMIT_PEERS_KNOWN) {
         slot = contacts->count++;
@@ -138,6 +139,7 @@ uint64_t contacts_successor(const struct contacts *contacts, const struct contac
     for (size_t i = 0; i < view->member_count; i++) {
         const struct replica_member *member = &view->members[i];
         bool is_low = contacts_disk(contacts, member->id) == PEER_DISK_LOW;
+        /* Prefer a node whose disk is not low. Among equals, prefer the longer log. */
         bool is_better =
             (is_best_low && !is_low) || (is_low == is_best_low && matches[i] > best_match);
         if (member->role == REPLICA_VOTER && member->id != view->self_id &&

@@ -146,8 +146,9 @@ void core_report_removed(struct core *core, uint64_t removed_index)
     }
 }
 
-/* A removal that peers reported counts only until this node has a configuration at that index or
- * later, because an unregistered id can be added again. */
+/* Peers may report that this node was removed at some log index. That report is ignored once this
+ * node has a configuration from that index or later, because an unregistered id can be added
+ * again. */
 void core_note_removal(struct core *core)
 {
     core->removed_index = core_removed_at(core, core->config.id);
@@ -276,8 +277,9 @@ void core_register_members(struct core *core)
 
 /* ---- checking membership changes ---- */
 
-/* Checks whether a node may be added. Relies on the leader's barrier being applied: registrations
- * of earlier terms are then in the state, and those of this term are in core->registered. */
+/* Checks whether a node may be added. Relies on the leader's first entry being applied:
+ * registrations of earlier terms are then in the state, and those of this term are in
+ * core->registered. */
 static bool may_be_added(const struct core *core, const struct replica_change *change,
                          struct error *why)
 {

@@ -15,6 +15,8 @@
  *
  * All functions run on the event loop. The size of the log bounds the list. A leader registers each
  * id once, and again only if the entry did not execute the command.
+ *
+ * An incarnation identifies a node's data directory, and a registration binds it to the node's id.
  */
 #ifndef NODE_REGISTRATIONS_H
 #define NODE_REGISTRATIONS_H

@@ -71,6 +71,7 @@ static bool trim_damage(struct core *core, const struct log_store_options *log, 
     if (!log_store_trim_damaged(log, &trimmed, error)) {
         return false;
     }
+    /* Restore the original error, which the caller reports if nothing was trimmed. */
     *error = finding;
     if (trimmed) {
         /* Cut off the advice at the end of the message, which applies only to a lost log. */

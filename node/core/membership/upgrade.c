@@ -9,10 +9,11 @@
  * release to roll back to, so its leader raises the version automatically. A cluster counts as new
  * if all its data directories were created by programs that supported the version.
  *
- * A directory's incarnation shows this: its low 24 bits hold a marker and the version, and the rest
- * is random. The state stores the incarnation of every node that has ever taken part. A restart, a
- * new leader or an initial member that starts late therefore does not change the decision. The
- * first release wrote no marker, but accepts incarnations that have one.
+ * Each data directory has a 64-bit identifier, its incarnation, which shows this: its low 24 bits
+ * hold a marker and the version, and the rest is random. The state stores the incarnation of every
+ * node that has ever taken part. A restart, a new leader or an initial member that starts late
+ * therefore does not change the decision. The first release wrote no marker, but accepts
+ * incarnations that have one.
  *
  * Two things can go wrong:
  * - A member is downgraded after reporting its version, but before applying the raise. It stops at
@@ -206,6 +207,8 @@ static void propose_raise(struct core *core, unsigned version)
 bool core_expects_version_raise(const struct core *core)
 {
     const struct auto_raise *raise = &core->auto_raise;
+    /* A new leader expects a raise for at most BOOTSTRAP_WAIT_MS. If raise->term is not the current
+     * term, that wait has not started yet. */
     return core->applier.facts.version < core->config.ledger_version_known &&
            !raise->needs_operator &&
            (raise->term != core->term || core_now_ms(core) - raise->since_ms < BOOTSTRAP_WAIT_MS);
@@ -220,6 +223,8 @@ void core_auto_raise_version(struct core *core)
         raise->term = core->term;
         raise->since_ms = core_now_ms(core);
     }
+    /* Stop if a raise is in flight, if only an operator may raise, or if no raise is possible now
+     * or expected soon. */
     if (raise->version != 0 || raise->needs_operator ||
         (target_version <= current_version && !core_expects_version_raise(core))) {
         return;
