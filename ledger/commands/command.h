@@ -1,4 +1,5 @@
-/* command.h - the structure that all commands share. ledger_execute_NAME builds a context on the
+/*
+ * command.h - the structure that all commands share. ledger_execute_NAME builds a context on the
  * stack and runs two steps.
  *
  * 1. `check` loads the records that it needs into the context and returns the verdict. It writes
@@ -12,7 +13,8 @@
  * after `apply`. If the command exceeds one, its changes are rolled back.
  *
  * Neither step handles storage errors. The ledger remembers the first error, and fails the whole
- * entry (state.h). */
+ * entry (state.h).
+ */
 #ifndef LEDGER_COMMANDS_COMMAND_H
 #define LEDGER_COMMANDS_COMMAND_H
 

@@ -1,8 +1,10 @@
-/* shared_ids.c - the records of secondary requests. A request is secondary if another user has
+/*
+ * shared_ids.c - the records of secondary requests. A request is secondary if another user has
  * already used its id for a different command. It has two records, with hashes in hexadecimal:
  * - The result, under the key: 0xff, hash of the id, 'u', hash of the user (the owner).
  * - An alias that names the owner, under the key: 0xff, hash of the id, 'f', hash of the command's
- *   fields. */
+ *   fields.
+ */
 #include "shared_ids.h"
 
 #include <inttypes.h>

@@ -1,9 +1,11 @@
-/* import_extent.c - finds everything that an import affects, so that a node can authorize undoing
+/*
+ * import_extent.c - finds everything that an import affects, so that a node can authorize undoing
  * the import or adding to it. An import is a group of stock updates that can be undone together.
  *
  * Each affected SKU and warehouse is passed to the caller's test->accept. They come from the
  * import's stock levels, its pending adjustments, and its cutoffs. A cutoff records that the import
- * was a complete feed of a warehouse, or of a SKU prefix in it (commands/stock/cutoffs.h). */
+ * was a complete feed of a warehouse, or of a SKU prefix in it (commands/stock/cutoffs.h).
+ */
 #include "commands/stock/imports.h"
 #include "ledger/extent.h"
 #include "records/store_access.h"

@@ -1,8 +1,10 @@
-/* stored_times.c - wraps the record codecs, converting times between ledger time and stored time.
+/*
+ * stored_times.c - wraps the record codecs, converting times between ledger time and stored time.
  *
  * Ledger time can be set back (a rewind), but records are not rewritten when that happens. They
  * hold stored time, which never decreases (time_record.h). The two are equal until the first
- * rewind, so each wrapper skips the conversion while rewind_count is 0. */
+ * rewind, so each wrapper skips the conversion while rewind_count is 0.
+ */
 #include "records/stored_times.h"
 
 #include <stdlib.h>

@@ -1,7 +1,9 @@
-/* demand.c - computes a stock level's weekly demand from its history. demand.h has the rules.
+/*
+ * demand.c - computes a stock level's weekly demand from its history. demand.h has the rules.
  *
  * A history row does not say whether a sale had been backordered, or when returned units were sold.
- * The rows are therefore collected as steps, and the steps are grouped by order. */
+ * The rows are therefore collected as steps, and the steps are grouped by order.
+ */
 #include "reports/demand.h"
 
 #include <assert.h>

@@ -1,4 +1,5 @@
-/* demand.h - the weekly demand for one stock level, as the reorder report defines it.
+/*
+ * demand.h - the weekly demand for one stock level, as the reorder report defines it.
  *
  * Each ordered unit counts once: on the day of its backorder, or else on the day of its sale. It is
  * subtracted from that same day if the backorder is cancelled, or if the unit is returned to this
@@ -7,7 +8,8 @@
  * Days on which nothing could be sold would understate the demand, so a week consists of seven
  * "selling days". A selling day is one on which units were available at some time. If a day without
  * stock has demand, orders were evidently being taken anyway. That day and the six days before it
- * then count as selling days too. */
+ * then count as selling days too.
+ */
 #ifndef LEDGER_REPORTS_DEMAND_H
 #define LEDGER_REPORTS_DEMAND_H
 

@@ -1,10 +1,12 @@
-/* late_movements.c - finds the movements that occurred before a count, but were booked only after
+/*
+ * late_movements.c - finds the movements that occurred before a count, but were booked only after
  * the count was posted.
  *
  * The stock level's history is read backwards, newest row first. A count line does not store when
  * it was posted, only the stock level's version afterwards. Each row that changes on_hand raised
  * that version by one, so counting the version down shows when the scan reaches the posting.
- * "Later" rows were booked after the posting, and "earlier" rows up to it. */
+ * "Later" rows were booked after the posting, and "earlier" rows up to it.
+ */
 #include "reports/late_movements.h"
 
 #include "commands/stock/signed_stock.h"

@@ -1,7 +1,9 @@
-/* occurrence.c - replays the history of a stock level in the order in which its changes occurred,
+/*
+ * occurrence.c - replays the history of a stock level in the order in which its changes occurred,
  * instead of the order in which they were booked. occurrence.h has the rules.
  *
- * An observation is a count or SetStock, which reports the units on hand at some time. */
+ * An observation is a count or SetStock, which reports the units on hand at some time.
+ */
 #include "reports/occurrence.h"
 
 #include <stdlib.h>

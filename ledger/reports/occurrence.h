@@ -1,4 +1,5 @@
-/* occurrence.h - replays the history of one stock level in the order in which its changes occurred.
+/*
+ * occurrence.h - replays the history of one stock level in the order in which its changes occurred.
  *
  * A movement (such as a sale) or an observation (a count or SetStock) takes effect at its own time.
  *
@@ -8,7 +9,8 @@
  * when they were booked.
  *
  * Movements may be dated before the SetStock that created the stock level. The opening quantity is
- * then chosen so that those movements lead to the quantity that was set. */
+ * then chosen so that those movements lead to the quantity that was set.
+ */
 #ifndef LEDGER_REPORTS_OCCURRENCE_H
 #define LEDGER_REPORTS_OCCURRENCE_H
 

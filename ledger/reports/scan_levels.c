@@ -11,8 +11,8 @@
  * needed.
  *
  * With by_occurred, a row counts at the time when its change occurred, so a row that was booked
- * later may still belong to the period. The scan then reads each level's
- * history to its end, and takes the intervals from a replay (occurrence.h).
+ * later may still belong to the period. The scan then reads each level's history to its end, and
+ * takes the intervals from a replay (occurrence.h).
  */
 #include <stdlib.h>
 

@@ -1,4 +1,6 @@
-/* ledger_time.c - advances ledger time, and handles wrong clocks. ledger_time.h states the rules.
+/*
+ * ledger_time.c - advances ledger time, and handles wrong clocks. ledger_time.h states the rules.
+ *
  * The terms used here are:
  * - Ledger time: the replicated clock, set from the timestamps of log entries.
  * - Wall offset: the clocks of the voting nodes minus ledger time. It is normally 0.
@@ -8,7 +10,8 @@
  *   operator confirmed it.
  * - Rewind: a correction that sets ledger time back.
  * - Retention time: the clock by which records are purged (records/time_record.h).
- * - Margin: LEDGER_REQUEST_MARGIN_MS, the allowed error of a client's clock. */
+ * - Margin: LEDGER_REQUEST_MARGIN_MS, the allowed error of a client's clock.
+ */
 #include "commands/admin/ledger_time.h"
 
 #include <assert.h>

@@ -1,4 +1,5 @@
-/* ledger_time.h - advancing ledger time, and the rules for wrong clocks from ledger version 5 on.
+/*
+ * ledger_time.h - advancing ledger time, and the rules for wrong clocks from ledger version 5 on.
  * Ledger time is the replicated clock, set from the timestamps of log entries.
  * docs/internals/replication.md explains the design.
  * - An outage credit is a step of ledger time that does not count against holds. A credit of more
@@ -11,8 +12,10 @@
  * - If a client's clock was ahead together with ledger time, its requests have timestamps in the
  *   future. Those requests become valid again when the correct time catches up, so their records
  *   are kept until then.
+ *
  * Below version 5 there are no jumps, rewinds or offsets, and these functions reduce to differences
- * of ledger time. */
+ * of ledger time.
+ */
 #ifndef LEDGER_COMMANDS_ADMIN_LEDGER_TIME_H
 #define LEDGER_COMMANDS_ADMIN_LEDGER_TIME_H
 

@@ -2,10 +2,10 @@
  * count_post.c - PostCount: applies counted lines to the stock levels, all of them or none.
  *
  * Each line is an observation (observation.h): it states how many units were there at the time when
- * they were counted. Later movements are applied on top of it, so sales and
- * transfers can continue during a count. For a count that was opened before ledger version 4, each
- * line instead applies the difference computed when the line was submitted. If the command names no
- * lines, it posts up to LIMIT_LINES unposted lines, and closes the count when none are left.
+ * they were counted. Later movements are applied on top of it, so sales and transfers can continue
+ * during a count. For a count that was opened before ledger version 4, each line instead applies
+ * the difference computed when the line was submitted. If the command names no lines, it posts up
+ * to LIMIT_LINES unposted lines, and closes the count when none are left.
  *
  * Posting may leave fewer units than orders hold. The command still succeeds, and reports each such
  * stock level in the result's failed lines as a warning.

@@ -1,10 +1,9 @@
 /*
  * legacy_count.c - SubmitCount for a count that was opened before ledger version 4.
  *
- * Unlike in newer counts, a line is not adjusted for changes that are reported afterwards.
- * A line's expected quantity is the on_hand that
- * was booked when it was counted, and ignores movements that are booked late. A line that adds up
- * several shelves keeps the time of the first submission.
+ * Unlike in newer counts, a line is not adjusted for changes that are reported afterwards. A line's
+ * expected quantity is the on_hand that was booked when it was counted, and ignores movements that
+ * are booked late. A line that adds up several shelves keeps the time of the first submission.
  */
 #include <assert.h>
 

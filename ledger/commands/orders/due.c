@@ -16,11 +16,11 @@
  * that it does not list. A backlog of such orders is cleared by the entries that the leader
  * proposes when it is idle.
  *
- * Expiries are stored in hold time, which is ledger time minus outages.
- * An order counts as expired only once it has been swept. The effective expiry clock is thus the
- * minimum of the hold time and the expiry of the oldest unswept order, with ties broken by id.
- * Commands and reads can rely on the order's record alone, and need not know how far the sweep has
- * progressed. An order whose expiry equals the hold time has not expired yet.
+ * Expiries are stored in hold time, which is ledger time minus outages. An order counts as expired
+ * only once it has been swept. The effective expiry clock is thus the minimum of the hold time and
+ * the expiry of the oldest unswept order, with ties broken by id. Commands and reads can rely on
+ * the order's record alone, and need not know how far the sweep has progressed. An order whose
+ * expiry equals the hold time has not expired yet.
  *
  * These functions fail on a storage error, or if a row has no matching record. The invariants in
  * order.c rule out the latter.

@@ -1,5 +1,7 @@
-/* order_line.c - changes the quantities of an order line, and posts the matching change to its
- * stock level. A posting is one change of a stock level, with its history row. */
+/*
+ * order_line.c - changes the quantities of an order line, and posts the matching change to its
+ * stock level. A posting is one change of a stock level, with its history row.
+ */
 #include "commands/orders/order_line.h"
 
 #include <assert.h>

@@ -1,6 +1,8 @@
-/* extent.h - queries that a node uses to authorize a caller whose rights are limited to some
+/*
+ * extent.h - queries that a node uses to authorize a caller whose rights are limited to some
  * warehouses or SKUs. They show what an existing count (stocktake) or import covers, so that the
- * node can decide whether the caller may add to it. They return false on a storage error. */
+ * node can decide whether the caller may add to it. They return false on a storage error.
+ */
 #ifndef LEDGER_EXTENT_H
 #define LEDGER_EXTENT_H
 

@@ -1,4 +1,5 @@
-/* report.h - reports on sales, turnover, reordering and counts. docs/guides/reports.md defines the
+/*
+ * report.h - reports on sales, turnover, reordering and counts. docs/guides/reports.md defines the
  * metrics.
  *
  * A report is computed from the stock levels, their history and the counts, and stores nothing. It
@@ -7,7 +8,8 @@
  * Memory: one page of rows. An ABC report also needs 8 bytes for each SKU that sold. A report with
  * by_occurred also keeps the changes of one stock level, and the lines of transfers or counts.
  * Errors: ERROR_ARGUMENT for an invalid or too large request. Any other error means that the store
- * failed or the `yield_hook` callback cancelled the read. */
+ * failed or the `yield_hook` callback cancelled the read.
+ */
 #ifndef LEDGER_REPORT_H
 #define LEDGER_REPORT_H
 
