@@ -1,8 +1,10 @@
-/* answer_first.c - lets a follower finish writing a new log entry before it applies the previous
+/*
+ * answer_first.c - lets a follower finish writing a new log entry before it applies the previous
  * one, so that the leader gets its acknowledgment sooner (see answer_first.h).
  *
  * Only one write is tracked at a time. Further writes that are queued while the tracked write is in
- * flight do not defer any entry. */
+ * flight do not defer any entry.
+ */
 #include "answer_first.h"
 
 void answer_first_writing(struct answer_first *answer, uint64_t first_index, uint64_t now_ms)

@@ -1,8 +1,10 @@
-/* bulk_sender.c - limits the rate at which the parts of a snapshot are sent to other nodes.
+/*
+ * bulk_sender.c - limits the rate at which the parts of a snapshot are sent to other nodes.
  *
  * A part is sent immediately if the queue is empty and the token bucket has tokens. Otherwise it is
  * queued, and the timer sends it later. The timer is active if and only if the queue is not
- * empty. */
+ * empty.
+ */
 #include "bulk_sender.h"
 
 #include <assert.h>

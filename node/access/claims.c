@@ -1,10 +1,12 @@
-/* claims.c - detects commands in flight whose authorizations conflict (see claims.h).
+/*
+ * claims.c - detects commands in flight whose authorizations conflict (see claims.h).
  *
  * A document is an order, transfer, count or import. One command "relies" on a document if it was
  * authorized for the stock levels that the document has now. Another "extends" it if it may add
  * stock levels. The two conflict if the added levels could be outside the first caller's scope.
  *
- * A document is identified by a hash. A collision is harmless, because it only causes a retry. */
+ * A document is identified by a hash. A collision is harmless, because it only causes a retry.
+ */
 #include "claims.h"
 
 #include <stdlib.h>

@@ -1,4 +1,5 @@
-/* claims.h - keeps the authorization of a command valid until the command is executed.
+/*
+ * claims.h - keeps the authorization of a command valid until the command is executed.
  *
  * A document is an order, transfer, count or import. If a caller's rights are limited to some SKUs
  * or warehouses, a command such as a Deduct without lines is authorized against the stock levels
@@ -13,7 +14,8 @@
  * commands.
  *
  * Ownership: a call owns its claims, and releases them once its commands have ended. Threads: event
- * loop only. */
+ * loop only.
+ */
 #ifndef NODE_ACCESS_CLAIMS_H
 #define NODE_ACCESS_CLAIMS_H
 

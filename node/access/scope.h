@@ -1,9 +1,11 @@
-/* scope.h - checks a request against the caller's scope, that is, the SKUs and warehouses that its
+/*
+ * scope.h - checks a request against the caller's scope, that is, the SKUs and warehouses that its
  * grants cover. A "need" is a required permission (needs.h), and a "document" is an order,
  * transfer, count or import.
  *
  * Each function sets `error` unless its result is SCOPE_WITHIN. The functions use only a ledger,
- * and do not depend on a running node. */
+ * and do not depend on a running node.
+ */
 #ifndef NODE_ACCESS_SCOPE_H
 #define NODE_ACCESS_SCOPE_H
 

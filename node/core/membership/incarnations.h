@@ -1,4 +1,5 @@
-/* incarnations.h - keeps a copy of the registered incarnations outside the state, in the file
+/*
+ * incarnations.h - keeps a copy of the registered incarnations outside the state, in the file
  * DIR/incarnations. An incarnation identifies a node's data directory.
  *
  * A node admits any peer for which it knows no registration. If it could not read the
@@ -6,7 +7,8 @@
  *
  * The log holds the registrations after the snapshot (registrations.h). This file holds the earlier
  * ones, and is written before each snapshot. It records the index up to which it is complete,
- * because earlier releases take snapshots without updating it. */
+ * because earlier releases take snapshots without updating it.
+ */
 #ifndef NODE_CORE_INCARNATIONS_H
 #define NODE_CORE_INCARNATIONS_H
 
