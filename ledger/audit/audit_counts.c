@@ -105,5 +105,5 @@ bool audit_count(struct audit_run *run, struct bytes key, struct bytes value, st
     ledger_key_purge(&row, count.purge_ms, LEDGER_KIND_COUNT, key);
     run->records_to_purge++;
     return check_lines(run, key, &count, error) &&
-           audit_due_row(run, &row, "the purge row of count", key, error);
+           audit_due_row(run, &row, "the count's purge row", key, error);
 }

@@ -48,7 +48,7 @@ bool audit_import(struct audit_run *run, struct bytes key, struct bytes value, s
     }
     run->records_to_purge++;
     ledger_key_purge(&row, import.purge_ms, LEDGER_KIND_IMPORT, key);
-    return audit_due_row(run, &row, "the purge row of", BYTES_LITERAL("an import"), error);
+    return audit_due_row(run, &row, "the purge row", BYTES_LITERAL("an import"), error);
 }
 
 /* Checks a warehouse's list of cutoffs, which are the complete feeds that it has received. A

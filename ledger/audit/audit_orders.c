@@ -187,14 +187,14 @@ bool audit_order(struct audit_run *run, struct bytes id, struct bytes value, str
         struct ledger_key row;
         ledger_key_expiry(&row, order.expires_hold_ms, id);
         run->records_to_expire++;
-        return audit_due_row(run, &row, "the expiry row of order", id, error) &&
+        return audit_due_row(run, &row, "the order's expiry row", id, error) &&
                check_queue_entries(run, id, &order, error);
     }
     struct ledger_key row;
     ledger_key_purge(&row, order.purge_ms, LEDGER_KIND_ORDER, id);
     audit_closed_order(run, &row, value);
     run->records_to_purge++;
-    return audit_due_row(run, &row, "the purge row of order", id, error);
+    return audit_due_row(run, &row, "the order's purge row", id, error);
 }
 
 /* Counts queue entries and allocation markers. Counting is enough, because each one is also looked
@@ -331,5 +331,5 @@ bool audit_request(struct audit_run *run, struct bytes id, struct bytes value, s
     struct ledger_key row;
     ledger_key_purge(&row, request.purge_ms, LEDGER_KIND_REQUEST, id);
     run->records_to_purge++;
-    return audit_due_row(run, &row, "the purge row of request", id, error);
+    return audit_due_row(run, &row, "the request's purge row", id, error);
 }

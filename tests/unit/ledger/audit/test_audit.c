@@ -247,8 +247,8 @@ static void orders_that_are_wrong(void **state)
     change_order(huge_quantities, "open", "too long or invalid");
     change_order(return_too_much, "open", "too long or invalid");
     change_order(swap_lines, "open", "out of order");
-    change_order(expire_later, "open", "the expiry row of order of open is missing");
-    change_order(trim_later, "sold", "the purge row of order of sold is missing");
+    change_order(expire_later, "open", "the order's expiry row of open is missing");
+    change_order(trim_later, "sold", "the order's purge row of sold is missing");
     change_order(no_lines, "sold", "has no lines but is not a tombstone");
     change_order(other_stock, "open", "refers to a missing stock level");
     change_order(nothing_sold, "sold", "closed in state 2, but no line has a quantity");
