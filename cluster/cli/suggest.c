@@ -66,7 +66,9 @@ static const struct command_option *find_in(const struct command_option *table, 
 {
     for (const struct command_option *option = table; option->kind != OPTION_END; option++) {
         bool by_name = strncmp(word, "--", 2) == 0 && strcmp(word + 2, option->name) == 0;
-        if (by_name || (word[0] == '-' && word[1] == option->letter && word[2] == '\0')) {
+        bool by_letter =
+            word[0] == '-' && word[1] != '\0' && word[1] == option->letter && word[2] == '\0';
+        if (by_name || by_letter) {
             return option;
         }
     }
