@@ -12,6 +12,7 @@
 
 #include "base/limits.h"
 #include "commands/lines.h"
+#include "ledger/allocation.h"
 
 /* Returns why the text is invalid, or NULL if it is valid. */
 static const char *text_fault(struct bytes text)
@@ -145,6 +146,10 @@ bool ledger_batch_member_check(const struct ledger_command *command, struct erro
             error,
             "adjustments cannot be approved or rejected in a batch; send each decision separately");
     }
+    if (command->fill != LEDGER_FILL_ALL) {
+        return error_set(error, "fill cannot be used in an atomic batch, which is all or nothing; "
+                                "send the order separately");
+    }
     if (command->dry_run) {
         return error_set(error, "a dry run cannot be part of a batch; send it separately");
     }
@@ -192,6 +197,12 @@ static bool may_be_negative(const struct ledger_command *command, unsigned numbe
            (command->net_of_confirmed || command->net_of_backordered);
 }
 
+static bool check_warehouses(struct bytes list, struct error *error)
+{
+    struct pool_record pool;
+    return pool_from_list(list, &pool, error);
+}
+
 /* Validates the value of a field that is set. */
 static bool check_field(const struct ledger_command *command, unsigned number, struct error *error)
 {
@@ -226,6 +237,10 @@ static bool check_field(const struct ledger_command *command, unsigned number, s
         return ledger_grants_check(&command->grants, error);
     case FIELD_LIMITS:
         return ledger_limits_check(&command->limits, error);
+    case FIELD_PURCHASE_LIMITS:
+        return purchase_limits_check(command->purchase_limits, error);
+    case FIELD_WAREHOUSES:
+        return check_warehouses(command->warehouses, error);
     case FIELD_SETTING:
     case FIELD_SETTING_MS:
         return ledger_setting_check(field->name, *(const int64_t *)value, error);
@@ -243,6 +258,13 @@ static bool check_field(const struct ledger_command *command, unsigned number, s
 
 /* Validates each field, and some combinations of fields. Sets *since to the first ledger version
  * that supports the command. */
+/* The fields that ledger_allocation_check looks at. Most commands have none of them. */
+static const ledger_field_set ALLOCATION_FIELDS =
+    LEDGER_FIELD_SET(channel) | LEDGER_FIELD_SET(fill) | LEDGER_FIELD_SET(pool) |
+    LEDGER_FIELD_SET(near) | LEDGER_FIELD_SET(position);
+/* With these fields, the order can differ from the request. Only its id then identifies a retry. */
+static const ledger_field_set CHOICES_OF_LEDGER = LEDGER_FIELD_SET(fill) | LEDGER_FIELD_SET(pool);
+
 static bool check_fields(const struct ledger_command *command, unsigned *since, struct error *error)
 {
     const struct ledger_command_row *row = ledger_command_row(command->kind);
@@ -255,9 +277,15 @@ static bool check_fields(const struct ledger_command *command, unsigned *since, 
     }
     ledger_field_set set = ledger_command_fields(command, row->fields | LEDGER_COMMON_FIELDS);
     *since = ledger_command_since(command, set);
+    if ((set & CHOICES_OF_LEDGER) != 0) {
+        needed |= LEDGER_FIELD_SET(request_id);
+    }
     ledger_field_set missing = needed & ~set;
     if (missing != 0) {
         return refuse_missing(ledger_first_field(missing), error);
+    }
+    if ((set & ALLOCATION_FIELDS) != 0 && !ledger_allocation_check(command, error)) {
+        return false;
     }
     /* `set` has one bit for each field that is present. Each iteration clears the lowest bit. */
     for (; set != 0; set &= set - 1) {
@@ -277,7 +305,7 @@ static bool check_fields(const struct ledger_command *command, unsigned *since, 
             error, "occurred_at cannot be combined with hold_again, because the returned units "
                    "may have been sold since; reserve them separately, or set force");
     }
-    return !(command->split || command->split_lines) || command->sources.count != 0 ||
+    return !(command->split || command->split_lines) || ledger_command_has_sources(command) ||
            error_set(error, "%s requires sources", command->split ? "split" : "split_lines");
 }
 
@@ -432,7 +460,7 @@ static bool sums_fit(const struct ledger_command *command)
     int64_t total = 0;
     for (uint32_t i = 0; i < command->line_count; i++) {
         if (command->lines[i].quantity > LIMIT_QUANTITY - total) {
-            if (command->sources.count != 0) {
+            if (ledger_command_has_sources(command)) {
                 return false;
             }
             struct line_set set = {0};

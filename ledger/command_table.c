@@ -30,21 +30,23 @@ const struct ledger_command_row *ledger_command_row(unsigned kind)
 /* ---- the fields of a command ---- */
 
 /* Presence tests, by field type, for fields without a has_ member. */
-#define HAS_ID(value)        ((value).len != 0)
-#define HAS_TEXT(value)      ((value).len != 0)
-#define HAS_WAREHOUSE(value) ((value) > 1) /* 0 and 1 are both the default */
-#define HAS_QUANTITY(value)  ((value) != 0)
-#define HAS_CHANGE(value)    ((value) != 0)
-#define HAS_NUMBER(value)    ((value) != 0)
-#define HAS_VERSION(value)   ((value) != 0)
-#define HAS_FLAG(value)      (value)
-#define HAS_CHOICE(value)    ((value) != 0)
-#define HAS_TIME(value)      ((value) != 0)
-#define HAS_LINES(value)     (command->line_count != 0)
-#define HAS_SOURCES(value)   ((value).count != 0)
-#define HAS_COMMANDS(value)  ((value).count != 0)
-#define HAS_GRANTS(value)    ((value).count != 0)
-#define HAS_LIMITS(value)    ((value).count != 0)
+#define HAS_ID(value)              ((value).len != 0)
+#define HAS_TEXT(value)            ((value).len != 0)
+#define HAS_WAREHOUSE(value)       ((value) > 1) /* 0 and 1 are both the default */
+#define HAS_QUANTITY(value)        ((value) != 0)
+#define HAS_CHANGE(value)          ((value) != 0)
+#define HAS_NUMBER(value)          ((value) != 0)
+#define HAS_VERSION(value)         ((value) != 0)
+#define HAS_FLAG(value)            (value)
+#define HAS_CHOICE(value)          ((value) != 0)
+#define HAS_TIME(value)            ((value) != 0)
+#define HAS_LINES(value)           (command->line_count != 0)
+#define HAS_SOURCES(value)         ((value).count != 0)
+#define HAS_COMMANDS(value)        ((value).count != 0)
+#define HAS_GRANTS(value)          ((value).count != 0)
+#define HAS_LIMITS(value)          ((value).count != 0)
+#define HAS_PURCHASE_LIMITS(value) ((value).len != 0)
+#define HAS_WAREHOUSES(value)      ((value).len != 0)
 
 /* Returns the fields in `among` that are set in the command. The macros expand to one presence test
  * for every field. Callers pass a constant for `among`, so the compiler removes the tests of all

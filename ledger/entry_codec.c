@@ -187,6 +187,8 @@ static void write_value(struct buffer *out, const struct ledger_command *command
         return;
     case FIELD_ID:
     case FIELD_TEXT:
+    case FIELD_PURCHASE_LIMITS:
+    case FIELD_WAREHOUSES:
         write_bytes16(out, *(const struct bytes *)value);
         return;
     case FIELD_WAREHOUSE:
@@ -452,6 +454,8 @@ static void read_value(struct reader *in, struct ledger_command *command, unsign
         return;
     case FIELD_ID:
     case FIELD_TEXT:
+    case FIELD_PURCHASE_LIMITS:
+    case FIELD_WAREHOUSES:
         *(struct bytes *)value = read_bytes16(in);
         return;
     case FIELD_WAREHOUSE:

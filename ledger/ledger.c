@@ -23,6 +23,7 @@
 #include "commands/admin/users.h"
 #include "commands/admin/version.h"
 #include "commands/admin/warehouse.h"
+#include "commands/allocation/quotas.h"
 #include "commands/batch.h"
 #include "commands/command.h"
 #include "commands/idempotency.h"
@@ -95,6 +96,7 @@ static struct ledger *new_ledger(struct ledger_store store, uint16_t version_kno
 static struct ledger *load_ledger(struct ledger *ledger, struct error *error)
 {
     ledger_load_to_cover(ledger);
+    ledger_load_quota_due(ledger);
     if (!ledger_load_times(ledger, error) || !load_clock(ledger, error) ||
         !load_digest(ledger, error) || !ledger_load_settings(ledger, error) ||
         !ledger_load_users(ledger, error) || !ledger_load_trimmed(ledger, error) ||

@@ -14,6 +14,7 @@
 #include "ledger/ledger.h"
 #include "ledger/results.h"
 #include "ledger/settings.h"
+#include "numbers.h"
 #include "records/key_cache.h"
 #include "records/record_cache.h"
 #include "records/stored_times.h"
@@ -100,6 +101,7 @@ struct ledger {
      * one extra scan. */
     int64_t first_expiry_hold_ms;
     int64_t first_purge_ms;
+    int64_t first_quota_ms; /* the same for the first start or end of a quota, in ledger time */
     /* When the oldest open confirmed order was confirmed, in stored time, or INT64_MAX if there is
      * none. It is exact between entries, but only a lower bound while first_confirmed_changed is
      * set. */

@@ -334,6 +334,7 @@ static void check_sums(struct audit_run *run)
     const struct ledger_audit *audit = run->audit;
     audit_balances(run);
     audit_user_sums(run);
+    audit_quota_sums(run);
     audit_summary_sums(run);
     if (run->expiry_rows != run->records_to_expire) {
         audit_violation(run, "%" PRIu64 " expiry rows for %" PRIu64 " orders with open lines",
@@ -400,6 +401,10 @@ static bool check_records(struct audit_run *run, struct error *error)
            check_kind(run, LEDGER_KIND_CUTOFF, audit_cutoffs, error) &&
            check_kind(run, LEDGER_KIND_BACKORDER, audit_backorder, error) &&
            check_kind(run, LEDGER_KIND_TO_COVER, audit_backorder, error) &&
+           check_kind(run, LEDGER_KIND_QUOTAS, audit_quotas, error) &&
+           check_kind(run, LEDGER_KIND_QUOTA_DUE, audit_quota_due, error) &&
+           check_kind(run, LEDGER_KIND_PURCHASE_COUNTER, audit_purchase_counter, error) &&
+           check_kind(run, LEDGER_KIND_POOL, audit_pool, error) &&
            check_kind(run, LEDGER_KIND_ITEM, check_item, error) &&
            check_kind(run, LEDGER_KIND_ITEM_INDEX, check_item_row, error) &&
            check_kind(run, LEDGER_KIND_USER, audit_user, error) &&

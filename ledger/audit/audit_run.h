@@ -123,6 +123,10 @@ struct audit_run {
     uint64_t token_rows;
     uint64_t disabled_warehouses;
     uint64_t disabled_rows;
+    uint64_t levels_with_quotas;
+    uint64_t quota_tables;
+    uint64_t scheduled_quota_tables; /* those in which a quota will start or end */
+    uint64_t quota_due_rows;
     uint64_t expiry_rows;
     uint64_t purge_rows;
     uint64_t records_to_expire;
@@ -194,10 +198,15 @@ audit_record audit_pending;
 audit_record audit_import;
 audit_record audit_cutoffs;
 audit_record audit_backorder;
+audit_record audit_quotas, audit_quota_due;
+audit_record audit_purchase_counter;
+audit_record audit_pool;
 audit_record audit_user;
 audit_record audit_token;
 /* Checks the numbers of users and tokens, after all records have been read. */
 void audit_user_sums(struct audit_run *run);
+/* The same for quota tables and their schedule rows. */
+void audit_quota_sums(struct audit_run *run);
 /* Compares the current stock level with its history, after all its rows have been read. */
 void audit_end_stock(struct audit_run *run);
 

@@ -147,6 +147,9 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
                         why.text);
         return true;
     }
+    if ((stock->quota_count | stock->quota_remaining) != 0) {
+        run->levels_with_quotas++;
+    }
     if (stock->counted_version > stock->version) {
         audit_violation(
             run, "stock " STOCK_KEY_FORMAT ": version %" PRIu64 ", counted at version %" PRIu64,

@@ -13,8 +13,8 @@
  *
  * A request with a known id and the same fields gets the stored verdict. With different fields it
  * gets IDEMPOTENCY_MISMATCH. Fields are decoded and normalized before they are hashed, so a retry
- * may use another protocol. The actor and the remark are not hashed. From ledger version 4 on,
- * different fields make a new request if the two senders are different authenticated users
+ * may use another protocol. The actor, remark and metadata are not hashed. From ledger version 4
+ * on, different fields make a new request if the two senders are different authenticated users
  * (shared_ids.h).
  *
  * Invariant: once a refusal has been reported to the caller, no attempt of that request changes
@@ -160,8 +160,9 @@ static struct hash128 hash_command_fields(struct ledger *ledger,
         write_i64(fields, lines->items[i].quantity);
     }
     ledger_command_write_fields(fields, command,
-                                ledger_command_later_fields(command) & ~HASHED_ALWAYS);
-    if (command->sources.count != 0) {
+                                ledger_command_later_fields(command) &
+                                    ~(HASHED_ALWAYS | LEDGER_FIELD_SET(metadata)));
+    if (ledger_command_has_sources(command)) {
         write_unplaced(fields, command);
     }
     return hash128_of(buffer_bytes(fields));

@@ -11,6 +11,7 @@
 #include "commands/command_lines.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
+#include "commands/orders/terms.h"
 #include "commands/stock/stock.h"
 #include "records/store_access.h"
 
@@ -136,14 +137,19 @@ bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *rese
     struct order_slot new_order = {0};
     struct order_context check = {.ledger = ledger,
                                   .command = reserve,
+                                  .result = result,
                                   .order = &new_order,
                                   .lines = ledger_command_lines(ledger, reserve)};
     if (is_id(reserve->replaces)) { /* an invalid id cannot match any order */
         ledger_load_replaced(&check);
     }
     check.confirmed_ms = ledger_confirmation_ms(&check);
-    ledger_place_lines(&check);
+    if (ledger_resolve_terms(&check) != LEDGER_OK || ledger_place_lines(&check) != LEDGER_OK) {
+        return ledger_take_error(ledger, error) &&
+               error_refuse(error, ERROR_ARGUMENT, "%s", result->message);
+    }
     ledger_check_availability(&check, NULL, reserve->allow_backorder);
+    ledger_check_purchase_limits(&check, false); /* those of the replaced order */
     for (uint32_t i = 0; i < check.lines->count; i++) {
         struct summed_line *line = &check.lines->items[i];
         /* Duplicate lines have added up to more than the limit. */
@@ -153,7 +159,7 @@ bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *rese
         }
     }
     if (ledger_lines_verdict(ledger, check.lines, result) == LEDGER_OK &&
-        reserve->sources.count != 0) {
+        ledger_command_has_sources(reserve)) {
         set_placed_lines(ledger, check.lines, result);
     }
     return ledger_take_error(ledger, error);

@@ -139,8 +139,8 @@ static const struct sparse_number numbers[] = {
 };
 
 static const size_t texts[] = {
-    AT(order_id), AT(request_id),  AT(actor),    AT(reason),    AT(remark),
-    AT(trace_id), AT(approved_by), AT(asked_by), AT(import_id),
+    AT(order_id),    AT(request_id), AT(actor),     AT(reason),   AT(remark),  AT(trace_id),
+    AT(approved_by), AT(asked_by),   AT(import_id), AT(metadata), AT(channel),
 };
 
 enum {

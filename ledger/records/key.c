@@ -259,6 +259,43 @@ struct ledger_key *ledger_key_backorder(struct ledger_key *key, struct stock_key
     return key;
 }
 
+struct ledger_key *ledger_key_quotas(struct ledger_key *key, struct stock_key level)
+{
+    key_begin(key, LEDGER_KIND_QUOTAS);
+    add_stock(key, level);
+    return key;
+}
+
+struct ledger_key *ledger_key_quota_due(struct ledger_key *key, int64_t when_ms,
+                                        struct stock_key level)
+{
+    ledger_key_due_from(key, LEDGER_KIND_QUOTA_DUE, when_ms);
+    add_stock(key, level);
+    return key;
+}
+
+bool ledger_key_read_quota_due(struct bytes key, int64_t *when_ms, struct stock_key *level)
+{
+    struct reader in = reader_of(key);
+    uint64_t when = read_u64_be(&in);
+    *when_ms = (int64_t)when;
+    return !in.failed && when <= LIMIT_TIME_MS &&
+           ledger_key_read_stock(read_raw(&in, reader_left(&in)), level);
+}
+
+struct ledger_key *ledger_key_purchase_counter(struct ledger_key *key, int64_t until_ms,
+                                               struct bytes limit_key)
+{
+    ledger_key_due_from(key, LEDGER_KIND_PURCHASE_COUNTER, until_ms);
+    add_bytes(key, limit_key);
+    return key;
+}
+
+bool ledger_key_is_purchase_counter(struct bytes key)
+{
+    return key.len > sizeof(uint64_t) && key.len <= sizeof(uint64_t) + LIMIT_PURCHASE_KEY_BYTES;
+}
+
 struct ledger_key *ledger_key_to_cover(struct ledger_key *key, struct stock_key level)
 {
     ledger_key_stock(key, level);
@@ -400,6 +437,9 @@ bool ledger_key_read_purge(struct bytes key, int64_t *when_ms, enum ledger_kind 
     *when_ms = (int64_t)when;
     if (!reader_finished(&in) || when > LIMIT_DUE_MS) {
         return false;
+    }
+    if (*kind == LEDGER_KIND_PURCHASE_COUNTER) {
+        return ledger_key_is_purchase_counter(*id);
     }
     uint64_t number;
     /* Adjustments and imports are identified by a nonzero u64, and the other kinds by a text id. */

@@ -27,11 +27,14 @@
  *   BACKORDER  the HISTORY key of the row that backordered the order line.
  *              The value is a format byte and the order id.
  *   TO_COVER   the STOCK key of a level that has units to allocate to backorders (cover.c)
- *   USER       name
+ *   QUOTAS     the STOCK key
+ *   QUOTA_DUE  time u64 (ledger time), the STOCK key
+ *   PURCHASE_COUNTER  end time u64, the limit's key
+ *   POOL, USER name
  *   TOKEN      the token's hash, 64 hexadecimal digits
  *
- * EXPIRY, PURGE, DISABLED and TO_COVER records carry their information in the key. Their value is
- * `ledger_row_mark`, except for the purge rows described in purge_row.h.
+ * EXPIRY, PURGE, DISABLED, TO_COVER and QUOTA_DUE records carry their information in the key. Their
+ * value is `ledger_row_mark`, except for the purge rows described in purge_row.h.
  *
  * A key owns its bytes. Build it in its final location, because copying a key is slower than
  * building one. The arguments must not point into the key being built. Ids must have passed
@@ -114,6 +117,13 @@ bool ledger_key_read_count_line(struct bytes key, struct bytes *sku);
  * the queue, and UINT64_MAX the upper bound. */
 struct ledger_key *ledger_key_backorder(struct ledger_key *key, struct stock_key level,
                                         uint64_t index, uint32_t sub);
+struct ledger_key *ledger_key_quotas(struct ledger_key *key, struct stock_key level);
+struct ledger_key *ledger_key_quota_due(struct ledger_key *key, int64_t when_ms,
+                                        struct stock_key level);
+bool ledger_key_read_quota_due(struct bytes key, int64_t *when_ms, struct stock_key *level);
+struct ledger_key *ledger_key_purchase_counter(struct ledger_key *key, int64_t until_ms,
+                                               struct bytes limit_key);
+bool ledger_key_is_purchase_counter(struct bytes key);
 struct ledger_key *ledger_key_to_cover(struct ledger_key *key, struct stock_key level);
 /* `kind` is LEDGER_KIND_WAREHOUSE, LEDGER_KIND_DISABLED or LEDGER_KIND_CUTOFF. */
 struct ledger_key *ledger_key_warehouse(struct ledger_key *key, enum ledger_kind kind,

@@ -24,6 +24,8 @@
  *                  and waits_sub u32
  *              32  all deducted units left when the order closed, and none are unmatched
  *              64  the record ends with released_ms i64 and each line's departure (stock_parts.h)
+ *             128  then the channel and the purchase limits. With a channel, then for each line
+ *                  its units in a quota i64 and, if they are not 0, the quota's id
  *   format 3 Format 2, then confirmed i64, replaced_by. At least one of the two is set. In an
  *            open confirmed order, `expires` is ORDER_CONFIRMED_ROWS_MS + confirmed.
  *
@@ -53,6 +55,7 @@
 #include <stdlib.h>
 
 #include "commands/lines.h"
+#include "ledger/allocation.h"
 #include "record_parts.h"
 #include "stock_parts.h"
 #include "stock_record.h"
@@ -107,8 +110,9 @@ enum {
     ORDER_BACKORDERED = 16,
     ORDER_LEFT_AT_CLOSING = 32,
     ORDER_DEPARTURES = 64,
+    ORDER_TERMS = 128,
     ORDER_PARTS = ORDER_RELEASED_LAST | ORDER_CHANGED | ORDER_CLOSED_AT_VERSION_1 |
-                  ORDER_BACKORDERED | ORDER_LEFT_AT_CLOSING | ORDER_DEPARTURES
+                  ORDER_BACKORDERED | ORDER_LEFT_AT_CLOSING | ORDER_DEPARTURES | ORDER_TERMS
 };
 
 static uint8_t optional_line_parts(const struct order_record *order)
@@ -154,12 +158,31 @@ static void write_backordered(struct buffer *out, const struct order_line *line)
     }
 }
 
+static bool has_terms(const struct order_record *order)
+{
+    return (order->terms.channel.len | order->terms.limits.len) != 0;
+}
+
+static void write_terms(struct buffer *out, const struct order_record *order)
+{
+    write_bytes16(out, order->terms.channel);
+    write_bytes16(out, order->terms.limits);
+    for (uint32_t i = 0; i < order->line_count && order->terms.channel.len != 0; i++) {
+        const struct quota_draw *draw = &order->lines[i].draw;
+        write_i64(out, draw->units);
+        if (draw->units != 0) {
+            write_row_link(out, draw->quota);
+        }
+    }
+}
+
 void order_record_encode(struct buffer *out, const struct order_record *order)
 {
     uint8_t line_parts = optional_line_parts(order);
     uint8_t parts =
         (uint8_t)((order->tombstone ? ORDER_TOMBSTONE : 0) | line_parts | departure_part(order) |
-                  (order->changed.len != 0 ? ORDER_CHANGED : 0));
+                  (order->changed.len != 0 ? ORDER_CHANGED : 0) |
+                  (has_terms(order) ? ORDER_TERMS : 0));
     bool is_third_format = order->confirmed_ms != 0 || order->replaced_by.len != 0;
     /* Format 1 has no optional parts. Its only flag is ORDER_TOMBSTONE. */
     bool is_first_format = !is_third_format && order->expires_ms == 0 && !has_request(order) &&
@@ -206,6 +229,9 @@ void order_record_encode(struct buffer *out, const struct order_record *order)
             departure_write(out, &order->lines[i].departure);
         }
     }
+    if ((parts & ORDER_TERMS) != 0) {
+        write_terms(out, order);
+    }
 }
 
 static void read_backordered(struct reader *in, struct order_line *line)
@@ -239,6 +265,7 @@ static void read_order_lines(struct reader *in, struct order_record *order, uint
         int64_t left_ms =
             (parts & ORDER_LEFT_AT_CLOSING) != 0 && line->deducted != 0 ? order->closed_ms : 0;
         line->departure = (struct departure){.first_ms = left_ms, .last_ms = left_ms};
+        line->draw = (struct quota_draw){0};
         line->backordered = 0;
         if ((parts & ORDER_BACKORDERED) != 0) {
             read_backordered(in, line);
@@ -286,6 +313,23 @@ static void read_departures(struct reader *in, struct order_record *order, struc
     }
 }
 
+static void read_terms(struct reader *in, struct order_record *order, struct order_line *lines)
+{
+    struct error why;
+    order->terms.channel = read_bytes16(in);
+    order->terms.limits = read_bytes16(in);
+    for (uint32_t i = 0; i < order->line_count && order->terms.channel.len != 0; i++) {
+        struct quota_draw *draw = &lines[i].draw;
+        draw->units = read_within(in, order_line_kept(&lines[i]));
+        if (draw->units != 0) {
+            draw->quota = read_row_link(in);
+        }
+    }
+    in->failed = in->failed || !has_terms(order) ||
+                 order->terms.channel.len > LIMIT_CHANNEL_BYTES ||
+                 !purchase_limits_check(order->terms.limits, &why);
+}
+
 bool order_record_decode(struct bytes value, struct order_record *order,
                          struct order_lines *line_buffer, struct error *error)
 {
@@ -324,6 +368,9 @@ bool order_record_decode(struct bytes value, struct order_record *order,
     }
     if ((parts & ORDER_DEPARTURES) != 0) {
         read_departures(&in, order, line_buffer->items);
+    }
+    if ((parts & ORDER_TERMS) != 0) {
+        read_terms(&in, order, line_buffer->items);
     }
     return read_end(&in, "order", error);
 }

@@ -44,7 +44,9 @@
     X(last_dated.sub, UINT32_MAX)                                                                  \
     X(policy_import[POLICY_LOW_STOCK], INT64_MAX)                                                  \
     X(policy_import[POLICY_SAFETY_STOCK], INT64_MAX)                                               \
-    X(policy_import[POLICY_BACKORDER_LIMIT], INT64_MAX)
+    X(policy_import[POLICY_BACKORDER_LIMIT], INT64_MAX)                                            \
+    X(quota_count, LIMIT_QUOTAS)                                                                   \
+    X(quota_remaining, LIMIT_QUANTITY)
 
 static const struct sparse_number numbers[] = {
 #define X(member, maximum) {offsetof(struct stock_record, member), 0, maximum},

@@ -25,16 +25,6 @@
 #define SUSPECT_JUMP_MS (7 * SETTING_DAY_MS)
 #define EARLIEST_MS     (NEVER_OBSERVED_MS + 1)
 
-static int64_t smaller(int64_t a, int64_t b)
-{
-    return a < b ? a : b;
-}
-
-static int64_t larger(int64_t a, int64_t b)
-{
-    return a > b ? a : b;
-}
-
 /* ---- the record ---- */
 
 bool ledger_load_times(struct ledger *ledger, struct error *error)

@@ -133,6 +133,8 @@ static uint8_t first_format(unsigned number)
         return 2;
     case LEDGER_SETTING_keep_missing_marks:
     case LEDGER_SETTING_larger_deliveries_wait:
+    case LEDGER_SETTING_unusual_units:
+    case LEDGER_SETTING_unusual_percent:
         return 3;
     default:
         return RECORD_FORMAT;

@@ -1,6 +1,6 @@
 /*
- * warehouse.c - PutWarehouse: sets a warehouse's name and details, and whether it accepts new
- * holds.
+ * warehouse.c - PutWarehouse: sets a warehouse's name, position and details, and whether it accepts
+ * new holds.
  *
  * Fields that the command does not specify are unchanged. A new warehouse is enabled by default.
  * The command is never refused. A disabled warehouse has a marker row in addition to its record, so
@@ -9,6 +9,7 @@
  * Record format:
  *
  *   enabled u8, created i64, updated i64, last_index u64, name, address, contact, kind
+ *   format 2 then has the position
  */
 #include "commands/admin/warehouse.h"
 
@@ -19,9 +20,11 @@
 
 /* ---- the record ---- */
 
+#define POSITION_FORMAT 2
+
 void warehouse_record_encode(struct buffer *out, const struct warehouse_record *warehouse)
 {
-    write_u8(out, RECORD_FORMAT);
+    write_u8(out, warehouse->position.len != 0 ? POSITION_FORMAT : RECORD_FORMAT);
     write_u8(out, warehouse->enabled);
     write_i64(out, warehouse->created_ms);
     write_i64(out, warehouse->updated_ms);
@@ -30,13 +33,17 @@ void warehouse_record_encode(struct buffer *out, const struct warehouse_record *
     write_bytes16(out, warehouse->address);
     write_bytes16(out, warehouse->contact);
     write_bytes16(out, warehouse->kind);
+    if (warehouse->position.len != 0) {
+        write_bytes16(out, warehouse->position);
+    }
 }
 
 bool warehouse_record_decode(struct bytes value, struct warehouse_record *warehouse,
                              struct error *error)
 {
     struct reader in = reader_of(value);
-    if (!read_format(&in, "warehouse", error)) {
+    uint8_t format = read_format_up_to(&in, "warehouse", POSITION_FORMAT, error);
+    if (format == 0) {
         return false;
     }
     warehouse->enabled = read_flag(&in);
@@ -47,6 +54,11 @@ bool warehouse_record_decode(struct bytes value, struct warehouse_record *wareho
     warehouse->address = read_bytes16(&in);
     warehouse->contact = read_bytes16(&in);
     warehouse->kind = read_bytes16(&in);
+    warehouse->position = bytes_of(NULL, 0);
+    if (format == POSITION_FORMAT) {
+        warehouse->position = read_bytes16(&in);
+        in.failed = in.failed || warehouse->position.len == 0;
+    }
     return read_end(&in, "warehouse", error);
 }
 
@@ -112,6 +124,7 @@ static void apply(struct ledger *ledger, const struct ledger_command *command)
     changes |= update_field(command->has_address, command->address, &warehouse.address);
     changes |= update_field(command->has_contact, command->contact, &warehouse.contact);
     changes |= update_field(command->has_kind, command->warehouse_kind, &warehouse.kind);
+    changes |= update_field(command->has_position, command->position, &warehouse.position);
     if (!changes) {
         return;
     }

@@ -17,6 +17,7 @@
 #include "commands/idempotency.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
+#include "commands/orders/terms.h"
 
 static enum ledger_verdict check(struct order_context *confirm)
 {
@@ -41,7 +42,9 @@ static enum ledger_verdict check(struct order_context *confirm)
         return ledger_check_confirmable(confirm);
     }
     ledger_select_all_units(confirm, order_line_reacquirable);
+    confirm->terms = order->terms;
     ledger_check_availability(confirm, NULL, false);
+    ledger_check_purchase_limits(confirm, false);
     return ledger_lines_verdict(confirm->ledger, confirm->lines, confirm->result);
 }
 

@@ -26,6 +26,7 @@
 #include "commands/idempotency.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
+#include "commands/orders/terms.h"
 #include "commands/stock/movement.h"
 
 /* Handles a shipment that is reported late: the goods left, and the confirmed order was then
@@ -75,7 +76,7 @@ static void check_stock_levels(struct order_context *deduct, bool reacquires)
             continue;
         }
         if (reacquires) {
-            ledger_check_line_hold(line, (struct own_units){0});
+            ledger_check_line_for_order(deduct, line, (struct own_units){0}, (struct own_units){0});
         } else {
             int64_t present = ledger_shippable(deduct->order, &line->stock->record);
             ledger_check_line_available(line, smaller(order_line_held(line->selected), present));
@@ -100,8 +101,12 @@ static enum ledger_verdict check(struct order_context *deduct)
         return LEDGER_REQUEST_EXPIRED;
     }
     ledger_select_units(deduct, is_closed ? order_line_reacquirable : order_line_open);
+    deduct->terms = order->terms;
     check_stock_levels(deduct, is_closed);
     ledger_force_lines(deduct->command, deduct->lines, false);
+    if (is_closed) {
+        ledger_check_purchase_limits(deduct, false);
+    }
     enum ledger_verdict verdict =
         ledger_lines_verdict(deduct->ledger, deduct->lines, deduct->result);
     if (verdict == LEDGER_INSUFFICIENT_STOCK &&

@@ -17,13 +17,18 @@
 #include "commands/idempotency.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
+#include "commands/orders/terms.h"
 #include "commands/stock/movement.h"
 #include "records/store_access.h"
 
 static enum ledger_verdict check_existing(struct order_context *sale)
 {
     const struct order_record *order = &sale->order->record;
-    ledger_place_lines(sale);
+    sale->terms = order->terms;
+    enum ledger_verdict verdict = ledger_place_lines(sale);
+    if (verdict != LEDGER_OK) {
+        return verdict;
+    }
     if (order->state == ORDER_ACTIVE) {
         sale->result->message = "the order is already held; use Deduct to sell it";
         return LEDGER_ORDER_CONFLICT;
@@ -72,6 +77,18 @@ static void check_line(const struct order_context *sale, struct summed_line *lin
     }
 }
 
+static void check_lines(struct order_context *sale)
+{
+    ledger_check_availability(sale, NULL, false);
+    for (uint32_t i = 0, at = 0; i < sale->lines->count; i++) {
+        struct summed_line *line = &sale->lines->items[i];
+        check_line(sale, line,
+                   sale->replaced != NULL ? ledger_order_line(sale->replaced, &at, line) : NULL);
+    }
+    ledger_force_lines(sale->command, sale->lines, false);
+    ledger_check_purchase_limits(sale, false);
+}
+
 static enum ledger_verdict check(struct order_context *sale)
 {
     struct ledger *ledger = sale->ledger;
@@ -83,21 +100,21 @@ static enum ledger_verdict check(struct order_context *sale)
     }
     ledger_load_replaced(sale);
     enum ledger_verdict verdict = ledger_check_replaced(sale);
+    if (verdict == LEDGER_OK) {
+        verdict = ledger_resolve_terms(sale);
+    }
+    if (verdict == LEDGER_OK) {
+        verdict = ledger_place_lines(sale);
+    }
+    if (verdict == LEDGER_OK) {
+        verdict = ledger_check_line_count(ledger, sale->lines->count, sale->result);
+    }
     if (verdict != LEDGER_OK) {
         return verdict;
     }
-    ledger_place_lines(sale);
-    verdict = ledger_check_line_count(ledger, sale->lines->count, sale->result);
-    if (verdict != LEDGER_OK) {
-        return verdict;
-    }
-    ledger_check_availability(sale, NULL, false);
-    for (uint32_t i = 0, at = 0; i < sale->lines->count; i++) {
-        struct summed_line *line = &sale->lines->items[i];
-        check_line(sale, line,
-                   sale->replaced != NULL ? ledger_order_line(sale->replaced, &at, line) : NULL);
-    }
-    ledger_force_lines(sale->command, sale->lines, false);
+    do {
+        check_lines(sale);
+    } while (sale->command->fill != LEDGER_FILL_ALL && ledger_reduce_to_granted(sale));
     return ledger_lines_verdict(ledger, sale->lines, sale->result);
 }
 
@@ -112,6 +129,7 @@ static void apply(struct order_context *sale, struct order_request request)
         .closed_ms = ledger_now_ms(ledger),
         .purge_ms = ledger_retention_now_ms(ledger) + ledger->state.settings.order_retention,
         .request = request,
+        .terms = sale->terms,
         .actor = sale->command->actor,
         .reason = sale->command->reason,
     };

@@ -31,6 +31,8 @@
 
 #include "base/codec.h"
 #include "commands/admin/history_upkeep.h"
+#include "commands/allocation/purchase_limits.h"
+#include "commands/allocation/quotas.h"
 #include "commands/counts/count.h"
 #include "commands/orders/order.h"
 #include "commands/shared_ids.h"
@@ -179,7 +181,7 @@ _Static_assert((1 + LIMIT_TRIMMED_COUNT_LINES) * COUNT_LINE_BYTES < LIMIT_TRIMME
                "each entry can trim a part of any count");
 /* The left side bounds the size of an order record: a SKU and 92 bytes for each line, plus 1024
  * bytes for the rest. */
-_Static_assert(LIMIT_LINES *(LIMIT_ID_BYTES + 92) + 1024 < LIMIT_TRIMMED_BYTES_PER_ENTRY,
+_Static_assert(LIMIT_LINES *(LIMIT_ID_BYTES + 112) + UINT16_MAX < LIMIT_TRIMMED_BYTES_PER_ENTRY,
                "each entry can trim any order");
 
 /* ---- purging ---- */
@@ -281,6 +283,9 @@ static void purge_by_kind(struct ledger *ledger, int64_t when_ms, enum ledger_ki
     case LEDGER_KIND_ADJUSTMENT:
         ledger_expire_adjustment(ledger, when_ms, id, bytes_left);
         break;
+    case LEDGER_KIND_PURCHASE_COUNTER:
+        ledger_purge_purchase_counter(ledger, when_ms, id, bytes_left);
+        break;
     case LEDGER_KIND_IMPORT:
         ledger_purge_import(ledger, when_ms, id, bytes_left);
         break;
@@ -328,6 +333,9 @@ void ledger_sweep(struct ledger *ledger, uint32_t command_count, size_t entry_by
     uint32_t entry_lines = (uint32_t)(entry_bytes / LEDGER_LINE_MIN_BYTES);
     /* Each budget is a fixed amount, plus what the entry's commands can create (see the top of this
      * file). */
+    if (ledger->first_quota_ms <= ledger_now_ms(ledger)) {
+        ledger_sweep_quotas(ledger);
+    }
     sweep_expiry(ledger, LIMIT_EXPIRED_ORDERS_PER_ENTRY + command_count,
                  LIMIT_EXPIRED_LINES_PER_ENTRY + (uint64_t)entry_lines);
     sweep_purge(ledger, LIMIT_TRIMMED_RECORDS_PER_ENTRY + 2 * command_count,
@@ -356,8 +364,8 @@ int64_t ledger_next_due_ms(const struct ledger *ledger)
     int64_t purge = ledger->first_purge_ms == INT64_MAX
                         ? INT64_MAX
                         : ledger_time_of_retention(ledger, ledger->first_purge_ms) + 1;
-    int64_t first = expiry < purge ? expiry : purge;
-    first = first < ledger->history_due_ms ? first : ledger->history_due_ms;
+    int64_t first =
+        smaller(smaller(expiry, purge), smaller(ledger->history_due_ms, ledger->first_quota_ms));
     /* If the last entry left backorders to cover, the next one is due immediately. */
     return ledger->has_to_cover && ledger_now_ms(ledger) < first ? ledger_now_ms(ledger) : first;
 }

@@ -6,9 +6,11 @@
 #include <assert.h>
 
 #include "base/planted.h"
+#include "commands/allocation/quotas.h"
 #include "commands/command_lines.h"
 #include "commands/orders/backorder.h"
 #include "commands/orders/order.h"
+#include "commands/orders/terms.h"
 #include "commands/stock/stock.h"
 
 /* ---- checks ---- */
@@ -31,9 +33,9 @@ static struct own_units units_of(struct order_slot *order, uint32_t *at,
                                  const struct summed_line *line)
 {
     const struct order_line *order_line = order == NULL ? NULL : ledger_order_line(order, at, line);
-    return order_line == NULL
-               ? (struct own_units){0}
-               : (struct own_units){order_line_held(order_line), order_line->backordered};
+    return order_line == NULL ? (struct own_units){0}
+                              : (struct own_units){.held = order_line_held(order_line),
+                                                   .backordered = order_line->backordered};
 }
 
 /* Returns the held units if the order is confirmed, and 0 otherwise. `order` may be NULL. */
@@ -57,6 +59,25 @@ static void check_presence(struct summed_line *line, int64_t own)
     }
 }
 
+static struct own_units sum_of(struct own_units a, struct own_units b)
+{
+    return (struct own_units){.held = a.held + b.held,
+                              .backordered = a.backordered + b.backordered};
+}
+
+void ledger_check_line_for_order(const struct order_context *context, struct summed_line *line,
+                                 struct own_units freed, struct own_units kept)
+{
+    if (line->stock->record.quota_count == 0) {
+        ledger_check_line_hold(line, sum_of(freed, kept));
+        return;
+    }
+    bool is_same_channel =
+        context->replaced != NULL && context->replaced->record.terms.channel.len != 0;
+    ledger_check_line_in_quotas(context->ledger, line, context->terms.channel, sum_of(freed, kept),
+                                kept.held + (is_same_channel ? freed.held : 0));
+}
+
 void ledger_check_availability(struct order_context *context, struct order_slot *edited,
                                bool may_backorder)
 {
@@ -67,8 +88,8 @@ void ledger_check_availability(struct order_context *context, struct order_slot 
         struct summed_line *line = &context->lines->items[i];
         struct own_units freed = units_of(context->replaced, &replaced_at, line);
         struct own_units kept = units_of(edited, &edited_at, line);
-        struct own_units own = {freed.held + kept.held, freed.backordered + kept.backordered};
-        ledger_check_line_hold(line, own);
+        struct own_units own = sum_of(freed, kept);
+        ledger_check_line_for_order(context, line, freed, kept);
         if (may_backorder) {
             ledger_check_backorder(context->ledger, line, own);
         } else if (kept.backordered > 0 && !context->command->allow_backorder &&
@@ -169,7 +190,8 @@ static int64_t requested_expiry(const struct order_context *context)
 bool ledger_changes_hold(const struct order_context *context)
 {
     return ledger_extends_hold(context) || ledger_must_release_replaced(context) ||
-           context->confirmed_ms != context->order->record.confirmed_ms;
+           context->confirmed_ms != context->order->record.confirmed_ms ||
+           ledger_changes_limits(context);
 }
 
 bool ledger_extends_hold(const struct order_context *context)

@@ -21,6 +21,10 @@ int64_t ledger_confirmation_ms(const struct order_context *context);
  * be physically present. */
 void ledger_check_availability(struct order_context *context, struct order_slot *edited,
                                bool may_backorder);
+/* Like ledger_check_line_hold, under the stock level's quotas. `freed` are the replaced order's
+ * units, and `kept` the order's own. */
+void ledger_check_line_for_order(const struct order_context *context, struct summed_line *line,
+                                 struct own_units freed, struct own_units kept);
 /* Refuses to confirm an existing order if any of its held units are missing. Overwrites
  * context->lines. */
 enum ledger_verdict ledger_check_confirmable(struct order_context *context);
@@ -68,10 +72,18 @@ enum ledger_verdict ledger_check_closed(const struct order_context *context, boo
 void line_change_reacquire(struct line_change *change, const struct order_line *line,
                            int64_t quantity);
 
+/* ---- fill.c ---- */
+
+/* Call it after the checks of a new order with `fill`. If some of the lines are refused and some
+ * units are not, reduces context->lines to those units and returns true. The caller must then check
+ * the lines again. */
+bool ledger_reduce_to_granted(const struct order_context *context);
+
 /* ---- placement.c ---- */
 
-/* If the command lists sources, rebuilds context->lines with a warehouse chosen for each line. */
-void ledger_place_lines(struct order_context *context);
+/* If the command has sources or a pool, rebuilds context->lines with a warehouse chosen for each
+ * line. Returns a refusal only if the pool cannot be used. */
+enum ledger_verdict ledger_place_lines(struct order_context *context);
 
 /* ---- set_lines.c ---- */
 

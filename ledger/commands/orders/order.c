@@ -402,11 +402,6 @@ int64_t ledger_reported_expiry_ms(const struct ledger *ledger, const struct orde
     return order->expires_ms != 0 ? order->expires_ms : order->expires_hold_ms;
 }
 
-static int64_t placed_units(const struct order_line *line)
-{
-    return order_line_open(line) + line->deducted - line->returned;
-}
-
 /* Fills `list` with the lines for which `units` is positive, and returns their number. */
 static uint32_t list_units(const struct order_record *order, line_units units,
                            struct ledger_command_lines *list)
@@ -431,8 +426,10 @@ void ledger_report_hold(const struct order_context *context)
     if (order->state == ORDER_ACTIVE) {
         result->expires_at_ms = ledger_reported_expiry_ms(ledger, order);
     }
-    if (context->command->sources.count != 0 && result->verdict == LEDGER_OK) {
-        result->placed_line_count = list_units(order, placed_units, &ledger->placed);
+    bool lists_lines =
+        ledger_command_has_sources(context->command) || context->command->fill != LEDGER_FILL_ALL;
+    if (lists_lines && result->verdict == LEDGER_OK) {
+        result->placed_line_count = list_units(order, order_line_kept, &ledger->placed);
         result->placed_lines = ledger->placed.items;
     }
     bool may_keep_backorders = context->command->kind == LEDGER_CONFIRM ||

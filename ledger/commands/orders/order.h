@@ -14,6 +14,7 @@ struct order_context {
     struct ledger_result *result;
     struct order_slot *order;
     struct order_slot *replaced; /* NULL if the command replaces no order */
+    struct order_terms terms;    /* the order's, after the command (terms.h) */
     struct line_set *lines;      /* the units that the command acts on */
     /* The order's confirmation time after the command (ledger_confirmation_ms). */
     int64_t confirmed_ms;

@@ -6,6 +6,9 @@
 
 #include <assert.h>
 
+#include "base/planted.h"
+#include "commands/allocation/purchase_limits.h"
+#include "commands/allocation/quotas.h"
 #include "commands/orders/backorder.h"
 #include "commands/stock/arrival.h"
 #include "commands/stock/movement.h"
@@ -57,6 +60,21 @@ static inline void describe_order(const struct ledger *ledger, const struct orde
 
 /* Posts returned units. `away` is the number of sold units that were still out before this return.
  * line->returned already includes the return, so its units (change.on_hand) are added back. */
+/* Counts the change in the order's quota and purchase limits. Selling held units changes neither.
+ */
+static void count_under_terms(struct ledger *ledger, const struct order_terms *terms,
+                              struct order_line *line, const struct line_change *change)
+{
+    int64_t kept = change->ordered - change->released - change->expired - change->returned;
+    int64_t limited = PLANTED(PURCHASE_NOT_COUNTED) ? kept - change->deducted : kept;
+    if (terms->channel.len != 0 && kept != 0) {
+        ledger_count_in_quota(ledger, terms->channel, line, kept);
+    }
+    if (terms->limits.len != 0 && limited != 0) {
+        ledger_count_purchase(ledger, terms->limits, bytes_of(NULL, 0), line->sku, limited);
+    }
+}
+
 static void post_return(struct ledger *ledger, struct order_line *line,
                         const struct posting *posting)
 {
@@ -66,6 +84,11 @@ static void post_return(struct ledger *ledger, struct order_line *line,
                                                  .source = STOCK_KEY_OF(line),
                                                  .away = line->deducted - line->returned +
                                                          posting->change.on_hand});
+    /* A return to another warehouse still credits the quota of the line's own stock level. */
+    struct stock_slot *source = ledger_load_stock(ledger, STOCK_KEY_OF(line));
+    if (source->quota_change != 0) {
+        ledger_record_quota(ledger, source, posting->command);
+    }
 }
 
 void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
@@ -75,6 +98,9 @@ void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
     assert(line >= order->lines && line < order->lines + order->record.line_count);
     int64_t held_before = order_line_held(line);
     update_line(line, change);
+    if ((order->record.terms.channel.len | order->record.terms.limits.len) != 0) {
+        count_under_terms(ledger, &order->record.terms, line, change);
+    }
     if (change->backordered < 0 && line->backordered == 0) {
         ledger_leave_queue(ledger, order, line);
     }

@@ -3,7 +3,7 @@
  *
  * Holds, edits, sales, releases, expiry, returns and backorders all go through ledger_change_line.
  * It derives the stock posting from the change of the line, so an order and its stock levels cannot
- * disagree. Any new counter of order units should be maintained there too.
+ * disagree. It also maintains the used units of quotas and the counters of purchase limits.
  */
 #ifndef LEDGER_COMMANDS_ORDERS_ORDER_LINE_H
 #define LEDGER_COMMANDS_ORDERS_ORDER_LINE_H

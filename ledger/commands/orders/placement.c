@@ -1,6 +1,6 @@
 /*
  * placement.c - chooses a warehouse for each line that names none. The command lists the candidates
- * in `sources`, in order of preference.
+ * in `sources` or names a pool of them, in order of preference or of distance (allocation/pools.h).
  *
  * If the order already has a SKU, its line stays in that warehouse. For the other lines, the rules
  * are:
@@ -14,20 +14,30 @@
  * their available units, in order, and then their backorders. An existing order first keeps the
  * units that it already has in the sources.
  *
+ * A partial order takes what it can get, so FILL_LINES implies `split`, and FILL_UNITS implies
+ * `split_lines`.
+ *
  * The entry is charged for looking up every line in every source, even if the search ends early.
  */
 #include <assert.h>
 
+#include "commands/allocation/pools.h"
 #include "commands/command_lines.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
 
 struct placement {
     struct order_context *context;
+    const struct pool_record *sources;
     struct ledger_line *lines; /* a copy of the command's lines; warehouse is 0 until placed */
     uint32_t count;
     struct ledger_line *tried; /* scratch space with the same capacity as `lines` */
 };
+
+static bool divides_lines(const struct ledger_command *command)
+{
+    return command->split_lines || command->fill == LEDGER_FILL_UNITS;
+}
 
 static bool is_placed(const struct placement *placement)
 {
@@ -54,7 +64,7 @@ static uint32_t warehouse_in_order(const struct order_record *order, struct byte
     }
     for (; low < order->line_count && bytes_equal(order->lines[low].sku, sku); low++) {
         const struct order_line *line = &order->lines[low];
-        if (order_line_open(line) + line->deducted > line->returned) {
+        if (order_line_kept(line) > 0) {
             return line->warehouse;
         }
     }
@@ -104,17 +114,16 @@ static void place(const struct placement *placement, uint32_t source, bool all)
 static void find_sources(const struct placement *placement, bool may_backorder)
 {
     const struct ledger_command *command = placement->context->command;
-    const struct ledger_sources *sources = &command->sources;
+    const struct pool_record *sources = placement->sources;
+    bool may_split = command->split || command->split_lines || command->fill != LEDGER_FILL_ALL;
     for (uint32_t i = 0; i < sources->count && !is_placed(placement); i++) {
-        uint32_t source = ledger_warehouse(sources->warehouses[i]);
+        uint32_t source = sources->warehouses[i];
         if (try_source(placement, source, may_backorder)) {
             place(placement, source, true);
         }
     }
-    for (uint32_t i = 0;
-         (command->split || command->split_lines) && i < sources->count && !is_placed(placement);
-         i++) {
-        uint32_t source = ledger_warehouse(sources->warehouses[i]);
+    for (uint32_t i = 0; may_split && i < sources->count && !is_placed(placement); i++) {
+        uint32_t source = sources->warehouses[i];
         try_source(placement, source, may_backorder);
         place(placement, source, false);
     }
@@ -169,8 +178,8 @@ static void check_share(const struct placement *placement, uint32_t source, enum
 static void divide(struct placement *placement, enum share share)
 {
     const struct ledger_command *command = placement->context->command;
-    for (uint32_t s = 0; s < command->sources.count && !is_placed(placement); s++) {
-        uint32_t source = ledger_warehouse(command->sources.warehouses[s]);
+    for (uint32_t s = 0; s < placement->sources->count && !is_placed(placement); s++) {
+        uint32_t source = placement->sources->warehouses[s];
         check_share(placement, source, share);
         for (uint32_t i = 0; i < command->line_count; i++) {
             struct ledger_line *line = &placement->lines[i];
@@ -223,28 +232,39 @@ static void place_undivided(const struct placement *placement)
     }
 }
 
-void ledger_place_lines(struct order_context *context)
+static void place_in(struct order_context *context, const struct pool_record *sources)
 {
     const struct ledger_command *command = context->command;
     struct ledger_command_lines *space = &context->ledger->placed;
     uint32_t count = command->line_count;
-    if (command->sources.count == 0) {
-        return;
-    }
-    ledger_touch(context->ledger, count * command->sources.count);
+    ledger_touch(context->ledger, count * sources->count);
     /* In the worst case, each kind of share at each source splits a new line off every line. */
     uint32_t max_lines =
-        count * (1 + (command->split_lines ? (SHARE_REST + 1) * command->sources.count : 0));
+        count * (1 + (divides_lines(command) ? (SHARE_REST + 1) * sources->count : 0));
     /* One array holds both placement.lines (first half) and placement.tried (second half). */
     space->items = array_grow(space->items, &space->capacity, 2 * max_lines, sizeof *space->items);
-    struct placement placement = {context, space->items, count, space->items + max_lines};
+    struct placement placement = {context, sources, space->items, count, space->items + max_lines};
     memcpy(placement.lines, command->lines, count * sizeof *placement.lines);
-    if (command->split_lines) {
+    if (divides_lines(command)) {
         place_divided(&placement);
     } else {
         place_undivided(&placement);
     }
-    place(&placement, ledger_warehouse(command->sources.warehouses[0]), true);
+    place(&placement, sources->warehouses[0], true);
     assert(is_placed(&placement) && placement.count <= max_lines);
     line_set_sum(context->lines, placement.lines, placement.count);
+}
+
+enum ledger_verdict ledger_place_lines(struct order_context *context)
+{
+    if (!ledger_command_has_sources(context->command)) {
+        return LEDGER_OK;
+    }
+    struct pool_record sources;
+    enum ledger_verdict verdict =
+        ledger_find_sources(context->ledger, context->command, &sources, context->result);
+    if (verdict == LEDGER_OK) {
+        place_in(context, &sources);
+    }
+    return verdict;
 }

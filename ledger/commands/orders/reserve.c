@@ -22,6 +22,7 @@
 #include "commands/idempotency.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
+#include "commands/orders/terms.h"
 #include "commands/stock/posting.h"
 
 static bool is_edit(const struct order_context *reserve)
@@ -76,6 +77,18 @@ static enum ledger_verdict check_confirmation(struct order_context *reserve)
     return verdict;
 }
 
+static enum ledger_verdict check_new_lines(struct order_context *reserve)
+{
+    const struct ledger_command *command = reserve->command;
+    bool may_be_partial = command->fill != LEDGER_FILL_ALL && !reserve->order->found;
+    do {
+        ledger_check_availability(reserve, NULL, command->allow_backorder);
+        ledger_force_lines(command, reserve->lines, true);
+        ledger_check_purchase_limits(reserve, false);
+    } while (may_be_partial && ledger_reduce_to_granted(reserve));
+    return ledger_lines_verdict(reserve->ledger, reserve->lines, reserve->result);
+}
+
 static enum ledger_verdict check(struct order_context *reserve)
 {
     struct ledger *ledger = reserve->ledger;
@@ -85,13 +98,19 @@ static enum ledger_verdict check(struct order_context *reserve)
         return verdict;
     }
     ledger_load_replaced(reserve);
+    verdict = ledger_resolve_terms(reserve);
+    if (verdict != LEDGER_OK) {
+        return verdict;
+    }
     reserve->confirmed_ms = ledger_confirmation_ms(reserve);
     verdict = check_confirmation(reserve);
     if (verdict != LEDGER_OK) {
         return verdict;
     }
-    ledger_place_lines(reserve);
-    verdict = reserve->order->found ? check_existing(reserve) : LEDGER_OK;
+    verdict = ledger_place_lines(reserve);
+    if (verdict == LEDGER_OK && reserve->order->found) {
+        verdict = check_existing(reserve);
+    }
     if (verdict != LEDGER_OK || result->replayed) {
         return verdict;
     }
@@ -106,17 +125,13 @@ static enum ledger_verdict check(struct order_context *reserve)
         return ledger_check_set_lines(reserve);
     }
     verdict = ledger_check_line_count(ledger, reserve->lines->count, result);
-    if (verdict != LEDGER_OK) {
-        return verdict;
-    }
-    ledger_check_availability(reserve, NULL, reserve->command->allow_backorder);
-    ledger_force_lines(reserve->command, reserve->lines, true);
-    return ledger_lines_verdict(ledger, reserve->lines, result);
+    return verdict == LEDGER_OK ? check_new_lines(reserve) : verdict;
 }
 
 static void apply(struct order_context *reserve, struct order_request request)
 {
     assert(!reserve->order->found || reserve->order->record.state == ORDER_ACTIVE);
+    ledger_apply_terms(reserve);
     if (is_edit(reserve)) {
         ledger_apply_set_lines(reserve);
         return;

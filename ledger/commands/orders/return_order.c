@@ -144,6 +144,7 @@ static void apply(const struct order_context *context)
         struct order_context again = *context;
         again.order = ledger_load_order(context->ledger, context->command->hold_again);
         assert(!again.order->found && !context->command->has_destination);
+        again.order->record.terms = context->order->record.terms;
         again.confirmed_ms = ledger_confirmation_ms(&again);
         ledger_hold(&again);
         context->result->expires_at_ms =

@@ -16,6 +16,7 @@
 #include "commands/orders/backorder.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
+#include "commands/orders/terms.h"
 
 /* The changes to a line's held and backordered units. */
 struct line_edit {
@@ -93,6 +94,7 @@ enum ledger_verdict ledger_check_set_lines(struct order_context *context)
     ledger_check_availability(context, context->order, context->command->allow_backorder);
     ledger_force_lines(context->command, context->lines, true);
     check_overflow(context);
+    ledger_check_purchase_limits(context, true);
     verdict = ledger_lines_verdict(context->ledger, context->lines, context->result);
     context->result->replayed =
         verdict == LEDGER_OK && !changes_lines(context) && !ledger_changes_hold(context);

@@ -40,7 +40,7 @@ bool ledger_departure_is_observed(const struct ledger *ledger, const struct ledg
 void ledger_allow_observed_departure(const struct ledger *ledger,
                                      const struct ledger_command *command, struct summed_line *line)
 {
-    if (line->reason == LEDGER_INSUFFICIENT_STOCK &&
+    if (line->reason == LEDGER_INSUFFICIENT_STOCK && !line->is_over_cap &&
         ledger_departure_is_observed(ledger, command, line->stock, line->quantity)) {
         line->reason = LEDGER_VERDICT_UNSPECIFIED;
     }

@@ -10,6 +10,24 @@
 #include "commands/command.h"
 #include "commands/stock/imports.h"
 
+static enum ledger_verdict check(struct ledger *ledger, const struct ledger_command *command,
+                                 const struct stock_slot *slot, struct ledger_result *result)
+{
+    if (!slot->found) {
+        return LEDGER_SKU_NOT_FOUND;
+    }
+    if (ledger_import_of(ledger, command).is_undone) {
+        return LEDGER_IMPORT_UNDONE;
+    }
+    if (command->has_backorder_limit && command->backorder_limit != 0 &&
+        slot->record.quota_count != 0) {
+        result->message =
+            "a stock level with quotas cannot have a backorder limit; remove its quotas first";
+        return LEDGER_LIMIT_EXCEEDED;
+    }
+    return LEDGER_OK;
+}
+
 static void apply(struct ledger *ledger, const struct ledger_command *command,
                   struct stock_slot *slot)
 {
@@ -39,9 +57,7 @@ void ledger_execute_set_policy(struct ledger *ledger, const struct ledger_comman
                                struct ledger_result *result)
 {
     struct stock_slot *stock = ledger_load_stock(ledger, command_stock_key(command));
-    result->verdict = !stock->found                                 ? LEDGER_SKU_NOT_FOUND
-                      : ledger_import_of(ledger, command).is_undone ? LEDGER_IMPORT_UNDONE
-                                                                    : LEDGER_OK;
+    result->verdict = check(ledger, command, stock, result);
     if (ledger_should_apply(ledger, result)) {
         apply(ledger, command, stock);
         ledger_result_stock(result, command, stock);

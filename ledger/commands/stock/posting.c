@@ -14,6 +14,7 @@
 
 #include <assert.h>
 #include <inttypes.h>
+#include <stdlib.h>
 
 #include "base/planted.h"
 #include "commands/stock/movement.h"
@@ -56,6 +57,7 @@ static inline void begin_row(struct history_record *row, const struct ledger *le
         row->trace_id = command->trace_id;
         row->approved_by = command->approved_by;
         row->import_id = command->import_id;
+        row->metadata = command->metadata;
         row->forced = command->force && ledger_has(ledger, FEATURE_SIGNED_STOCK);
     }
 }
@@ -69,6 +71,8 @@ static inline void finish_row(struct history_record *row, const struct posting *
     if (!row->has_available) {
         return;
     }
+    slot->record.quota_remaining += slot->quota_change;
+    slot->quota_change = 0;
     row->available_after = stock_available_if_enabled(&slot->record);
     if (!posting->more_follows) {
         bool in_stock = row->available_after > 0 && !row->warehouse_disabled;
@@ -108,8 +112,9 @@ static void write_alert(struct ledger *ledger, const struct posting *cause, enum
     const struct posting alert = {
         .stock = cause->stock, .op = op, .document = cause->document, .command = cause->command};
     struct history_record row;
-    assert(history_op_is_alarm(op));
+    assert(history_op_is_alarm(op) || op == HISTORY_UNUSUAL);
     begin_row(&row, ledger, &alert);
+    row.requested = op == HISTORY_UNUSUAL ? alert.stock->unusual_change : 0;
     finish_row(&row, &alert);
     save_with_row(ledger, alert.stock, &row);
 }
@@ -120,6 +125,10 @@ static inline void update_alerts(struct ledger *ledger, const struct posting *ca
     if (cause->more_follows) {
         return;
     }
+    if (slot->unusual_change != 0) {
+        write_alert(ledger, cause, HISTORY_UNUSUAL);
+        slot->unusual_change = 0;
+    }
     if (stock_is_low(&slot->record) != slot->is_low) {
         slot->is_low = !slot->is_low;
         write_alert(ledger, cause, slot->is_low ? HISTORY_LOW_STOCK : HISTORY_RECOVERED);
@@ -128,6 +137,36 @@ static inline void update_alerts(struct ledger *ledger, const struct posting *ca
         slot->is_overcommitted = !slot->is_overcommitted;
         write_alert(ledger, cause,
                     slot->is_overcommitted ? HISTORY_OVERCOMMITTED : HISTORY_MADE_GOOD);
+    }
+}
+
+/* Returns whether the posting creates or destroys units by itself. A CORRECTION row that only
+ * offsets a movement does not. */
+static bool is_adjustment(const struct posting *posting)
+{
+    switch (posting->op) {
+    case HISTORY_SET:
+    case HISTORY_COUNT:
+    case HISTORY_ADJUST:
+    case HISTORY_WRITE_OFF:
+        return true;
+    case HISTORY_CORRECTION:
+        return posting->command != NULL && posting->command->kind == LEDGER_UNDO_IMPORT;
+    default:
+        return false;
+    }
+}
+
+/* Call it before the posting is applied. Creating a stock level is never unusual. */
+static void note_if_unusual(const struct ledger *ledger, const struct posting *posting)
+{
+    const struct ledger_settings *settings = &ledger->state.settings;
+    struct stock_slot *slot = posting->stock;
+    int64_t units = llabs(posting->change.on_hand);
+    /* Neither product overflows: a quantity is below 2^53, and the percentage below 2^10. */
+    if (slot->found && is_adjustment(posting) && units > settings->unusual_units &&
+        units * 100 > slot->record.on_hand * settings->unusual_percent) {
+        slot->unusual_change = posting->change.on_hand;
     }
 }
 
@@ -155,6 +194,9 @@ void ledger_apply_posting(struct ledger *ledger, const struct posting *posting)
     if (!quantities_are_valid(history_after(&row))) {
         report_invalid_posting(ledger, posting);
         return;
+    }
+    if (ledger->state.settings.unusual_units != 0) {
+        note_if_unusual(ledger, posting);
     }
     if (!slot->found) {
         stock->version = 1;
@@ -242,6 +284,22 @@ void ledger_record_edit(struct ledger *ledger, struct stock_slot *slot,
     if (ledger_has(ledger, FEATURE_AVAILABILITY_HISTORY)) {
         write_row(ledger, slot->key, &row);
     }
+    update_alerts(ledger, &edit);
+}
+
+void ledger_record_quota(struct ledger *ledger, struct stock_slot *slot,
+                         const struct ledger_command *command)
+{
+    const struct posting edit = {.stock = slot, .op = HISTORY_QUOTA, .command = command};
+    struct history_record row;
+    assert(slot->found);
+    begin_row(&row, ledger, &edit);
+    if (command != NULL) {
+        row.channel = command->channel;
+        row.requested = command->quantity;
+    }
+    finish_row(&row, &edit);
+    save_with_row(ledger, slot, &row);
     update_alerts(ledger, &edit);
 }
 

@@ -63,6 +63,10 @@ void ledger_apply_posting(struct ledger *ledger, const struct posting *posting);
 void ledger_record_edit(struct ledger *ledger, struct stock_slot *slot,
                         const struct stock_record *before, const struct ledger_command *command,
                         bool more_follows);
+/* Saves a stock level whose quotas have changed, and writes its history row and alerts. `command`
+ * is the PutQuota or RemoveQuota, or the return that credited a quota, or NULL for the sweep. */
+void ledger_record_quota(struct ledger *ledger, struct stock_slot *slot,
+                         const struct ledger_command *command);
 /* Records that units of the command's transfer were lost in transit. No quantity changes, because
  * the units were not on hand in any warehouse. */
 void ledger_record_lost(struct ledger *ledger, struct stock_slot *slot, int64_t units,

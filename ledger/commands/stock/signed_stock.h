@@ -13,6 +13,7 @@
 #define LEDGER_COMMANDS_STOCK_SIGNED_STOCK_H
 
 #include "ledger/record.h"
+#include "numbers.h"
 
 struct signed_stock {
     int64_t quantity;
@@ -38,21 +39,6 @@ struct movement_effect {
      * ledger. That row now counts as a full observation. */
     bool promotes_feed;
 };
-
-static inline int64_t smaller(int64_t a, int64_t b)
-{
-    return a < b ? a : b;
-}
-
-static inline int64_t larger(int64_t a, int64_t b)
-{
-    return a > b ? a : b;
-}
-
-static inline int64_t clamp(int64_t value, int64_t minimum, int64_t maximum)
-{
-    return smaller(larger(value, minimum), maximum);
-}
 
 /* Returns whether the caps hide a part of the stock level's quantity or marks. */
 static inline bool stock_has_hidden_units(const struct stock_record *stock)

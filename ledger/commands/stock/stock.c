@@ -109,6 +109,7 @@ void ledger_check_line_replacing(struct summed_line *line, struct own_units own)
     struct stock_record after_release = line->stock->record;
     after_release.reserved -= own.held;
     after_release.backordered -= own.backordered;
+    after_release.quota_remaining -= own.unprotected;
     ledger_check_line_available(line, stock_available_if_enabled(&after_release));
     if (after_release.retired) {
         line->reason = LEDGER_SKU_NOT_FOUND;

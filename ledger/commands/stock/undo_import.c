@@ -137,6 +137,29 @@ static void report_level(struct undo *undo, struct stock_key key, const struct s
     }
 }
 
+/* A stock level cannot have both quotas and a backorder limit (allocation/quota_commands.c). */
+static bool restores_backorders_under_quotas(struct undo *undo, const struct stock_slot *level,
+                                             const struct imported_level *imported)
+{
+    if (level->record.quota_count == 0) {
+        return false;
+    }
+    struct stock_slot trial = *level;
+    restore_policies(undo, &trial, imported);
+    return trial.record.backorder_limit != 0;
+}
+
+static void leave_level_alone(struct undo *undo, struct stock_key key,
+                              const struct stock_record *stock,
+                              const struct imported_level *imported)
+{
+    ledger_add_failed_line(undo->ledger, undo->result,
+                           (struct ledger_failed_line){key.sku, key.warehouse,
+                                                       larger(imported->quantity, 0),
+                                                       stock->on_hand, LEDGER_LIMIT_EXCEEDED});
+    undo->import.record.undo.skipped++;
+}
+
 static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
 {
     struct ledger *ledger = undo->ledger;
@@ -153,6 +176,10 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
     const struct stock_record before = level->record;
     struct imported_level imported;
     if (!stored_imported_decode(&ledger->times, value, &imported, &ledger->error)) {
+        return;
+    }
+    if (restores_backorders_under_quotas(undo, level, &imported)) {
+        leave_level_alone(undo, level_key, &before, &imported);
         return;
     }
     struct withdrawal withdrawal = {.verdict = LEDGER_OK};

@@ -49,6 +49,12 @@ enum ledger_reserve_mode {
     LEDGER_RESERVE_SET_LINES = 2,
 };
 
+enum ledger_fill {
+    LEDGER_FILL_ALL = 0,
+    LEDGER_FILL_LINES = 1,
+    LEDGER_FILL_UNITS = 2,
+};
+
 enum ledger_condition {
     LEDGER_CONDITION_UNSPECIFIED = 0,
     LEDGER_SELLABLE = 1,
@@ -124,6 +130,11 @@ struct ledger_command {
     /* Reserve, or ReturnOrder with hold_again: confirm the order, so that its hold never expires */
     bool confirm;
     bool allow_backorder; /* Reserve: missing units may be backordered */
+    /* Reserve, DeductNow */
+    enum ledger_fill fill;
+    struct bytes purchase_limits; /* a list, encoded as in allocation.h */
+    /* PutPool */
+    struct bytes warehouses; /* a u32 for each */
     /* ReturnOrder: the id of a new order that holds the returned units */
     struct bytes hold_again;
     /* SetPolicy */
@@ -205,6 +216,12 @@ struct ledger_command {
 static inline bool ledger_is_feed_row(const struct ledger_command *command)
 {
     return command->as_of_ms != 0 && command->import_id.len != 0;
+}
+
+/* Returns true if the ledger chooses a warehouse for the lines that name none. */
+static inline bool ledger_command_has_sources(const struct ledger_command *command)
+{
+    return (command->sources.count | command->pool.len) != 0;
 }
 
 /*

@@ -101,6 +101,9 @@
     X(91, discard, FLAG, discard)                                                                  \
     MAYBE(92, destination, WAREHOUSE, destination)                                                 \
     X(93, lost, FLAG, lost)                                                                        \
+    X(104, fill, CHOICE, fill)                                                                     \
+    X(105, purchase_limits, PURCHASE_LIMITS, purchase_limits)                                      \
+    X(106, warehouses, WAREHOUSES, warehouses)                                                     \
     /* ChangeSettings; the ranges are in settings.h */                                             \
     MAYBE(46, larger_adjustments_wait, SETTING, settings.larger_adjustments_wait)                  \
     MAYBE(47, default_ttl, SETTING_MS, settings.default_ttl)                                       \
@@ -117,6 +120,8 @@
     MAYBE(40, read_only, SETTING, settings.read_only)                                              \
     MAYBE(83, keep_missing_marks, SETTING, settings.keep_missing_marks)                            \
     MAYBE(84, larger_deliveries_wait, SETTING, settings.larger_deliveries_wait)                    \
+    MAYBE(85, unusual_units, SETTING, settings.unusual_units)                                      \
+    MAYBE(86, unusual_percent, SETTING, settings.unusual_percent)                                  \
     /* observations and movements */                                                               \
     X(72, as_of, TIME, as_of_ms)                                                                   \
     X(73, occurred_at, TIME, occurred_at_ms)                                                       \
@@ -138,6 +143,8 @@
     X(condition, 1, 4)      /* SELLABLE */                                                         \
     X(condition, 2, 4)      /* DAMAGED */                                                          \
     X(condition, 3, 4)      /* INSPECTION */                                                       \
+    X(fill, 1, 5)           /* FILL_LINES */                                                       \
+    X(fill, 2, 5)           /* FILL_UNITS */                                                       \
     X(mode, 0, 1)           /* WHOLE */                                                            \
     X(mode, 1, 1)           /* ADD_LINES */                                                        \
     X(mode, 2, 2)           /* SET_LINES */
@@ -158,12 +165,14 @@ enum ledger_field_type {
     FIELD_DURATION,  /* int64_t, milliseconds, at least 1; a Duration */
     /* const struct ledger_line *, with the length in line_count */
     FIELD_LINES,
-    FIELD_SOURCES,   /* struct ledger_sources */
-    FIELD_COMMANDS,  /* struct ledger_commands */
-    FIELD_GRANTS,    /* struct ledger_grants */
-    FIELD_LIMITS,    /* struct ledger_limits */
-    FIELD_SETTING,   /* int64_t, within the setting's range (settings.h) */
-    FIELD_SETTING_MS /* like FIELD_SETTING, in milliseconds; a Duration */
+    FIELD_SOURCES,         /* struct ledger_sources */
+    FIELD_COMMANDS,        /* struct ledger_commands */
+    FIELD_GRANTS,          /* struct ledger_grants */
+    FIELD_LIMITS,          /* struct ledger_limits */
+    FIELD_PURCHASE_LIMITS, /* struct bytes: a list, encoded as in allocation.h */
+    FIELD_WAREHOUSES,      /* struct bytes: a u32 for each warehouse */
+    FIELD_SETTING,         /* int64_t, within the setting's range (settings.h) */
+    FIELD_SETTING_MS       /* like FIELD_SETTING, in milliseconds; a Duration */
 };
 
 /* The rows may be in any order, and numbers may be unused. */

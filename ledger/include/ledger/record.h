@@ -174,6 +174,10 @@ struct stock_record {
     /* For each policy, the tag of the import that set it, or 0. */
     int64_t policy_import[STOCK_POLICIES];
     struct stock_allowance allowance; /* from ledger version 5 on */
+    int64_t quota_count;
+    /* The units that the channels of its active quotas have yet to take. It may exceed the stock
+     * (commands/allocation/quotas.h). */
+    int64_t quota_remaining;
     bool disabled; /* the warehouse is disabled; not stored, but set on every read */
 };
 
@@ -235,10 +239,17 @@ static inline int64_t stock_free(const struct stock_record *stock)
     return stock_sellable(stock) - stock->reserved - stock->safety_stock;
 }
 
+/* Returns the units that quotas divide among their channels and the public. */
+static inline int64_t stock_available_without_quotas(const struct stock_record *stock)
+{
+    int64_t available = stock_free(stock) - stock->backordered;
+    return available > 0 && !stock->retired ? available : 0;
+}
+
 /* Returns `available` as if the warehouse were enabled. Alerts and transfers use this quantity. */
 static inline int64_t stock_available_if_enabled(const struct stock_record *stock)
 {
-    int64_t available = stock_free(stock) - stock->backordered;
+    int64_t available = stock_free(stock) - stock->backordered - stock->quota_remaining;
     return available > 0 && !stock->retired ? available : 0;
 }
 
@@ -264,6 +275,18 @@ enum order_state {
     ORDER_RETURNED = 5,
 };
 
+/* The units of an order line that count as used in a quota. All members are 0 if there are none. */
+struct quota_draw {
+    struct row_link quota; /* the quota's id (allocation.h) */
+    int64_t units;
+};
+
+/* What an order is counted in (commands/orders/terms.h). Both members may be empty. */
+struct order_terms {
+    struct bytes channel;
+    struct bytes limits; /* a list of purchase limits (allocation.h) */
+};
+
 struct order_line {
     struct bytes sku;
     uint32_t warehouse;
@@ -280,11 +303,18 @@ struct order_line {
     uint64_t waits_index;
     uint32_t waits_sub;
     struct departure departure; /* of the deducted units */
+    struct quota_draw draw;
 };
 
 static inline int64_t order_line_open(const struct order_line *line)
 {
     return line->reserved - line->deducted - line->released - line->expired;
+}
+
+/* Returns the units that the order still has: those that are open, or sold and not returned. */
+static inline int64_t order_line_kept(const struct order_line *line)
+{
+    return order_line_open(line) + line->deducted - line->returned;
 }
 
 static inline int64_t order_line_backordered(const struct order_line *line)
@@ -344,6 +374,7 @@ struct order_record {
      * ascending i64 values. Only the first LIMIT_ORDER_TIMES are kept. change_search.c uses them to
      * find the order's history rows. From ledger version 2 on. */
     struct bytes changed;
+    struct order_terms terms;       /* from ledger version 5 on */
     const struct order_line *lines; /* sorted by SKU, then warehouse */
     uint32_t line_count;
 };
@@ -389,6 +420,9 @@ enum history_op {
     HISTORY_WAREHOUSE_DISABLED = 33,
     HISTORY_WAREHOUSE_ENABLED = 34,
     HISTORY_LOST = 35, /* units in transit were written off */
+    /* From ledger version 5 on: */
+    HISTORY_QUOTA = 36,   /* the quotas changed, other than through a posting to the stock level */
+    HISTORY_UNUSUAL = 37, /* follows a change that exceeds the setting unusual_units */
 };
 #define HISTORY_KINDS 40 /* greater than every enum history_op value */
 
@@ -405,7 +439,7 @@ static inline bool history_op_is_of_warehouse(enum history_op op)
 /* Returns true if the row records a change of policy or status, and not of units. */
 static inline bool history_op_is_edit(enum history_op op)
 {
-    return op >= HISTORY_POLICY && op <= HISTORY_WAREHOUSE_ENABLED;
+    return (op >= HISTORY_POLICY && op <= HISTORY_WAREHOUSE_ENABLED) || op == HISTORY_QUOTA;
 }
 
 static inline bool history_op_moves_units(enum history_op op)
@@ -458,8 +492,9 @@ struct history_record {
     struct bytes trace_id;
     int64_t low_stock_threshold; /* for alarms, the policies at that time */
     int64_t safety_stock;
-    int64_t requested;        /* RESERVE_FAILED, LOST: the units; REJECTED: the signed change */
-    int64_t available;        /* RESERVE_FAILED: the units available to the order */
+    int64_t requested; /* RESERVE_FAILED, LOST, QUOTA: the units; REJECTED, UNUSUAL: the signed
+                          change */
+    int64_t available; /* RESERVE_FAILED: the units available to the order */
     struct bytes approved_by; /* SET, ADJUST: the approver, if approval was required */
     struct bytes asked_by;    /* REJECTED: the actor who requested the adjustment */
     /* From ledger version 4 on: */
@@ -483,6 +518,8 @@ struct history_record {
     /* From ledger version 5 on: */
     bool forced;          /* the command had `force` */
     int64_t confirmed_ms; /* the order's, if the row changes its open units */
+    struct bytes metadata;
+    struct bytes channel; /* QUOTA: of the quota that was put or removed */
 };
 
 /* ---- all quantities at once ---- */
@@ -672,6 +709,7 @@ struct warehouse_record {
     struct bytes address;
     struct bytes contact;
     struct bytes kind;
+    struct bytes position; /* from ledger version 5 on; see commands/allocation/position.h */
 };
 
 struct transfer_line {

@@ -50,8 +50,12 @@ enum ledger_kind {
     LEDGER_KIND_ITEM_INDEX = 'g', /* term sku: the search index (item.h) */
     LEDGER_KIND_USER = 'U',       /* name */
     LEDGER_KIND_TOKEN = 'K',      /* token hash: the name of its user */
+    LEDGER_KIND_QUOTAS = 'q',     /* sku NUL warehouse: its quotas */
+    LEDGER_KIND_QUOTA_DUE = 'e',  /* time sku NUL warehouse: the next start or end of a quota */
+    LEDGER_KIND_POOL = 'w',       /* name: its warehouses */
 
-    LEDGER_KIND_CLOSED_TRANSFER = 't', /* transfer id: the last closed transfer with that id */
+    LEDGER_KIND_PURCHASE_COUNTER = 'L', /* end time, key: the units of a purchase limit */
+    LEDGER_KIND_CLOSED_TRANSFER = 't',  /* transfer id: the last closed transfer with that id */
 };
 
 enum store_result { STORE_FOUND, STORE_ABSENT, STORE_ERROR };

@@ -22,6 +22,21 @@
 /* Maximum source warehouses in a command. Each line may be looked up in each source, so the product
  * of lines and sources is also limited to LIMIT_LINES. */
 #define LIMIT_SOURCES 16
+/* The warehouses of a pool, and the product of that number and the lines of an order. An order
+ * through a pool thus stays within LIMIT_ENTRY_LINES, also if it is sorted by distance. */
+#define LIMIT_POOL_WAREHOUSES 256
+#define LIMIT_POOL_LOOKUPS    3072
+/* The quotas of a stock level, and the length of a channel's name. */
+#define LIMIT_QUOTAS        8
+#define LIMIT_CHANNEL_BYTES 64
+/* The stock levels in which one log entry starts or ends quotas. */
+#define LIMIT_SWEPT_QUOTA_LEVELS 200
+/* The purchase limits of an order and of one of its SKUs, the length of a limit's key, and how far
+ * ahead it may end. */
+#define LIMIT_PURCHASE_LIMITS         64
+#define LIMIT_PURCHASE_LIMITS_PER_SKU 2
+#define LIMIT_PURCHASE_KEY_BYTES      128
+#define LIMIT_PURCHASE_LIMIT_YEARS    10
 /* Maximum number of users, and of grants and tokens per user. Four tokens allow an old and a new
  * one on each of two kinds of machine. With names and prefixes of full length, a user takes 5
  * kB. */

@@ -243,6 +243,10 @@
       "an undo does not name a stock level in which its import made another report stale")         \
     X(ALLOWANCE_PER_COMMAND, "allowance-per-command", "limits",                                    \
       "every command gets the whole allowance for unmatched units")                                \
+    X(QUOTA_ALWAYS_BORROWS, "quota-always-borrows", "quotas",                                      \
+      "a channel takes the shares of lower priority, although its quota may not borrow")           \
+    X(PURCHASE_NOT_COUNTED, "purchase-not-counted", "purchase limits",                             \
+      "a sale takes its units off the counter of a purchase limit")                                \
     X(EDIT_LOCKS_OWNER, "edit-locks-owner", "scope",                                               \
       "a scoped user may add lines to an order outside the scope")                                 \
     X(REPORT_BY_BOOKING, "report-by-booking", "reports",                                           \

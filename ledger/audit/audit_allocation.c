@@ -1,0 +1,105 @@
+/*
+ * audit_allocation.c - audits quotas, the counters of purchase limits, and pools.
+ *
+ * Used units and counters are not compared with the orders, because they outlive purged orders.
+ */
+#include <inttypes.h>
+
+#include "audit_run.h"
+#include "ledger/allocation.h"
+
+/* Checks the two numbers that the stock record has about its quotas. */
+static bool check_stock_level(struct audit_run *run, struct stock_key level,
+                              const struct quota_table *table, struct error *error)
+{
+    struct stock_record stock;
+    struct ledger_key key;
+    struct bytes value;
+    struct error why;
+    enum store_result result =
+        run->store.ops->get(run->store.store, LEDGER_KIND_STOCK,
+                            ledger_key_bytes(ledger_key_stock(&key, level)), &value, error);
+    if (result == STORE_ERROR) {
+        return false;
+    }
+    if (result == STORE_ABSENT || !stock_record_decode(value, &stock, &why) ||
+        stock.quota_count != table->count ||
+        stock.quota_remaining != quota_table_remaining(table)) {
+        audit_violation(run, "the quotas of " STOCK_KEY_FORMAT " do not match the stock level",
+                        STOCK_KEY_ARGUMENTS(level));
+    } else if (stock.backorder_limit != 0 || stock.backordered != 0) {
+        audit_violation(run, "stock " STOCK_KEY_FORMAT " has both quotas and backorders",
+                        STOCK_KEY_ARGUMENTS(level));
+    }
+    return true;
+}
+
+bool audit_quotas(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
+{
+    struct quota_table table;
+    struct stock_key level;
+    struct ledger_key row;
+    struct error why;
+    if (!ledger_key_read_stock(key, &level) || !quota_table_decode(value, &table, &why)) {
+        audit_violation(run, "a quota table has an invalid key or record");
+        return true;
+    }
+    run->quota_tables++;
+    int64_t due_ms = quota_table_next_change_ms(&table);
+    if (due_ms != 0) {
+        run->scheduled_quota_tables++;
+        if (!audit_row(run, ledger_key_quota_due(&row, due_ms, level), "the quota schedule row",
+                       level.sku, error)) {
+            return false;
+        }
+    }
+    return check_stock_level(run, level, &table, error);
+}
+
+bool audit_quota_due(struct audit_run *run, struct bytes key, struct bytes value,
+                     struct error *error)
+{
+    (void)key;
+    (void)value;
+    (void)error;
+    run->quota_due_rows++;
+    return true;
+}
+
+void audit_quota_sums(struct audit_run *run)
+{
+    if (run->quota_tables != run->levels_with_quotas) {
+        audit_violation(run, "%" PRIu64 " quota tables for %" PRIu64 " stock levels with quotas",
+                        run->quota_tables, run->levels_with_quotas);
+    }
+    if (run->quota_due_rows != run->scheduled_quota_tables) {
+        audit_violation(run, "%" PRIu64 " quota schedule rows for %" PRIu64 " starts and ends",
+                        run->quota_due_rows, run->scheduled_quota_tables);
+    }
+}
+
+bool audit_purchase_counter(struct audit_run *run, struct bytes key, struct bytes value,
+                            struct error *error)
+{
+    struct purchase_counter counter;
+    struct ledger_key row;
+    struct error why;
+    if (!ledger_key_is_purchase_counter(key) || !purchase_counter_decode(value, &counter, &why)) {
+        audit_violation(run, "the counter of a purchase limit has an invalid key or record");
+        return true;
+    }
+    run->records_to_purge++;
+    ledger_key_purge(&row, counter.purge_ms, LEDGER_KIND_PURCHASE_COUNTER, key);
+    return audit_due_row(run, &row, "the purge row", BYTES_LITERAL("a purchase limit"), error);
+}
+
+bool audit_pool(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
+{
+    struct pool_record pool;
+    struct error why;
+    (void)error;
+    if (!audit_is_id(key) || !pool_record_decode(value, &pool, &why)) {
+        audit_violation(run, "a pool has an invalid key or record");
+    }
+    return true;
+}

@@ -1,0 +1,18 @@
+/*
+ * pools.h - finds the warehouses that an order's lines can be placed in.
+ *
+ * A pool is only a named list of warehouses. Every hold is on a real stock level, so pools that
+ * overlap cannot oversell.
+ */
+#ifndef LEDGER_COMMANDS_ALLOCATION_POOLS_H
+#define LEDGER_COMMANDS_ALLOCATION_POOLS_H
+
+#include "ledger/allocation.h"
+#include "state.h"
+
+/* Fills `sources` from the command's pool or sources, and sorts them by distance if it has `near`.
+ * Refuses an unknown pool, and one that is too large for the number of lines. */
+enum ledger_verdict ledger_find_sources(struct ledger *ledger, const struct ledger_command *command,
+                                        struct pool_record *sources, struct ledger_result *result);
+
+#endif

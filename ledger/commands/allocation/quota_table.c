@@ -1,0 +1,73 @@
+/*
+ * quota_table.c - how the quotas of a stock level divide its units. See ledger/allocation.h.
+ *
+ * A quota protects units without moving them, so feeds, counts, damage and undo need no rule for
+ * quotas. If units disappear, the public ones go first, and then those of the lowest priority.
+ */
+#include <assert.h>
+
+#include "base/planted.h"
+#include "ledger/allocation.h"
+#include "numbers.h"
+
+int64_t quota_table_remaining(const struct quota_table *table)
+{
+    int64_t units = 0;
+    for (uint32_t i = 0; i < table->count; i++) {
+        units += quota_remaining(&table->quotas[i], table->evaluated_ms);
+    }
+    return smaller(units, LIMIT_QUANTITY);
+}
+
+int64_t quota_table_next_change_ms(const struct quota_table *table)
+{
+    int64_t next_ms = INT64_MAX;
+    for (uint32_t i = 0; i < table->count; i++) {
+        const struct quota *quota = &table->quotas[i];
+        if (quota->starts_ms > table->evaluated_ms) {
+            next_ms = smaller(next_ms, quota->starts_ms);
+        }
+        if (quota->ends_ms > table->evaluated_ms) {
+            next_ms = smaller(next_ms, quota->ends_ms);
+        }
+    }
+    return next_ms == INT64_MAX ? 0 : next_ms;
+}
+
+/* Returns the shares that the quota at `position` may borrow. */
+static int64_t lower_shares(const struct quota_table *table, const struct quota_shares *divided,
+                            uint32_t position)
+{
+    int64_t units = 0;
+    for (uint32_t i = position + 1; i < table->count; i++) {
+        if (table->quotas[i].priority < table->quotas[position].priority) {
+            units += divided->shares[i];
+        }
+    }
+    return units;
+}
+
+struct quota_shares quota_table_divide(const struct quota_table *table, int64_t units,
+                                       int64_t time_ms)
+{
+    struct quota_shares divided = {.public_units = units};
+    assert(units >= 0);
+    for (uint32_t i = 0; i < table->count; i++) {
+        divided.shares[i] =
+            smaller(quota_remaining(&table->quotas[i], time_ms), divided.public_units);
+        divided.public_units -= divided.shares[i];
+    }
+    for (uint32_t i = 0; i < table->count; i++) {
+        const struct quota *quota = &table->quotas[i];
+        bool is_active = quota_is_active(quota, time_ms);
+        divided.available[i] = divided.shares[i];
+        if (!is_active || !quota->cap) {
+            divided.available[i] += divided.public_units;
+        }
+        if (is_active && (quota->borrow || PLANTED(QUOTA_ALWAYS_BORROWS))) {
+            divided.available[i] += lower_shares(table, &divided, i);
+        }
+        assert(divided.available[i] <= units);
+    }
+    return divided;
+}

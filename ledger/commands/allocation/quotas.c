@@ -1,0 +1,202 @@
+/*
+ * quotas.c - see quotas.h.
+ */
+#include "commands/allocation/quotas.h"
+
+#include <assert.h>
+
+#include "commands/stock/posting.h"
+#include "records/store_access.h"
+
+/* ---- the record ---- */
+
+struct quota_slot *ledger_load_quotas(struct ledger *ledger, struct stock_key level)
+{
+    struct ledger_key key;
+    struct bytes value;
+    struct cache_entry entry = record_cache_entry(&ledger->cache, ledger_key_quotas(&key, level),
+                                                  sizeof(struct quota_slot));
+    struct quota_slot *slot = entry.slot;
+    if (!entry.is_new || !ledger_get(ledger, &key, &value)) {
+        return slot;
+    }
+    slot->found = quota_table_decode(value, &slot->table, &ledger->error);
+    if (slot->found) {
+        slot->hash = ledger_record_hash(&key, value);
+        slot->due_ms = quota_table_next_change_ms(&slot->table);
+    } else {
+        slot->table.count = 0;
+    }
+    return slot;
+}
+
+struct quota *quota_table_find(struct quota_table *table, struct bytes channel)
+{
+    for (uint32_t i = 0; i < table->count; i++) {
+        if (bytes_equal(quota_channel(&table->quotas[i]), channel)) {
+            return &table->quotas[i];
+        }
+    }
+    return NULL;
+}
+
+static void update_due_row(struct ledger *ledger, struct quota_slot *quotas, struct stock_key level)
+{
+    int64_t due_ms = quota_table_next_change_ms(&quotas->table);
+    struct ledger_key row;
+    if (due_ms == quotas->due_ms) {
+        return;
+    }
+    if (quotas->due_ms != 0) {
+        ledger_remove_row(ledger, ledger_key_quota_due(&row, quotas->due_ms, level));
+    }
+    if (due_ms != 0) {
+        ledger_put_row(ledger, ledger_key_quota_due(&row, due_ms, level));
+        ledger->first_quota_ms = smaller(ledger->first_quota_ms, due_ms);
+    }
+    quotas->due_ms = due_ms;
+}
+
+void ledger_save_quotas(struct ledger *ledger, struct quota_slot *quotas, struct stock_slot *level)
+{
+    struct quota_table *table = &quotas->table;
+    struct ledger_key key;
+    ledger_key_quotas(&key, level->key);
+    table->evaluated_ms = ledger_now_ms(ledger);
+    if (table->count != 0) {
+        struct buffer *value = ledger_encode_buffer(ledger);
+        quota_table_encode(value, table);
+        ledger_put(ledger, &key, quotas->found ? &quotas->hash : NULL, buffer_bytes(value),
+                   &quotas->hash);
+    } else if (quotas->found) {
+        ledger_remove(ledger, &key, quotas->hash);
+    }
+    quotas->found = table->count != 0;
+    update_due_row(ledger, quotas, level->key);
+    level->record.quota_count = table->count;
+    level->quota_change = quota_table_remaining(table) - level->record.quota_remaining;
+}
+
+/* ---- orders ---- */
+
+void ledger_check_line_in_quotas(struct ledger *ledger, struct summed_line *line,
+                                 struct bytes channel, struct own_units own, int64_t channel_held)
+{
+    const struct stock_record *stock = &line->stock->record;
+    struct quota_table *table = &ledger_load_quotas(ledger, line->stock->key)->table;
+    const struct quota *quota = quota_table_find(table, channel);
+    int64_t now_ms = ledger_now_ms(ledger);
+    int64_t units = stock_available_without_quotas(stock);
+    const struct quota_shares divided = quota_table_divide(table, units, now_ms);
+    int64_t available =
+        quota != NULL ? divided.available[quota - table->quotas] : divided.public_units;
+    /* The line can have its own units and `available` more. The rest is protected from it. */
+    own.unprotected = stock->quota_remaining - (units - available);
+    ledger_check_line_hold(line, own);
+
+    if (quota == NULL || !quota->cap || !quota_is_active(quota, now_ms)) {
+        return;
+    }
+    /* The cap also covers units that need no share: those of a replaced order without a channel,
+     * and those of a late sale that an observation offsets. */
+    int64_t allowed = channel_held + quota_remaining(quota, now_ms);
+    line->is_over_cap = line->quantity > allowed;
+    if (line->is_over_cap && line->reason == LEDGER_VERDICT_UNSPECIFIED) {
+        line->reason = LEDGER_INSUFFICIENT_STOCK;
+    }
+    line->available = smaller(line->available, allowed);
+    if (line->is_over_cap && line->quantity <= own.held) { /* no check has set `available` */
+        line->available = allowed;
+    }
+}
+
+void ledger_count_in_quota(struct ledger *ledger, struct bytes channel, struct order_line *line,
+                           int64_t change)
+{
+    struct stock_slot *level = ledger_load_stock(ledger, STOCK_KEY_OF(line));
+    struct quota_draw *draw = &line->draw;
+    assert(channel.len != 0 && change != 0);
+    struct quota_slot *quotas = NULL;
+    struct quota *quota = NULL;
+    if (level->record.quota_count != 0) {
+        quotas = ledger_load_quotas(ledger, level->key);
+        quota = quota_table_find(&quotas->table, channel);
+    }
+    if (quota == NULL || quota->id.index != draw->quota.index || quota->id.sub != draw->quota.sub) {
+        *draw = (struct quota_draw){0}; /* the quota that the line drew from is gone, if any */
+    }
+    if (quota == NULL || (change > 0 && !quota_is_active(quota, ledger_now_ms(ledger)))) {
+        return;
+    }
+    int64_t counted = larger(change, -draw->units);
+    if (counted == 0) {
+        return;
+    }
+    draw->units += counted;
+    draw->quota = draw->units != 0 ? quota->id : (struct row_link){0};
+    quota->used = clamp(quota->used + counted, 0, LIMIT_QUANTITY);
+    ledger_save_quotas(ledger, quotas, level);
+}
+
+/* ---- starts and ends ---- */
+
+static bool copy_first_key(void *context, struct bytes key, struct bytes value)
+{
+    (void)value;
+    if (key.len < sizeof((struct ledger_key *)0)->data) {
+        ledger_key_of(context, LEDGER_KIND_QUOTA_DUE, key);
+    }
+    return false;
+}
+
+/* Finds the first QUOTA_DUE row, and sets first_quota_ms to its time. *level points into `row`. */
+static void find_first_due(struct ledger *ledger, struct ledger_key *row, struct stock_key *level)
+{
+    struct ledger_key from;
+    ledger_key_due_from(&from, LEDGER_KIND_QUOTA_DUE, ledger->first_quota_ms);
+    row->len = 0;
+    ledger_scan(ledger, LEDGER_KIND_QUOTA_DUE, ledger_key_bytes(&from), bytes_of(NULL, 0),
+                copy_first_key, row);
+    if (row->len == 0) {
+        ledger->first_quota_ms = INT64_MAX;
+    } else if (!ledger_key_read_quota_due(ledger_key_bytes(row), &ledger->first_quota_ms, level)) {
+        ledger_inconsistent(ledger, "invalid key of a quota's start or end");
+        ledger->first_quota_ms = INT64_MAX;
+    }
+}
+
+void ledger_load_quota_due(struct ledger *ledger)
+{
+    struct ledger_key row;
+    struct stock_key level;
+    ledger->first_quota_ms = 0;
+    find_first_due(ledger, &row, &level);
+}
+
+static void apply_due_change(struct ledger *ledger, struct stock_key key)
+{
+    record_cache_clear(&ledger->cache);
+    struct stock_slot *level = ledger_load_stock(ledger, key);
+    struct quota_slot *quotas = ledger_load_quotas(ledger, key);
+    if (!level->found || quotas->due_ms != ledger->first_quota_ms) {
+        ledger_inconsistent(ledger, "a start or end does not match the quotas of " STOCK_KEY_FORMAT,
+                            STOCK_KEY_ARGUMENTS(key));
+        return;
+    }
+    ledger_touch(ledger, 1);
+    ledger_save_quotas(ledger, quotas, level);
+    ledger_record_quota(ledger, level, NULL);
+}
+
+void ledger_sweep_quotas(struct ledger *ledger)
+{
+    for (uint32_t swept = 0; swept < LIMIT_SWEPT_QUOTA_LEVELS && !ledger_failed(ledger); swept++) {
+        struct ledger_key row;
+        struct stock_key level = {0};
+        find_first_due(ledger, &row, &level);
+        if (ledger->first_quota_ms > ledger_now_ms(ledger)) {
+            return;
+        }
+        apply_due_change(ledger, level);
+    }
+}

@@ -1,0 +1,66 @@
+/*
+ * fill.c - partial orders. With `fill`, the refused lines of a new order are dropped, or reduced to
+ * their available units. The checks then run again, because a line that one check has refused was
+ * not seen by the later ones. What remains is an ordinary order.
+ */
+#include <assert.h>
+
+#include "commands/orders/hold.h"
+
+/* With split_lines, the placement has divided a line among warehouses. If one of its parts is
+ * refused, the line is not completely available, so all parts are refused. */
+static void refuse_incomplete_skus(struct line_set *lines)
+{
+    for (uint32_t first = 0, end = 0; first < lines->count; first = end) {
+        bool is_complete = true;
+        do {
+            is_complete = is_complete && lines->items[end].reason == LEDGER_VERDICT_UNSPECIFIED;
+            end++;
+        } while (end < lines->count && !line_set_begins_sku(lines, end));
+        for (uint32_t i = first; i < end; i++) {
+            lines->items[i].is_incomplete = !is_complete;
+        }
+    }
+}
+
+static int64_t granted_units(const struct summed_line *line, enum ledger_fill fill)
+{
+    if (line->reason == LEDGER_VERDICT_UNSPECIFIED) {
+        return line->is_incomplete ? 0 : line->quantity;
+    }
+    assert(line->available < line->quantity); /* so each round reduces the order */
+    return fill == LEDGER_FILL_UNITS ? line->available : 0;
+}
+
+bool ledger_reduce_to_granted(const struct order_context *context)
+{
+    struct line_set *lines = context->lines;
+    enum ledger_fill fill = context->command->fill;
+    bool has_refusal = false;
+    bool has_grant = false;
+    assert(fill != LEDGER_FILL_ALL && !context->order->found);
+    if (fill == LEDGER_FILL_LINES && context->command->split_lines) {
+        refuse_incomplete_skus(lines);
+    }
+    for (uint32_t i = 0; i < lines->count; i++) {
+        has_refusal = has_refusal || lines->items[i].reason != LEDGER_VERDICT_UNSPECIFIED;
+        has_grant = has_grant || granted_units(&lines->items[i], fill) > 0;
+    }
+    if (!has_refusal || !has_grant) {
+        return false;
+    }
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < lines->count; i++) {
+        const struct summed_line line = lines->items[i];
+        int64_t granted = granted_units(&line, fill);
+        if (granted > 0) {
+            lines->items[kept++] = (struct summed_line){.sku = line.sku,
+                                                        .warehouse = line.warehouse,
+                                                        .first = line.first,
+                                                        .quantity = granted};
+        }
+    }
+    lines->count = kept;
+    context->result->message = NULL; /* it explained a refusal that no longer applies */
+    return true;
+}

@@ -1,0 +1,153 @@
+/*
+ * terms.c - see terms.h.
+ */
+#include "commands/orders/terms.h"
+
+#include <stdio.h>
+
+#include "commands/allocation/purchase_limits.h"
+
+static enum ledger_verdict refuse_channel(const struct order_context *context, const char *which,
+                                          struct bytes channel)
+{
+    struct ledger *ledger = context->ledger;
+    if (channel.len == 0) {
+        snprintf(ledger->message, sizeof ledger->message,
+                 "%s has no channel, and cannot get one; create a new order that replaces it",
+                 which);
+    } else {
+        snprintf(ledger->message, sizeof ledger->message,
+                 "%s belongs to channel '%.*s', and its units cannot move to another; use that "
+                 "channel, or release the order",
+                 which, (int)channel.len, (const char *)channel.data);
+    }
+    context->result->message = ledger->message;
+    return LEDGER_ORDER_CONFLICT;
+}
+
+/* The units of an order without a channel are public, so an order of any channel can replace it. */
+static enum ledger_verdict resolve_channel(struct order_context *context, struct bytes inherited)
+{
+    struct bytes *channel = &context->terms.channel;
+    struct bytes named = context->command->channel;
+    if (!context->order->found) {
+        *channel = named.len != 0 ? named : inherited;
+    }
+    if (named.len != 0 && !bytes_equal(named, *channel)) {
+        return refuse_channel(context, "the order", *channel);
+    }
+    if (inherited.len != 0 && !bytes_equal(inherited, *channel)) {
+        return refuse_channel(context, "the order to be replaced", inherited);
+    }
+    return LEDGER_OK;
+}
+
+/* A limit that has already ended would silently allow everything, so only a forced sale may have
+ * one. */
+static enum ledger_verdict check_limit_ends(const struct order_context *context)
+{
+    int64_t now_ms = ledger_now_ms(context->ledger);
+    struct reader list = reader_of(context->command->purchase_limits);
+    struct purchase_limit limit;
+    while (purchase_limit_next(&list, &limit)) {
+        if (limit.until_ms <= now_ms && !context->command->force) {
+            context->result->message = "`until` of a purchase limit is in the past; check the time "
+                                       "zone, or omit a limit that has ended";
+            return LEDGER_TIME_OUT_OF_RANGE;
+        }
+        if (limit.until_ms - now_ms > LIMIT_PURCHASE_LIMIT_YEARS * SETTING_YEAR_MS) {
+            context->result->message = "`until` of a purchase limit is more than 10 years ahead";
+            return LEDGER_TIME_OUT_OF_RANGE;
+        }
+    }
+    return LEDGER_OK;
+}
+
+_Static_assert(LIMIT_PURCHASE_LIMIT_YEARS == 10, "the message above names this limit");
+
+static enum ledger_verdict resolve_limits(struct order_context *context, struct bytes inherited)
+{
+    struct ledger *ledger = context->ledger;
+    struct bytes *limits = &context->terms.limits;
+    struct error why;
+    *limits = ledger_merge_purchase_limits(ledger, inherited, *limits);
+    *limits = ledger_merge_purchase_limits(ledger, *limits, context->command->purchase_limits);
+    if (!purchase_limits_check(*limits, &why)) {
+        snprintf(ledger->message, sizeof ledger->message,
+                 "%.200s, counting those that the order has or inherits; repeat their keys and end "
+                 "times, or use a new order",
+                 why.text);
+        context->result->message = ledger->message;
+        return LEDGER_LIMIT_EXCEEDED;
+    }
+    return check_limit_ends(context);
+}
+
+enum ledger_verdict ledger_merge_terms(struct order_context *context)
+{
+    const struct order_terms inherited =
+        context->replaced != NULL ? context->replaced->record.terms : (struct order_terms){0};
+    enum ledger_verdict verdict = resolve_channel(context, inherited.channel);
+    return verdict == LEDGER_OK ? resolve_limits(context, inherited.limits) : verdict;
+}
+
+/* Plans what the command does to the counters apart from its lines. It releases the replaced order,
+ * and the order's existing units count under its new limits. */
+static void plan_existing_units(const struct order_context *context, bool is_edit)
+{
+    struct ledger *ledger = context->ledger;
+    const struct order_record *order = &context->order->record;
+    const struct order_slot *replaced = context->replaced;
+    for (uint32_t i = 0; replaced != NULL && i < replaced->record.line_count; i++) {
+        const struct order_line *line = &replaced->lines[i];
+        ledger_plan_purchase(ledger, replaced->record.terms.limits, line->sku,
+                             -order_line_open(line));
+    }
+    for (uint32_t i = 0; i < order->line_count; i++) {
+        const struct order_line *line = &order->lines[i];
+        int64_t kept = order_line_kept(line);
+        ledger_plan_purchase(ledger, order->terms.limits, line->sku, -kept);
+        ledger_plan_purchase(ledger, context->terms.limits, line->sku,
+                             is_edit ? kept - order_line_open(line) : kept);
+    }
+}
+
+void ledger_check_purchase_limits(const struct order_context *context, bool is_edit)
+{
+    struct ledger *ledger = context->ledger;
+    struct bytes limits = context->terms.limits;
+    if (limits.len == 0 || context->command->force) {
+        return;
+    }
+    ledger_begin_purchase_check(ledger, limits);
+    plan_existing_units(context, is_edit);
+    for (uint32_t i = 0; i < context->lines->count; i++) {
+        struct summed_line *line = &context->lines->items[i];
+        if (line->reason != LEDGER_VERDICT_UNSPECIFIED) {
+            continue;
+        }
+        int64_t granted = line->quantity;
+        int64_t allowance = ledger_purchase_allowance(ledger, limits, line->sku);
+        if (line->quantity > allowance) {
+            line->reason = LEDGER_LIMIT_EXCEEDED;
+            line->available = allowance;
+            granted = context->command->fill == LEDGER_FILL_UNITS ? allowance : 0;
+            context->result->message =
+                "a line exceeds a purchase limit; its \"available\" is the remaining allowance";
+        }
+        ledger_plan_purchase(ledger, limits, line->sku, granted);
+    }
+}
+
+void ledger_apply_terms(const struct order_context *context)
+{
+    struct order_record *order = &context->order->record;
+    for (uint32_t i = 0; i < order->line_count && ledger_changes_limits(context); i++) {
+        const struct order_line *line = &order->lines[i];
+        if (order_line_kept(line) != 0) {
+            ledger_count_purchase(context->ledger, context->terms.limits, order->terms.limits,
+                                  line->sku, order_line_kept(line));
+        }
+    }
+    order->terms = context->terms;
+}

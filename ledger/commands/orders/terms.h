@@ -1,0 +1,40 @@
+/*
+ * terms.h - an order's channel and purchase limits (struct order_terms).
+ *
+ * An order keeps its terms, so that commands without them still count in the right quotas and
+ * counters. An order that replaces it, or that holds its returned units again, inherits them. The
+ * channel never changes. Later commands can add limits, and change their maximums.
+ */
+#ifndef LEDGER_COMMANDS_ORDERS_TERMS_H
+#define LEDGER_COMMANDS_ORDERS_TERMS_H
+
+#include "commands/orders/order.h"
+
+enum ledger_verdict ledger_merge_terms(struct order_context *context);
+
+/* Sets context->terms to the terms that the order will have after the command. Refuses another
+ * channel, and limits that are too many or have a wrong end. Load the replaced order first. */
+static inline enum ledger_verdict ledger_resolve_terms(struct order_context *context)
+{
+    const struct ledger_command *command = context->command;
+    context->terms = context->order->record.terms;
+    bool may_change =
+        (command->channel.len | command->purchase_limits.len) != 0 || context->replaced != NULL;
+    return may_change ? ledger_merge_terms(context) : LEDGER_OK;
+}
+
+/* Returns whether the command gives an order other purchase limits. */
+static inline bool ledger_changes_limits(const struct order_context *context)
+{
+    return !bytes_equal(context->terms.limits, context->order->record.terms.limits);
+}
+
+/* Refuses the lines that would raise a counter beyond its maximum, unless the command is forced.
+ * Lines that are already refused are skipped. With `is_edit`, the lines replace the order's open
+ * units. */
+void ledger_check_purchase_limits(const struct order_context *context, bool is_edit);
+/* Gives the order context->terms, and counts its existing units against its new limits. Call it
+ * before the command changes a line of the order. */
+void ledger_apply_terms(const struct order_context *context);
+
+#endif

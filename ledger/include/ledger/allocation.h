@@ -1,0 +1,135 @@
+/*
+ * allocation.h - the records that decide who gets the stock: quotas, purchase limits and pools. All
+ * exist from ledger version 5 on. commands/allocation/ has their rules.
+ *
+ * Ownership: a decoded record points into the bytes that it was decoded from, except for a quota
+ * table, which has its own copy of the channels.
+ */
+#ifndef LEDGER_ALLOCATION_H
+#define LEDGER_ALLOCATION_H
+
+#include "base/codec.h"
+#include "ledger/ledger.h"
+
+/* ---- quotas ---- */
+
+struct quota {
+    /* The position of the history row that began the quota. It tells a quota from an earlier one of
+     * the same channel. */
+    struct row_link id;
+    uint8_t channel_len;
+    uint8_t channel[LIMIT_CHANNEL_BYTES];
+    int64_t quantity;
+    int64_t used;
+    int64_t priority;
+    int64_t starts_ms; /* 0: from the beginning */
+    int64_t ends_ms;   /* 0: never */
+    bool cap;
+    bool borrow;
+};
+
+/* The quotas of one stock level, in the order in which they are served: by descending priority, and
+ * then oldest first. */
+struct quota_table {
+    /* The time as of which stock_record.quota_remaining counts the active quotas. */
+    int64_t evaluated_ms;
+    uint32_t count;
+    struct quota quotas[LIMIT_QUOTAS];
+};
+
+static inline struct bytes quota_channel(const struct quota *quota)
+{
+    return bytes_of(quota->channel, quota->channel_len);
+}
+
+static inline bool quota_is_active(const struct quota *quota, int64_t time_ms)
+{
+    return quota->starts_ms <= time_ms && (quota->ends_ms == 0 || time_ms < quota->ends_ms);
+}
+
+/* Returns the units that the quota's channel has yet to take. An inactive quota has none. */
+static inline int64_t quota_remaining(const struct quota *quota, int64_t time_ms)
+{
+    bool has_units = quota_is_active(quota, time_ms) && quota->used < quota->quantity;
+    return has_units ? quota->quantity - quota->used : 0;
+}
+
+/* Returns the sum of quota_remaining at evaluated_ms, but at most LIMIT_QUANTITY. */
+int64_t quota_table_remaining(const struct quota_table *table);
+/* Returns the first time after evaluated_ms at which a quota starts or ends, or 0 if there is
+ * none. */
+int64_t quota_table_next_change_ms(const struct quota_table *table);
+
+/* How the units that would be available without quotas are divided at one time. */
+struct quota_shares {
+    int64_t shares[LIMIT_QUOTAS];    /* in the order of the table */
+    int64_t available[LIMIT_QUOTAS]; /* to a new order of each quota's channel */
+    int64_t public_units;
+};
+struct quota_shares quota_table_divide(const struct quota_table *table, int64_t units,
+                                       int64_t time_ms);
+
+void quota_table_encode(struct buffer *out, const struct quota_table *table);
+bool quota_table_decode(struct bytes value, struct quota_table *table, struct error *error);
+
+/* Lists the stock levels that have quotas, like ledger_list_stock. `sku` is empty for all SKUs. */
+typedef bool (*ledger_quota_visit)(void *context, struct stock_key level,
+                                   const struct stock_record *stock,
+                                   const struct quota_table *table, struct bytes cursor);
+bool ledger_list_quotas(struct ledger *ledger, struct bytes sku, struct bytes cursor,
+                        ledger_quota_visit visit, void *context, struct error *error);
+
+/* ---- purchase limits ---- */
+
+/* Commands and orders hold a list of these as bytes, one purchase_limit_write after another. */
+struct purchase_limit {
+    struct bytes key;
+    struct bytes sku; /* empty if all lines of the order count */
+    int64_t maximum;
+    int64_t until_ms;
+};
+
+/* The limit must have passed purchase_limit_check. */
+void purchase_limit_write(struct buffer *out, const struct purchase_limit *limit);
+/* Reads the next limit of a list. Returns false at its end, or if the list is damaged. */
+bool purchase_limit_next(struct reader *list, struct purchase_limit *limit);
+/* These two functions set an error that names the invalid field. */
+bool purchase_limit_check(const struct purchase_limit *limit, struct error *error);
+bool purchase_limits_check(struct bytes list, struct error *error);
+
+/* The units that count against all purchase limits with one key and end time. */
+struct purchase_counter {
+    int64_t units;
+    int64_t purge_ms; /* in retention time */
+};
+
+void purchase_counter_encode(struct buffer *out, const struct purchase_counter *counter);
+bool purchase_counter_decode(struct bytes value, struct purchase_counter *counter,
+                             struct error *error);
+
+/* ---- pools and positions ---- */
+
+struct pool_record {
+    uint32_t count;
+    uint32_t warehouses[LIMIT_POOL_WAREHOUSES]; /* in order of preference */
+};
+
+/* Reads and validates a list of warehouses as PutPool has it: one u32 for each. */
+bool pool_from_list(struct bytes list, struct pool_record *pool, struct error *error);
+bool pool_record_decode(struct bytes value, struct pool_record *pool, struct error *error);
+
+bool ledger_get_pool(struct ledger *ledger, struct bytes name, struct pool_record *pool,
+                     bool *found, struct error *error);
+/* Pools are listed by name. */
+typedef bool (*ledger_pool_visit)(void *context, struct bytes name, const struct pool_record *pool,
+                                  struct bytes cursor);
+bool ledger_list_pools(struct ledger *ledger, struct bytes cursor, ledger_pool_visit visit,
+                       void *context, struct error *error);
+
+/* ---- validation ---- */
+
+/* Validates the allocation fields of a command, or of the Reserve that stands for a CheckStock. The
+ * error names the field. */
+bool ledger_allocation_check(const struct ledger_command *command, struct error *error);
+
+#endif
