@@ -168,10 +168,17 @@ def fillers(out: Output) -> None:
             )
 
 
+def list_kind(member: Member) -> str:
+    """The name of a list's elements in the encoder's functions, such as put_<kind>_list."""
+    if member.message:
+        return c_name(member.message)
+    return "text" if member.is_text else "u32"
+
+
 def encode_member(member: Member, is_required: bool) -> Iterator[str]:
     value, number = f"request->{member.name}", member.field.number
     if member.is_list:
-        kind = c_name(member.message) if member.message else "text" if member.is_text else "u32"
+        kind = list_kind(member)
         cast = "(const uint32_t *)" if kind == "u32" else ""
         arguments = f'{number}, "{member.name}", {cast}{value}, request->{member.count}, error'
         yield f"if (!put_{kind}_list(message, {arguments})) return false;"
@@ -219,6 +226,8 @@ def iterators(out: Output, messages: Messages) -> None:
 
 
 def request_row(member: Member) -> str:
+    if member.is_list:
+        return f'{member.name}, "{member.field.name}", "", VALUE_LIST, {member.count}'
     if member.has_flag:
         return f'has_{member.name}, "{member.field.name}", "", VALUE_OPTIONAL, has_{member.name}'
     text = "ANY_TEXT" if member.is_optional else "TEXT"
@@ -229,10 +238,12 @@ def request_row(member: Member) -> str:
 def commands(out: Output, messages: Messages) -> None:
     """The tables of encode_command.c."""
     members = [member for member, _ in messages.request_members().values()]
+    lists = (f"{member.name}, {list_kind(member)}" for member in members if member.is_list)
     required = (f'{method.command}, "{name}"' for method in messages.commands for name in method.required)
     out.header += [
         table("GENERATED_FIELDS(name, proto name, other proto name, type, member)", map(request_row, members)),
         table("GENERATED_OPTIONALS(member)", (member.name for member in members if member.has_flag)),
+        table("GENERATED_LISTS(member, kind of element)", lists),
         table("REQUIRED_FIELDS(command, proto name)", required),
     ]
 

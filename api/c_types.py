@@ -32,8 +32,8 @@ RELEASED_ENUMS = {
     "Setting.Kind": "hf_setting_kind",
     "ListCountLinesRequest.Which": "hf_count_lines",
 }
-# Requests hold plain arrays of these released structs.
-INPUTS = {"Line": "hf_line", "StockKey": "hf_stock_key"}
+# Requests hold plain arrays of these hand-written structs, which therefore cannot grow.
+INPUTS = {"Line": "hf_line", "PurchaseLimit": "hf_purchase_limit", "StockKey": "hf_stock_key"}
 # Every response begins with these, as the released ones do.
 RESPONSE_HEAD = {
     "verdict": "hf_verdict",
@@ -185,7 +185,7 @@ class Messages:
                 if member.field.name not in known:
                     first, commands = found.setdefault(member.field.name, (member, []))
                     commands.append(method.name)
-                    if member.is_list or member.message or first.element_type != member.element_type:
+                    if (member.message and not member.is_list) or first.element_type != member.element_type:
                         raise SystemExit(f"{method.request.name}.{member.field.name}: hf_request cannot hold this type")
         return found
 

@@ -44,6 +44,7 @@ node_sources = files(
   'join/waiting.c',
   'query/page_token.c',
   'query/query.c',
+  'query/query_allocation.c',
   'query/query_checks.c',
   'query/query_gets.c',
   'query/query_history.c',

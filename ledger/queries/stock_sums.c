@@ -1,6 +1,6 @@
 /*
- * stock_sums.c - sums a SKU's stock over all warehouses, with a breakdown by warehouse, and
- * computes the quantity that is available to promise by a future time.
+ * stock_sums.c - sums a SKU's stock over all warehouses or those of a pool, with a breakdown by
+ * warehouse, and computes the quantity that is available to promise by a future time.
  *
  * A SKU's stock levels are contiguous in the store, and so are its expected arrivals. The query
  * therefore takes two scans, and the caller limits the number of records that they may read.
@@ -12,6 +12,7 @@
 
 #include "commands/admin/warehouse.h"
 #include "commands/stock/signed_stock.h"
+#include "ledger/allocation.h"
 
 /* Adds a non-negative amount to *sum, saturating at INT64_MAX. */
 static void add(int64_t *sum, int64_t amount)
@@ -21,6 +22,7 @@ static void add(int64_t *sum, int64_t amount)
 
 struct query {
     struct ledger *ledger;
+    const struct pool_record *pool; /* NULL for all warehouses */
     const struct ledger_promise_time *by;
     uint32_t *records_left;
     uint32_t count;         /* entries in ledger->places, one per warehouse */
@@ -48,6 +50,19 @@ static bool charge_record(struct query *query)
     return true;
 }
 
+static bool includes_warehouse(const struct query *query, uint32_t warehouse)
+{
+    if (query->pool == NULL) {
+        return true;
+    }
+    for (uint32_t i = 0; i < query->pool->count; i++) {
+        if (query->pool->warehouses[i] == warehouse) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool gather_stock(void *context, struct bytes key, struct bytes value)
 {
     struct query *query = context;
@@ -60,6 +75,9 @@ static bool gather_stock(void *context, struct bytes key, struct bytes value)
     if (!ledger_key_read_stock(key, &level)) {
         ledger_contradiction(query->error, "invalid stock level key");
         return fail(query);
+    }
+    if (!includes_warehouse(query, level.warehouse)) {
+        return true;
     }
     place.warehouse = level.warehouse;
     if (!stored_stock_decode(&ledger->times, value, &place.stock, query->error)) {
@@ -103,6 +121,9 @@ static bool gather_arrivals(void *context, struct bytes key, struct bytes value)
         return fail(query);
     }
     bool is_key = ledger_key_read_arrivals(key, &level, &arrival.expected_ms);
+    if (is_key && !includes_warehouse(query, level.warehouse)) {
+        return true;
+    }
     while (is_key && query->at < query->count && places[query->at].warehouse < level.warehouse) {
         query->at++;
     }
@@ -173,10 +194,12 @@ static bool scan(struct query *query, enum ledger_kind kind, struct bytes sku, s
            !query->failed;
 }
 
-bool ledger_sum_stock(struct ledger *ledger, struct bytes sku, const struct ledger_promise_time *by,
-                      uint32_t *records_left, struct ledger_stock_sum *sum, struct error *error)
+bool ledger_sum_pool_stock(struct ledger *ledger, struct bytes sku, const struct pool_record *pool,
+                           const struct ledger_promise_time *by, uint32_t *records_left,
+                           struct ledger_stock_sum *sum, struct error *error)
 {
-    struct query query = {.ledger = ledger, .by = by, .records_left = records_left, .error = error};
+    struct query query = {
+        .ledger = ledger, .pool = pool, .by = by, .records_left = records_left, .error = error};
     struct error why;
     *sum = (struct ledger_stock_sum){0};
     if (!ledger_id_check("sku", sku, &why)) { /* an invalid SKU has no stock levels */
@@ -185,4 +208,10 @@ bool ledger_sum_stock(struct ledger *ledger, struct bytes sku, const struct ledg
     return scan(&query, LEDGER_KIND_STOCK, sku, gather_stock) &&
            (by == NULL || scan(&query, LEDGER_KIND_ARRIVALS, sku, gather_arrivals)) &&
            sum_places(ledger, query.count, by, sum, error);
+}
+
+bool ledger_sum_stock(struct ledger *ledger, struct bytes sku, const struct ledger_promise_time *by,
+                      uint32_t *records_left, struct ledger_stock_sum *sum, struct error *error)
+{
+    return ledger_sum_pool_stock(ledger, sku, NULL, by, records_left, sum, error);
 }

@@ -163,12 +163,16 @@ static enum scope_answer check_warehouse_exists(const struct scope_check *scope_
 }
 
 /* Checks one line. If the line has no warehouse and the command lists sources, the ledger may
- * choose any of the sources, so all of them are checked. */
+ * choose any of the sources, so all of them are checked. A pool can gain any warehouse before the
+ * command is executed, so it is checked as warehouse 0, which means all warehouses. */
 static enum scope_answer check_line(const struct scope_check *scope_check,
                                     const struct ledger_line *line, level_check check)
 {
     const struct ledger_sources *sources = &scope_check->command->sources;
     enum scope_answer answer = SCOPE_WITHIN;
+    if (line->warehouse == 0 && scope_check->command->pool.len != 0) {
+        return check(scope_check, line->sku, 0);
+    }
     if (line->warehouse != 0 || sources->count == 0) {
         return check(scope_check, line->sku, ledger_warehouse(line->warehouse));
     }

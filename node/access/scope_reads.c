@@ -192,6 +192,10 @@ static enum scope_answer authorize_lines(const struct scope_check *scope_check)
     enum scope_answer answer = authorize_order_id(scope_check, request->replaces);
     for (size_t i = 0; i < request->n_lines && answer == SCOPE_WITHIN; i++) {
         const Holdfast__V1__Line *line = request->lines[i];
+        if (line->warehouse == 0 && request->pool[0] != '\0') {
+            answer = authorize_sku(scope_check, line->sku, 0); /* a pool can have any warehouse */
+            continue;
+        }
         if (line->warehouse != 0 || request->n_sources == 0) {
             answer = authorize_sku(scope_check, line->sku, ledger_warehouse(line->warehouse));
             continue;

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/limits.h"
+#include "ledger/allocation.h"
 #include "page_token.h"
 #include "query_parts.h"
 #include "requests/proto_time.h"
@@ -139,8 +140,16 @@ bool query_check_check_stock(const void *decoded, struct error *error)
             error, "too many sources: at most %d are allowed, and at most %d lines times sources",
             LIMIT_SOURCES, LIMIT_LINES);
     }
-    if ((request->split || request->split_lines) && request->n_sources == 0) {
-        return error_set(error, "%s requires sources", request->split ? "split" : "split_lines");
+    const struct ledger_command reserve = {.sources.count = (uint32_t)request->n_sources,
+                                           .channel = bytes_of_string(request->channel),
+                                           .pool = bytes_of_string(request->pool),
+                                           .near = bytes_of_string(request->near)};
+    if ((request->split || request->split_lines) && !ledger_command_has_sources(&reserve)) {
+        return error_set(error, "%s requires sources or pool",
+                         request->split ? "split" : "split_lines");
+    }
+    if (!ledger_allocation_check(&reserve, error)) {
+        return false;
     }
     for (size_t i = 0; i < request->n_lines; i++) {
         if (!check_id("sku", request->lines[i]->sku, error)) {

@@ -70,6 +70,9 @@ bool query_run_check_stock(struct query_run *run, const void *decoded)
                                      .line_count = (uint32_t)request->n_lines,
                                      .replaces = bytes_of_string(request->replaces),
                                      .sources.count = (uint32_t)request->n_sources,
+                                     .channel = bytes_of_string(request->channel),
+                                     .pool = bytes_of_string(request->pool),
+                                     .near = bytes_of_string(request->near),
                                      .split = request->split,
                                      .split_lines = request->split_lines,
                                      .allow_backorder = request->allow_backorder};

@@ -10,26 +10,6 @@
 #include "query_page.h"
 #include "requests/reply_parts.h"
 
-/* Moves past a record without adding a row. Returns false and ends the page if LIMIT_PAGE_RECORDS
- * records have been examined. */
-static bool page_skip_record(struct page *page, struct bytes cursor)
-{
-    page->has_more = page->records >= LIMIT_PAGE_RECORDS;
-    if (page->has_more) {
-        page->next_token = page_token_encode(page->run->arena, cursor);
-    }
-    return !page->has_more;
-}
-
-static bool page_pack_row(struct page *page, const ProtobufCMessage *row, struct bytes cursor)
-{
-    if (!page_add_row(page, cursor)) {
-        return false;
-    }
-    reply_pack_field(page->run->response, ROWS_FIELD, row);
-    return true;
-}
-
 /* A page of a list in which other records must be read to decide whether the caller may see a row.
  * A visitor must not read records, so it stops the list at such a row (pause_at). The query then
  * does the check, and continues the list from `cursor`. */

@@ -47,6 +47,27 @@ static inline bool page_add_row(struct page *page, struct bytes cursor)
     return true;
 }
 
+/* Moves past a record without adding a row. Returns false and ends the page if LIMIT_PAGE_RECORDS
+ * records have been examined. */
+static inline bool page_skip_record(struct page *page, struct bytes cursor)
+{
+    page->has_more = page->records >= LIMIT_PAGE_RECORDS;
+    if (page->has_more) {
+        page->next_token = page_token_encode(page->run->arena, cursor);
+    }
+    return !page->has_more;
+}
+
+static inline bool page_pack_row(struct page *page, const ProtobufCMessage *row,
+                                 struct bytes cursor)
+{
+    if (!page_add_row(page, cursor)) {
+        return false;
+    }
+    reply_pack_field(page->run->response, ROWS_FIELD, row);
+    return true;
+}
+
 /*
  * Encodes the response's fields other than its rows.
  *

@@ -13,6 +13,7 @@
 
 #include "base/limits.h"
 #include "holdfast/v1/ledger.pb-c.h"
+#include "ledger/allocation.h"
 #include "proto_time.h"
 
 /* Maps each field of a request, in descriptor order, to its index in ledger_fields. */
@@ -26,6 +27,8 @@ struct command_reader {
     struct ledger_command_lines line_buffer;
     struct buffer grants; /* encoded grants of the current command */
     struct buffer limits;
+    struct buffer purchase_limits;
+    struct buffer warehouses;
 };
 
 /* ---- mapping fields by name ---- */
@@ -76,6 +79,8 @@ void command_reader_free(struct command_reader *reader)
     ledger_command_lines_free(&reader->line_buffer);
     buffer_free(&reader->grants);
     buffer_free(&reader->limits);
+    buffer_free(&reader->purchase_limits);
+    buffer_free(&reader->warehouses);
     free(reader);
 }
 
@@ -91,6 +96,7 @@ struct decoding {
     struct command_reader *reader;
     const struct field_map *field_map;
     struct ledger_command *command;
+    uint32_t purchase_limit_count;
 };
 
 /* Reads one field of a Line. Here and below, the cases are the field numbers in ledger.proto. */
@@ -271,6 +277,64 @@ static bool read_limit(struct decoding *decoding, struct message_reading *readin
     return true;
 }
 
+static bool read_purchase_limit_field(void *context, struct message_reading *reading,
+                                      const ProtobufCFieldDescriptor *field, uint64_t value,
+                                      struct bytes part)
+{
+    static const struct ledger_field until = {.name = "until", .type = FIELD_TIME};
+    struct purchase_limit *limit = context;
+    switch (field->id) {
+    case 1:
+        limit->key = part;
+        return true;
+    case 2:
+        limit->maximum = (int64_t)value;
+        return true;
+    case 3:
+        return command_read_time(&until, reading, field, part, &limit->until_ms);
+    default:
+        limit->sku = part;
+        return true;
+    }
+}
+
+static bool read_purchase_limit(struct decoding *decoding, struct message_reading *reading,
+                                const ProtobufCFieldDescriptor *field, struct bytes part)
+{
+    struct buffer *encoded = &decoding->reader->purchase_limits;
+    struct purchase_limit limit = {0};
+    uint32_t count = decoding->purchase_limit_count++;
+    if (count == LIMIT_PURCHASE_LIMITS) {
+        return error_set(reading->error, "there are more than %d purchase_limits",
+                         LIMIT_PURCHASE_LIMITS);
+    }
+    if (!message_read(reading, field->descriptor, part, read_purchase_limit_field, &limit) ||
+        !purchase_limit_check(&limit, reading->error)) {
+        return error_wrap(reading->error, "purchase_limits[%u]", (unsigned)count);
+    }
+    if (count == 0) {
+        buffer_clear(encoded);
+    }
+    purchase_limit_write(encoded, &limit);
+    decoding->command->purchase_limits = buffer_bytes(encoded);
+    return true;
+}
+
+static bool add_warehouse(struct decoding *decoding, uint32_t warehouse, struct error *error)
+{
+    struct buffer *encoded = &decoding->reader->warehouses;
+    size_t count = decoding->command->warehouses.len / sizeof warehouse;
+    if (count == LIMIT_POOL_WAREHOUSES) {
+        return error_set(error, "warehouses must list 1 to %d warehouses", LIMIT_POOL_WAREHOUSES);
+    }
+    if (count == 0) {
+        buffer_clear(encoded);
+    }
+    write_u32(encoded, warehouse);
+    decoding->command->warehouses = buffer_bytes(encoded);
+    return true;
+}
+
 static bool read_field(void *context, struct message_reading *reading,
                        const ProtobufCFieldDescriptor *field, uint64_t value, struct bytes part)
 {
@@ -325,6 +389,10 @@ static bool read_field(void *context, struct message_reading *reading,
         return read_grant(decoding, reading, field, part);
     case FIELD_LIMITS:
         return read_limit(decoding, reading, field, part);
+    case FIELD_PURCHASE_LIMITS:
+        return read_purchase_limit(decoding, reading, field, part);
+    case FIELD_WAREHOUSES:
+        return add_warehouse(decoding, (uint32_t)value, reading->error);
     case FIELD_COMMANDS:
         break; /* only batches have this field, and admission_execute builds them */
     }
@@ -334,7 +402,8 @@ static bool read_field(void *context, struct message_reading *reading,
 bool command_read(struct command_reader *reader, struct message_reading *reading, unsigned kind,
                   struct bytes message, struct ledger_command *command)
 {
-    struct decoding decoding = {reader, &reader->field_maps[kind], command};
+    struct decoding decoding = {
+        .reader = reader, .field_map = &reader->field_maps[kind], .command = command};
     assert(decoding.field_map->descriptor != NULL);
     *command = (struct ledger_command){.kind = (enum ledger_command_kind)kind};
     return message_read(reading, decoding.field_map->descriptor, message, read_field, &decoding);

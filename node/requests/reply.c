@@ -4,6 +4,7 @@
  */
 #include "reply.h"
 
+#include "ledger/allocation.h"
 #include "reply_parts.h"
 #include "rpc/protobuf_wire.h"
 
@@ -91,6 +92,7 @@ Holdfast__V1__Stock *reply_stock(struct arena *arena, struct bytes sku, uint32_t
 #undef X
     message->sellable = stock_sellable(stock);
     message->available_if_enabled = stock_available_if_enabled(stock);
+    message->in_quotas = stock_available_without_quotas(stock) - message->available_if_enabled;
     return message;
 }
 
@@ -246,6 +248,7 @@ Holdfast__V1__Warehouse *reply_warehouse(struct arena *arena, uint32_t number,
     message->address = copy_text(arena, warehouse->address);
     message->contact = copy_text(arena, warehouse->contact);
     message->kind = copy_text(arena, warehouse->kind);
+    message->position = copy_text(arena, warehouse->position);
     message->enabled = warehouse->enabled;
     message->created_at = timestamp(arena, warehouse->created_ms);
     message->updated_at = timestamp(arena, warehouse->updated_ms);
@@ -299,6 +302,25 @@ Holdfast__V1__CountedLine *reply_counted(struct arena *arena, const struct ledge
     return message;
 }
 
+static void add_purchase_limits(struct arena *arena, Holdfast__V1__Order *message,
+                                struct bytes list)
+{
+    struct purchase_limit from;
+    size_t count = 0;
+    for (struct reader in = reader_of(list); purchase_limit_next(&in, &from);) {
+        count++;
+    }
+    message->purchase_limits = must_alloc(arena, count * sizeof *message->purchase_limits);
+    for (struct reader in = reader_of(list); purchase_limit_next(&in, &from);) {
+        Holdfast__V1__PurchaseLimit *limit = NEW_MESSAGE(arena, purchase_limit);
+        limit->key = copy_text(arena, from.key);
+        limit->maximum = from.maximum;
+        limit->until = timestamp(arena, from.until_ms);
+        limit->sku = copy_text(arena, from.sku);
+        message->purchase_limits[message->n_purchase_limits++] = limit;
+    }
+}
+
 Holdfast__V1__Order *reply_order(struct arena *arena, struct bytes order_id,
                                  const struct order_record *order)
 {
@@ -312,6 +334,8 @@ Holdfast__V1__Order *reply_order(struct arena *arena, struct bytes order_id,
     message->replaced_by = copy_text(arena, order->replaced_by);
     message->actor = copy_text(arena, order->actor);
     message->reason = copy_text(arena, order->reason);
+    message->channel = copy_text(arena, order->terms.channel);
+    add_purchase_limits(arena, message, order->terms.limits);
     message->n_lines = order->line_count;
     message->lines = must_alloc(arena, order->line_count * sizeof *message->lines);
     for (uint32_t i = 0; i < order->line_count; i++) {
@@ -346,11 +370,22 @@ static struct stock_record stock_after(const struct history_record *row)
     return stock;
 }
 
+/* Returns the quantity that was available at an alert. A row from before ledger version 4 does not
+ * store it, but no quotas existed then, so it follows from the row's quantities. */
+static int64_t available_at_alert(const struct history_record *row)
+{
+    if (row->has_available) {
+        return row->warehouse_disabled ? 0 : row->available_after;
+    }
+    const struct stock_record stock = stock_after(row);
+    return stock_available(&stock);
+}
+
 static void add_availability(Holdfast__V1__HistoryRow *message, const struct history_record *row)
 {
     const struct stock_record stock = stock_after(row);
-    /* For an alarm row, `available` is computed from the row's quantities. Other rows store it. */
-    message->available = history_op_is_alarm(row->op) ? stock_available(&stock) : row->available;
+    bool is_alert = history_op_is_alarm(row->op) || row->op == HISTORY_UNUSUAL;
+    message->available = is_alert ? available_at_alert(row) : row->available;
     message->overcommitted = row->op == HISTORY_OVERCOMMITTED ? stock_overcommitted(&stock) : 0;
     if (!row->has_available) {
         return;
@@ -408,6 +443,8 @@ Holdfast__V1__HistoryRow *reply_history(struct arena *arena, const struct histor
         timestamp(arena, row->occurred_ms != row->time_ms ? row->occurred_ms : 0);
     message->import_id = copy_text(arena, row->import_id);
     message->forced = row->forced;
+    message->metadata = copy_text(arena, row->metadata);
+    message->channel = copy_text(arena, row->channel);
     return message;
 }
 
@@ -454,6 +491,7 @@ Holdfast__V1__WatchEvent *reply_crossing(struct arena *arena, struct bytes sku, 
         .reason = row->reason,
         .remark = row->remark,
         .trace_id = row->trace_id,
+        .metadata = row->metadata,
         .has_available = true,
         .available = row->available_after,
         .available_before = row->available_after,

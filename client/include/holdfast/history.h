@@ -50,7 +50,9 @@ typedef enum hf_history_op {
      * hf_event_message(event)->warehouse_change. */
     HF_OP_WAREHOUSE_DISABLED = 33,
     HF_OP_WAREHOUSE_ENABLED = 34,
-    HF_OP_LOST = 35, /* units in transit were written off */
+    HF_OP_LOST = 35,    /* units in transit were written off */
+    HF_OP_QUOTA = 36,   /* a quota was put or removed, started or ended */
+    HF_OP_UNUSUAL = 37, /* follows a change that exceeds the setting unusual_units */
     /* Undoes an import, or cancels out a movement that was reported late and that an observed
      * quantity already included. */
     HF_OP_CORRECTION = 13,

@@ -47,6 +47,16 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_list_warehouses_iter(
     const hf_call_options *options,
     bool (*visit)(void *user, const hf_v1_warehouse *item), void *user);
 
+HF_API HF_MUST_CHECK hf_verdict hf_v1_list_quotas_iter(
+    hf_client *client, const hf_v1_list_quotas_request *request,
+    const hf_call_options *options,
+    bool (*visit)(void *user, const hf_v1_quota *item), void *user);
+
+HF_API HF_MUST_CHECK hf_verdict hf_v1_list_pools_iter(
+    hf_client *client, const hf_v1_list_pools_request *request,
+    const hf_call_options *options,
+    bool (*visit)(void *user, const hf_v1_pool *item), void *user);
+
 HF_API HF_MUST_CHECK hf_verdict hf_v1_list_transfers_iter(
     hf_client *client, const hf_v1_list_transfers_request *request,
     const hf_call_options *options,

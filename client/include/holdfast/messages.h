@@ -41,8 +41,9 @@ typedef struct hf_v1_stock {
     uint32_t warehouse;
     int64_t on_hand;
     int64_t reserved;
-    /* sellable - reserved - safety_stock - backordered, at least 0; 0 if retired or if the
-     * warehouse is disabled */
+    /* What an order without a channel can reserve: sellable - reserved - safety_stock -
+     * backordered - in_quotas, at least 0. It is 0 if the SKU is retired or the warehouse is
+     * disabled. */
     int64_t available;
     uint64_t version; /* increases when on_hand changes */
     int64_t low_stock_threshold;
@@ -65,6 +66,7 @@ typedef struct hf_v1_stock {
      * was none. */
     int64_t observed_at_ms;
     int64_t shortfall; /* the units by which the quantity is below 0; arrivals repay them first */
+    int64_t in_quotas; /* the units that quotas protect, which only their channels can reserve */
 } hf_v1_stock;
 
 typedef struct hf_v1_line {
@@ -108,8 +110,8 @@ typedef struct hf_v1_command_result {
     /* SetStock, AdjustStock, SetPolicy, RetireSku, ApproveAdjustment: the new level */
     const hf_v1_stock *stock;
     size_t placed_lines_count;
-    /* With `sources`: the lines and their chosen warehouses. Omitted after the first 2 MiB of a
-     * batch reply if there are several; use GetOrder. */
+    /* With `sources`, `pool` or `fill`: the granted lines and their warehouses. Omitted after
+     * the first 2 MiB of a batch reply if there are several; use GetOrder. */
     const hf_v1_line *const *placed_lines;
     const hf_v1_count_totals *count; /* count commands: the progress */
     size_t backordered_lines_count;
@@ -153,7 +155,8 @@ typedef struct hf_v1_history_row {
     int64_t low_stock_threshold; /* alerts: the value at that time; POLICY: the new value */
     int64_t safety_stock;
     int64_t overcommitted; /* reserved units that exceed the sellable ones */
-    /* RESERVE_FAILED: the quantity requested; REJECTED: the signed change; LOST: the units */
+    /* RESERVE_FAILED: the quantity requested. REJECTED, UNUSUAL: the signed change. LOST: the
+     * units. QUOTA: its quantity. */
     int64_t requested;
     int64_t available; /* alerts and RESERVE_FAILED: the quantity available at that time */
     /* Transfer: the source or destination; not set for shipped transfers */
@@ -183,6 +186,8 @@ typedef struct hf_v1_history_row {
     int64_t occurred_at_ms;
     const char *import_id;
     bool forced; /* the command had `force`; from ledger version 5 on */
+    const char *metadata; /* the command's JSON object */
+    const char *channel; /* QUOTA: the channel of the quota that was put or removed */
 } hf_v1_history_row;
 
 typedef struct hf_v1_order_line {
@@ -201,6 +206,15 @@ typedef struct hf_v1_order_line {
     uint32_t backorder_sub;
 } hf_v1_order_line;
 
+/* A limit on the units that all orders with the same `key` and `until` may hold or buy.
+ * Released, expired and returned units do not count. */
+typedef struct hf_v1_purchase_limit {
+    const char *key; /* 1 to 128 bytes, such as a hash of customer and product; no personal data */
+    int64_t maximum;
+    int64_t until_ms; /* when the limit ends; required, and at most 10 years ahead */
+    const char *sku; /* the order's lines that count; empty: all */
+} hf_v1_purchase_limit;
+
 typedef struct hf_v1_order {
     const char *order_id;
     hf_order_state state; /* a closed order is DEDUCTED if anything was sold */
@@ -216,6 +230,9 @@ typedef struct hf_v1_order {
     int64_t confirmed_at_ms; /* absent unless the order was confirmed */
     /* the order that named this one in `replaces`, from ledger version 4 on */
     const char *replaced_by;
+    const char *channel;
+    size_t purchase_limits_count;
+    const hf_v1_purchase_limit *const *purchase_limits;
 } hf_v1_order;
 
 /* A warehouse was disabled or enabled. `available` of each of its stock levels is now 0 or
@@ -315,7 +332,7 @@ typedef struct hf_v1_check_stock_response {
     size_t failed_lines_count;
     const hf_v1_failed_line *const *failed_lines;
     size_t placed_lines_count;
-    /* with `sources`, if available: the warehouses that Reserve would choose */
+    /* with `sources` or `pool`, if available: the warehouses that Reserve would choose */
     const hf_v1_line *const *placed_lines;
 } hf_v1_check_stock_response;
 
@@ -414,6 +431,7 @@ typedef struct hf_v1_warehouse {
     int64_t created_at_ms;
     int64_t updated_at_ms;
     uint64_t last_index; /* log index of the last change */
+    const char *position; /* latitude and longitude */
 } hf_v1_warehouse;
 
 typedef struct hf_v1_get_warehouse_response {
@@ -436,6 +454,52 @@ typedef struct hf_v1_list_warehouses_response {
     const hf_v1_warehouse *const *items; /* by number */
     const char *next_page_token;
 } hf_v1_list_warehouses_response;
+
+typedef struct hf_v1_quota {
+    const char *sku;
+    uint32_t warehouse;
+    const char *channel;
+    int64_t quantity;
+    int64_t priority;
+    int64_t starts_at_ms;
+    int64_t ends_at_ms;
+    bool cap;
+    bool borrow;
+    bool active; /* it has started and not ended */
+    /* The units that the channel's orders took while the quota was active, and still hold or
+     * have bought. They include public and borrowed units. */
+    int64_t used;
+    int64_t share; /* the units that the quota protects now */
+    int64_t available; /* what a new order of the channel can reserve */
+} hf_v1_quota;
+
+typedef struct hf_v1_list_quotas_response {
+    hf_verdict verdict;
+    const char *message;
+    uint32_t attempts;
+    uint64_t log_index;
+    int64_t age_ms;
+    size_t count;
+    const hf_v1_quota *const *items;
+    const char *next_page_token; /* empty on the last page; earlier pages may be short or empty */
+} hf_v1_list_quotas_response;
+
+typedef struct hf_v1_pool {
+    const char *pool;
+    size_t warehouses_count;
+    const uint32_t *warehouses;
+} hf_v1_pool;
+
+typedef struct hf_v1_list_pools_response {
+    hf_verdict verdict;
+    const char *message;
+    uint32_t attempts;
+    uint64_t log_index;
+    int64_t age_ms;
+    size_t count;
+    const hf_v1_pool *const *items;
+    const char *next_page_token;
+} hf_v1_list_pools_response;
 
 /* What became of shipped units. The rest of `shipped` is in transit. */
 typedef struct hf_v1_transfer_progress {
@@ -861,6 +925,7 @@ typedef struct hf_v1_sum_stock_request {
     const char *const *skus;
     /* The time to promise for. Required for `arriving`, `overdue`, `undated` and `promisable`. */
     int64_t promise_by_ms;
+    const char *pool; /* only the warehouses of this pool; requires ledger version 5 */
 } hf_v1_sum_stock_request;
 
 /* Returns each SKU's totals across warehouses, and the quantity available to promise. */
@@ -878,6 +943,9 @@ typedef struct hf_v1_check_stock_request {
     const uint32_t *sources; /* these three as in ReserveRequest. Require ledger version 4. */
     bool split;
     bool split_lines;
+    const char *channel; /* these three as in ReserveRequest. Require ledger version 5. */
+    const char *pool;
+    const char *near;
 } hf_v1_check_stock_request;
 
 /* Checks whether all lines are available, at one log index. */
@@ -970,6 +1038,31 @@ typedef struct hf_v1_list_warehouses_request {
 HF_API HF_MUST_CHECK hf_verdict hf_v1_list_warehouses(
     hf_client *client, const hf_v1_list_warehouses_request *request,
     const hf_call_options *options, hf_v1_list_warehouses_response **out);
+
+typedef struct hf_v1_list_quotas_request {
+    size_t size;
+    uint32_t page_size; /* in stock levels; default 100, maximum 1,000 */
+    const char *page_token;
+    const char *sku; /* empty: all SKUs */
+    uint32_t warehouse; /* 0: all warehouses */
+    const char *channel; /* empty: all channels */
+} hf_v1_list_quotas_request;
+
+/* Lists quotas, by stock level and then by priority. Requires ledger version 5. */
+HF_API HF_MUST_CHECK hf_verdict hf_v1_list_quotas(
+    hf_client *client, const hf_v1_list_quotas_request *request,
+    const hf_call_options *options, hf_v1_list_quotas_response **out);
+
+typedef struct hf_v1_list_pools_request {
+    size_t size;
+    uint32_t page_size; /* default 100, maximum 1,000 */
+    const char *page_token;
+} hf_v1_list_pools_request;
+
+/* Lists pools by name. Requires ledger version 5. */
+HF_API HF_MUST_CHECK hf_verdict hf_v1_list_pools(
+    hf_client *client, const hf_v1_list_pools_request *request,
+    const hf_call_options *options, hf_v1_list_pools_response **out);
 
 typedef struct hf_v1_get_transfer_request {
     size_t size;

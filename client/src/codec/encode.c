@@ -33,7 +33,7 @@ bool encode_check_page(uint32_t page_size, struct error *error)
            error_set(error, "page_size is %u; the maximum is %d", page_size, LIMIT_PAGE_ROWS);
 }
 
-static bool check_list(const char *name, const void *items, size_t count, struct error *error)
+bool encode_check_list(const char *name, const void *items, size_t count, struct error *error)
 {
     if (count > LIMIT_QUERY_ITEMS) {
         return error_set(error, "%zu %s; the maximum is %d", count, name, LIMIT_QUERY_ITEMS);
@@ -44,7 +44,7 @@ static bool check_list(const char *name, const void *items, size_t count, struct
 bool put_line_list(struct message *message, uint32_t number, const char *name, const hf_line *lines,
                    size_t count, struct error *error)
 {
-    if (!check_list(name, lines, count, error) || !encode_check_lines(lines, count, error)) {
+    if (!encode_check_list(name, lines, count, error) || !encode_check_lines(lines, count, error)) {
         return false;
     }
     put_lines(message, number, lines, count);
@@ -54,7 +54,7 @@ bool put_line_list(struct message *message, uint32_t number, const char *name, c
 bool put_stock_key_list(struct message *message, uint32_t number, const char *name,
                         const hf_stock_key *keys, size_t count, struct error *error)
 {
-    if (!check_list(name, keys, count, error)) {
+    if (!encode_check_list(name, keys, count, error)) {
         return false;
     }
     for (size_t i = 0; i < count; i++) {
@@ -70,7 +70,7 @@ bool put_stock_key_list(struct message *message, uint32_t number, const char *na
 bool put_text_list(struct message *message, uint32_t number, const char *name,
                    const char *const *texts, size_t count, struct error *error)
 {
-    if (!check_list(name, (const void *)texts, count, error)) {
+    if (!encode_check_list(name, (const void *)texts, count, error)) {
         return false;
     }
     for (size_t i = 0; i < count; i++) {
@@ -85,12 +85,10 @@ bool put_text_list(struct message *message, uint32_t number, const char *name,
 bool put_u32_list(struct message *message, uint32_t number, const char *name,
                   const uint32_t *values, size_t count, struct error *error)
 {
-    if (!check_list(name, values, count, error)) {
+    if (!encode_check_list(name, values, count, error)) {
         return false;
     }
-    for (size_t i = 0; i < count; i++) {
-        put_head(message, number, WIRE_VARINT, values[i]);
-    }
+    put_u32s(message, number, values, count);
     return true;
 }
 

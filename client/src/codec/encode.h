@@ -73,6 +73,7 @@ bool encode_read(struct buffer *out, const struct read_method *method, const voi
                  const hf_call_options *options, struct error *error);
 
 /* Helpers for the generated encoders. Each put_* function validates the list that it writes. */
+bool encode_check_list(const char *name, const void *items, size_t count, struct error *error);
 bool encode_check_page(uint32_t page_size, struct error *error);
 bool put_line_list(struct message *message, uint32_t number, const char *name, const hf_line *lines,
                    size_t count, struct error *error);

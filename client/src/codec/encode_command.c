@@ -40,6 +40,7 @@ enum value_type {
     VALUE_SETTINGS,
     VALUE_GRANTS, /* const hf_grant *, with grant_count */
     VALUE_LIMITS, /* const hf_call_limit *, with limit_count */
+    VALUE_LIST,   /* the count of a generated list; put_list writes the list */
 };
 
 /* The fields of a command. The columns are:
@@ -103,8 +104,15 @@ enum field {
 };
 
 /* A set of fields, with one bit for each. */
-typedef uint64_t field_set;
-_Static_assert(FIELD_COUNT <= 64, "a field set must have a bit for every field");
+__extension__ typedef unsigned __int128 field_set;
+_Static_assert(FIELD_COUNT <= 128, "a field set must have a bit for every field");
+
+/* Returns the lowest field in `set`, which must not be empty. */
+static size_t first_field(field_set set)
+{
+    uint64_t low = (uint64_t)set;
+    return (size_t)(low != 0 ? __builtin_ctzll(low) : 64 + __builtin_ctzll((uint64_t)(set >> 64)));
+}
 
 static const struct {
     const char *c_name;
@@ -193,7 +201,7 @@ static void build_schemas(void)
         schema->path = method_path(commands->fields[i].descriptor);
         for (size_t field = 0; field < FIELD_COUNT; field++) {
             uint32_t number = field_number_in(commands->fields[i].descriptor, field);
-            field_set bit = UINT64_C(1) << field;
+            field_set bit = (field_set)1 << field;
             schema->numbers[field] = number;
             if (number != 0) {
                 bool is_needed =
@@ -237,6 +245,7 @@ static const void *value_of(const hf_request *request, size_t field)
 #define IS_VALUE_SETTINGS(value) (request->setting_count > 0)
 #define IS_VALUE_GRANTS(value)   (request->grant_count > 0)
 #define IS_VALUE_LIMITS(value)   (request->limit_count > 0)
+#define IS_VALUE_LIST(value)     ((value) > 0)
 
 /* Returns the fields that are set in the request. For speed, the macro expands to one inline test
  * per field instead of a loop over the table. For example:
@@ -253,7 +262,7 @@ static field_set fields_set(const hf_request *request)
 
 static const char *first_field_name(field_set set)
 {
-    return fields[__builtin_ctzll(set)].c_name;
+    return fields[first_field(set)].c_name;
 }
 
 bool encode_check_lines(const hf_line *lines, size_t count, struct error *error)
@@ -298,6 +307,14 @@ static bool check_settings(const hf_request *request, struct error *error)
     return true;
 }
 
+static bool check_lists(const hf_request *request, struct error *error)
+{
+#define X(member, kind)                                                                            \
+    encode_check_list(#member, request->member, request->member##_count, error) &&
+    return GENERATED_LISTS(X) true;
+#undef X
+}
+
 static bool check_command(const hf_request *request, struct error *error)
 {
     const hf_command *command = &request->command;
@@ -337,7 +354,7 @@ static bool check_command(const hf_request *request, struct error *error)
     if (command->request_id != NULL && command->request_id[0] == '\0') {
         return error_set(error, "request_id is empty; pass NULL to generate one");
     }
-    return check_settings(request, error) &&
+    return check_settings(request, error) && check_lists(request, error) &&
            encode_check_lines(command->lines, command->line_count, error);
 }
 
@@ -499,6 +516,17 @@ static uint64_t optional_value(const hf_request *request, size_t field)
     }
 }
 
+static void put_list(struct message *message, uint32_t number, const hf_request *request,
+                     size_t field)
+{
+#define X(member, kind)                                                                            \
+    if (field == FIELD_##member) {                                                                 \
+        put_##kind##s(message, number, request->member, request->member##_count);                  \
+    }
+    GENERATED_LISTS(X)
+#undef X
+}
+
 static void put_field(struct message *message, uint32_t number, const hf_request *request,
                       size_t field)
 {
@@ -532,9 +560,10 @@ static void put_field(struct message *message, uint32_t number, const hf_request
         put_number(message, number, 2);
         return;
     case VALUE_SOURCES:
-        for (size_t i = 0; i < request->source_count; i++) { /* unpacked; zeros are written too */
-            put_head(message, number, WIRE_VARINT, request->sources[i]);
-        }
+        put_u32s(message, number, request->sources, request->source_count);
+        return;
+    case VALUE_LIST:
+        put_list(message, number, request, field);
         return;
     case VALUE_SETTINGS:
         put_settings(message, request);
@@ -571,8 +600,8 @@ static void put_command(struct message *message, const hf_request *request,
     const struct command_schema *schema = schema_of(command->kind);
     /* Visit the set bits from the lowest up. `set &= set - 1` clears the lowest one. */
     for (field_set set = fields_set(request); set != 0; set &= set - 1) {
-        int field = __builtin_ctzll(set);
-        put_field(message, schema->numbers[field], request, (size_t)field);
+        size_t field = first_field(set);
+        put_field(message, schema->numbers[field], request, field);
     }
     if (result != NULL) {
         put_request_id(message, result, command->request_id != NULL);

@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "holdfast/holdfast.h"
+#include "holdfast/requests.h"
 #include "rpc/protobuf_wire.h"
 
 /* The maximum size of a request. A retry may append the 3-byte field `resent`, and must then still
@@ -116,6 +117,30 @@ static inline void put_lines(struct message *message, uint32_t number, const hf_
         put_text(message, 1, lines[i].sku);
         put_number(message, 2, lines[i].warehouse);
         put_number(message, 3, (uint64_t)lines[i].quantity);
+        end_part(message, start_offset);
+    }
+}
+
+/* Writes a repeated field unpacked, including its zeros. */
+static inline void put_u32s(struct message *message, uint32_t number, const uint32_t *values,
+                            size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        put_head(message, number, WIRE_VARINT, values[i]);
+    }
+}
+
+static inline void put_purchase_limits(struct message *message, uint32_t number,
+                                       const hf_purchase_limit *limits, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        size_t start_offset = begin_part(message, number);
+        put_text(message, 1, limits[i].key);
+        put_number(message, 2, (uint64_t)limits[i].maximum);
+        if (limits[i].until_ms != 0) {
+            put_time(message, 3, limits[i].until_ms);
+        }
+        put_text(message, 4, limits[i].sku);
         end_part(message, start_offset);
     }
 }

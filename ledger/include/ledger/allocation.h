@@ -126,6 +126,11 @@ typedef bool (*ledger_pool_visit)(void *context, struct bytes name, const struct
 bool ledger_list_pools(struct ledger *ledger, struct bytes cursor, ledger_pool_visit visit,
                        void *context, struct error *error);
 
+/* Like ledger_sum_stock, but only for the warehouses of `pool`, or for all if that is NULL. */
+bool ledger_sum_pool_stock(struct ledger *ledger, struct bytes sku, const struct pool_record *pool,
+                           const struct ledger_promise_time *by, uint32_t *records_left,
+                           struct ledger_stock_sum *sum, struct error *error);
+
 /* ---- validation ---- */
 
 /* Validates the allocation fields of a command, or of the Reserve that stands for a CheckStock. The
