@@ -15,23 +15,24 @@ foreach path : [
 endforeach
 
 ledger_fixture = static_library('ledger_fixture',
-  'fixture.c', 'random_commands.c', 'script_answer.c', 'script_command.c', 'script_words.c',
+  'fixture.c', 'random_commands.c', 'script_allocation.c', 'script_answer.c', 'script_command.c', 'script_words.c',
   include_directories: [test_support, ledger_private], dependencies: [in_memory_dep, ledger_dep, cmocka])
 foreach path : [
     'audit/audit',
     'commands/admin/first_version', 'commands/admin/settings', 'commands/admin/trim_history', 'commands/admin/users',
     'commands/admin/ledger_time', 'commands/admin/version', 'commands/admin/warehouse',
+    'commands/allocation/quotas', 'commands/allocation/purchase_limits', 'commands/allocation/pools',
     'commands/batch',
     'commands/counts/count',
     'commands/orders/backorder', 'commands/orders/due', 'commands/orders/order_edits', 'commands/orders/orders',
-    'commands/orders/refusal', 'commands/orders/return_order',
+    'commands/orders/fill', 'commands/orders/refusal', 'commands/orders/return_order',
     'commands/orders/confirm', 'commands/orders/purge_cost', 'commands/orders/split_lines',
     'commands/items',
     'commands/requests',
     'commands/stock/adjustments', 'commands/stock/alarms', 'commands/stock/availability', 'commands/stock/condition',
     'commands/stock/complete_import', 'commands/stock/force', 'commands/stock/limits', 'commands/stock/net_figures',
     'commands/stock/signed_stock', 'commands/stock/withdrawal',
-    'commands/stock/observation', 'commands/stock/undo_import',
+    'commands/stock/history_notes', 'commands/stock/observation', 'commands/stock/undo_import',
     'commands/stock/policy', 'commands/stock/stock_commands',
     'commands/transfers/shipment', 'commands/transfers/transfer',
     'foresight', 'machine',

@@ -6,6 +6,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "script_allocation.h"
+
 static const char *const state_names[] = {"NONE",     "ACTIVE",  "DEDUCTED",
                                           "RELEASED", "EXPIRED", "RETURNED"};
 static const char *const op_names[HISTORY_KINDS] = {
@@ -36,6 +38,8 @@ static const char *const op_names[HISTORY_KINDS] = {
     [HISTORY_WRITE_OFF] = "WRITE_OFF",
     [HISTORY_LOST] = "LOST",
     [HISTORY_CONFIRM] = "CONFIRM",
+    [HISTORY_QUOTA] = "QUOTA",
+    [HISTORY_UNUSUAL] = "UNUSUAL",
 };
 
 static void note_added(struct text *text, int len)
@@ -321,6 +325,12 @@ static bool add_history_row(void *context, const struct history_record *row, str
         text_add(answer, "%.*s+%.*s", (int)row->actor.len, (const char *)row->actor.data,
                  (int)row->approved_by.len, (const char *)row->approved_by.data);
     }
+    if (row->op == HISTORY_UNUSUAL) {
+        text_add(answer, "%+" PRId64, row->requested);
+    }
+    if (row->metadata.len != 0) {
+        text_add(answer, "%.*s", (int)row->metadata.len, (const char *)row->metadata.data);
+    }
     if (row->op == HISTORY_REJECTED) {
         text_add(answer, "%.*s-%.*s:%+" PRId64, (int)row->asked_by.len,
                  (const char *)row->asked_by.data, (int)row->actor.len,
@@ -449,6 +459,8 @@ bool script_ask(struct fixture *fixture, const char *verb, struct words *words, 
 {
     if (strcmp(verb, "stock") == 0) {
         ask_stock(fixture, words, answer);
+    } else if (strcmp(verb, "quotas") == 0) {
+        script_ask_quotas(fixture, words, answer);
     } else if (strcmp(verb, "sum") == 0) {
         ask_sum(fixture, words, answer);
     } else if (strcmp(verb, "order") == 0) {

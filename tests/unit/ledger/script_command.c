@@ -7,6 +7,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "script_allocation.h"
+
 /* "2,1" */
 static void read_sources(struct ledger_sources *sources, const char *text)
 {
@@ -248,7 +250,8 @@ bool script_read_option(struct fixture *fixture, const struct words *words, cons
         command->resent = true;
     } else {
         return read_observation_option(fixture, words, word, command) ||
-               read_condition_option(words, word, command) || read_setting(words, word, command);
+               read_condition_option(words, word, command) || read_setting(words, word, command) ||
+               script_read_allocation_option(fixture, words, word, into);
     }
     return true;
 }
@@ -312,6 +315,10 @@ enum ledger_command_kind script_command_kind(const char *verb)
         {"complete", LEDGER_COMPLETE_IMPORT},
         {"put", LEDGER_PUT_WAREHOUSE},
         {"item", LEDGER_PUT_ITEM},
+        {"quota", LEDGER_PUT_QUOTA},
+        {"drop-quota", LEDGER_REMOVE_QUOTA},
+        {"pool", LEDGER_PUT_POOL},
+        {"drop-pool", LEDGER_REMOVE_POOL},
         {"transfer", LEDGER_TRANSFER},
         {"ship", LEDGER_SHIP_TRANSFER},
         {"receive", LEDGER_RECEIVE_TRANSFER},
@@ -350,8 +357,9 @@ void script_read_command(struct fixture *fixture, struct words *words,
         }
     }
     assert_true((rest_count >= 1) == (kind != LEDGER_CHANGE_SETTINGS));
-    if (kind == LEDGER_CHANGE_SETTINGS) {
-        /* all of it are options */
+    if (kind == LEDGER_CHANGE_SETTINGS ||
+        script_read_allocation_command(words, rest, rest_count, into)) {
+        /* no operands are left */
     } else if (kind >= LEDGER_SET_USER && kind <= LEDGER_REMOVE_TOKEN) {
         read_user_command(rest, rest_count, into);
     } else if (kind == LEDGER_SET_STOCK || kind == LEDGER_ADJUST_STOCK ||
@@ -393,7 +401,9 @@ void script_read_command(struct fixture *fixture, struct words *words,
         command->order_id = bytes_of_string(rest[0]);
         read_lines(words, rest + 1, rest_count - 1, into);
     }
-    if (!into->no_id && command->request_id.len == 0 && ledger_command_needs_request_id(command)) {
+    bool needs_id = ledger_command_needs_request_id(command) || command->fill != LEDGER_FILL_ALL ||
+                    command->pool.len != 0;
+    if (!into->no_id && command->request_id.len == 0 && needs_id) {
         snprintf(into->request_id, sizeof into->request_id, "auto-%" PRIu64,
                  ++fixture->request_count);
         command->request_id = bytes_of_string(into->request_id);

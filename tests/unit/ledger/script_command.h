@@ -12,6 +12,7 @@ struct script_command {
     struct ledger_line lines[32];
     char request_id[32];
     uint8_t grants[512];
+    uint8_t list[2048]; /* its purchase limits, or the warehouses of a pool */
     char token_hash[TOKEN_HASH_DIGITS + 1];
     bool no_id;
     bool no_reason;

@@ -323,6 +323,8 @@ static void give_value(struct ledger_command *command, unsigned number)
         return;
     case FIELD_ID:
     case FIELD_TEXT:
+    case FIELD_PURCHASE_LIMITS:
+    case FIELD_WAREHOUSES:
         *(struct bytes *)value = bytes_of_string(field->name);
         return;
     case FIELD_WAREHOUSE:

@@ -94,7 +94,7 @@ static struct hash128 records_of(const struct fixture *fixture)
 {
     static const enum ledger_kind kinds[] = {
         LEDGER_KIND_STOCK, LEDGER_KIND_ORDER, LEDGER_KIND_HISTORY, LEDGER_KIND_WAREHOUSE,
-        LEDGER_KIND_ITEM,  LEDGER_KIND_COUNT, LEDGER_KIND_USER};
+        LEDGER_KIND_ITEM,  LEDGER_KIND_COUNT, LEDGER_KIND_USER,    LEDGER_KIND_POOL};
     struct ledger_store store = memory_store_interface(fixture->store);
     struct hash128 sum = {0};
     struct error error;

@@ -1,0 +1,75 @@
+/* test_fill.c - partial orders. */
+#include "fixture.h"
+
+static const struct fixture_case cases[] = {
+    {"fill=lines grants the lines that are completely available, and drops the rest",
+     "set A 10 => OK 10/0 v1\n"
+     "set B 10 => OK 10/0 v1\n"
+     "reserve o A=11 B=2 C=1 fill=lines => OK ACTIVE placed B=2\n"
+     "order o => ACTIVE B=2:0/0/0\n"
+     "stock A => 10/0 v1\n"},
+    {"fill=units grants as many units as possible",
+     "set A 10 => OK 10/0 v1\n"
+     "set B 10 => OK 10/0 v1\n"
+     "sell o A=11 B=2 C=1 fill=units => OK DEDUCTED placed A=10 B=2\n"
+     "order o => DEDUCTED A=10:10/0/0 B=2:2/0/0\n"},
+    {"an order of which nothing is available is refused",
+     "set A 10 => OK 10/0 v1\n"
+     "reserve o A=11 C=1 fill=lines => INSUFFICIENT_STOCK | A 11>10 INSUFFICIENT_STOCK | C 1>0 "
+     "SKU_NOT_FOUND\n"
+     "order o => absent\n"},
+    {"a retry replays the first grant, and never tops it up",
+     "set A 10 => OK 10/0 v1\n"
+     "reserve o A=12 fill=units id=r => OK ACTIVE placed A=10\n"
+     "adjust A +5 => OK 15/10 v2\n"
+     "reserve o A=12 fill=units id=r => OK replayed ACTIVE placed A=10\n"
+     "reserve o A=12 fill=units id=s => ORDER_CONFLICT ACTIVE | A 12>10 ORDER_CONFLICT\n"
+     "stock A => 15/10 v2\n"},
+    {"the grant respects quotas and purchase limits",
+     "set A 10 => OK 10/0 v1\n"
+     "set B 10 => OK 10/0 v1\n"
+     "quota A 9 channel=app => OK 10/0 v1\n"
+     "reserve o A=5 B=5 fill=units limit=ann:4:1d => OK ACTIVE placed A=1 B=3\n"
+     "reserve p B=1 fill=units limit=ann:4:1d => LIMIT_EXCEEDED | B 1>0 LIMIT_EXCEEDED\n"},
+    {"a line that is reduced twice gets the smaller quantity",
+     "set A 10 => OK 10/0 v1\n"
+     "reserve o A=12 fill=units limit=ann:4:1d => OK ACTIVE placed A=4\n"},
+    {"a line that is dropped uses none of a limit",
+     "set A 10 => OK 10/0 v1\n"
+     "set B 10 => OK 10/0 v1\n"
+     "reserve o A=11 B=4 fill=lines limit=ann:12:1d => OK ACTIVE placed B=4\n"},
+    {"a partial order can replace a cart, but cannot sell its missing units",
+     "set A 10 => OK 10/0 v1\n"
+     "reserve cart A=8 => OK ACTIVE\n"
+     "set A 5 force => OK 5/8 v2\n"
+     "sell o A=9 fill=units replaces=cart => OK DEDUCTED placed A=5\n"},
+    {"with several sources, fill takes from all of them",
+     "set A@1 2 => OK 2/0 v1\n"
+     "set A@2 3 => OK 3/0 v1\n"
+     "set A@3 4 => OK 4/0 v1\n"
+     "set B@2 1 => OK 1/0 v1\n"
+     "reserve o A=4 B=1 C=1 sources=1,2,3 fill=lines => OK ACTIVE placed A@3=4 B@2=1\n"
+     "reserve p A=9 sources=1,2,3 fill=units => OK ACTIVE placed A=2 A@2=3\n"},
+    {"a divided line is granted completely or not at all",
+     "set A@1 2 => OK 2/0 v1\n"
+     "set A@2 3 => OK 3/0 v1\n"
+     "set A@3 4 => OK 4/0 v1\n"
+     "set B 1 => OK 1/0 v1\n"
+     "reserve o A=10 B=1 sources=1,2,3 split-lines fill=lines => OK ACTIVE placed B=1\n"},
+    {"fill excludes backorders, edits, force, past times and atomic batches, and needs a request "
+     "id",
+     "set A 10 => OK 10/0 v1\n"
+     "reserve o A=1 fill=units backorder => MALFORMED_COMMAND\n"
+     "reserve o A=1 fill=units set => MALFORMED_COMMAND\n"
+     "reserve o A=1 fill=lines add => MALFORMED_COMMAND\n"
+     "sell o A=1 fill=units force => MALFORMED_COMMAND\n"
+     "sell o A=1 fill=units occurred=-1h => MALFORMED_COMMAND\n"
+     "sell o A=1 fill=units no-id => MALFORMED_COMMAND\n"
+     "& sell o A=1 fill=units no-id => MALFORMED_COMMAND\n"
+     "batch\n"},
+};
+
+int main(void)
+{
+    return fixture_run_cases("fill", cases, sizeof cases / sizeof cases[0], NULL, 0);
+}

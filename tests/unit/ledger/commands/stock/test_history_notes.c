@@ -1,0 +1,51 @@
+/* test_history_notes.c - the UNUSUAL event, and the metadata of history rows. */
+#include "fixture.h"
+
+static const struct fixture_case cases[] = {
+    {"a change is unusual only above both thresholds, and is never blocked",
+     "settings unusual_units=10 unusual_percent=50 => OK\n"
+     "set A 100 => OK 100/0 v1\n"
+     "adjust A -50 => OK 50/0 v2\n"
+     "adjust A -26 => OK 24/0 v3\n"
+     "set A 14 => OK 14/0 v4\n"
+     "set A 4 => OK 4/0 v5\n"
+     "set A 15 => OK 15/0 v6\n"
+     "history A => SET(100,0) ADJUST(50,0) ADJUST(24,0) UNUSUAL(24,0)-26 SET(14,0) SET(4,0) "
+     "SET(15,0) UNUSUAL(15,0)+11\n"},
+    {"sales, returns and transfers are not unusual, but a write-off is",
+     "settings unusual_units=10 unusual_percent=50 => OK\n"
+     "set A 100 => OK 100/0 v1\n"
+     "sell o A=90 => OK DEDUCTED\n"
+     "return o => OK RETURNED\n"
+     "transfer 2 A=60 => OK\n"
+     "mark A 30 from=sellable discard => OK 10/0 v5\n"
+     "history A => SET(100,0) DEDUCT(10,0) RETURN(100,0) OUT(40,0) WRITE_OFF(10,0) "
+     "UNUSUAL(10,0)-30\n"},
+    {"an undo is unusual, and the offset of a late sale is not",
+     "settings unusual_units=10 unusual_percent=50 => OK\n"
+     "set A 100 as-of=-1h => OK 100/0 v1\n"
+     "sell o A=90 occurred=-2h => OK DEDUCTED\n"
+     "set A 5 import=i => OK existed 5/0 v4\n"
+     "undo i => OK restored=1 skipped=0\n"
+     "history A => SET(100,0) CORRECTION(190,0) DEDUCT(100,0) SET(5,0) UNUSUAL(5,0)-95 "
+     "CORRECTION(100,0) UNUSUAL(100,0)+95\n"},
+    {"without the setting nothing is unusual", "set A 1 => OK 1/0 v1\n"
+                                               "set A 1000000 => OK 1000000/0 v2\n"
+                                               "history A => SET(1,0) SET(1000000,0)\n"},
+    {"metadata is stored in the command's rows, and does not identify a retry",
+     "set A 10 => OK 10/0 v1\n"
+     "sell o A=1 id=r metadata={\"till\":3} => OK DEDUCTED\n"
+     "sell o A=1 id=r metadata={\"till\":4} => OK replayed DEDUCTED\n"
+     "history A => SET(10,0) DEDUCT(9,0){\"till\":3}\n"},
+    {"an approved adjustment keeps the metadata of its request",
+     "set A 10 => OK 10/0 v1\n"
+     "settings largest_adjustment=1 larger_adjustments_wait=1 => OK\n"
+     "adjust A -5 actor=tom metadata={\"case\":7} => AWAITS_APPROVAL #1 10/0 v1\n"
+     "approve 1 actor=mia => OK 5/0 v2\n"
+     "history A => SET(10,0) ADJUST(5,0)tom+mia{\"case\":7}\n"},
+};
+
+int main(void)
+{
+    return fixture_run_cases("history_notes", cases, sizeof cases / sizeof cases[0], NULL, 0);
+}
