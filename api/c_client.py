@@ -27,6 +27,13 @@ WIDTH = 100
 PADDED_REQUESTS = {"GetReportRequest"}
 
 Declaration = tuple[str, str, str]  # name, type, comment
+# The released hf_grant cannot grow, so hf_request has Grant.channel in an array of its own.
+GRANT_CHANNELS: Declaration = (
+    "grant_channels",
+    "const char *const *",
+    'SetUser: NULL, or for each grant the sales channel to which it is limited, and NULL or "" for none. Requires '
+    "ledger version 5.",
+)
 
 
 def commented(code: str, comment: str, indent: str = "") -> str:
@@ -75,7 +82,7 @@ def request(header: str, messages: Messages) -> Iterator[str]:
         for member, commands in messages.request_members().values()
         for name, c_type, comment in member.declarations()
     ]
-    yield member_lines(header, "hf_request", declarations)
+    yield member_lines(header, "hf_request", [*declarations, GRANT_CHANNELS])
 
 
 def replies(header: str, messages: Messages) -> Iterator[str]:

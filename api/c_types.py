@@ -34,6 +34,8 @@ RELEASED_ENUMS = {
 }
 # Requests hold plain arrays of these hand-written structs, which therefore cannot grow.
 INPUTS = {"Line": "hf_line", "PurchaseLimit": "hf_purchase_limit", "StockKey": "hf_stock_key"}
+# The element types of the lists that encode_command.c can write.
+REQUEST_LISTS = {"uint32_t", "hf_purchase_limit"}
 # Every response begins with these, as the released ones do.
 RESPONSE_HEAD = {
     "verdict": "hf_verdict",
@@ -185,7 +187,8 @@ class Messages:
                 if member.field.name not in known:
                     first, commands = found.setdefault(member.field.name, (member, []))
                     commands.append(method.name)
-                    if (member.message and not member.is_list) or first.element_type != member.element_type:
+                    can_hold = member.element_type in REQUEST_LISTS if member.is_list else not member.message
+                    if not can_hold or first.element_type != member.element_type:
                         raise SystemExit(f"{method.request.name}.{member.field.name}: hf_request cannot hold this type")
         return found
 

@@ -27,6 +27,7 @@ PROMISE = ("arriving", "overdue", "undated", "promisable")
 OMITTED_UNLESS = {
     "HistoryRow.available": f"{ALERT} || value->op == HF_OP_RESERVE_FAILED",
     "CheckStockResponse.placed_lines": "false",
+    "Grant.channel": "false",
     "Order.replaced_by": "false",
     "HistoryRow.low_stock_threshold": f"{ALERT} || {POLICY}",
     "HistoryRow.safety_stock": f"{ALERT} || {POLICY}",

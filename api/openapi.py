@@ -140,8 +140,8 @@ class Document:
     def _verdicts(self, method: MethodDescriptorProto) -> list[facts.Answer]:
         """Those that an answer to this method may have: a command's as ledger/verdict_cases.md has them, a read's as its reply's comment names them."""
         reply = method.output_type.removeprefix(".")
-        if reply == "holdfast.v1.CommandResult":
-            names = self.cases.get(method.name, set()) | self.cases["Every command"]
+        if method.name in self.cases:
+            names = self.cases[method.name] | self.cases["Every command"]
         elif any(field.name == "verdict" for field in self.api.messages[reply].field):
             names = set(re.findall(r"\w+", self.api.words[f"{reply}.verdict"]))
             if "OK" not in names:

@@ -21,6 +21,7 @@ node_sources = files(
   'access/login.c',
   'access/needs.c',
   'access/scope.c',
+  'access/scope_channels.c',
   'access/scope_commands.c',
   'access/scope_reads.c',
   'access/scope_warehouses.c',

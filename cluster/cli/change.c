@@ -146,7 +146,7 @@ static void append_effect(struct buffer *line, const hf_request *request, const 
         buffer_printf(line, ", ");
         append_name(line, bytes_of_string(request->user));
         buffer_printf(line, " has roles: ");
-        append_grants(line, request->grants, request->grant_count);
+        append_grants(line, request->grants, request->grant_channels, request->grant_count);
         if (request->limit_count > 0) {
             buffer_printf(line, "; limits: ");
             append_limits(line, request->limits, request->limit_count);

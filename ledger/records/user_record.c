@@ -1,7 +1,7 @@
 /*
  * user_record.c - validates, encodes and decodes grants, call limits, users and tokens.
  *
- *   grant   role u8, warehouse u32, sku_prefix
+ *   grant   role u8, warehouse u32, sku_prefix, and if the role has the bit HAS_CHANNEL: channel
  *   limit   per_second, burst, at_once u32, method
  *   user    created, updated i64, actor, remark
  *           grant count u8, byte length of the grants u16, the grants
@@ -21,6 +21,22 @@
 
 /* ---- grants ---- */
 
+enum { HAS_CHANNEL = 0x80 };
+
+static bool check_channel(const struct ledger_grant *grant, struct error *error)
+{
+    if (grant->channel.len == 0) {
+        return true;
+    }
+    if (grant->role != LEDGER_ROLE_SELL && grant->role != LEDGER_ROLE_RECORD) {
+        return error_set(error, "only the roles SELL and RECORD can be limited to a channel; omit "
+                                "channel");
+    }
+    return (grant->channel.len <= LIMIT_CHANNEL_BYTES && bytes_is_text(grant->channel)) ||
+           error_set(error, "channel must be at most %d bytes of UTF-8 without NUL",
+                     LIMIT_CHANNEL_BYTES);
+}
+
 bool ledger_grant_check(const struct ledger_grant *grant, struct error *error)
 {
     if (grant->role < LEDGER_ROLE_READ || grant->role > LEDGER_ROLE_RECORD) {
@@ -32,21 +48,30 @@ bool ledger_grant_check(const struct ledger_grant *grant, struct error *error)
         return error_set(error, "the %s role cannot be restricted; omit sku_prefix and warehouse",
                          grant->role == LEDGER_ROLE_ADMIN ? "ADMIN" : "BACKUP");
     }
-    return ledger_text_check("sku_prefix", grant->sku_prefix, error);
+    return ledger_text_check("sku_prefix", grant->sku_prefix, error) && check_channel(grant, error);
 }
 
 void ledger_grant_write(struct buffer *out, const struct ledger_grant *grant)
 {
-    write_u8(out, (uint8_t)grant->role);
+    bool has_channel = grant->channel.len != 0;
+    write_u8(out, (uint8_t)(grant->role | (has_channel ? HAS_CHANNEL : 0)));
     write_u32(out, grant->warehouse);
     write_bytes16(out, grant->sku_prefix);
+    if (has_channel) {
+        write_bytes16(out, grant->channel);
+    }
 }
 
 static struct ledger_grant read_grant(struct reader *in)
 {
-    struct ledger_grant grant = {.role = (enum ledger_role)read_u8(in)};
+    uint8_t head = read_u8(in);
+    struct ledger_grant grant = {.role = (enum ledger_role)(head & ~HAS_CHANNEL)};
     grant.warehouse = read_u32(in);
     grant.sku_prefix = read_bytes16(in);
+    if ((head & HAS_CHANNEL) != 0) {
+        grant.channel = read_bytes16(in);
+        in->failed = in->failed || grant.channel.len == 0;
+    }
     return grant;
 }
 
@@ -65,11 +90,14 @@ unsigned ledger_grants_since(const struct ledger_grants *grants)
     struct reader in = reader_of(grants->encoded);
     unsigned since = 0;
     for (uint32_t i = 0; i < grants->count; i++) {
-        enum ledger_role role = read_grant(&in).role;
-        if (role == LEDGER_ROLE_RECORD) {
+        const struct ledger_grant grant = read_grant(&in);
+        if (grant.channel.len != 0) {
+            return LEDGER_VERSION_GRANT_CHANNEL;
+        }
+        if (grant.role == LEDGER_ROLE_RECORD) {
             return LEDGER_VERSION_RECORD_ROLE;
         }
-        if (role == LEDGER_ROLE_BACKUP) {
+        if (grant.role == LEDGER_ROLE_BACKUP) {
             since = LEDGER_VERSION_BACKUP_ROLE;
         }
     }

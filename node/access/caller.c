@@ -36,25 +36,46 @@ static unsigned needs_of(enum access_need role)
     }
 }
 
-void caller_grant(struct caller *caller, enum access_need role, struct bytes sku_prefix,
-                  uint32_t warehouse)
+static struct caller_channel channel_of(struct bytes name)
 {
+    struct caller_channel channel = {.len = (uint8_t)name.len};
+    assert(name.len <= sizeof channel.name);
+    if (name.len != 0) {
+        memcpy(channel.name, name.data, name.len);
+    }
+    return channel;
+}
+
+void caller_grant_in_channel(struct caller *caller, enum access_need role, struct bytes sku_prefix,
+                             uint32_t warehouse, struct bytes channel)
+{
+    bool is_in_effect =
+        channel.len == 0 || bytes_equal(channel, caller_channel_name(&caller->channel));
     bool is_unscoped = sku_prefix.len == 0 && warehouse == 0;
-    if ((role == NEED_ADMIN || role == NEED_BACKUP) && !is_unscoped) {
+    if ((role == NEED_ADMIN || role == NEED_BACKUP) && (!is_unscoped || channel.len != 0)) {
         return; /* these roles apply to the whole cluster and cannot be scoped */
     }
     struct caller_grant grant = {
-        .needs = needs_of(role),
+        .needs = needs_of(is_in_effect ? role : NEED_READ),
         .prefix = caller->sku_prefixes.len,
         .prefix_len = sku_prefix.len,
         .warehouse = warehouse,
+        .role = role,
+        .channel = channel_of(channel),
     };
     buffer_append_bytes(&caller->sku_prefixes, sku_prefix);
     caller->grants =
         memory_realloc(caller->grants, (caller->grant_count + 1) * sizeof *caller->grants);
     caller->grants[caller->grant_count++] = grant;
-    caller->needs |= grant.needs;
+    caller->needs |= needs_of(role);
     caller->unscoped_needs |= is_unscoped ? grant.needs : 0;
+    caller->has_channel_grants |= channel.len != 0;
+}
+
+void caller_grant(struct caller *caller, enum access_need role, struct bytes sku_prefix,
+                  uint32_t warehouse)
+{
+    caller_grant_in_channel(caller, role, sku_prefix, warehouse, bytes_of(NULL, 0));
 }
 
 void caller_release(void *context)
@@ -74,6 +95,31 @@ void caller_release(void *context)
 static struct bytes prefix_of(const struct caller *caller, const struct caller_grant *grant)
 {
     return bytes_of(caller->sku_prefixes.data + grant->prefix, grant->prefix_len);
+}
+
+static bool has_channel(const struct caller *caller, struct bytes channel)
+{
+    for (size_t i = 0; i < caller->grant_count; i++) {
+        if (bytes_equal(caller_channel_name(&caller->grants[i].channel), channel)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct caller *caller_in_channel(const struct caller *caller, struct bytes channel)
+{
+    if (channel.len == 0 || !has_channel(caller, channel)) {
+        return NULL;
+    }
+    struct caller *copy = caller_new(bytes_of_string(caller->name));
+    copy->channel = channel_of(channel);
+    for (size_t i = 0; i < caller->grant_count; i++) {
+        const struct caller_grant *grant = &caller->grants[i];
+        caller_grant_in_channel(copy, grant->role, prefix_of(caller, grant), grant->warehouse,
+                                caller_channel_name(&grant->channel));
+    }
+    return copy;
 }
 
 bool caller_may_touch(const struct caller *caller, enum access_need need, struct bytes sku,
@@ -123,6 +169,10 @@ bool caller_may_touch_anywhere(const struct caller *caller, enum access_need nee
 bool caller_covers(const struct caller *caller, enum access_need need, const struct caller *other,
                    enum access_need other_need)
 {
+    if (caller->channel.len != 0 &&
+        !bytes_equal(caller_channel_name(&caller->channel), caller_channel_name(&other->channel))) {
+        return false;
+    }
     for (size_t i = 0; i < other->grant_count; i++) {
         const struct caller_grant *grant = &other->grants[i];
         if ((grant->needs & BIT(other_need)) != 0 &&
@@ -164,24 +214,16 @@ void caller_narrow(const struct caller *caller, enum access_need need, struct by
     }
 }
 
-static const char *role_of(const struct caller_grant *grant)
-{
-    static const enum access_need strongest_first[] = {NEED_ADMIN, NEED_BACKUP, NEED_STOCK,
-                                                       NEED_RECORD, NEED_SELL};
-    for (size_t i = 0; i < sizeof strongest_first / sizeof strongest_first[0]; i++) {
-        if ((grant->needs & BIT(strongest_first[i])) != 0) {
-            return access_need_name(strongest_first[i]);
-        }
-    }
-    return access_need_name(NEED_READ);
-}
-
 void caller_describe(const struct caller *caller, struct buffer *out)
 {
     for (size_t i = 0; i < caller->grant_count; i++) {
         const struct caller_grant *grant = &caller->grants[i];
         struct bytes prefix = prefix_of(caller, grant);
-        buffer_printf(out, "%s%s", i > 0 ? ", " : "", role_of(grant));
+        buffer_printf(out, "%s%s", i > 0 ? ", " : "", access_need_name(grant->role));
+        if (grant->channel.len > 0) {
+            buffer_printf(out, " for channel '%.*s'", (int)grant->channel.len,
+                          (const char *)grant->channel.name);
+        }
         if (prefix.len > 0) {
             buffer_printf(out, " for SKU prefix '%.*s'", bytes_shown_len(prefix, 40),
                           (const char *)prefix.data);

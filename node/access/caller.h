@@ -2,6 +2,9 @@
  * caller.h - an authenticated caller, which has a name and a list of grants. A grant gives a role
  * for all stock levels, or only for a SKU prefix or a warehouse.
  *
+ * A grant that is limited to a sales channel allows only reading, except in the copy of the caller
+ * that caller_in_channel makes for a command on that channel's orders.
+ *
  * A caller is built once, and is then immutable and shared by all its calls.
  * Ownership: reference-counted. Threads: any thread may read a caller, but only the event loop
  * counts references.
@@ -13,11 +16,23 @@
 #include "base/limits.h"
 #include "needs.h"
 
+struct caller_channel {
+    uint8_t len; /* 0 means no channel */
+    uint8_t name[LIMIT_CHANNEL_BYTES];
+};
+
+static inline struct bytes caller_channel_name(const struct caller_channel *channel)
+{
+    return bytes_of(channel->name, channel->len);
+}
+
 struct caller_grant {
     unsigned needs; /* bit set of the access_need values that the grant satisfies */
     size_t prefix;  /* offset of the SKU prefix in the caller's `sku_prefixes` */
     size_t prefix_len;
     uint32_t warehouse; /* 0 means all warehouses */
+    enum access_need role;
+    struct caller_channel channel;
 };
 
 struct caller {
@@ -30,6 +45,8 @@ struct caller {
     struct caller_grant *grants;
     size_t grant_count;
     struct buffer sku_prefixes;
+    bool has_channel_grants;
+    struct caller_channel channel; /* set only by caller_in_channel */
 };
 
 /* Creates a caller with one reference and no grants. A name that is too long is truncated. */
@@ -38,6 +55,13 @@ struct caller *caller_new(struct bytes name);
  * allows reading. An admin or backup grant is ignored if it has a SKU prefix or a warehouse. */
 void caller_grant(struct caller *caller, enum access_need role, struct bytes sku_prefix,
                   uint32_t warehouse);
+/* Like caller_grant, but only for the orders of `channel`, unless that is empty. */
+void caller_grant_in_channel(struct caller *caller, enum access_need role, struct bytes sku_prefix,
+                             uint32_t warehouse, struct bytes channel);
+
+/* Returns a new caller, with one reference, in which the grants for `channel` are in effect.
+ * Returns NULL if the caller has no such grant. */
+struct caller *caller_in_channel(const struct caller *caller, struct bytes channel);
 
 static inline struct caller *caller_retain(struct caller *caller)
 {
@@ -47,7 +71,7 @@ static inline struct caller *caller_retain(struct caller *caller)
 
 void caller_release(void *caller); /* drops a reference; accepts NULL */
 
-/* Returns true if the caller has the permission for at least some stock levels. */
+/* Returns true if the caller has the permission for at least some stock levels or channels. */
 static inline bool caller_may(const struct caller *caller, enum access_need need)
 {
     return (caller->needs & 1u << need) != 0;
@@ -70,7 +94,8 @@ bool caller_may_touch_some(const struct caller *caller, enum access_need need, s
 /* Returns true if the caller has the permission for the SKU in at least one warehouse. */
 bool caller_may_touch_anywhere(const struct caller *caller, enum access_need need,
                                struct bytes sku);
-/* Returns true if `caller` has `need` for every stock level for which `other` has `other_need`. */
+/* Returns true if `caller` has `need` for every stock level for which `other` has `other_need`.
+ * A result of caller_in_channel covers only another one for the same channel. */
 bool caller_covers(const struct caller *caller, enum access_need need, const struct caller *other,
                    enum access_need other_need);
 /* Narrows a list's filter (SKU prefix and warehouse) to what the caller's grants can cover, so that

@@ -3,7 +3,8 @@
  *
  * A document is an order, transfer, count or import. One command "relies" on a document if it was
  * authorized for the stock levels that the document has now. Another "extends" it if it may add
- * stock levels. The two conflict if the added levels could be outside the first caller's scope.
+ * stock levels. The two conflict if the added levels could be outside the first caller's scope,
+ * or if the first caller acts for a channel and the order could be created in another.
  *
  * A document is identified by a hash. A collision is harmless, because it only causes a retry.
  */
@@ -59,7 +60,8 @@ static bool is_duplicate(const struct claim_bucket *bucket, const struct claim *
 {
     for (const struct claim *other = LIST_FIRST(bucket);
          other != NULL && other->call == claim->call; other = LIST_NEXT(other, in_bucket)) {
-        if (other->document == claim->document && other->need == claim->need) {
+        if (other->document == claim->document && other->need == claim->need &&
+            other->caller == claim->caller) {
             return true;
         }
     }

@@ -4,7 +4,8 @@
  * A document is an order, transfer, count or import. If a caller's rights are limited to some SKUs
  * or warehouses, a command such as a Deduct without lines is authorized against the stock levels
  * that its document has at that moment. But another command may be executed first, and add stock
- * levels to the document.
+ * levels to the document. Likewise, an order that does not exist yet may be created in a channel
+ * for which the caller has no role.
  *
  * The leader therefore keeps a claim for each command in flight that relies on a document or can
  * extend one. It refuses a command whose claim conflicts with an earlier one. The client retries

@@ -99,6 +99,14 @@ enum scope_answer scope_command(const struct caller *caller, enum access_need ne
                                 struct ledger *ledger, const struct ledger_command *command,
                                 struct error *error);
 
+/* ---- scope_channels.c ---- */
+
+/* Sets *in_channel to the caller with its grants for the channel of an order command in effect
+ * (caller_in_channel). Sets it to NULL if no such grant applies, or none is needed. */
+enum scope_answer scope_enter_channel(struct scope_call *call, enum access_need need,
+                                      const struct ledger_command *command,
+                                      struct caller **in_channel, struct error *error);
+
 /* ---- scope_warehouses.c ---- */
 
 /* An order command can create a stock level, and with it a new warehouse. Refuses that unless the

@@ -127,6 +127,8 @@ static enum scope_answer claim_extension(const struct scope_check *scope_check)
         return command->mode == LEDGER_RESERVE_WHOLE
                    ? claim_creation(scope_check, CLAIM_NEW_ORDER, command->order_id)
                    : claim(scope_check, CLAIM_EXTENDS, CLAIM_ORDER, command->order_id);
+    case LEDGER_DEDUCT_NOW:
+        return claim_creation(scope_check, CLAIM_NEW_ORDER, command->order_id);
     case LEDGER_RETURN_ORDER:
         return command->hold_again.len == 0
                    ? SCOPE_WITHIN
@@ -159,6 +161,9 @@ static enum scope_answer check_stock(const struct scope_check *scope_check, stru
 static enum scope_answer check_warehouse_exists(const struct scope_check *scope_check,
                                                 struct bytes sku, uint32_t warehouse)
 {
+    if (warehouse == 0) {
+        return SCOPE_WITHIN; /* a pool, whose warehouses a user with the role `stock` has chosen */
+    }
     return scope_existing_warehouse(scope_check->call, sku, warehouse, scope_check->error);
 }
 
@@ -229,8 +234,8 @@ static enum scope_answer check_order(const struct scope_check *scope_check, stru
 
 /* Checks a command that creates an order or changes an existing one. An edit also needs access to
  * all lines that the order already has. Otherwise it could add a line that the order's owner may
- * not access, which would lock the owner out. `confirm` needs the same access, because it confirms
- * those lines. */
+ * not access, which would lock the owner out. `confirm` and purchase limits need the same access,
+ * because they apply to those lines. */
 static enum scope_answer authorize_new_order(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;
@@ -239,7 +244,8 @@ static enum scope_answer authorize_new_order(const struct scope_check *scope_che
         answer = check_order(scope_check, command->replaces, true);
     }
     bool is_edit = command->mode != LEDGER_RESERVE_WHOLE && !PLANTED(EDIT_LOCKS_OWNER);
-    return answer == SCOPE_WITHIN && (is_edit || command->confirm)
+    bool affects_all_lines = is_edit || command->confirm || command->purchase_limits.len != 0;
+    return answer == SCOPE_WITHIN && affects_all_lines
                ? check_order(scope_check, command->order_id, false)
                : answer;
 }
@@ -650,8 +656,8 @@ static enum scope_answer apply_rule(const struct scope_check *scope_check)
     return has_rule ? rules[kind](scope_check) : authorize_all(scope_check);
 }
 
-enum scope_answer scope_authorize(struct scope_call *call, enum access_need need,
-                                  struct ledger_command *command, struct error *error)
+static enum scope_answer authorize(struct scope_call *call, enum access_need need,
+                                   struct ledger_command *command, struct error *error)
 {
     const struct scope_check scope_check = {call, need, command, error};
     enum scope_answer answer = apply_rule(&scope_check);
@@ -667,6 +673,68 @@ enum scope_answer scope_authorize(struct scope_call *call, enum access_need need
         answer = claim_approval(&scope_check);
     }
     return answer == SCOPE_WITHIN ? claim_extension(&scope_check) : answer;
+}
+
+/* Keeps commands in flight from creating the order in another channel. An edit can create it too.
+ */
+static enum scope_answer rely_on_channel(const struct scope_check *scope_check,
+                                         enum scope_answer answer, struct bytes order_id)
+{
+    if (order_id.len == 0) {
+        return answer;
+    }
+    answer = rely_on(scope_check, answer, CLAIM_NEW_ORDER, order_id);
+    return rely_on(scope_check, answer, CLAIM_ORDER, order_id);
+}
+
+/* Authorizes a command for `in_channel` in place of the call's caller. What is known about a
+ * document holds for only one of the two. */
+static enum scope_answer authorize_in_channel(struct scope_call *call, struct caller *in_channel,
+                                              enum access_need need, struct ledger_command *command,
+                                              struct error *error)
+{
+    const struct scope_check scope_check = {call, need, command, error};
+    const struct caller *caller = call->caller;
+    struct caller *claimant = call->claims.caller;
+    call->caller = in_channel;
+    call->claims.caller = in_channel;
+    call->known_document.needs = 0;
+
+    enum scope_answer answer = authorize(call, need, command, error);
+    answer = rely_on_channel(&scope_check, answer, command->order_id);
+    answer = rely_on_channel(&scope_check, answer, command->replaces);
+
+    call->caller = caller;
+    call->claims.caller = claimant;
+    call->known_document.needs = 0;
+    return answer;
+}
+
+enum scope_answer scope_authorize(struct scope_call *call, enum access_need need,
+                                  struct ledger_command *command, struct error *error)
+{
+    if (!call->caller->has_channel_grants || command->order_id.len == 0) {
+        return authorize(call, need, command, error);
+    }
+    struct caller *in_channel;
+    enum scope_answer answer = scope_enter_channel(call, need, command, &in_channel, error);
+    if (answer != SCOPE_WITHIN) {
+        return answer;
+    }
+    if (in_channel != NULL) {
+        answer = authorize_in_channel(call, in_channel, need, command, error);
+        caller_release(in_channel);
+        return answer;
+    }
+    answer = authorize(call, need, command, error);
+    if (answer == SCOPE_OUTSIDE) {
+        const struct error why = *error;
+        error_set(error,
+                  "%.380s. A role for a channel covers only that channel's orders, and a new order "
+                  "must set `channel`",
+                  why.text);
+    }
+    return answer;
 }
 
 enum scope_answer scope_command(const struct caller *caller, enum access_need need,

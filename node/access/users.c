@@ -51,7 +51,8 @@ static bool grant(void *context, struct bytes name, struct caller *to)
         return false;
     }
     for (uint32_t i = 0; found && i < user.grants.count; i++) {
-        caller_grant(to, role_of(grants[i].role), grants[i].sku_prefix, grants[i].warehouse);
+        caller_grant_in_channel(to, role_of(grants[i].role), grants[i].sku_prefix,
+                                grants[i].warehouse, grants[i].channel);
     }
     return found;
 }

@@ -26,6 +26,10 @@ static void append_grants(struct buffer *line, const struct ledger_grants *grant
     for (uint32_t i = 0; i < count; i++) {
         buffer_printf(line, "%s", i > 0 ? ", " : "");
         append_role(line, decoded[i].role);
+        if (decoded[i].channel.len > 0) {
+            buffer_printf(line, " for channel %.*s", (int)decoded[i].channel.len,
+                          (const char *)decoded[i].channel.data);
+        }
         if (decoded[i].warehouse != 0) {
             buffer_printf(line, " in warehouse %" PRIu32, decoded[i].warehouse);
         }

@@ -192,8 +192,11 @@ static bool read_grant_field(void *context, struct message_reading *reading,
     case 2:
         grant->sku_prefix = part;
         return true;
-    default:
+    case 3:
         grant->warehouse = (uint32_t)value;
+        return true;
+    default:
+        grant->channel = part;
         return true;
     }
 }

@@ -15,6 +15,7 @@ static void add_grants(struct arena *arena, const struct user_record *user,
         grant->role = (Holdfast__V1__Grant__Role)grants[i].role;
         grant->sku_prefix = copy_text(arena, grants[i].sku_prefix);
         grant->warehouse = grants[i].warehouse;
+        grant->channel = copy_text(arena, grants[i].channel);
         message->grants[i] = grant;
     }
 }

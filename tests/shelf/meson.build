@@ -11,7 +11,7 @@ shelf_lib = static_library('shelf', shelf_sources, include_directories: shelf_in
 
 # The part of the node's authorization that needs no node. It is compiled with and without planted bugs, like main.c.
 shelf_main = [files('main.c', '../../node/access/caller.c', '../../node/access/claims.c', '../../node/access/needs.c',
-  '../../node/access/scope.c', '../../node/access/scope_commands.c', '../../node/access/scope_warehouses.c'),
+  '../../node/access/scope.c', '../../node/access/scope_channels.c', '../../node/access/scope_commands.c', '../../node/access/scope_warehouses.c'),
   node_method_list, planted_sources]
 shelf_model = executable('shelf-model', shelf_main,
   include_directories: shelf_includes, link_with: shelf_lib, dependencies: shelf_dependencies)

@@ -61,6 +61,10 @@ const (
 	Ledger_RetireSku_FullMethodName              = "/holdfast.v1.Ledger/RetireSku"
 	Ledger_PutItem_FullMethodName                = "/holdfast.v1.Ledger/PutItem"
 	Ledger_MarkStock_FullMethodName              = "/holdfast.v1.Ledger/MarkStock"
+	Ledger_PutQuota_FullMethodName               = "/holdfast.v1.Ledger/PutQuota"
+	Ledger_RemoveQuota_FullMethodName            = "/holdfast.v1.Ledger/RemoveQuota"
+	Ledger_PutPool_FullMethodName                = "/holdfast.v1.Ledger/PutPool"
+	Ledger_RemovePool_FullMethodName             = "/holdfast.v1.Ledger/RemovePool"
 	Ledger_PutWarehouse_FullMethodName           = "/holdfast.v1.Ledger/PutWarehouse"
 	Ledger_Transfer_FullMethodName               = "/holdfast.v1.Ledger/Transfer"
 	Ledger_ShipTransfer_FullMethodName           = "/holdfast.v1.Ledger/ShipTransfer"
@@ -95,6 +99,8 @@ const (
 	Ledger_SearchItems_FullMethodName            = "/holdfast.v1.Ledger/SearchItems"
 	Ledger_GetWarehouse_FullMethodName           = "/holdfast.v1.Ledger/GetWarehouse"
 	Ledger_ListWarehouses_FullMethodName         = "/holdfast.v1.Ledger/ListWarehouses"
+	Ledger_ListQuotas_FullMethodName             = "/holdfast.v1.Ledger/ListQuotas"
+	Ledger_ListPools_FullMethodName              = "/holdfast.v1.Ledger/ListPools"
 	Ledger_GetTransfer_FullMethodName            = "/holdfast.v1.Ledger/GetTransfer"
 	Ledger_ListTransfers_FullMethodName          = "/holdfast.v1.Ledger/ListTransfers"
 	Ledger_GetCount_FullMethodName               = "/holdfast.v1.Ledger/GetCount"
@@ -139,6 +145,14 @@ type LedgerClient interface {
 	PutItem(ctx context.Context, in *PutItemRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Marks units as damaged, in inspection or sellable, or writes them off. Requires request_id and ledger version 4.
 	MarkStock(ctx context.Context, in *MarkStockRequest, opts ...grpc.CallOption) (*CommandResult, error)
+	// Protects units of a stock level for a sales channel. Requires request_id and ledger version 5.
+	PutQuota(ctx context.Context, in *PutQuotaRequest, opts ...grpc.CallOption) (*CommandResult, error)
+	// Removes a channel's quota. Its holds remain. Requires request_id and ledger version 5.
+	RemoveQuota(ctx context.Context, in *RemoveQuotaRequest, opts ...grpc.CallOption) (*CommandResult, error)
+	// Creates a pool, or replaces its warehouses. Requires request_id and ledger version 5.
+	PutPool(ctx context.Context, in *PutPoolRequest, opts ...grpc.CallOption) (*CommandResult, error)
+	// Removes a pool. Its orders remain. Requires request_id and ledger version 5.
+	RemovePool(ctx context.Context, in *RemovePoolRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Creates, updates, enables or disables a warehouse. Requires request_id and ledger version 2.
 	PutWarehouse(ctx context.Context, in *PutWarehouseRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Moves units between warehouses atomically. Requires request_id and ledger version 2.
@@ -211,6 +225,10 @@ type LedgerClient interface {
 	GetWarehouse(ctx context.Context, in *GetWarehouseRequest, opts ...grpc.CallOption) (*GetWarehouseResponse, error)
 	// Lists the warehouses created with PutWarehouse.
 	ListWarehouses(ctx context.Context, in *ListWarehousesRequest, opts ...grpc.CallOption) (*ListWarehousesResponse, error)
+	// Lists quotas, by stock level and then by priority. Requires ledger version 5.
+	ListQuotas(ctx context.Context, in *ListQuotasRequest, opts ...grpc.CallOption) (*ListQuotasResponse, error)
+	// Lists pools by name. Requires ledger version 5.
+	ListPools(ctx context.Context, in *ListPoolsRequest, opts ...grpc.CallOption) (*ListPoolsResponse, error)
 	// Returns a transfer that is in transit or, on request, closed.
 	GetTransfer(ctx context.Context, in *GetTransferRequest, opts ...grpc.CallOption) (*GetTransferResponse, error)
 	// Lists transfers in transit, or closed ones, by id and without their lines.
@@ -346,6 +364,46 @@ func (c *ledgerClient) MarkStock(ctx context.Context, in *MarkStockRequest, opts
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(CommandResult)
 	err := c.cc.Invoke(ctx, Ledger_MarkStock_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *ledgerClient) PutQuota(ctx context.Context, in *PutQuotaRequest, opts ...grpc.CallOption) (*CommandResult, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CommandResult)
+	err := c.cc.Invoke(ctx, Ledger_PutQuota_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *ledgerClient) RemoveQuota(ctx context.Context, in *RemoveQuotaRequest, opts ...grpc.CallOption) (*CommandResult, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CommandResult)
+	err := c.cc.Invoke(ctx, Ledger_RemoveQuota_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *ledgerClient) PutPool(ctx context.Context, in *PutPoolRequest, opts ...grpc.CallOption) (*CommandResult, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CommandResult)
+	err := c.cc.Invoke(ctx, Ledger_PutPool_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *ledgerClient) RemovePool(ctx context.Context, in *RemovePoolRequest, opts ...grpc.CallOption) (*CommandResult, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CommandResult)
+	err := c.cc.Invoke(ctx, Ledger_RemovePool_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -692,6 +750,26 @@ func (c *ledgerClient) ListWarehouses(ctx context.Context, in *ListWarehousesReq
 	return out, nil
 }
 
+func (c *ledgerClient) ListQuotas(ctx context.Context, in *ListQuotasRequest, opts ...grpc.CallOption) (*ListQuotasResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ListQuotasResponse)
+	err := c.cc.Invoke(ctx, Ledger_ListQuotas_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *ledgerClient) ListPools(ctx context.Context, in *ListPoolsRequest, opts ...grpc.CallOption) (*ListPoolsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ListPoolsResponse)
+	err := c.cc.Invoke(ctx, Ledger_ListPools_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *ledgerClient) GetTransfer(ctx context.Context, in *GetTransferRequest, opts ...grpc.CallOption) (*GetTransferResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(GetTransferResponse)
@@ -878,6 +956,14 @@ type LedgerServer interface {
 	PutItem(context.Context, *PutItemRequest) (*CommandResult, error)
 	// Marks units as damaged, in inspection or sellable, or writes them off. Requires request_id and ledger version 4.
 	MarkStock(context.Context, *MarkStockRequest) (*CommandResult, error)
+	// Protects units of a stock level for a sales channel. Requires request_id and ledger version 5.
+	PutQuota(context.Context, *PutQuotaRequest) (*CommandResult, error)
+	// Removes a channel's quota. Its holds remain. Requires request_id and ledger version 5.
+	RemoveQuota(context.Context, *RemoveQuotaRequest) (*CommandResult, error)
+	// Creates a pool, or replaces its warehouses. Requires request_id and ledger version 5.
+	PutPool(context.Context, *PutPoolRequest) (*CommandResult, error)
+	// Removes a pool. Its orders remain. Requires request_id and ledger version 5.
+	RemovePool(context.Context, *RemovePoolRequest) (*CommandResult, error)
 	// Creates, updates, enables or disables a warehouse. Requires request_id and ledger version 2.
 	PutWarehouse(context.Context, *PutWarehouseRequest) (*CommandResult, error)
 	// Moves units between warehouses atomically. Requires request_id and ledger version 2.
@@ -950,6 +1036,10 @@ type LedgerServer interface {
 	GetWarehouse(context.Context, *GetWarehouseRequest) (*GetWarehouseResponse, error)
 	// Lists the warehouses created with PutWarehouse.
 	ListWarehouses(context.Context, *ListWarehousesRequest) (*ListWarehousesResponse, error)
+	// Lists quotas, by stock level and then by priority. Requires ledger version 5.
+	ListQuotas(context.Context, *ListQuotasRequest) (*ListQuotasResponse, error)
+	// Lists pools by name. Requires ledger version 5.
+	ListPools(context.Context, *ListPoolsRequest) (*ListPoolsResponse, error)
 	// Returns a transfer that is in transit or, on request, closed.
 	GetTransfer(context.Context, *GetTransferRequest) (*GetTransferResponse, error)
 	// Lists transfers in transit, or closed ones, by id and without their lines.
@@ -1020,6 +1110,18 @@ func (UnimplementedLedgerServer) PutItem(context.Context, *PutItemRequest) (*Com
 }
 func (UnimplementedLedgerServer) MarkStock(context.Context, *MarkStockRequest) (*CommandResult, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method MarkStock not implemented")
+}
+func (UnimplementedLedgerServer) PutQuota(context.Context, *PutQuotaRequest) (*CommandResult, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method PutQuota not implemented")
+}
+func (UnimplementedLedgerServer) RemoveQuota(context.Context, *RemoveQuotaRequest) (*CommandResult, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method RemoveQuota not implemented")
+}
+func (UnimplementedLedgerServer) PutPool(context.Context, *PutPoolRequest) (*CommandResult, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method PutPool not implemented")
+}
+func (UnimplementedLedgerServer) RemovePool(context.Context, *RemovePoolRequest) (*CommandResult, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method RemovePool not implemented")
 }
 func (UnimplementedLedgerServer) PutWarehouse(context.Context, *PutWarehouseRequest) (*CommandResult, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method PutWarehouse not implemented")
@@ -1122,6 +1224,12 @@ func (UnimplementedLedgerServer) GetWarehouse(context.Context, *GetWarehouseRequ
 }
 func (UnimplementedLedgerServer) ListWarehouses(context.Context, *ListWarehousesRequest) (*ListWarehousesResponse, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method ListWarehouses not implemented")
+}
+func (UnimplementedLedgerServer) ListQuotas(context.Context, *ListQuotasRequest) (*ListQuotasResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method ListQuotas not implemented")
+}
+func (UnimplementedLedgerServer) ListPools(context.Context, *ListPoolsRequest) (*ListPoolsResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method ListPools not implemented")
 }
 func (UnimplementedLedgerServer) GetTransfer(context.Context, *GetTransferRequest) (*GetTransferResponse, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method GetTransfer not implemented")
@@ -1365,6 +1473,78 @@ func _Ledger_MarkStock_Handler(srv interface{}, ctx context.Context, dec func(in
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(LedgerServer).MarkStock(ctx, req.(*MarkStockRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Ledger_PutQuota_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(PutQuotaRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).PutQuota(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_PutQuota_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).PutQuota(ctx, req.(*PutQuotaRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Ledger_RemoveQuota_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(RemoveQuotaRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).RemoveQuota(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_RemoveQuota_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).RemoveQuota(ctx, req.(*RemoveQuotaRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Ledger_PutPool_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(PutPoolRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).PutPool(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_PutPool_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).PutPool(ctx, req.(*PutPoolRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Ledger_RemovePool_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(RemovePoolRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).RemovePool(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_RemovePool_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).RemovePool(ctx, req.(*RemovePoolRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -1981,6 +2161,42 @@ func _Ledger_ListWarehouses_Handler(srv interface{}, ctx context.Context, dec fu
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Ledger_ListQuotas_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListQuotasRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).ListQuotas(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_ListQuotas_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).ListQuotas(ctx, req.(*ListQuotasRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Ledger_ListPools_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListPoolsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).ListPools(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_ListPools_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).ListPools(ctx, req.(*ListPoolsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Ledger_GetTransfer_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(GetTransferRequest)
 	if err := dec(in); err != nil {
@@ -2292,6 +2508,22 @@ var Ledger_ServiceDesc = grpc.ServiceDesc{
 			Handler:    _Ledger_MarkStock_Handler,
 		},
 		{
+			MethodName: "PutQuota",
+			Handler:    _Ledger_PutQuota_Handler,
+		},
+		{
+			MethodName: "RemoveQuota",
+			Handler:    _Ledger_RemoveQuota_Handler,
+		},
+		{
+			MethodName: "PutPool",
+			Handler:    _Ledger_PutPool_Handler,
+		},
+		{
+			MethodName: "RemovePool",
+			Handler:    _Ledger_RemovePool_Handler,
+		},
+		{
 			MethodName: "PutWarehouse",
 			Handler:    _Ledger_PutWarehouse_Handler,
 		},
@@ -2426,6 +2658,14 @@ var Ledger_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListWarehouses",
 			Handler:    _Ledger_ListWarehouses_Handler,
+		},
+		{
+			MethodName: "ListQuotas",
+			Handler:    _Ledger_ListQuotas_Handler,
+		},
+		{
+			MethodName: "ListPools",
+			Handler:    _Ledger_ListPools_Handler,
 		},
 		{
 			MethodName: "GetTransfer",

@@ -653,11 +653,14 @@ typedef struct hf_v1_get_settings_response {
     const char *actor; /* who made the last change */
 } hf_v1_get_settings_response;
 
-/* A role, optionally limited to a SKU prefix and a warehouse. */
+/* A role, optionally limited to a SKU prefix, a warehouse and a sales channel. */
 typedef struct hf_v1_grant {
     hf_grant_role role;
     const char *sku_prefix; /* empty: all SKUs */
     uint32_t warehouse; /* 0: all */
+    /* SELL and RECORD only: the role creates and changes only orders of this channel. It does
+     * not limit reads. Empty: all orders. Requires ledger version 5. */
+    const char *channel;
 } hf_v1_grant;
 
 typedef struct hf_v1_user_token {

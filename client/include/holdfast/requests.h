@@ -348,6 +348,9 @@ typedef struct hf_request {
     /* Reserve, DeductNow: Latitude and longitude: try the nearest warehouse of `pool` or
      * `sources` first, and those without a position last. */
     const char *near;
+    /* SetUser: NULL, or for each grant the sales channel to which it is limited, and NULL or ""
+     * for none. Requires ledger version 5. */
+    const char *const *grant_channels;
     /* End of generated code */
     /* clang-format on */
 } hf_request;

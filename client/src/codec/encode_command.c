@@ -478,6 +478,9 @@ static void put_grants(struct message *message, uint32_t number, const hf_reques
         put_number(message, 1, (uint64_t)request->grants[i].role);
         put_text(message, 2, request->grants[i].sku_prefix);
         put_number(message, 3, request->grants[i].warehouse);
+        if (request->grant_channels != NULL) {
+            put_text(message, 4, request->grant_channels[i]);
+        }
         end_part(message, start_offset);
     }
 }

@@ -38,12 +38,14 @@ static void tabulate_user(struct table *table, const hf_v1_user *user)
     /* The reply has hf_v1_* structs. Convert the grants and the limits to the types that
      * append_grants and append_limits take. `text` is reused for each cell. */
     hf_grant grants[LIMIT_GRANTS];
+    const char *channels[LIMIT_GRANTS];
     size_t count = 0;
     for (; count < user->grants_count && count < LIMIT_GRANTS; count++) {
         const hf_v1_grant *grant = user->grants[count];
         grants[count] = (hf_grant){grant->role, grant->sku_prefix, grant->warehouse};
+        channels[count] = grant->channel;
     }
-    append_grants(&text, grants, count);
+    append_grants(&text, grants, channels, count);
     buffer_append(&text, "", 1);
     table_text(table, (const char *)text.data);
     buffer_clear(&text);

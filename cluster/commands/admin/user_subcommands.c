@@ -20,14 +20,17 @@ static const char *limits_text;
 static bool check_set(struct cli *cli)
 {
     static hf_grant grants[LIMIT_GRANTS];
+    static const char *channels[LIMIT_GRANTS];
     static hf_call_limit limits[LIMIT_CALL_LIMITS];
     struct error error;
     request.user = cli->arguments.operands[0];
     request.grants = cli->arguments.operand_count > 1 ? grants : NULL;
+    request.grant_channels = channels;
     for (int i = 1; i < cli->arguments.operand_count; i++) {
+        const char **channel = &channels[request.grant_count];
         hf_grant *grant = &grants[request.grant_count++];
         const char *warehouse = NULL;
-        if (!parse_grant(cli->arguments.operands[i], grant, &warehouse, &error)) {
+        if (!parse_grant(cli->arguments.operands[i], grant, &warehouse, channel, &error)) {
             return cli_usage_error(cli, error.text);
         }
         if (warehouse != NULL &&
@@ -47,23 +50,25 @@ static bool check_set(struct cli *cli)
 const struct subcommand user_set_subcommand = {
     .name = "user set",
     .title = "Create a user, or replace a user's roles",
-    .operands = "USER [ROLE[@W][:PREFIX]]...",
+    .operands = "USER [ROLE[/CHANNEL][@W][:PREFIX]]...",
     .operands_max = 1 + LIMIT_GRANTS,
     .summary = "Create a user, or replace a user's roles and limits. A user without a ROLE has "
                "no permissions.",
-    .details = "The `read` role allows reading everything except users, and is included in "
-               "`sell`, `record` and `stock`. The `sell` role allows creating and changing orders. "
-               "The `record` role is `sell` plus --force, for tills and marketplaces. The "
-               "`stock` role allows managing stock levels, warehouses, transfers and counts. "
-               "The `backup` role allows only `holdfast backup`, `holdfast archive` and `holdfast "
-               "cluster status`. "
-               "The `admin` role allows everything.\n\n"
-               "@W restricts a role to warehouse W (a number or a name), and :PREFIX to SKUs with "
-               "that prefix, as "
-               "in stock@2:TEA. Existing tokens are kept. --remark is stored with the user.\n\n"
-               "--limits sets the calls per second, the burst size (burst) and the maximum "
-               "number of concurrent calls (at-once), overall or for a named method. Without "
-               "it, the nodes' default limits apply.",
+    .details =
+        "The `read` role allows reading everything except users, and is included in "
+        "`sell`, `record` and `stock`. The `sell` role allows creating and changing orders. "
+        "The `record` role is `sell` plus --force, for tills and marketplaces. The "
+        "`stock` role allows managing stock levels, warehouses, transfers and counts. "
+        "The `backup` role allows only `holdfast backup`, `holdfast archive` and `holdfast "
+        "cluster status`. "
+        "The `admin` role allows everything.\n\n"
+        "@W restricts a role to warehouse W (a number or a name), and :PREFIX to SKUs with "
+        "that prefix, as "
+        "in stock@2:TEA. /CHANNEL restricts `sell` or `record` to the orders of a sales channel, "
+        "as in sell/app. Existing tokens are kept. --remark is stored with the user.\n\n"
+        "--limits sets the calls per second, the burst size (burst) and the maximum "
+        "number of concurrent calls (at-once), overall or for a named method. Without "
+        "it, the nodes' default limits apply.",
     .examples = "holdfast user set shop sell --limits 500/s\n"
                 "holdfast user set anna stock@2\n",
     .options = OPTIONS(

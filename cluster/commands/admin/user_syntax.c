@@ -1,8 +1,8 @@
 /*
  * user_syntax.c - parses and formats a user's grants and rate limits. See user_syntax.h.
  *
- * A grant has the form ROLE[@WAREHOUSE][:SKU_PREFIX], as in "stock@2:TEA". A rate limit is a list
- * of words, as in "Reserve 50/s burst=100".
+ * A grant has the form ROLE[/CHANNEL][@WAREHOUSE][:SKU_PREFIX], as in "stock@2:TEA". A rate limit
+ * is a list of words, as in "Reserve 50/s burst=100".
  */
 #include "user_syntax.h"
 
@@ -38,7 +38,8 @@ static bool parse_role(const char *word, hf_grant_role *role, struct error *erro
                      word);
 }
 
-bool parse_grant(char *word, hf_grant *grant, const char **warehouse, struct error *error)
+bool parse_grant(char *word, hf_grant *grant, const char **warehouse, const char **channel,
+                 struct error *error)
 {
     *grant = (hf_grant){0};
     char *colon = strchr(word, ':');
@@ -53,10 +54,21 @@ bool parse_grant(char *word, hf_grant *grant, const char **warehouse, struct err
     char *at = strchr(word, '@');
     *warehouse = at != NULL ? at + 1 : NULL;
     word[strcspn(word, "@")] = '\0';
+    char *slash = strchr(word, '/');
+    *channel = NULL;
+    if (slash != NULL) {
+        *slash = '\0';
+        *channel = slash + 1;
+        if (slash[1] == '\0') {
+            return error_set(error, "\"%.40s/\" has an empty channel; for all orders, use %.40s",
+                             word, word);
+        }
+    }
     return parse_role(word, &grant->role, error);
 }
 
-void append_grants(struct buffer *out, const hf_grant *grants, size_t count)
+void append_grants(struct buffer *out, const hf_grant *grants, const char *const *channels,
+                   size_t count)
 {
     if (count == 0) {
         buffer_printf(out, "none");
@@ -66,6 +78,10 @@ void append_grants(struct buffer *out, const hf_grant *grants, size_t count)
         buffer_printf(out, "%s%s", i > 0 ? ", " : "",
                       role > 0 && role < ROLE_COUNT ? roles[role]
                                                     : hf_grant_role_name(grants[i].role));
+        if (channels != NULL && channels[i] != NULL && channels[i][0] != '\0') {
+            buffer_printf(out, "/");
+            append_printable(out, bytes_of_string(channels[i]));
+        }
         if (grants[i].warehouse != 0) {
             buffer_printf(out, "@%" PRIu32, grants[i].warehouse);
         }

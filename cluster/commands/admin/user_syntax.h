@@ -2,7 +2,8 @@
  * user_syntax.h - parses and formats the command-line syntax of a user's grants and rate limits.
  *
  * The grant "stock@2:TEA" gives the role `stock` in warehouse 2, for SKUs that begin with TEA.
- * Everything after the first colon is the SKU prefix, even if it contains ':' or '@'.
+ * Everything after the first colon is the SKU prefix, even if it contains ':' or '@'. The grant
+ * "sell/app" gives the role `sell` for the orders of the channel `app`.
  */
 #ifndef CLUSTER_USER_SYNTAX_H
 #define CLUSTER_USER_SYNTAX_H
@@ -16,11 +17,14 @@
 /* A token's id consists of this many leading digits of its hash. */
 #define TOKEN_SHOWN_DIGITS 8
 
-/* Parses a grant. Modifies `word` in place: the SKU prefix and `*warehouse` point into it.
- * `*warehouse` is NULL if the grant covers all warehouses. */
-bool parse_grant(char *word, hf_grant *grant, const char **warehouse, struct error *error);
-/* Appends a list such as "sell, stock@2:TEA", or "none" if there are no grants. */
-void append_grants(struct buffer *out, const hf_grant *grants, size_t count);
+/* Parses a grant. Modifies `word` in place: the SKU prefix, `*warehouse` and `*channel` point into
+ * it. Each is NULL if the grant has no such limit. */
+bool parse_grant(char *word, hf_grant *grant, const char **warehouse, const char **channel,
+                 struct error *error);
+/* Appends a list such as "sell, stock@2:TEA", or "none" if there are no grants. `channels` is
+ * as hf_request.grant_channels. */
+void append_grants(struct buffer *out, const hf_grant *grants, const char *const *channels,
+                   size_t count);
 
 /* Parses rate limits such as "100/s burst=200 at-once=20, Reserve 50/s". A limit applies on each
  * node, either to the named method or to all calls. Modifies `text` in place: the method names

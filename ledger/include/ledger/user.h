@@ -25,13 +25,15 @@ enum ledger_role {
     LEDGER_ROLE_RECORD = 6, /* SELL, and `force` on order commands */
 };
 
-#define LEDGER_VERSION_BACKUP_ROLE 4
-#define LEDGER_VERSION_RECORD_ROLE 5
+#define LEDGER_VERSION_BACKUP_ROLE   4
+#define LEDGER_VERSION_RECORD_ROLE   5
+#define LEDGER_VERSION_GRANT_CHANNEL 5
 
 struct ledger_grant {
     enum ledger_role role;
     uint32_t warehouse;      /* 0 for all warehouses */
     struct bytes sku_prefix; /* empty for all SKUs */
+    struct bytes channel;    /* empty for all orders; only with SELL and RECORD */
 };
 
 /* A sequence of grants, encoded as in entries and records. */
@@ -48,8 +50,8 @@ bool ledger_grants_check(const struct ledger_grants *grants, struct error *error
 bool ledger_grants_read(const struct ledger_grants *grants,
                         struct ledger_grant decoded[LIMIT_GRANTS]);
 
-/* Returns the first ledger version that has all roles in the grants, or 0 if they use only the
- * original roles (READ, SELL, STOCK and ADMIN). */
+/* Returns the first ledger version that supports the grants, or 0 if they have no channel and only
+ * the original roles (READ, SELL, STOCK and ADMIN). */
 unsigned ledger_grants_since(const struct ledger_grants *grants);
 
 /* A rate and concurrency limit for a user, which each node applies separately. */

@@ -528,6 +528,7 @@ static void a_user_has_grants(void **state)
     hf_request request = HF_REQUEST(HF_SET_USER);
     request.user = "ann";
     request.grants = grants;
+    request.grant_channels = (const char *const[]){"app", NULL};
     request.grant_count = 2;
     const hf_call_limit limits[] = {{NULL, 100, 200, 0}, {"Reserve", 0, 0, 5}};
     request.limits = limits;
@@ -542,6 +543,8 @@ static void a_user_has_grants(void **state)
     assert_int_equal(set->grants[1]->role, HOLDFAST__V1__GRANT__ROLE__STOCK);
     assert_string_equal(set->grants[1]->sku_prefix, "TEA");
     assert_int_equal(set->grants[1]->warehouse, 2);
+    assert_string_equal(set->grants[0]->channel, "app");
+    assert_string_equal(set->grants[1]->channel, "");
     assert_int_equal(set->n_limits, 2);
     assert_int_equal(set->limits[0]->burst, 200);
     assert_string_equal(set->limits[1]->method, "Reserve");
@@ -672,6 +675,65 @@ static void a_complete_import_has_every_field(void **state)
     holdfast__v1__complete_import_request__free_unpacked(message, NULL);
 }
 
+static void an_order_has_its_terms(void **state)
+{
+    const hf_line line = {"TEA", 0, 1};
+    const hf_purchase_limit limits[] = {{"ann", 2, 1600000000005, NULL}, {"bob", 3, 0, "TEA"}};
+    hf_request request = HF_REQUEST(HF_RESERVE);
+    request.command.order_id = "o";
+    request.command.lines = &line;
+    request.command.line_count = 1;
+    request.channel = "app";
+    request.purchase_limits = limits;
+    request.purchase_limits_count = 2;
+    request.fill = HF_V1_FILL_UNITS;
+    request.pool = "eu";
+    request.near = "52,13";
+    request.metadata = "{}";
+    struct bytes encoded = encode_request(*state, &request);
+    Holdfast__V1__ReserveRequest *message =
+        holdfast__v1__reserve_request__unpack(NULL, encoded.len, encoded.data);
+    assert_non_null(message);
+    assert_string_equal(message->channel, "app");
+    assert_int_equal(message->fill, HOLDFAST__V1__FILL__FILL_UNITS);
+    assert_string_equal(message->pool, "eu");
+    assert_string_equal(message->near, "52,13");
+    assert_string_equal(message->metadata, "{}");
+    assert_int_equal(message->n_purchase_limits, 2);
+    assert_string_equal(message->purchase_limits[0]->key, "ann");
+    assert_int_equal(message->purchase_limits[0]->maximum, 2);
+    assert_int_equal(message->purchase_limits[0]->until->seconds, 1600000000);
+    assert_null(message->purchase_limits[1]->until);
+    assert_string_equal(message->purchase_limits[1]->sku, "TEA");
+    holdfast__v1__reserve_request__free_unpacked(message, NULL);
+}
+
+static void a_pool_has_its_warehouses(void **state)
+{
+    const uint32_t warehouses[] = {3, 0};
+    hf_request request = HF_REQUEST(HF_PUT_POOL);
+    const struct given_commands given = {.requests = &request, .count = 1};
+    struct error error;
+    request.pool = "eu";
+    assert_false(encode_check_commands(&given, &error));
+    assert_string_equal(error.text, "PutPool needs warehouses");
+    request.warehouses_count = 2;
+    assert_false(encode_check_commands(&given, &error));
+    assert_string_equal(error.text, "warehouses is NULL");
+    request.warehouses = warehouses;
+    struct bytes encoded = encode_request(*state, &request);
+    Holdfast__V1__PutPoolRequest *message =
+        holdfast__v1__put_pool_request__unpack(NULL, encoded.len, encoded.data);
+    assert_non_null(message);
+    assert_int_equal(message->n_warehouses, 2);
+    assert_memory_equal(message->warehouses, warehouses, sizeof warehouses);
+    holdfast__v1__put_pool_request__free_unpacked(message, NULL);
+
+    request.near = "52,13"; /* a field in the upper half of the field set */
+    assert_false(encode_check_commands(&given, &error));
+    assert_string_equal(error.text, "PutPool does not take near");
+}
+
 static void a_dry_run_has_its_cursor(void **state)
 {
     hf_request request = HF_REQUEST(HF_UNDO_IMPORT);
@@ -723,6 +785,8 @@ int main(void)
         TEST(a_count_says_what_was_there_and_when),
         TEST(a_batch_is_refused_whole),
         TEST(a_complete_import_has_every_field),
+        TEST(an_order_has_its_terms),
+        TEST(a_pool_has_its_warehouses),
         TEST(a_dry_run_has_its_cursor),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

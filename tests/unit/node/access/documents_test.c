@@ -89,22 +89,25 @@ static void turn_approvals_on(void)
                     .settings = {.largest_adjustment = 100, .larger_adjustments_wait = 1}));
 }
 
-/* Makes a caller from grants as the command line takes them, such as "sell stock@2:TEA". */
+/* Makes a caller from grants as the command line takes them, such as "sell/app stock@2:TEA". */
 static struct caller *caller_with(const char *grants)
 {
     struct caller *caller = caller_new(BYTES_LITERAL("user"));
     while (*grants != '\0') {
-        struct bytes name = bytes_of(grants, strcspn(grants, "@: "));
+        struct bytes name = bytes_of(grants, strcspn(grants, "/@: "));
         enum access_need role = NEED_READ;
         while (!bytes_equal(name, bytes_of_string(access_need_name(role)))) {
             role++;
         }
         grants += name.len;
+        grants += *grants == '/';
+        struct bytes channel = bytes_of(grants, strcspn(grants, "@: "));
+        grants += channel.len;
         uint32_t warehouse = *grants == '@' ? (uint32_t)strtoul(grants + 1, NULL, 10) : 0;
         grants += strcspn(grants, ": ");
         grants += *grants == ':';
         struct bytes prefix = bytes_of(grants, strcspn(grants, " "));
-        caller_grant(caller, role, prefix, warehouse);
+        caller_grant_in_channel(caller, role, prefix, warehouse, channel);
         grants += prefix.len + (grants[prefix.len] == ' ');
     }
     return caller;
@@ -540,6 +543,166 @@ static void two_scopes_cannot_extend_a_document_at_once(void **state)
     assert_false(conflict("stock@1", row_1, "stock@1", row_1));
 }
 
+/* ---- channels and pools ---- */
+
+static struct ledger_command order_in(const char *channel, const char *order_id)
+{
+    return COMMAND(RESERVE, .order_id = bytes_of_string(order_id),
+                   .channel = bytes_of_string(channel), .lines = &in_1, .line_count = 1);
+}
+
+static void a_channel_role_must_name_its_channel_on_a_new_order(void **state)
+{
+    (void)state;
+    const enum ledger_command_kind kinds[] = {LEDGER_RESERVE, LEDGER_DEDUCT_NOW};
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+        struct ledger_command order = order_in("app", "new");
+        order.kind = kinds[i];
+        assert_true(may("sell/app", order));
+        assert_true(may("sell/web sell/app@1", order));
+        assert_true(may("sell", order));
+        assert_false(may("sell/web", order));
+        assert_false(may("sell/web@1 sell/app@2", order));
+        order.channel.len = 0;
+        assert_false(may("sell/app", order));
+        assert_true(may("sell/app sell@1", order));
+    }
+    assert_false(may("sell/app", edit_of("new", &in_1)));
+}
+
+static void a_channel_role_changes_only_orders_of_its_channel(void **state)
+{
+    (void)state;
+    execute(order_in("app", "of app"));
+    execute(order_in("web", "of web"));
+    const struct ledger_command commands[] = {
+        COMMAND(RESERVE, LINES(A_IN(1))),
+        COMMAND(RESERVE, LINES(A_IN(1)), .channel = TEXT("app")),
+        COMMAND(RESERVE, LINES(A_IN(2)), .mode = LEDGER_RESERVE_ADD_LINES),
+        COMMAND(RESERVE, LINES(A_IN(2)), .mode = LEDGER_RESERVE_SET_LINES),
+        COMMAND(DEDUCT_NOW, LINES(A_IN(1)), .channel = TEXT("app")),
+        COMMAND(EXTEND, .line_count = 0),
+        COMMAND(CONFIRM, .line_count = 0),
+        COMMAND(DEDUCT, .line_count = 0),
+        COMMAND(DEDUCT, LINES(A_IN(1))),
+        COMMAND(RELEASE, LINES(A_IN(1))),
+        COMMAND(CANCEL, .line_count = 0),
+        COMMAND(RETURN_ORDER, LINES(A_IN(1)), .hold_again = TEXT("again")),
+        COMMAND(RETURN_ORDER, .has_destination = true, .destination = 2),
+    };
+    for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
+        struct ledger_command command = commands[i];
+        command.order_id = BYTES_LITERAL("of app");
+        assert_true(may("sell/app", command));
+        command.order_id = BYTES_LITERAL("of web");
+        assert_false(may("sell/app", command));
+        assert_true(may("sell", command));
+        command.order_id = BYTES_LITERAL("one"); /* it has no channel */
+        assert_false(may("sell/app", command));
+    }
+
+    struct ledger_command successor = order_in("app", "new");
+    successor.replaces = BYTES_LITERAL("of app");
+    assert_true(may("sell/app", successor));
+    successor.replaces = BYTES_LITERAL("of web");
+    assert_false(may("sell/app", successor));
+    successor.replaces = BYTES_LITERAL("one");
+    assert_false(may("sell/app", successor));
+    assert_true(may("sell/app sell@1", successor));
+}
+
+static void a_channel_role_can_release_an_unknown_order_and_retry_that(void **state)
+{
+    (void)state;
+    const struct ledger_command release = COMMAND(RELEASE, .order_id = TEXT("late"));
+    assert_true(may("sell/app", release));
+    execute(release);
+    assert_true(may("sell/app", release));
+    assert_true(may("sell/app", order_in("app", "late")));
+}
+
+static void force_is_limited_to_the_channel_of_its_role(void **state)
+{
+    (void)state;
+    struct ledger_command sale = COMMAND(DEDUCT_NOW, .order_id = TEXT("new"), LINES(A_IN(1)),
+                                         .channel = TEXT("app"), .force = true);
+    assert_true(may("record/app", sale));
+    assert_true(may("sell record/app", sale));
+    assert_false(may("sell/app", sale));
+    assert_false(may("sell/app record/web", sale));
+    assert_false(may("sell record/web", sale));
+    execute(order_in("web", "of web"));
+    assert_false(
+        may("sell record/app", COMMAND(DEDUCT, .order_id = TEXT("of web"), .force = true)));
+    assert_true(is_limited("sell/web", COMMAND(CANCEL, .order_id = TEXT("of web"))));
+    assert_false(is_limited("sell/web stock", COMMAND(CANCEL, .order_id = TEXT("of web"))));
+}
+
+static void an_order_cannot_appear_in_another_channel_under_a_command(void **state)
+{
+    (void)state;
+    const struct ledger_command cancel = COMMAND(CANCEL, .order_id = TEXT("new"));
+    struct ledger_command sale = order_in("web", "new");
+    sale.kind = LEDGER_DEDUCT_NOW;
+    assert_true(conflict("sell/app", cancel, "sell/web", order_in("web", "new")));
+    assert_true(conflict("sell/app", cancel, "sell", sale));
+    assert_true(conflict("sell/app", cancel, "sell", edit_of("new", &in_1)));
+    assert_true(conflict("sell/app", order_in("app", "new"), "sell/web", order_in("web", "new")));
+    assert_false(conflict("sell/app", cancel, "sell/app", order_in("app", "new")));
+    assert_false(conflict("sell/app", cancel, "sell/web", order_in("web", "other")));
+
+    struct ledger_command successor = order_in("app", "successor");
+    successor.replaces = BYTES_LITERAL("new");
+    assert_true(conflict("sell/app", successor, "sell", sale));
+}
+
+static void an_order_accepted_for_its_channel_is_not_accepted_for_another(void **state)
+{
+    (void)state;
+    execute(order_in("app", "of app"));
+    struct scope_call call = begin_call("sell/app@1 sell@2");
+    struct ledger_command extend = COMMAND(EXTEND, .order_id = TEXT("of app"));
+    struct ledger_command successor =
+        COMMAND(RESERVE, .order_id = TEXT("new"), .replaces = TEXT("of app"), LINES(A_IN(2)));
+    assert_int_equal(authorize(&call, &extend), SCOPE_WITHIN);
+    assert_int_equal(authorize(&call, &successor), SCOPE_OUTSIDE);
+    end_call(&call);
+}
+
+static void a_pool_needs_its_skus_in_all_warehouses(void **state)
+{
+    (void)state;
+    struct ledger_command sale =
+        COMMAND(DEDUCT_NOW, .order_id = TEXT("new"), LINES(A_IN(0)), .pool = TEXT("eu"));
+    assert_true(may("sell:A", sale));
+    assert_false(may("sell:B", sale));
+    assert_false(may("sell@1 sell@2", sale));
+    sale.occurred_at_ms = 1;
+    assert_true(is_limited("sell stock@1", sale));
+    assert_false(is_limited("sell stock:A", sale));
+    sale.force = true;
+    assert_false(may("sell record@1", sale));
+    assert_true(may("record:A", sale));
+    sale.lines = &in_2; /* a line with a warehouse does not use the pool */
+    assert_true(may("record@2", sale));
+
+    assert_false(may("stock@1", COMMAND(PUT_POOL, .pool = TEXT("eu"))));
+    assert_false(may("stock:A", COMMAND(REMOVE_POOL, .pool = TEXT("eu"))));
+    assert_false(may("stock@1", COMMAND(PUT_QUOTA, .sku = TEXT("A"), .warehouse = 2)));
+    assert_true(may("stock@2", COMMAND(PUT_QUOTA, .sku = TEXT("A"), .warehouse = 2)));
+}
+
+/* With `sources`, the lines match those of an existing order in any warehouse. */
+static void purchase_limits_need_all_lines_of_an_existing_order(void **state)
+{
+    (void)state;
+    struct ledger_command again = COMMAND(RESERVE, .order_id = TEXT("one"), LINES(A_IN(0)),
+                                          .sources = {1, {2}}, .purchase_limits = TEXT("a list"));
+    assert_false(may("sell@2", again));
+    again.order_id = BYTES_LITERAL("two");
+    assert_true(may("sell@2", again));
+}
+
 /* Makes adjustment 1: a late shipment "t" of the damaged units of A in warehouse 1. */
 static void ship_late(uint32_t to_warehouse)
 {
@@ -766,6 +929,14 @@ int main(void)
         LEDGER_TEST(the_receipt_that_closed_a_transfer_can_be_retried),
         LEDGER_TEST(a_document_cannot_grow_under_a_scoped_command),
         LEDGER_TEST(two_scopes_cannot_extend_a_document_at_once),
+        LEDGER_TEST(a_channel_role_must_name_its_channel_on_a_new_order),
+        LEDGER_TEST(a_channel_role_changes_only_orders_of_its_channel),
+        LEDGER_TEST(a_channel_role_can_release_an_unknown_order_and_retry_that),
+        LEDGER_TEST(force_is_limited_to_the_channel_of_its_role),
+        LEDGER_TEST(an_order_cannot_appear_in_another_channel_under_a_command),
+        LEDGER_TEST(an_order_accepted_for_its_channel_is_not_accepted_for_another),
+        LEDGER_TEST(a_pool_needs_its_skus_in_all_warehouses),
+        LEDGER_TEST(purchase_limits_need_all_lines_of_an_existing_order),
         LEDGER_TEST(a_call_reads_a_limited_number_of_lines),
         LEDGER_TEST(an_accepted_order_stands_for_no_other_role_or_document),
         LEDGER_TEST(an_approval_takes_the_claim_of_its_command),

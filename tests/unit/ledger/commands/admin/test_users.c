@@ -317,6 +317,22 @@ static void the_backup_role_needs_version_4(void **state)
     buffer_free(&room);
 }
 
+static void a_channel_is_stored_and_needs_version_5(void **state)
+{
+    (void)state;
+    const struct ledger_grant grant = {
+        .role = LEDGER_ROLE_SELL, .sku_prefix = TEXT("A"), .channel = TEXT("app")};
+    struct buffer room = {0};
+    struct ledger_grant decoded[LIMIT_GRANTS];
+    const struct ledger_grants grants = grants_of(&room, &grant, 2);
+    assert_int_equal(ledger_grants_since(&grants), 5);
+    assert_true(ledger_grants_read(&grants, decoded));
+    assert_int_equal(decoded[1].role, LEDGER_ROLE_SELL);
+    assert_true(bytes_equal(decoded[1].sku_prefix, grant.sku_prefix));
+    assert_true(bytes_equal(decoded[1].channel, grant.channel));
+    buffer_free(&room);
+}
+
 static void names_and_hashes_have_a_form(void **state)
 {
     (void)state;
@@ -366,6 +382,7 @@ int main(void)
         cmocka_unit_test(there_are_ten_thousand_at_most),
         cmocka_unit_test(grants_that_say_nothing_clear_are_refused),
         cmocka_unit_test(the_backup_role_needs_version_4),
+        cmocka_unit_test(a_channel_is_stored_and_needs_version_5),
         cmocka_unit_test(names_and_hashes_have_a_form),
     };
     return fixture_run_cases("ledger/users", cases, sizeof cases / sizeof cases[0], others,
