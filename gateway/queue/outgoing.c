@@ -232,6 +232,22 @@ static void put_version4_fields(json_t *data, const hf_v1_history_row *row)
     put_text(data, "import_id", row->import_id);
 }
 
+/* Adds the fields that were introduced by ledger version 5. `metadata` stays a string, as in the
+ * API, because parsing it could change its numbers. */
+static void put_version5_fields(json_t *data, const hf_v1_history_row *row)
+{
+    if (row->forced) {
+        json_object_set_new(data, "forced", json_true());
+    }
+    if (row->op == HF_OP_UNUSUAL) {
+        put_number(data, "unusual_change", row->requested);
+    } else if (row->op == HF_OP_QUOTA && *row->channel != '\0') {
+        put_text(data, "channel", row->channel);
+        put_number(data, "quota", row->requested);
+    }
+    put_text(data, "metadata", row->metadata);
+}
+
 /* Builds the message for a warehouse change. It includes the standard keys of a stock change, for
  * consumers that read those keys without checking the type. */
 static void outgoing_from_warehouse(struct outgoing *outgoing, const hf_event *event,
@@ -306,9 +322,7 @@ void outgoing_from_change(struct outgoing *outgoing, const hf_event *event, bool
     put_number(data, "reserved_after", row->reserved_after);
     put_details(data, row->op, &event->details);
     put_version4_fields(data, hf_event_message(event)->change);
-    if (hf_event_message(event)->change->forced) {
-        json_object_set_new(data, "forced", json_true());
-    }
+    put_version5_fields(data, hf_event_message(event)->change);
     put_text(data, "order_id", row->order_id);
     put_text(data, "actor", row->actor);
     put_text(data, "approved_by", event->details.approved_by);

@@ -14,6 +14,7 @@
 #include "base/limits.h"
 #include "command_reader.h"
 #include "holdfast/v1/ledger.pb-c.h"
+#include "json_input.h"
 #include "read_only.h"
 
 /* The log uses fixed-width fields where protobuf uses few bytes or none. A buffer of twice the
@@ -54,12 +55,36 @@ struct decoding {
     struct ledger_command command;
 };
 
+/* The ledger stores metadata as text, and leaves it to this check that the text is JSON. */
+static bool check_metadata(struct bytes metadata, struct error *error)
+{
+    if (metadata.len == 0) {
+        return true;
+    }
+    if (!ledger_text_check("metadata", metadata, error)) {
+        return false;
+    }
+    struct json_input input = json_input_of(metadata);
+    struct json_value value;
+    bool is_object = json_take_value(&input, &value) && value.kind == VALUE_OBJECT;
+    bool is_valid = is_object && json_skip_value(&input, &value) && json_take_end(&input);
+    if (!is_object) {
+        error_set(error, "metadata must be a JSON object, such as {\"till\": 7}");
+    } else if (!is_valid) {
+        error_set(error, "metadata is not valid JSON: expected %s at byte %zu", input.expected,
+                  metadata.len - input.left.len + 1);
+    }
+    json_input_close(&input);
+    return is_valid;
+}
+
 static bool decode(struct decoding *decoding, struct message_reading *reading, unsigned kind,
                    struct bytes message)
 {
     struct command_reader *reader = decoding->admission->reader;
     decoding->request = command_request_name(reader, kind);
-    return command_read(reader, reading, kind, message, &decoding->command);
+    return command_read(reader, reading, kind, message, &decoding->command) &&
+           check_metadata(decoding->command.metadata, reading->error);
 }
 
 static bool refuse_for_version(const struct decoding *decoding, unsigned since, unsigned version,

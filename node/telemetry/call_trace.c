@@ -83,6 +83,9 @@ void call_trace_end(void *context, void *trace_data)
     for (size_t i = 0; i < trace->command_count; i++) {
         free(trace->commands[i].order_id);
         free(trace->commands[i].product_id);
+        free(trace->commands[i].channel);
+        free(trace->commands[i].pool);
+        free(trace->commands[i].metadata);
         free(trace->commands[i].statement);
     }
     trace->traces->count -= 1 + trace->command_count; /* the call and each of its commands */
@@ -149,6 +152,9 @@ static void record_command(struct traced_command *traced, const struct ledger_co
     traced->operation = ledger_command_row(command->kind)->name;
     traced->order_id = text_of(command->order_id);
     traced->product_id = text_of(has_lines ? command->lines[0].sku : command->sku);
+    traced->channel = text_of(command->channel);
+    traced->pool = text_of(command->pool);
+    traced->metadata = text_of(command->metadata);
     traced->statement = format_statement(traced->operation, command);
     traced->lines = command->line_count;
     traced->quantity = has_lines ? 0 : command->quantity;

@@ -32,6 +32,9 @@ struct traced_command {
     const char *operation; /* such as "reserve" */
     char *order_id;        /* this and product_id are NULL if the command has none */
     char *product_id;
+    char *channel; /* this and the next two are NULL if the command has none */
+    char *pool;
+    char *metadata;
     char *statement;  /* in CLI syntax, such as "reserve order-1 TEAPOT=2" */
     int64_t quantity; /* total units of all lines */
     uint32_t lines;

@@ -32,6 +32,9 @@ static void add_command(struct attributes *attributes, const struct traced_comma
 {
     add_text(attributes, "inventory.operation", command->operation);
     add_text(attributes, "order.id", command->order_id);
+    add_text(attributes, "holdfast.channel", command->channel);
+    add_text(attributes, "holdfast.pool", command->pool);
+    add_text(attributes, "holdfast.metadata", command->metadata);
     if (command->product_id != NULL) {
         add_text(attributes, "inventory.product_id", command->product_id);
         add_number(attributes, "inventory.quantity", command->quantity);

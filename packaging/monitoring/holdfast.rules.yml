@@ -200,6 +200,15 @@ groups:
             A count or a forced SetStock reduced on_hand below the reserved quantity. List the SKUs with holdfast stock
             list --overcommitted, and their orders with holdfast order list --sku SKU.
 
+      - alert: HoldfastUnusualMovement
+        expr: max by (job) (increase(holdfast_stock_changes_total{kind="UNUSUAL"}[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "a correction, adjustment or write-off was unusually large"
+          description: >-
+            It exceeded the settings unusual_units and unusual_percent, and was applied. Its history row is followed by
+            an UNUSUAL row, which names the SKU and the actor.
+
       # What is normal differs between shops: adjust the shares in the next three alerts.
       - alert: HoldfastManySoldOut
         expr: >-

@@ -95,6 +95,25 @@ class WarehouseEvents(gateways.TestCase):
         wait_until(lambda: ("DEDUCT", -3, True) in changes(), changes)
         self.assertEqual(changes(), [("SET", 1, None), ("CORRECTION", 2, True), ("DEDUCT", -3, True)])
 
+    def test_quotas_unusual_changes_and_metadata_are_published(self) -> None:
+        def set_unusual_units(units: int) -> None:
+            request = ledger_pb2.ChangeSettingsRequest(unusual_units=units, request_id=f"{self.order}-{units}")
+            self.assertEqual(self.ledger.ChangeSettings(request).verdict, ledger_pb2.OK)
+
+        def changes() -> dict[str, Any]:
+            rows = (each["data"] for each in self.published("holdfast-changes"))
+            return {row["op"]: row for row in rows if row["sku"] == self.sku}
+
+        self.ledger.SetStock(set_stock(self.sku, 20))
+        self.ledger.PutQuota(ledger_pb2.PutQuotaRequest(sku=self.sku, channel="app", quantity=4, request_id=self.order))
+        set_unusual_units(5)
+        self.addCleanup(set_unusual_units, 0)
+        self.ledger.SetStock(set_stock(self.sku, 11, metadata='{"till": 7}'))
+        wait_until(lambda: "UNUSUAL" in changes(), changes)
+        quota, unusual = changes()["QUOTA"], changes()["UNUSUAL"]
+        self.assertEqual((quota["channel"], quota["quota"], quota["available_after"]), ("app", 4, 16))
+        self.assertEqual((unusual["unusual_change"], unusual["metadata"]), (-9, '{"till": 7}'))
+
     def test_forced_orders_shipments_and_losses_are_recorded(self) -> None:
         self.ledger.SetStock(set_stock(self.sku, 1))
         self.send("MarketOrder", "StockConfirmed", quantity=2)

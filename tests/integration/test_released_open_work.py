@@ -28,7 +28,7 @@ REFUSALS = (grpc.StatusCode.FAILED_PRECONDITION, grpc.StatusCode.INVALID_ARGUMEN
 
 
 def version_5_requests() -> list[tuple[str, Any]]:
-    """Returns a request for each command, field and value that needs version 5.
+    """Returns a request for each method, field and value that needs version 5.
 
     A node that ignored the new field would change the stock level "probe", its order or its import.
     """
@@ -55,9 +55,28 @@ def version_5_requests() -> list[tuple[str, Any]]:
         pb.ChangeSettingsRequest(keep_missing_marks=True),
         pb.ChangeSettingsRequest(larger_deliveries_wait=True),
         pb.SetUserRequest(user="probe", grants=[pb.Grant(role=pb.Grant.RECORD)]),
+        pb.SetUserRequest(user="probe", grants=[pb.Grant(role=pb.Grant.SELL, channel="app")]),
+        pb.ChangeSettingsRequest(unusual_units=5),
+        pb.SetStockRequest(**observation, metadata="{}"),
+        pb.PutQuotaRequest(sku="probe", channel="app", quantity=1),
+        pb.RemoveQuotaRequest(sku="probe", channel="app"),
+        pb.PutPoolRequest(pool="probe", warehouses=[1]),
+        pb.RemovePoolRequest(pool="probe"),
+        pb.PutWarehouseRequest(warehouse=1, position="1,1"),
+        pb.ReserveRequest(order_id="probe-new", lines=one, channel="app"),
+        pb.ReserveRequest(order_id="probe-new", lines=one, purchase_limits=[{"key": "k", "maximum": 1, "until": now}]),
+        pb.DeductNowRequest(order_id="probe-new", lines=one, fill=pb.FILL_UNITS),
+        pb.DeductNowRequest(order_id="probe-new", lines=one, pool="probe"),
+        pb.DeductNowRequest(order_id="probe-new", lines=one, sources=[1], near="1,1"),
     ]
     for request in requests:
         request.request_id = uuid.uuid4().hex
+    requests += [
+        pb.ListQuotasRequest(),
+        pb.ListPoolsRequest(),
+        pb.SumStockRequest(skus=["probe"], pool="probe"),
+        pb.CheckStockRequest(lines=one, channel="app"),
+    ]
     return [(request.DESCRIPTOR.name.removesuffix("Request"), request) for request in requests]
 
 

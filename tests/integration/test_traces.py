@@ -58,7 +58,9 @@ class Traces(harness.TestCase):
 
     def test_a_command(self):
         caller = Caller()
-        self.leader.stubs.ledger.Reserve(reserve("o-1", (self.sku, 3)), metadata=caller.metadata)
+        request = reserve("o-1", (self.sku, 3))
+        request.channel, request.metadata = "app", '{"ad": 7}'
+        self.leader.stubs.ledger.Reserve(request, metadata=caller.metadata)
         spans = self.collector.trace(caller.trace, LEDGER + "Reserve", *COMMAND)
         call = spans[LEDGER + "Reserve"]
         self.assertEqual((call.parent, call.kind, call.failure), (caller.span, "SERVER", None))
@@ -71,6 +73,8 @@ class Traces(harness.TestCase):
             "inventory.product_id": self.sku,
             "inventory.quantity": 3,
             "order.id": "o-1",
+            "holdfast.channel": "app",
+            "holdfast.metadata": '{"ad": 7}',
             "holdfast.verdict": "OK",
         }
         self.assertEqual(expected, {name: call.attributes[name] for name in expected})
