@@ -236,13 +236,23 @@ def metrics(*folders: str) -> str:
 LIMITS = {
     "Data": {
         "LIMIT_ID_BYTES": "Length of a SKU, order id or request id (UTF-8, without NUL)",
-        "LIMIT_TEXT_BYTES": "Length of an actor, reason, remark or trace id",
+        "LIMIT_TEXT_BYTES": "Length of an actor, reason, remark, trace id or `metadata`",
         "LIMIT_QUANTITY": "Any quantity",
         "LIMIT_LINES": "Lines in an order, or in all commands of an Execute",
         "LIMIT_BATCH_COMMANDS": "Commands in an Execute",
         "LIMIT_SOURCES": "Warehouses in `sources`",
         "LIMIT_STORED_FAILED_LINES": "Failed lines in a replayed result",
         "LIMIT_WAITING_ADJUSTMENTS": "Pending adjustments",
+    },
+    "Quotas, purchase limits and pools": {
+        "LIMIT_QUOTAS": "Quotas of a stock level",
+        "LIMIT_CHANNEL_BYTES": "Length of a channel's name",
+        "LIMIT_PURCHASE_LIMITS": "Purchase limits of an order",
+        "LIMIT_PURCHASE_LIMITS_PER_SKU": "Purchase limits that apply to one SKU of an order",
+        "LIMIT_PURCHASE_KEY_BYTES": "Length of a purchase limit's key",
+        "LIMIT_PURCHASE_LIMIT_YEARS": "Years until a purchase limit ends",
+        "LIMIT_POOL_WAREHOUSES": "Warehouses in a pool",
+        "LIMIT_POOL_LOOKUPS": "Lines of an order times the warehouses of its pool",
     },
     "Reads": {
         "LIMIT_QUERY_ITEMS": "Items in a BatchGetStock or CheckStock",

@@ -103,6 +103,16 @@ func (client *Client) ListWarehousesIter(ctx context.Context, request *holdfastv
 	return iterate(ctx, client.ListWarehouses, request, (*holdfastv1.ListWarehousesResponse).GetWarehouses, options)
 }
 
+// ListQuotasIter iterates over the quotas on all pages of ListQuotas.
+func (client *Client) ListQuotasIter(ctx context.Context, request *holdfastv1.ListQuotasRequest, options ...grpc.CallOption) *Iterator[*holdfastv1.Quota] {
+	return iterate(ctx, client.ListQuotas, request, (*holdfastv1.ListQuotasResponse).GetQuotas, options)
+}
+
+// ListPoolsIter iterates over the pools on all pages of ListPools.
+func (client *Client) ListPoolsIter(ctx context.Context, request *holdfastv1.ListPoolsRequest, options ...grpc.CallOption) *Iterator[*holdfastv1.Pool] {
+	return iterate(ctx, client.ListPools, request, (*holdfastv1.ListPoolsResponse).GetPools, options)
+}
+
 // ListTransfersIter iterates over the transfers on all pages of ListTransfers.
 func (client *Client) ListTransfersIter(ctx context.Context, request *holdfastv1.ListTransfersRequest, options ...grpc.CallOption) *Iterator[*holdfastv1.TransferOnItsWay] {
 	return iterate(ctx, client.ListTransfers, request, (*holdfastv1.ListTransfersResponse).GetTransfers, options)

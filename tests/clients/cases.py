@@ -431,6 +431,14 @@ class Answers(Case):
         self.assert_answer(self.call("SetStock", {"sku": "A", "onHand": "0"}))
         self.assertEqual(self.ledger.stocks["A"], 0)
 
+    def test_absent_quota(self):
+        """A PutQuota without a quantity is refused before it is sent: it would take the channel's share away."""
+        self.open(needs="absence")
+        outcome = self.call("PutQuota", {"sku": "A", "channel": "app"})
+        self.assertEqual(outcome.outcome, "invalid", outcome)
+        self.assertIn("quantity is required", outcome.message)
+        self.assertEqual(self.attempts(), [])
+
     def test_too_large(self):
         """A request that no node would take is refused before it is sent."""
         self.open()

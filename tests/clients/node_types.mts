@@ -34,6 +34,10 @@ export async function withNumbers() {
   const client = new Client({ int64: "number" });
   const reply = assertOk(await client.getStock({ sku: "TEAPOT" }));
   const numbers: (number | undefined)[] = [reply.stock?.available, reply.stock?.createdAt?.getTime()];
+  for await (const quota of client.listQuotasIter({ channel: "app" })) {
+    const purchaseLimits = [{ key: "ann", maximum: 2, until: new Date() }];
+    await client.reserve({ orderId: "order", channel: quota.channel, purchaseLimits, fill: "FILL_UNITS" });
+  }
   for await (const row of client.listHistoryIter({ orderId: "order" })) {
     numbers.push(row.onHandAfter);
   }

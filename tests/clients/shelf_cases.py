@@ -3,6 +3,7 @@
 Every command is sent twice under one request id, as after a crash, and must take effect once.
 """
 
+import datetime
 import itertools
 
 from driver import Driver
@@ -114,6 +115,35 @@ class Shelf:
         self.send("SetStock", sku="FEED-NEW", onHand="10", damaged="0")  # 0 is stated, and not omitted
         self.expect("FEED-NEW", available=10)
 
+    def flash_sale(self):
+        until = f"{datetime.datetime.now(datetime.UTC) + datetime.timedelta(days=1):%Y-%m-%dT%H:%M:%SZ}"
+        terms = {"channel": "app", "purchaseLimits": [{"key": "ann", "maximum": "2", "until": until}]}
+        self.send("SetStock", sku="SALE", onHand="10")
+        self.send("PutQuota", sku="SALE", channel="app", quantity="6", cap=True, endsAt=until)
+        self.expect("SALE", available=4, inQuotas=6)
+        self.send("Reserve", "LIMIT_EXCEEDED", orderId="greedy", lines=lines("SALE", 3), **terms)
+        partial = self.send(
+            "Reserve", orderId="ann", lines=lines("SALE", 3), fill="FILL_UNITS", metadata='{"ad":7}', **terms
+        )
+        self.test.assertEqual([line["quantity"] for line in partial["placedLines"]], ["2"])
+        order = self.read("GetOrder", orderId="ann")["order"]
+        self.test.assertEqual((order["channel"], order["purchaseLimits"][0]["until"][:19]), ("app", until[:19]))
+        self.test.assertEqual(self.read("ListHistory", orderId="ann")["rows"][0]["metadata"], '{"ad":7}')
+        [quota] = self.read("ListQuotas", sku="SALE")["quotas"]
+        self.test.assertEqual((quota["used"], quota["available"]), ("2", "4"))
+        self.send("RemoveQuota", sku="SALE", channel="app")
+        self.expect("SALE", available=8, inQuotas=0)
+
+    def pools(self):
+        self.send("SetStock", sku="NEAR", onHand="1")
+        self.send("SetStock", sku="NEAR", warehouse=2, onHand="1")
+        self.send("PutWarehouse", warehouse=2, position="52.52,13.405")
+        self.send("PutPool", pool="all", warehouses=[1, 2])
+        self.test.assertEqual(self.read("ListPools")["pools"], [{"pool": "all", "warehouses": [1, 2]}])
+        sale = self.send("DeductNow", orderId="near", lines=lines("NEAR", 1), pool="all", near="52,13")
+        self.test.assertEqual(sale["placedLines"][0]["warehouse"], 2)
+        self.send("RemovePool", pool="all")
+
     def events(self):
         self.send("SetStock", sku="LAST", warehouse=2, onHand="1")
         self.send("DeductNow", orderId="last", lines=lines("LAST", 1, warehouse=2))
@@ -141,6 +171,8 @@ def run(test, *command):
         shelf.lost_goods,
         shelf.forced_sale,
         shelf.complete_feed,
+        shelf.flash_sale,
+        shelf.pools,
         shelf.events,
     ):
         with test.subTest(case.__name__):

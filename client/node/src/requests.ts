@@ -43,6 +43,7 @@ export interface Call {
 /** 0 units are a quantity, too: a request that forgets or misspells one would empty a stock. */
 const QUANTITIES: Partial<Record<string, { list?: string; field: string }>> = {
   setStock: { field: "onHand" },
+  putQuota: { field: "quantity" },
   submitCount: { list: "lines", field: "quantity" },
 };
 

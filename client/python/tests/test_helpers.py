@@ -146,6 +146,14 @@ def test_a_wrong_timeout_is_named() -> None:
                 call()
 
 
+def test_a_purchase_limit_takes_a_datetime(holdfast_client: Client) -> None:
+    until = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(hours=1)
+    holdfast_client.set_stock(sku="LIMITED", on_hand=5).raise_for_verdict()
+    limits = [{"key": "ann", "maximum": 1, "until": until}]
+    result = holdfast_client.reserve(order_id="limited", lines=[{"sku": "LIMITED", "quantity": 2}], purchase_limits=limits)
+    assert (result.verdict, result.failed_lines[0].available) == (pb.LIMIT_EXCEEDED, 1)
+
+
 def test_iterators(holdfast_node: Node, holdfast_client: Client) -> None:
     skus = [f"SKU-{number}" for number in range(7)]
     holdfast_client.execute(commands=[{"set_stock": {"sku": sku, "on_hand": 1}} for sku in skus]).raise_for_verdict()

@@ -13,7 +13,7 @@ from holdfast.v1 import ledger_pb2 as pb
 
 # Numbers of which 0 is allowed and destroys something, and lists of which none means all there is: who has forgotten the one, or found nothing for
 # the other, would empty a stock or release a whole order.
-_NEEDED = {"set_stock": "on_hand"}
+_NEEDED = {"set_stock": "on_hand", "put_quota": "quantity"}
 _LINES_OR_ABSENT = ("release", "deduct", "return_order", "receive_transfer", "open_count", "post_count")
 
 
@@ -95,6 +95,8 @@ def _checked(kind: str, given: Mapping[str, Any]) -> dict[str, Any]:
         raise errors.Invalid(f"{kind}: lines is empty. To select all lines, omit it.")
     if kind == "submit_count" and any(isinstance(line, Mapping) and line.get("quantity") is None for line in lines or ()):
         raise errors.Invalid(f"{kind}: every line requires a quantity")
+    if isinstance(fields.get("purchase_limits"), list):
+        fields["purchase_limits"] = [_with_times(limit) for limit in fields["purchase_limits"]]
     if kind == "execute":
         if isinstance(fields.get("commands"), (str, Mapping)) and fields["commands"]:
             raise errors.Invalid(f"{kind}: commands must be a list, such as [{{'reserve': {{...}}}}]")
@@ -106,6 +108,11 @@ def _checked_command(command: Any) -> Any:
     if not isinstance(command, Mapping):
         return command
     return {kind: _checked(kind, fields) if isinstance(fields, Mapping) else fields for kind, fields in command.items()}
+
+
+def _with_times(part: Any) -> Any:
+    """Converts the times in a nested message that is given as a dict."""
+    return {name: _as_message(value) for name, value in part.items()} if isinstance(part, dict) else part
 
 
 def _as_message(value: Any) -> Any:
