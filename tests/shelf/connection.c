@@ -24,6 +24,34 @@ struct stock_record shop_stock_level(struct shop *shop, const struct shelf *shel
     return found ? stock : (struct stock_record){0};
 }
 
+struct quota_search {
+    const struct shelf *shelf;
+    struct quota_table table;
+};
+
+static bool find_quotas(void *context, struct stock_key level, const struct stock_record *stock,
+                        const struct quota_table *table, struct bytes cursor)
+{
+    struct quota_search *search = context;
+    (void)stock;
+    (void)cursor;
+    if (shelf_is_level(search->shelf, level.sku, level.warehouse)) {
+        search->table = *table;
+    }
+    return true;
+}
+
+struct quota_table shop_quotas(struct shop *shop, const struct shelf *shelf)
+{
+    struct quota_search search = {.shelf = shelf};
+    struct error error;
+    if (!ledger_list_quotas(shop->ledger, shelf->sku, bytes_of(NULL, 0), find_quotas, &search,
+                            &error)) {
+        story_fail(shop->story, "listing quotas failed: %s", error.text);
+    }
+    return search.table;
+}
+
 /* ---- earlier ledger versions ---- */
 
 static void clear_field(struct ledger_command *command, const struct ledger_field *field)
@@ -59,11 +87,6 @@ struct receiver {
     struct reply reply;
 };
 
-static bool is_level_of(const struct shelf *shelf, struct bytes sku, uint32_t warehouse)
-{
-    return bytes_equal(shelf->sku, sku) && shelf->warehouse == warehouse;
-}
-
 static void receive(void *context, uint32_t position, const struct ledger_result *result)
 {
     struct receiver *receiver = context;
@@ -72,20 +95,25 @@ static void receive(void *context, uint32_t position, const struct ledger_result
     if (result->verdict == LEDGER_BATCH_REFUSED) {
         return;
     }
-    *reply = (struct reply){
-        .verdict = result->verdict, .replayed = result->replayed, .adjustment = result->adjustment};
+    *reply = (struct reply){.verdict = result->verdict,
+                            .replayed = result->replayed,
+                            .adjustment = result->adjustment,
+                            .expires_ms = result->expires_at_ms};
     for (uint32_t at = 0; at < receiver->shop->shelf_count; at++) {
         const struct shelf *shelf = &receiver->shop->shelves[at];
         for (uint32_t i = 0; i < result->placed_line_count; i++) {
             const struct ledger_line *line = &result->placed_lines[i];
             reply->placed[at] +=
-                is_level_of(shelf, line->sku, line->warehouse) ? line->quantity : 0;
+                shelf_is_level(shelf, line->sku, line->warehouse) ? line->quantity : 0;
         }
         for (uint32_t i = 0; i < result->failed_line_count; i++) {
             const struct ledger_failed_line *line = &result->failed_lines[i];
             bool *flags =
                 line->reason == LEDGER_INSUFFICIENT_STOCK ? reply->is_short : reply->is_stale;
-            flags[at] |= is_level_of(shelf, line->sku, line->warehouse);
+            if (shelf_is_level(shelf, line->sku, line->warehouse)) {
+                flags[at] = true;
+                reply->is_limited[at] |= line->reason == LEDGER_LIMIT_EXCEEDED;
+            }
         }
     }
 }
@@ -133,15 +161,46 @@ static void count_command(struct totals *totals, const struct ledger_command *co
     }
 }
 
+/* The text depends on the log index, so a retry often has other metadata than its original. */
+static void add_metadata(const struct shop *shop, struct ledger_command *command)
+{
+    static const char *const texts[] = {"", "{\"till\":7}", "{\"batch\":\"b-1\"}"};
+    if (shop_has_trait(shop, ALLOCATION) &&
+        (ledger_command_row(command->kind)->fields & LEDGER_FIELD_SET(metadata)) != 0) {
+        command->metadata =
+            bytes_of_string(texts[shop->log_index % (sizeof texts / sizeof texts[0])]);
+    }
+}
+
+/* Points the command to the request's lists, some of which it encodes into `encoded`. */
+static void attach_lists(const struct request *request, struct ledger_command *command,
+                         struct buffer *encoded)
+{
+    command->lines = request->lines;
+    if (command->kind == LEDGER_PUT_POOL) {
+        for (uint32_t i = 0; i < request->members.count; i++) {
+            write_u32(encoded, request->members.warehouses[i]);
+        }
+        command->warehouses = buffer_bytes(encoded);
+    } else {
+        for (uint32_t i = 0; i < request->limit_count; i++) {
+            purchase_limit_write(encoded, &request->limits[i]);
+        }
+        command->purchase_limits = buffer_bytes(encoded);
+    }
+}
+
 struct reply shop_send(struct shop *shop, struct request *request)
 {
+    add_metadata(shop, &request->command);
     struct ledger_command command = request->command;
+    struct buffer lists = {0};
     char request_id[24];
     if (request->number == 0) {
         request->number = shop->log_index + 1;
     }
     snprintf(request_id, sizeof request_id, "r%" PRIu64, request->number);
-    command.lines = request->lines;
+    attach_lists(request, &command, &lists);
     if (command.kind < LEDGER_FIRST_INTERNAL_KIND) {
         command.request_id = bytes_of_string(request_id);
         command.actor = command.actor.len != 0 ? command.actor : BYTES_LITERAL("clerk");
@@ -156,6 +215,7 @@ struct reply shop_send(struct shop *shop, struct request *request)
     }
     count_command(shop->story->totals, &command, &reply);
     script_add(shop, &command, &reply);
+    buffer_free(&lists);
     if (shop->hooks.after != NULL) {
         shop->hooks.after(shop, request, &reply);
     }

@@ -1,7 +1,8 @@
 # Random stories in a physical model that has none of the ledger's rules: see story.h and shop.h.
 shelf_sources = files('connection.c', 'coverage.c', 'delivery.c', 'script.c', 'shop.c', 'story.c',
-  'episodes/counts.c', 'episodes/episodes.c', 'episodes/feeds.c', 'episodes/fraud.c', 'episodes/goods.c',
-  'episodes/orders.c', 'episodes/requests.c', 'episodes/transfers.c',
+  'episodes/baskets.c', 'episodes/campaigns.c', 'episodes/counts.c', 'episodes/episodes.c', 'episodes/feeds.c',
+  'episodes/fraud.c', 'episodes/goods.c', 'episodes/orders.c', 'episodes/requests.c', 'episodes/transfers.c',
+  'properties/allocation.c', 'properties/allocation_book.c', 'properties/allocation_events.c',
   'properties/limits.c', 'properties/order.c', 'properties/reports.c', 'properties/scope.c', 'properties/truth.c',
   'properties/undo.c')
 shelf_includes = include_directories('../../node')
@@ -19,7 +20,8 @@ shelf_model_planted = executable('shelf-model-planted', shelf_main, c_args: '-DH
   objects: planted_lib.extract_objects(ledger_sources),
   include_directories: shelf_includes, link_with: shelf_lib, dependencies: shelf_dependencies)
 
-# Scopes and reports do not depend on the ledger version, so only a planted bug shows that their checks can fail.
+# Scopes and reports do not depend on the ledger version, and earlier versions have no allocation. Only a planted bug
+# shows that those checks can fail.
 foreach property, each : {
     'truth': {'bug': 'late-delivery-added', 'fails_at': ['3', '4']},
     'order': {'bug': 'release-time-ignored', 'fails_at': ['4']},
@@ -27,6 +29,7 @@ foreach property, each : {
     'limits': {'bug': 'allowance-per-command', 'fails_at': ['4']},
     'scope': {'bug': 'edit-locks-owner', 'fails_at': []},
     'reports': {'bug': 'report-by-booking', 'fails_at': []},
+    'allocation': {'bug': 'quota-always-borrows', 'fails_at': []},
   }
   name = 'shelf_' + property
   test(name, shelf_model, args: [property, '--actions', sanitized ? '10000' : '30000'], suite: 'model', timeout: 120)
@@ -40,6 +43,9 @@ foreach property, each : {
     test(name + '_long', shelf_model, args: [property, '--actions', '1000000'], suite: ['model', 'full'], timeout: 600)
   endif
 endforeach
+
+test('shelf_purchase_limits_planted', shelf_model_planted,
+  args: ['allocation', '--plant', 'purchase-not-counted', '--expect-violation'], suite: 'model', timeout: 120)
 
 # The earlier versions fail because of late reports, and not because the model misuses them.
 foreach version : ['3', '4']

@@ -30,6 +30,10 @@ static const char *verb_of(enum ledger_command_kind kind)
         [LEDGER_CHANGE_SETTINGS] = "settings",
         [LEDGER_DEDUCT_NOW] = "sell",
         [LEDGER_RETURN_ORDER] = "return",
+        [LEDGER_PUT_QUOTA] = "quota",
+        [LEDGER_REMOVE_QUOTA] = "drop-quota",
+        [LEDGER_PUT_POOL] = "pool",
+        [LEDGER_REMOVE_POOL] = "drop-pool",
     };
     return verbs[kind] != NULL ? verbs[kind] : ledger_command_row(kind)->name;
 }
@@ -73,7 +77,8 @@ static void add_arguments(struct buffer *out, const struct ledger_command *comma
                    command->warehouse);
     }
     add_number(out, kind == LEDGER_ADJUST_STOCK && command->quantity > 0 ? "+" : "",
-               kind == LEDGER_SET_STOCK || command->quantity != 0, command->quantity);
+               kind == LEDGER_SET_STOCK || kind == LEDGER_PUT_QUOTA || command->quantity != 0,
+               command->quantity);
     add_text(out, is_on_import ? "" : "import=", command->import_id);
     for (uint32_t i = 0; i < command->line_count; i++) {
         add_level(out, command->lines[i].sku, command->lines[i].warehouse);
@@ -111,6 +116,10 @@ static void add_flags(struct buffer *out, const struct ledger_command *command)
         {command->has_larger_deliveries_wait, "larger_deliveries_wait=1"},
         {command->has_keep_missing_marks, "keep_missing_marks=1"},
         {command->resent, "resent"},
+        {command->cap, "cap"},
+        {command->borrow, "borrow"},
+        {command->fill == LEDGER_FILL_LINES, "fill=lines"},
+        {command->fill == LEDGER_FILL_UNITS, "fill=units"},
     };
     for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++) {
         if (flags[i].is_set) {
@@ -152,6 +161,33 @@ static void add_options(struct buffer *out, const struct ledger_command *command
     }
 }
 
+static void add_allocation(struct buffer *out, const struct ledger_command *command, int64_t now_ms)
+{
+    add_text(out, "channel=", command->channel);
+    add_number(out, "priority=", command->priority != 0, command->priority);
+    add_time(out, "starts", command->starts_at_ms, now_ms);
+    add_time(out, "ends", command->ends_at_ms, now_ms);
+    add_text(out, command->order_id.len != 0 ? "pool=" : "", command->pool);
+    add_text(out, "near=", command->near);
+    add_text(out, "position=", command->position);
+    struct reader list = reader_of(command->warehouses);
+    for (const char *separator = " "; reader_left(&list) > 0; separator = ",") {
+        buffer_printf(out, "%s%" PRIu32, separator, read_u32(&list));
+    }
+    list = reader_of(command->purchase_limits);
+    for (struct purchase_limit limit; purchase_limit_next(&list, &limit);) {
+        buffer_printf(out, " limit=%.*s:%" PRId64 ":%" PRId64 "ms", TEXT(limit.key), limit.maximum,
+                      limit.until_ms - OPENING_MS);
+        if (limit.sku.len != 0) {
+            buffer_printf(out, ":%.*s", TEXT(limit.sku));
+        }
+    }
+    add_number(out, "unusual_units=", command->has_unusual_units, command->settings.unusual_units);
+    add_number(out, "unusual_percent=", command->has_unusual_percent,
+               command->settings.unusual_percent);
+    add_text(out, "metadata=", command->metadata);
+}
+
 static void add_stock_levels(struct shop *shop, struct buffer *out)
 {
     buffer_printf(out, "#     at %.3f s:", (double)(shop->now_ms - START_MS) / SECOND_MS);
@@ -162,6 +198,7 @@ static void add_stock_levels(struct shop *shop, struct buffer *out)
             buffer_printf(out, "=%" PRId64, signed_quantity(&stock));
             add_number(out, "damaged=", stock.damaged != 0, stock.damaged);
             add_number(out, "inspection=", stock.inspection != 0, stock.inspection);
+            add_number(out, "reserved=", stock.reserved != 0, stock.reserved);
             add_number(out, "confirmed=", stock.confirmed != 0, stock.confirmed);
             add_number(out, "backordered=", stock.backordered != 0, stock.backordered);
         }
@@ -183,6 +220,7 @@ void script_add(struct shop *shop, const struct ledger_command *command, const s
     add_arguments(out, command);
     add_flags(out, command);
     add_options(out, command, shop->now_ms);
+    add_allocation(out, command, shop->now_ms);
     buffer_printf(out, " => %s\n",
                   reply->verdict != LEDGER_VERDICT_UNSPECIFIED ? ledger_verdict_name(reply->verdict)
                                                                : "denied");

@@ -31,6 +31,12 @@ struct plan plan_draw(const struct story *story, unsigned traits)
     plan.tills_lack_stock_role = random_percent(&random, 50);
     plan.max_delay = random_percent(&random, 50) ? 5 : 30;
     plan.max_delay = story->is_punctual ? 0 : plan.max_delay;
+    if (random_percent(&random, 50) && story->ledger_version >= 5) {
+        plan.traits |= ALLOCATION;
+    }
+    plan.purchase_limit = random_between(&random, 2, 8);
+    plan.unusual_units = random_between(&random, 1, 10);
+    plan.unusual_percent = random_between(&random, 0, 100);
     return plan;
 }
 
@@ -96,6 +102,10 @@ struct episode *shop_new_episode(struct shop *shop, uint32_t index)
     episode->arrival = story_random(shop->story, PURPOSE_ARRIVALS + index +
                                                      shop->plan.arrival_seed * MAX_EPISODES);
     episode->shelf = &shop->shelves[sim_random_below(&episode->random, shop->shelf_count)];
+    if (shop_has_trait(shop, ALLOCATION)) {
+        episode->channel = (uint32_t)sim_random_below(&episode->random, CHANNELS);
+        episode->customer = (uint32_t)sim_random_below(&episode->random, CUSTOMERS);
+    }
     snprintf(episode->id, sizeof episode->id, "e%" PRIu8, (uint8_t)index);
     snprintf(episode->second_id, sizeof episode->second_id, "f%" PRIu8, (uint8_t)index);
     return episode;
@@ -137,6 +147,7 @@ static void change_settings(struct shop *shop)
 {
     const struct plan *plan = &shop->plan;
     bool has_approvals = plan->approval_limit != 0;
+    bool has_alerts = shop_has_trait(shop, ALLOCATION);
     const struct ledger_command change = {.kind = LEDGER_CHANGE_SETTINGS,
                                           .has_largest_adjustment = has_approvals,
                                           .has_larger_adjustments_wait = has_approvals,
@@ -144,11 +155,15 @@ static void change_settings(struct shop *shop)
                                               has_approvals && plan->deliveries_wait,
                                           .has_keep_missing_marks = plan->keeps_missing_marks,
                                           .has_reserve_failed_events = true,
+                                          .has_unusual_units = has_alerts,
+                                          .has_unusual_percent = has_alerts,
                                           .settings = {.largest_adjustment = plan->approval_limit,
                                                        .larger_adjustments_wait = 1,
                                                        .larger_deliveries_wait = 1,
                                                        .keep_missing_marks = 1,
-                                                       .reserve_failed_events = 1}};
+                                                       .reserve_failed_events = 1,
+                                                       .unusual_units = plan->unusual_units,
+                                                       .unusual_percent = plan->unusual_percent}};
     set_up(shop, (struct request){.command = change});
 }
 
@@ -160,7 +175,7 @@ struct shop *shop_open(struct story *story, struct plan plan)
     struct shop *shop = memory_zalloc(sizeof *shop);
     shop->story = story;
     shop->plan = plan;
-    shop->now_ms = shop->script_ms = START_MS + SECOND_MS - 1;
+    shop->now_ms = shop->script_ms = OPENING_MS;
     shop->shelf_count = plan.sku_count * WAREHOUSES;
     shop->store = memory_store_new();
     shop->ledger = ledger_open(memory_store_interface(shop->store), &error);

@@ -15,15 +15,18 @@
 
 #include <inttypes.h>
 
+#include "ledger/allocation.h"
 #include "ledger/ledger.h"
 #include "memory_store.h"
 #include "sim_random.h"
 #include "story.h"
 
 enum { MAX_SKUS = 3, WAREHOUSES = 2, MAX_SHELVES = MAX_SKUS * WAREHOUSES, MAX_LINES = 4 };
-#define SECOND_MS INT64_C(1000)
-#define MINUTE_MS (60 * SECOND_MS)
-#define START_MS  INT64_C(1000000000000)
+enum { MAX_REQUEST_LIMITS = 2 };
+#define SECOND_MS  INT64_C(1000)
+#define MINUTE_MS  (60 * SECOND_MS)
+#define START_MS   INT64_C(1000000000000)
+#define OPENING_MS (START_MS + SECOND_MS - 1) /* the time of the first command */
 
 enum pile { GOOD, DAMAGED, INSPECTION, PILES };
 
@@ -35,7 +38,9 @@ struct shelf {
     int64_t in_back_room; /* a part of all units; a count may visit the rooms at different times */
     bool is_new;          /* the ledger has no stock level for it at the start */
     bool was_named;       /* an undo could not restore its stock level */
-    bool was_recounted;   /* a reply asked for a count */
+    bool was_skipped;     /* an undo left it alone, because it has quotas */
+    bool had_backorders_stopped; /* by an import */
+    bool was_recounted;          /* a reply asked for a count */
 };
 
 #define SHELF_FORMAT           STOCK_KEY_FORMAT
@@ -48,6 +53,8 @@ enum trait {
     FEEDS = 4,
     MANUAL_OBSERVATIONS = 8,
     UNDONE_IMPORTS = 16,
+    ALLOCATION = 32,    /* quotas, purchase limits, partial orders, pools and metadata */
+    GREEDY_BUYERS = 64, /* orders that try to get around quotas and limits, and move no real unit */
 };
 
 /* The circumstances of a story. A property draws them with plan_draw, and then adapts them. */
@@ -66,24 +73,33 @@ struct plan {
     uint64_t arrival_seed; /* selects the delays, and nothing else */
     bool omits_undone_imports;
     bool works_by_prefix; /* no feed or count covers SKUs with different first letters */
+    /* With the trait ALLOCATION: */
+    int64_t purchase_limit; /* the usual maximum for a customer and a SKU */
+    int64_t unusual_units;
+    int64_t unusual_percent;
 };
 
-/* A command that owns its lines. */
+/* A command that owns its lists. */
 struct request {
     struct ledger_command command;
     struct ledger_line lines[MAX_LINES];
-    uint64_t number;          /* the request id; 0 until it is first sent */
-    const struct shelf *site; /* where the sender works; NULL for the head office */
+    struct purchase_limit limits[MAX_REQUEST_LIMITS];
+    uint32_t limit_count;
+    struct ledger_sources members; /* for PutPool */
+    uint64_t number;               /* the request id; 0 until it is first sent */
+    const struct shelf *site;      /* where the sender works; NULL for the head office */
 };
 
 struct reply {
     enum ledger_verdict verdict; /* LEDGER_VERDICT_UNSPECIFIED if the request was denied */
     bool replayed;
     uint64_t adjustment;
+    int64_t expires_ms;
     /* For each shelf: */
     int64_t placed[MAX_SHELVES];
-    bool is_stale[MAX_SHELVES]; /* it has a failed line, other than for lack of stock */
-    bool is_short[MAX_SHELVES]; /* it has a failed line for lack of stock */
+    bool is_stale[MAX_SHELVES];   /* it has a failed line, other than for lack of stock */
+    bool is_short[MAX_SHELVES];   /* it has a failed line for lack of stock */
+    bool is_limited[MAX_SHELVES]; /* it has a failed line with LIMIT_EXCEEDED */
 };
 
 struct episode {
@@ -99,6 +115,8 @@ struct episode {
     int64_t sold_units;   /* shipped and not yet returned */
     int64_t confirmed_ms; /* 0 unless it is a paid order */
     int64_t noted_ms;     /* an earlier time that a later step refers to */
+    uint32_t channel;     /* of its order or quota; see channel_name */
+    uint32_t customer;
     bool is_from_outside;
     bool is_abandoned;
     bool has_backdated_deduct;
@@ -200,6 +218,11 @@ static inline struct shelf *shelf_neighbor(struct shop *shop, const struct shelf
     return &shop->shelves[shelf_index(shop, shelf) ^ 1];
 }
 
+static inline bool shelf_is_level(const struct shelf *shelf, struct bytes sku, uint32_t warehouse)
+{
+    return bytes_equal(shelf->sku, sku) && shelf->warehouse == warehouse;
+}
+
 static inline bool shop_has_version(const struct shop *shop, unsigned version)
 {
     return shop->story->ledger_version >= version;
@@ -242,6 +265,8 @@ struct episode *shop_new_episode(struct shop *shop, uint32_t index);
 struct reply shop_send(struct shop *shop, struct request *request);
 /* Returns the shelf's stock level, which is all 0 if it does not exist. */
 struct stock_record shop_stock_level(struct shop *shop, const struct shelf *shelf);
+/* Returns the quotas of the shelf's stock level. */
+struct quota_table shop_quotas(struct shop *shop, const struct shelf *shelf);
 
 /* ---- script.c ---- */
 

@@ -23,6 +23,8 @@ enum { MAX_EPISODES = 64 };
     X(duplicates)                                                                                  \
     X(approvals)                                                                                   \
     X(limit_refusals)                                                                              \
+    X(partial_grants)                                                                              \
+    X(borrowings)                                                                                  \
     X(denials)                                                                                     \
     X(compared) /* stock levels, or SKUs for the property `limits` */                              \
     X(recounted)                                                                                   \
@@ -60,6 +62,7 @@ void check_undo(struct story *story);
 void check_limits(struct story *story);
 void check_scope(struct story *story);
 void check_reports(struct story *story);
+void check_allocation(struct story *story);
 
 /* Prints each command and field of the API that the ledger never accepted and that has no excuse,
  * and each excuse that is not needed. Returns true if there is none (coverage.c). */

@@ -32,6 +32,10 @@ static const struct {
     {import_and_undo, 4, UNDONE_IMPORTS, 4},
     {change_policy, 2, 0, 5},
     {pause_warehouse, 1, 0, 5},
+    {run_campaign, 14, ALLOCATION, 5},
+    {rearrange_pools, 2, ALLOCATION, 5},
+    {fill_basket, 8, ALLOCATION, 5},
+    {buy_greedily, 40, ALLOCATION | GREEDY_BUYERS, 5},
 };
 
 enum { KINDS = sizeof kinds / sizeof kinds[0], PURPOSE_KINDS = 1100 };
@@ -58,6 +62,9 @@ void episodes_start(struct shop *shop)
 {
     int64_t weights[KINDS];
     int64_t sum = draw_weights(shop, weights);
+    if (shop_has_trait(shop, ALLOCATION)) {
+        open_pools(shop);
+    }
     for (uint32_t i = 0; i < shop->plan.episode_count; i++) {
         struct episode *episode = shop_new_episode(shop, i);
         if (episode == NULL) {

@@ -23,6 +23,29 @@ episode_step deliver_goods, break_goods, sort_goods, relabel_goods, adjust_by_mi
 episode_step transfer_goods, order_from_supplier;
 episode_step set_by_hand, set_by_mistake, count_shelf, send_feed, import_and_undo;
 episode_step change_policy, pause_warehouse;
+episode_step run_campaign, rearrange_pools, fill_basket, buy_greedily;
+
+/* ---- campaigns.c ---- */
+
+enum { NO_CHANNEL = 0, CHANNELS = 4, CUSTOMERS = 2, POOLS = 2 };
+
+/* The name of NO_CHANNEL is empty. */
+struct bytes channel_name(uint32_t channel);
+struct bytes pool_name(uint32_t pool);
+/* Returns the latitude and longitude of a city. */
+struct bytes draw_position(struct episode *episode);
+/* Creates the pools, and gives the warehouses their positions. */
+void open_pools(struct shop *shop);
+
+/* ---- baskets.c ---- */
+
+/* These functions change a Reserve or DeductNow that has a line for the episode's shelf. They do
+ * nothing unless the story has the trait ALLOCATION. */
+
+/* Adds the episode's channel and its customer's purchase limits. Some requests omit them. */
+void add_terms(struct shop *shop, struct episode *order, struct request *request);
+/* Sometimes adds lines for other SKUs, `fill` and `near`, and replaces `sources` with a pool. */
+void make_basket(struct shop *shop, struct episode *order, struct request *request);
 
 /* ---- fraud.c ---- */
 
@@ -81,6 +104,8 @@ struct request transfer_request(enum ledger_command_kind kind, const struct epis
  */
 struct request count_request(enum ledger_command_kind kind, const struct episode *episode,
                              int64_t units);
+/* Gives a Reserve or DeductNow with one line both warehouses as `sources`. */
+void let_ledger_choose_warehouse(struct episode *order, struct request *request);
 struct request approval_request(const struct request *pending, uint64_t adjustment);
 /* Sends a request that the ledger has no reason to refuse. */
 void send_or_fail(struct shop *shop, struct request request);

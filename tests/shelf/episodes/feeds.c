@@ -173,6 +173,7 @@ static void read_undo_reply(struct shop *shop, const struct reply *reply)
                        "the undo left " SHELF_FORMAT " overcommitted, without naming it",
                        SHELF_ARGUMENTS(shelf));
         }
+        shelf->was_skipped |= reply->is_limited[at] && stock.quota_count != 0;
         shelf->was_named |= reply->is_stale[at];
         if (reply->is_stale[at] && shop_has_trait(shop, REACTIONS)) {
             recount_as_advised(shop, shelf);
@@ -222,6 +223,10 @@ void import_and_undo(struct shop *shop, struct episode *import)
         policy.command.has_safety_stock = true;
         /* An import that repeats a value confirms it, so no undo takes it back. */
         policy.command.safety_stock = 5 + import->index;
+        if (shop_has_trait(shop, ALLOCATION) && !import->shelf->had_backorders_stopped) {
+            /* A limit of 0 makes way for quotas, which then keep the undo from restoring it. */
+            import->shelf->had_backorders_stopped = policy.command.has_backorder_limit = true;
+        }
         report(shop, import, policy);
     }
     shop_continue(shop, import, chance(import, 50) ? 3 : 30, undo_import);

@@ -89,6 +89,11 @@ static void invent_order(struct shop *shop, struct episode *fraud)
     request.command.force = chance(fraud, 50);
     request.command.confirm = !is_sale && (request.command.force || chance(fraud, 50));
     request.command.occurred_at_ms = is_sale ? false_time(shop, fraud) : 0;
+    add_terms(shop, fraud, &request);
+    if (shop_has_trait(shop, ALLOCATION) && !request.command.force &&
+        request.command.occurred_at_ms == 0 && chance(fraud, 50)) {
+        request.command.fill = LEDGER_FILL_UNITS;
+    }
     if (ask(shop, request)) {
         shop_continue(shop, fraud, 3, tamper_with_order);
     }
@@ -197,8 +202,11 @@ void fraud_start(struct shop *shop, uint32_t first_index)
     int64_t last = shop->plan.approval_limit != 0 ? random_between(&random, 3, 7) : 3;
     for (uint32_t i = 0; i < shop->plan.episode_count; i++) {
         struct episode *fraud = shop_new_episode(shop, first_index + i);
-        if (fraud != NULL) {
-            shop_continue(shop, fraud, 30, starts[draw(fraud, first, last)]);
+        if (fraud == NULL) {
+            continue;
         }
+        bool is_campaign = shop_has_trait(shop, ALLOCATION) && chance(fraud, 10);
+        shop_continue(shop, fraud, 30,
+                      is_campaign ? run_campaign : starts[draw(fraud, first, last)]);
     }
 }

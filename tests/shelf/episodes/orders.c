@@ -84,7 +84,9 @@ void sell_at_till(struct shop *shop, struct episode *sale)
     int64_t units = take_units(shop, sale, chance(sale, 15) ? 15 : 3, "sale");
     if (units != 0) {
         note_sale(shop, sale, units);
-        report_movement(shop, sale, order_request(LEDGER_DEDUCT_NOW, sale, units));
+        struct request request = order_request(LEDGER_DEDUCT_NOW, sale, units);
+        add_terms(shop, sale, &request);
+        report_movement(shop, sale, request);
         maybe_return(shop, sale);
     }
 }
@@ -109,6 +111,7 @@ static void note_void_sale(struct shop *shop, const struct shelf *shelf, int64_t
 void sell_by_mistake(struct shop *shop, struct episode *sale)
 {
     struct request request = order_request(LEDGER_DEDUCT_NOW, sale, draw(sale, 1, 8));
+    add_terms(shop, sale, &request);
     request.command.force = true;
     request.command.occurred_at_ms = sale->noted_ms = shop->now_ms;
     note_void_sale(shop, sale->shelf, request.lines[0].quantity);
@@ -116,20 +119,13 @@ void sell_by_mistake(struct shop *shop, struct episode *sale)
     shop_continue(shop, sale, 10, void_sale);
 }
 
-static void let_ledger_choose_warehouse(struct episode *order, struct request *request)
-{
-    request->site = NULL;
-    request->lines[0].warehouse = 0;
-    request->command.sources = (struct ledger_sources){2, {1, 2}};
-    request->command.split = chance(order, 50);
-    request->command.split_lines = chance(order, 50);
-}
-
 /* The ledger chooses the shelves. If the units are not really there, the sale is voided. */
 void sell_online(struct shop *shop, struct episode *sale)
 {
     struct request request = order_request(LEDGER_DEDUCT_NOW, sale, draw(sale, 1, 6));
     let_ledger_choose_warehouse(sale, &request);
+    make_basket(shop, sale, &request);
+    add_terms(shop, sale, &request);
     request.command.requested_at_ms = shop->now_ms;
     request.command.trace_id = BYTES_LITERAL("trace");
     const struct reply reply = shop_send(shop, &request);
@@ -216,6 +212,7 @@ static bool ship(struct shop *shop, struct episode *order)
         order_request(LEDGER_DEDUCT, order, order->units != 0 || chance(order, 30) ? units : 0);
     if (is_first_step && chance(order, 15)) {
         request = collect_in_store(order, units);
+        add_terms(shop, order, &request);
     } else if (order->units != 0 && chance(order, 40)) {
         request.command.final = true;
         order->units = 0;
@@ -251,6 +248,7 @@ static struct request reserve_request(struct shop *shop, struct episode *order)
     order->units = draw(order, 1, 4);
     struct request reserve = order_request(LEDGER_RESERVE, order, order->units);
     reserve.command.allow_backorder = shop->plan.has_backorders && chance(order, 70);
+    add_terms(shop, order, &reserve);
     return reserve;
 }
 
@@ -304,8 +302,15 @@ void fill_cart(struct shop *shop, struct episode *cart)
     /* Ledger version 3 cannot confirm, so the hold must last until the parcel leaves. */
     reserve.command.has_ttl = !pays_at_once || !shop_has_version(shop, 4);
     reserve.command.ttl_ms = (pays_at_once ? 1000 : draw(cart, 1, 10)) * shop->plan.step_ms;
-    if (!ask(shop, reserve)) {
+    if (shop_has_trait(shop, ALLOCATION) && !reserve.command.allow_backorder && chance(cart, 30)) {
+        reserve.command.fill = LEDGER_FILL_UNITS;
+    }
+    const struct reply reply = shop_send(shop, &reserve);
+    if (reply.verdict != LEDGER_OK) {
         return;
+    }
+    if (reserve.command.fill != LEDGER_FILL_ALL) {
+        cart->units = reply.placed[shelf_index(shop, cart->shelf)];
     }
     if (pays_at_once) {
         accept_payment(shop, cart);

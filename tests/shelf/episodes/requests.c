@@ -65,6 +65,15 @@ struct request order_request(enum ledger_command_kind kind, const struct episode
     return request;
 }
 
+void let_ledger_choose_warehouse(struct episode *order, struct request *request)
+{
+    request->site = NULL;
+    request->lines[0].warehouse = 0;
+    request->command.sources = (struct ledger_sources){2, {1, 2}};
+    request->command.split = chance(order, 50);
+    request->command.split_lines = chance(order, 50);
+}
+
 struct request transfer_request(enum ledger_command_kind kind, const struct episode *episode,
                                 int64_t units)
 {

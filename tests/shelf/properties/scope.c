@@ -95,6 +95,7 @@ static bool has_changed(struct shop *shop, const struct shelf *shelf)
     return signed_quantity(a) != signed_quantity(&b) || a->damaged != b.damaged ||
            a->inspection != b.inspection || a->incoming != b.incoming || a->retired != b.retired ||
            a->reserved + a->backordered != b.reserved + b.backordered ||
+           a->quota_count != b.quota_count || a->quota_remaining != b.quota_remaining ||
            !stock_has_same_policies(a, &b);
 }
 
@@ -142,6 +143,29 @@ static void try_order(struct shop *shop, struct bytes id, const struct shelf *th
     request.lines[0] = (struct ledger_line){shelf->sku, shelf->warehouse, 1};
     request.command.order_id = request.command.replaces.len != 0 ? BYTES_LITERAL("stolen") : id;
     try_command(shop, request);
+}
+
+/* A pool may have warehouses outside the scope, and orders of any scope depend on it. */
+static void try_pool(struct shop *shop, const struct shelf *own)
+{
+    struct random *random = &((struct staff *)shop->hooks.context)->random;
+    struct request request = {
+        .command = {.kind = LEDGER_RESERVE,
+                    .order_id = BYTES_LITERAL("pooled"),
+                    .mode = LEDGER_RESERVE_SET_LINES,
+                    .split_lines = true,
+                    .pool = pool_name((uint32_t)sim_random_below(random, POOLS)),
+                    .line_count = 1},
+        .lines = {{own->sku, 0, random_between(random, 1, 4)}}};
+    try_command(shop, request);
+    request = (struct request){
+        .command = {.kind = random_percent(random, 50) ? LEDGER_PUT_POOL : LEDGER_REMOVE_POOL,
+                    .pool = request.command.pool,
+                    .actor = BYTES_LITERAL("intruder")},
+        .members = {1, {own->warehouse}}};
+    if (shop_send(shop, &request).verdict != LEDGER_VERDICT_UNSPECIFIED) {
+        story_fail(shop->story, "scoped staff have changed a pool");
+    }
 }
 
 static void try_transfer(struct shop *shop, const struct ledger_command *shipment)
@@ -193,6 +217,9 @@ static void intrude(struct shop *shop, const struct request *request, const stru
         try_count(shop, command->count_id, request->site, own);
     } else if (command->transfer_id.len == 0) {
         try_command(shop, *request);
+    }
+    if (command->channel.len != 0) {
+        try_pool(shop, own);
     }
     if (command->import_id.len != 0) {
         try_command(shop, (struct request){.command = {.kind = LEDGER_UNDO_IMPORT,

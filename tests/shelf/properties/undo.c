@@ -21,7 +21,7 @@ static void compare(struct shop *undone, struct shop *without, uint32_t at)
     const struct shelf *shelf = &undone->shelves[at];
     const struct stock_record a = shop_stock_level(undone, shelf);
     const struct stock_record b = shop_stock_level(without, &without->shelves[at]);
-    if (!stock_has_same_policies(&a, &b)) {
+    if (!stock_has_same_policies(&a, &b) && !shelf->was_skipped) {
         story_fail(undone->story, SHELF_FORMAT " keeps a policy of an undone import",
                    SHELF_ARGUMENTS(shelf));
     }
