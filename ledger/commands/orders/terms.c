@@ -112,30 +112,49 @@ static void plan_existing_units(const struct order_context *context, bool is_edi
     }
 }
 
+/* Checks one line, and plans the units that it is granted. Returns their number. */
+static int64_t plan_line(const struct order_context *context, struct summed_line *line)
+{
+    if (line->reason != LEDGER_VERDICT_UNSPECIFIED) {
+        return 0;
+    }
+    int64_t granted = line->quantity;
+    int64_t allowance =
+        ledger_purchase_allowance(context->ledger, context->terms.limits, line->sku);
+    if (line->quantity > allowance) {
+        line->reason = LEDGER_LIMIT_EXCEEDED;
+        line->available = allowance;
+        granted = context->command->fill == LEDGER_FILL_UNITS ? allowance : 0;
+        context->result->message =
+            "a line exceeds a purchase limit; its \"available\" is the remaining allowance";
+    }
+    ledger_plan_purchase(context->ledger, context->terms.limits, line->sku, granted);
+    return granted;
+}
+
 void ledger_check_purchase_limits(const struct order_context *context, bool is_edit)
 {
     struct ledger *ledger = context->ledger;
+    const struct ledger_command *command = context->command;
+    struct line_set *lines = context->lines;
     struct bytes limits = context->terms.limits;
-    if (limits.len == 0 || context->command->force) {
+    if (limits.len == 0 || command->force) {
         return;
     }
     ledger_begin_purchase_check(ledger, limits);
     plan_existing_units(context, is_edit);
-    for (uint32_t i = 0; i < context->lines->count; i++) {
-        struct summed_line *line = &context->lines->items[i];
-        if (line->reason != LEDGER_VERDICT_UNSPECIFIED) {
-            continue;
+    for (uint32_t i = 0; i < lines->count;) {
+        int64_t granted = 0;
+        bool is_complete = true;
+        do {
+            granted += plan_line(context, &lines->items[i]);
+            is_complete = is_complete && lines->items[i].reason == LEDGER_VERDICT_UNSPECIFIED;
+            i++;
+        } while (i < lines->count && !line_set_begins_sku(lines, i));
+        /* fill.c drops all parts of an incomplete line, so they leave the limit to other SKUs. */
+        if (!is_complete && command->fill == LEDGER_FILL_LINES && command->split_lines) {
+            ledger_plan_purchase(ledger, limits, lines->items[i - 1].sku, -granted);
         }
-        int64_t granted = line->quantity;
-        int64_t allowance = ledger_purchase_allowance(ledger, limits, line->sku);
-        if (line->quantity > allowance) {
-            line->reason = LEDGER_LIMIT_EXCEEDED;
-            line->available = allowance;
-            granted = context->command->fill == LEDGER_FILL_UNITS ? allowance : 0;
-            context->result->message =
-                "a line exceeds a purchase limit; its \"available\" is the remaining allowance";
-        }
-        ledger_plan_purchase(ledger, limits, line->sku, granted);
     }
 }
 
