@@ -28,6 +28,8 @@ OMITTED_UNLESS = {
     "HistoryRow.available": f"{ALERT} || value->op == HF_OP_RESERVE_FAILED",
     "CheckStockResponse.placed_lines": "false",
     "Grant.channel": "false",
+    "Order.channel": "false",
+    "Order.purchase_limits": "false",
     "Order.replaced_by": "false",
     "HistoryRow.low_stock_threshold": f"{ALERT} || {POLICY}",
     "HistoryRow.safety_stock": f"{ALERT} || {POLICY}",

@@ -53,9 +53,10 @@ test("a value that the encoder rejects is named", () => {
   refused("reserve", { lines: [{ sku: "A" }, { sku: "B", quantity: "two" }] }, /invalid value for lines\[1\]\.quantity: /);
   refused("getStock", { sku: "A", warehouse: -1 }, /invalid value for warehouse: /);
   refused("execute", { commands: [{ release: {} }, { deduct: { requestedAt: 5 } }] }, /commands\[1\]\.deduct\.requestedAt must be a valid Date/);
+  const required = { setStock: { onHand: 1n }, putQuota: { quantity: 1n } };
   for (const [name, { requestType }] of Object.entries(LedgerDefinition.methods)) {
     for (const field of Object.keys(requestType.fromPartial({}))) {
-      refused(name, { ...(name === "setStock" ? { onHand: 1n } : {}), [field]: { wrong: 1 } }, new RegExp(`\\b(${field}|unknown field wrong)\\b`));
+      refused(name, { ...required[name], [field]: { wrong: 1 } }, new RegExp(`\\b(${field}|unknown field wrong)\\b`));
     }
   }
 });
