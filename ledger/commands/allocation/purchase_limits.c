@@ -39,13 +39,18 @@ static struct counter_slot *load_counter(struct ledger *ledger, const struct pur
     return slot;
 }
 
+static void schedule_purge(struct ledger *ledger, struct counter_slot *slot)
+{
+    slot->record.purge_ms =
+        ledger_retention_now_ms(ledger) + (slot->until_ms - ledger_now_ms(ledger));
+    ledger_schedule_purge(ledger, LEDGER_KIND_PURCHASE_COUNTER, ledger_key_bytes(slot->key),
+                          slot->record.purge_ms);
+}
+
 static void save_counter(struct ledger *ledger, struct counter_slot *slot)
 {
     if (!slot->found) {
-        slot->record.purge_ms =
-            ledger_retention_now_ms(ledger) + (slot->until_ms - ledger_now_ms(ledger));
-        ledger_schedule_purge(ledger, LEDGER_KIND_PURCHASE_COUNTER, ledger_key_bytes(slot->key),
-                              slot->record.purge_ms);
+        schedule_purge(ledger, slot);
     }
     struct buffer *value = ledger_encode_buffer(ledger);
     purchase_counter_encode(value, &slot->record);
@@ -198,9 +203,21 @@ void ledger_purge_purchase_counter(struct ledger *ledger, int64_t when_ms, struc
         return;
     }
     *bytes_left -= (int64_t)value.len;
-    if (*bytes_left >= 0) {
-        ledger_remove(ledger, &key, ledger_record_hash(&key, value));
-        ledger_remove_row(ledger,
-                          ledger_key_purge(&key, when_ms, LEDGER_KIND_PURCHASE_COUNTER, id));
+    if (*bytes_left < 0) {
+        return;
+    }
+    struct reader in = reader_of(id);
+    struct counter_slot slot = {.found = true,
+                                .hash = ledger_record_hash(&key, value),
+                                .key = &key,
+                                .until_ms = (int64_t)read_u64_be(&in),
+                                .record = counter};
+    struct ledger_key row;
+    ledger_remove_row(ledger, ledger_key_purge(&row, when_ms, LEDGER_KIND_PURCHASE_COUNTER, id));
+    if (slot.until_ms <= ledger_now_ms(ledger)) {
+        ledger_remove(ledger, &key, slot.hash);
+    } else { /* it was scheduled while ledger time was ahead */
+        schedule_purge(ledger, &slot);
+        save_counter(ledger, &slot);
     }
 }

@@ -306,6 +306,7 @@ static void sweep_purge(struct ledger *ledger, uint32_t limit, int64_t byte_limi
         return;
     }
     scan_due(ledger, LEDGER_KIND_PURGE, ledger->first_purge_ms, &scan);
+    ledger->first_purge_ms = INT64_MAX; /* a purge may schedule its record again */
     struct reader keys = reader_of(buffer_bytes(scan.keys));
     while (reader_left(&keys) > 0 && !ledger_failed(ledger)) {
         int64_t when_ms;
@@ -325,7 +326,7 @@ static void sweep_purge(struct ledger *ledger, uint32_t limit, int64_t byte_limi
             break;
         }
     }
-    ledger->first_purge_ms = scan.next_ms;
+    ledger->first_purge_ms = smaller(ledger->first_purge_ms, scan.next_ms);
 }
 
 void ledger_sweep(struct ledger *ledger, uint32_t command_count, size_t entry_bytes)

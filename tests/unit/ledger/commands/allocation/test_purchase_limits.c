@@ -99,6 +99,18 @@ static const struct fixture_case cases[] = {
      "tick\n"
      "rewind 3d\n"
      "sell p A=1 limit=ann:2:1d => LIMIT_EXCEEDED | A 1>0 LIMIT_EXCEEDED\n"},
+    {"a counter that was created while the clock was ahead is kept until its end",
+     "set A 10 => OK 10/0 v1\n"
+     "wait 3d\n"
+     "credit 3d\n"
+     "sell o A=2 limit=ann:2:4d => OK DEDUCTED\n"
+     "rewind 3d\n"
+     "tick\n"
+     "wait 2d\n"
+     "sell p A=1 limit=ann:2:4d => LIMIT_EXCEEDED | A 1>0 LIMIT_EXCEEDED\n"
+     "wait 49h\n"
+     "tick\n"
+     "count L => 0\n"},
     {"a refused batch counts nothing",
      "set A 10 => OK 10/0 v1\n"
      "& sell o A=2 limit=ann:2:1d => BATCH_REFUSED\n"
