@@ -188,6 +188,20 @@ int64_t ledger_purchase_allowance(struct ledger *ledger, struct bytes limits, st
     return allowance;
 }
 
+bool ledger_purchase_plan_fits(struct ledger *ledger, struct bytes limits)
+{
+    struct reader in = reader_of(limits);
+    struct purchase_limit limit;
+    while (purchase_limit_next(&in, &limit)) {
+        const struct counter_slot *slot =
+            has_ended(ledger, &limit) ? NULL : load_counter(ledger, &limit);
+        if (slot != NULL && slot->planned > larger(limit.maximum, slot->record.units)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* ---- purging ---- */
 
 void ledger_purge_purchase_counter(struct ledger *ledger, int64_t when_ms, struct bytes id,

@@ -37,6 +37,8 @@ void ledger_begin_purchase_check(struct ledger *ledger, struct bytes limits);
 void ledger_plan_purchase(struct ledger *ledger, struct bytes limits, struct bytes sku,
                           int64_t change);
 int64_t ledger_purchase_allowance(struct ledger *ledger, struct bytes limits, struct bytes sku);
+/* Returns false if the planned values raise a counter beyond a maximum. */
+bool ledger_purchase_plan_fits(struct ledger *ledger, struct bytes limits);
 
 /* Purges a counter, and subtracts its size from *bytes_left. If that makes *bytes_left negative,
  * the counter is left for the next entry. */

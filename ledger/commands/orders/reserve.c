@@ -118,6 +118,9 @@ static enum ledger_verdict check(struct order_context *reserve)
         return LEDGER_REQUEST_EXPIRED;
     }
     verdict = ledger_check_replaced(reserve);
+    if (verdict == LEDGER_OK && reserve->order->found) {
+        verdict = ledger_check_added_limits(reserve, is_edit(reserve));
+    }
     if (verdict != LEDGER_OK) {
         return verdict;
     }

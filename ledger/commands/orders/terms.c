@@ -132,6 +132,21 @@ static int64_t plan_line(const struct order_context *context, struct summed_line
     return granted;
 }
 
+enum ledger_verdict ledger_check_added_limits(const struct order_context *context, bool is_edit)
+{
+    if (!ledger_changes_limits(context) || context->command->force) {
+        return LEDGER_OK;
+    }
+    ledger_begin_purchase_check(context->ledger, context->terms.limits);
+    plan_existing_units(context, is_edit);
+    if (ledger_purchase_plan_fits(context->ledger, context->terms.limits)) {
+        return LEDGER_OK;
+    }
+    context->result->message = "the order already has more units than a purchase limit that this "
+                               "request adds allows; reduce them with SET_LINES";
+    return LEDGER_LIMIT_EXCEEDED;
+}
+
 void ledger_check_purchase_limits(const struct order_context *context, bool is_edit)
 {
     struct ledger *ledger = context->ledger;

@@ -29,6 +29,9 @@ static inline bool ledger_changes_limits(const struct order_context *context)
     return !bytes_equal(context->terms.limits, context->order->record.terms.limits);
 }
 
+/* Refuses a command that adds a limit to an existing order, if the units that the order keeps
+ * exceed it. A forced command is not refused. */
+enum ledger_verdict ledger_check_added_limits(const struct order_context *context, bool is_edit);
 /* Refuses the lines that would raise a counter beyond its maximum, unless the command is forced.
  * Lines that are already refused are skipped. With `is_edit`, the lines replace the order's open
  * units. */

@@ -47,6 +47,13 @@ static const struct fixture_case cases[] = {
      "sell p A=1 limit=ann:2:1d => LIMIT_EXCEEDED | A 1>0 LIMIT_EXCEEDED\n"
      "release o => OK RELEASED existed\n"
      "sell p A=2 limit=ann:2:1d => OK DEDUCTED\n"},
+    {"a limit cannot be added to an order that exceeds it",
+     "set A 10 => OK 10/0 v1\n"
+     "reserve o A=5 => OK ACTIVE\n"
+     "reserve o A=5 limit=ann:2:1d => LIMIT_EXCEEDED ACTIVE\n"
+     "reserve cart A=1 limit=ann:2:1d => OK ACTIVE\n"
+     "reserve o A=5 replaces=cart => LIMIT_EXCEEDED ACTIVE\n"
+     "reserve o A=2 set replaces=cart => OK ACTIVE\n"},
     {"a limit with a SKU counts only that SKU, and a line can have two limits",
      "set A 10 => OK 10/0 v1\n"
      "set B 10 => OK 10/0 v1\n"
