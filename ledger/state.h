@@ -102,6 +102,7 @@ struct ledger {
     int64_t first_expiry_hold_ms;
     int64_t first_purge_ms;
     int64_t first_quota_ms; /* the same for the first start or end of a quota, in ledger time */
+    int64_t last_quota_ms;  /* an upper bound of the last one that has been applied */
     /* When the oldest open confirmed order was confirmed, in stored time, or INT64_MAX if there is
      * none. It is exact between entries, but only a lower bound while first_confirmed_changed is
      * set. */

@@ -6,7 +6,7 @@
 #include <inttypes.h>
 
 #include "audit_run.h"
-#include "ledger/allocation.h"
+#include "commands/allocation/quotas.h"
 
 /* Checks the two numbers that the stock record has about its quotas. */
 static bool check_stock_level(struct audit_run *run, struct stock_key level,
@@ -45,10 +45,14 @@ bool audit_quotas(struct audit_run *run, struct bytes key, struct bytes value, s
         return true;
     }
     run->quota_tables++;
-    int64_t due_ms = quota_table_next_change_ms(&table);
-    if (due_ms != 0) {
-        run->scheduled_quota_tables++;
-        if (!audit_row(run, ledger_key_quota_due(&row, due_ms, level), "the quota schedule row",
+    const int64_t rows_ms[] = {quota_table_next_change_ms(&table),
+                               quota_mirrored_ms(quota_table_last_change_ms(&table))};
+    for (size_t i = 0; i < sizeof rows_ms / sizeof *rows_ms; i++) {
+        if (rows_ms[i] == 0) {
+            continue;
+        }
+        run->quota_changes++;
+        if (!audit_row(run, ledger_key_quota_due(&row, rows_ms[i], level), "the quota schedule row",
                        level.sku, error)) {
             return false;
         }
@@ -72,9 +76,9 @@ void audit_quota_sums(struct audit_run *run)
         audit_violation(run, "%" PRIu64 " quota tables for %" PRIu64 " stock levels with quotas",
                         run->quota_tables, run->levels_with_quotas);
     }
-    if (run->quota_due_rows != run->scheduled_quota_tables) {
+    if (run->quota_due_rows != run->quota_changes) {
         audit_violation(run, "%" PRIu64 " quota schedule rows for %" PRIu64 " starts and ends",
-                        run->quota_due_rows, run->scheduled_quota_tables);
+                        run->quota_due_rows, run->quota_changes);
     }
 }
 

@@ -125,7 +125,7 @@ struct audit_run {
     uint64_t disabled_rows;
     uint64_t levels_with_quotas;
     uint64_t quota_tables;
-    uint64_t scheduled_quota_tables; /* those in which a quota will start or end */
+    uint64_t quota_changes; /* the next and last start or end of each table */
     uint64_t quota_due_rows;
     uint64_t expiry_rows;
     uint64_t purge_rows;

@@ -279,7 +279,7 @@ bool ledger_key_read_quota_due(struct bytes key, int64_t *when_ms, struct stock_
     struct reader in = reader_of(key);
     uint64_t when = read_u64_be(&in);
     *when_ms = (int64_t)when;
-    return !in.failed && when <= LIMIT_TIME_MS &&
+    return !in.failed && when <= LIMIT_DUE_MS &&
            ledger_key_read_stock(read_raw(&in, reader_left(&in)), level);
 }
 

@@ -34,6 +34,21 @@ int64_t quota_table_next_change_ms(const struct quota_table *table)
     return next_ms == INT64_MAX ? 0 : next_ms;
 }
 
+int64_t quota_table_last_change_ms(const struct quota_table *table)
+{
+    int64_t last_ms = 0;
+    for (uint32_t i = 0; i < table->count; i++) {
+        const struct quota *quota = &table->quotas[i];
+        if (quota->starts_ms <= table->evaluated_ms) {
+            last_ms = larger(last_ms, quota->starts_ms);
+        }
+        if (quota->ends_ms <= table->evaluated_ms) {
+            last_ms = larger(last_ms, quota->ends_ms);
+        }
+    }
+    return last_ms;
+}
+
 /* Returns the shares that the quota at `position` may borrow. */
 static int64_t lower_shares(const struct quota_table *table, const struct quota_shares *divided,
                             uint32_t position)

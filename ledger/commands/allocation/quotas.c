@@ -24,6 +24,7 @@ struct quota_slot *ledger_load_quotas(struct ledger *ledger, struct stock_key le
     if (slot->found) {
         slot->hash = ledger_record_hash(&key, value);
         slot->due_ms = quota_table_next_change_ms(&slot->table);
+        slot->past_row_ms = quota_mirrored_ms(quota_table_last_change_ms(&slot->table));
     } else {
         slot->table.count = 0;
     }
@@ -40,21 +41,32 @@ struct quota *quota_table_find(struct quota_table *table, struct bytes channel)
     return NULL;
 }
 
-static void update_due_row(struct ledger *ledger, struct quota_slot *quotas, struct stock_key level)
+static void move_row(struct ledger *ledger, struct stock_key level, int64_t *row_ms, int64_t to_ms)
 {
-    int64_t due_ms = quota_table_next_change_ms(&quotas->table);
     struct ledger_key row;
-    if (due_ms == quotas->due_ms) {
+    if (*row_ms == to_ms) {
         return;
     }
-    if (quotas->due_ms != 0) {
-        ledger_remove_row(ledger, ledger_key_quota_due(&row, quotas->due_ms, level));
+    if (*row_ms != 0) {
+        ledger_remove_row(ledger, ledger_key_quota_due(&row, *row_ms, level));
     }
-    if (due_ms != 0) {
-        ledger_put_row(ledger, ledger_key_quota_due(&row, due_ms, level));
-        ledger->first_quota_ms = smaller(ledger->first_quota_ms, due_ms);
+    if (to_ms != 0) {
+        ledger_put_row(ledger, ledger_key_quota_due(&row, to_ms, level));
     }
-    quotas->due_ms = due_ms;
+    *row_ms = to_ms;
+}
+
+static void update_due_rows(struct ledger *ledger, struct quota_slot *quotas,
+                            struct stock_key level)
+{
+    int64_t next_ms = quota_table_next_change_ms(&quotas->table);
+    int64_t last_ms = quota_table_last_change_ms(&quotas->table);
+    move_row(ledger, level, &quotas->due_ms, next_ms);
+    move_row(ledger, level, &quotas->past_row_ms, quota_mirrored_ms(last_ms));
+    if (next_ms != 0) {
+        ledger->first_quota_ms = smaller(ledger->first_quota_ms, next_ms);
+    }
+    ledger->last_quota_ms = larger(ledger->last_quota_ms, last_ms);
 }
 
 void ledger_save_quotas(struct ledger *ledger, struct quota_slot *quotas, struct stock_slot *level)
@@ -72,7 +84,7 @@ void ledger_save_quotas(struct ledger *ledger, struct quota_slot *quotas, struct
         ledger_remove(ledger, &key, quotas->hash);
     }
     quotas->found = table->count != 0;
-    update_due_row(ledger, quotas, level->key);
+    update_due_rows(ledger, quotas, level->key);
     level->record.quota_count = table->count;
     level->quota_change = quota_table_remaining(table) - level->record.quota_remaining;
 }
@@ -149,38 +161,79 @@ static bool copy_first_key(void *context, struct bytes key, struct bytes value)
     return false;
 }
 
-/* Finds the first QUOTA_DUE row, and sets first_quota_ms to its time. *level points into `row`. */
-static void find_first_due(struct ledger *ledger, struct ledger_key *row, struct stock_key *level)
+/* The first QUOTA_DUE row from some time on. `level` points into `key`. */
+struct due_row {
+    struct ledger_key key;
+    int64_t time_ms; /* 0 if there is none */
+    struct stock_key level;
+};
+
+static void find_row(struct ledger *ledger, int64_t from_ms, struct due_row *row)
 {
     struct ledger_key from;
-    ledger_key_due_from(&from, LEDGER_KIND_QUOTA_DUE, ledger->first_quota_ms);
-    row->len = 0;
+    ledger_key_due_from(&from, LEDGER_KIND_QUOTA_DUE, from_ms);
+    row->key.len = 0;
+    row->time_ms = 0;
     ledger_scan(ledger, LEDGER_KIND_QUOTA_DUE, ledger_key_bytes(&from), bytes_of(NULL, 0),
-                copy_first_key, row);
-    if (row->len == 0) {
-        ledger->first_quota_ms = INT64_MAX;
-    } else if (!ledger_key_read_quota_due(ledger_key_bytes(row), &ledger->first_quota_ms, level)) {
+                copy_first_key, &row->key);
+    if (row->key.len != 0 &&
+        !ledger_key_read_quota_due(ledger_key_bytes(&row->key), &row->time_ms, &row->level)) {
         ledger_inconsistent(ledger, "invalid key of a quota's start or end");
-        ledger->first_quota_ms = INT64_MAX;
+        row->time_ms = 0;
     }
+}
+
+/* These two find the row of the next or last change, and make the ledger's bound exact. */
+static void find_next_change(struct ledger *ledger, struct due_row *row)
+{
+    find_row(ledger, ledger->first_quota_ms, row);
+    bool is_future = row->time_ms != 0 && row->time_ms <= LIMIT_TIME_MS;
+    ledger->first_quota_ms = is_future ? row->time_ms : INT64_MAX;
+}
+
+static void find_last_change(struct ledger *ledger, struct due_row *row)
+{
+    find_row(ledger, quota_mirrored_ms(ledger->last_quota_ms), row);
+    ledger->last_quota_ms = quota_mirrored_ms(row->time_ms);
 }
 
 void ledger_load_quota_due(struct ledger *ledger)
 {
-    struct ledger_key row;
-    struct stock_key level;
+    struct due_row row;
     ledger->first_quota_ms = 0;
-    find_first_due(ledger, &row, &level);
+    ledger->last_quota_ms = 0;
+    find_next_change(ledger, &row);
+    if (row.time_ms != 0) {
+        ledger->last_quota_ms = LIMIT_TIME_MS;
+        find_last_change(ledger, &row);
+    }
 }
 
-static void apply_due_change(struct ledger *ledger, struct stock_key key)
+/* Finds a change that is due, or else one that ledger time was set back across. */
+static bool find_due_row(struct ledger *ledger, struct due_row *row)
+{
+    int64_t now_ms = ledger_now_ms(ledger);
+    if (ledger->first_quota_ms <= now_ms) {
+        find_next_change(ledger, row);
+        if (ledger->first_quota_ms <= now_ms) {
+            return true;
+        }
+    }
+    if (ledger->last_quota_ms <= now_ms) {
+        return false;
+    }
+    find_last_change(ledger, row);
+    return ledger->last_quota_ms > now_ms;
+}
+
+static void apply_due_change(struct ledger *ledger, const struct due_row *row)
 {
     record_cache_clear(&ledger->cache);
-    struct stock_slot *level = ledger_load_stock(ledger, key);
-    struct quota_slot *quotas = ledger_load_quotas(ledger, key);
-    if (!level->found || quotas->due_ms != ledger->first_quota_ms) {
+    struct stock_slot *level = ledger_load_stock(ledger, row->level);
+    struct quota_slot *quotas = ledger_load_quotas(ledger, row->level);
+    if (!level->found || (row->time_ms != quotas->due_ms && row->time_ms != quotas->past_row_ms)) {
         ledger_inconsistent(ledger, "a start or end does not match the quotas of " STOCK_KEY_FORMAT,
-                            STOCK_KEY_ARGUMENTS(key));
+                            STOCK_KEY_ARGUMENTS(row->level));
         return;
     }
     ledger_touch(ledger, 1);
@@ -191,12 +244,10 @@ static void apply_due_change(struct ledger *ledger, struct stock_key key)
 void ledger_sweep_quotas(struct ledger *ledger)
 {
     for (uint32_t swept = 0; swept < LIMIT_SWEPT_QUOTA_LEVELS && !ledger_failed(ledger); swept++) {
-        struct ledger_key row;
-        struct stock_key level = {0};
-        find_first_due(ledger, &row, &level);
-        if (ledger->first_quota_ms > ledger_now_ms(ledger)) {
+        struct due_row row = {0};
+        if (!find_due_row(ledger, &row)) {
             return;
         }
-        apply_due_change(ledger, level);
+        apply_due_change(ledger, &row);
     }
 }

@@ -334,7 +334,7 @@ void ledger_sweep(struct ledger *ledger, uint32_t command_count, size_t entry_by
     uint32_t entry_lines = (uint32_t)(entry_bytes / LEDGER_LINE_MIN_BYTES);
     /* Each budget is a fixed amount, plus what the entry's commands can create (see the top of this
      * file). */
-    if (ledger->first_quota_ms <= ledger_now_ms(ledger)) {
+    if (ledger_quotas_due_ms(ledger) <= ledger_now_ms(ledger)) {
         ledger_sweep_quotas(ledger);
     }
     sweep_expiry(ledger, LIMIT_EXPIRED_ORDERS_PER_ENTRY + command_count,
@@ -365,8 +365,8 @@ int64_t ledger_next_due_ms(const struct ledger *ledger)
     int64_t purge = ledger->first_purge_ms == INT64_MAX
                         ? INT64_MAX
                         : ledger_time_of_retention(ledger, ledger->first_purge_ms) + 1;
-    int64_t first =
-        smaller(smaller(expiry, purge), smaller(ledger->history_due_ms, ledger->first_quota_ms));
+    int64_t first = smaller(smaller(expiry, purge),
+                            smaller(ledger->history_due_ms, ledger_quotas_due_ms(ledger)));
     /* If the last entry left backorders to cover, the next one is due immediately. */
     return ledger->has_to_cover && ledger_now_ms(ledger) < first ? ledger_now_ms(ledger) : first;
 }

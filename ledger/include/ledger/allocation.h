@@ -59,6 +59,8 @@ int64_t quota_table_remaining(const struct quota_table *table);
 /* Returns the first time after evaluated_ms at which a quota starts or ends, or 0 if there is
  * none. */
 int64_t quota_table_next_change_ms(const struct quota_table *table);
+/* Returns the last such time up to evaluated_ms, or 0. */
+int64_t quota_table_last_change_ms(const struct quota_table *table);
 
 /* How the units that would be available without quotas are divided at one time. */
 struct quota_shares {

@@ -119,6 +119,7 @@ static const struct fixture_case cases[] = {
      "credit 2m\n"
      "tick\n"
      "availability A => SET:0>10 QUOTA:10>10 QUOTA:10>0! QUOTA:0>10!\n"
+     "drop-quota A channel=app => OK existed 10/0 v1\n"
      "count e => 0\n"},
     {"an order's row shows the whole change of available",
      "set A 10 => OK 10/0 v1\n"
@@ -182,6 +183,17 @@ static const struct fixture_case cases[] = {
      "quota A 3 channel=ccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccccc => "
      "MALFORMED_COMMAND\n"
      "quotas A => none\n"},
+    {"if ledger time is set back across an end or start, the sweep reverses it",
+     "set A 10 => OK 10/0 v1\n"
+     "quota A 4 channel=app ends=1d => OK 10/0 v1\n"
+     "quota A 1 channel=web starts=2d => OK 10/0 v1\n"
+     "wait 3d\n"
+     "credit 3d\n"
+     "tick\n"
+     "quotas A => public=9 app:0/4,share=0,available=9 web:0/1,share=1,available=10\n"
+     "rewind 3d\n"
+     "tick\n"
+     "quotas A => public=6 app:0/4,share=4,available=10 web:0/1,share=0,available=6\n"},
 };
 
 /* The sweep has a limit, so an order may arrive before it has reached the order's stock level. */
@@ -203,7 +215,11 @@ static void an_order_does_not_wait_for_the_sweep(void **state)
              "wait 1m\nreserve o A@%d=1 => INSUFFICIENT_STOCK | A@%d 1>0 INSUFFICIENT_STOCK",
              LEVELS, LEVELS);
     fixture_run(&fixture, step);
-    fixture_run(&fixture, "count e => 1\ndue => 0\ntick\ncount e => 0");
+    snprintf(step, sizeof step,
+             "quotas A@%d => public=10 app:0/10,share=10,available=10\ndue => 0\ntick\n"
+             "quotas A@%d => public=0 app:0/10,share=10,available=10",
+             LEVELS, LEVELS);
+    fixture_run(&fixture, step);
     fixture_close(&fixture);
 }
 
