@@ -17,6 +17,15 @@ struct bytes channel_name(uint32_t channel)
     return bytes_of_string(names[channel]);
 }
 
+uint32_t channel_number(struct bytes name)
+{
+    uint32_t channel = CHANNELS - 1;
+    while (channel != NO_CHANNEL && !bytes_equal(channel_name(channel), name)) {
+        channel--;
+    }
+    return channel;
+}
+
 struct bytes pool_name(uint32_t pool)
 {
     static const char *const names[POOLS] = {"north", "south"};

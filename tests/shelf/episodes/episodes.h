@@ -31,6 +31,7 @@ enum { NO_CHANNEL = 0, CHANNELS = 4, CUSTOMERS = 2, POOLS = 2 };
 
 /* The name of NO_CHANNEL is empty. */
 struct bytes channel_name(uint32_t channel);
+uint32_t channel_number(struct bytes name);
 struct bytes pool_name(uint32_t pool);
 /* Returns the latitude and longitude of a city. */
 struct bytes draw_position(struct episode *episode);

@@ -7,15 +7,6 @@
 #include <math.h>
 #include <stdlib.h>
 
-uint32_t channel_number(struct bytes name)
-{
-    uint32_t channel = CHANNELS - 1;
-    while (channel != NO_CHANNEL && !bytes_equal(channel_name(channel), name)) {
-        channel--;
-    }
-    return channel;
-}
-
 static uint32_t pool_number(struct bytes name)
 {
     uint32_t pool = POOLS - 1;

@@ -66,7 +66,6 @@ void book_enter(struct book *book, const struct request *request, const struct r
 
 /* Returns NULL if there is no such order. */
 struct booked_order *book_order(struct book *book, struct bytes id);
-uint32_t channel_number(struct bytes name);
 /* Returns the order as it would be with the request's channel and limits. */
 struct booked_order book_terms(struct book *book, const struct request *request);
 bool book_is_active(const struct book *book, const struct booked_quota *quota);

@@ -5,6 +5,9 @@
  * Each request is sent by staff whose scope is one warehouse, or one SKU prefix, and passes through
  * the node's authorization. After some requests, the staff of the other scope try commands on the
  * same document. What they are allowed to do is executed, and the story goes on.
+ *
+ * A till sends the orders of a sales channel with a role that is limited to that channel. A rival,
+ * whose roles cover all stock but another channel, must be denied every command on those orders.
  */
 #include <ctype.h>
 
@@ -15,7 +18,8 @@ enum { PURPOSE_SCOPE = 1600, SCOPES = 2 };
 
 struct staff {
     struct caller *clerks[SCOPES];
-    struct caller *tills[SCOPES];
+    struct caller *tills[SCOPES][CHANNELS]; /* that of NO_CHANNEL serves all channels */
+    struct caller *rivals[CHANNELS];
     struct caller *intruders[SCOPES];
     const struct caller *intruder; /* while an intruder sends commands */
     struct error denial;           /* of the current request, if it is an honest one */
@@ -28,12 +32,13 @@ static size_t scope_of(const struct shop *shop, const struct shelf *shelf)
     return shop->plan.works_by_prefix ? shelf->sku.data[0] != 'A' : shelf->warehouse - 1;
 }
 
-static struct caller *new_caller(const struct plan *plan, size_t scope, bool has_stock_role)
+static struct caller *new_caller(const struct plan *plan, size_t scope, bool has_stock_role,
+                                 uint32_t channel)
 {
     struct bytes prefix = bytes_of(&"AB"[scope], plan -> works_by_prefix ? 1 : 0);
     uint32_t warehouse = plan->works_by_prefix ? 0 : (uint32_t)scope + 1;
     struct caller *caller = caller_new(BYTES_LITERAL("staff"));
-    caller_grant(caller, NEED_RECORD, prefix, warehouse);
+    caller_grant_in_channel(caller, NEED_RECORD, prefix, warehouse, channel_name(channel));
     if (has_stock_role) {
         caller_grant(caller, NEED_STOCK, prefix, warehouse);
     }
@@ -63,6 +68,25 @@ static bool authorize(struct shop *shop, const struct caller *caller,
     return scope_authorize(&call, need_of(command->kind), command, error) == SCOPE_WITHIN;
 }
 
+/* Returns the order's channel, or `otherwise` if the order was never created. */
+static uint32_t channel_of_order(struct shop *shop, struct bytes id, uint32_t otherwise)
+{
+    struct order_record order;
+    struct error error;
+    bool found = false;
+    if (!ledger_get_order(shop->ledger, id, &order, &found, &error)) {
+        story_fail(shop->story, "reading an order failed: %s", error.text);
+    }
+    return found && !order.tombstone ? channel_number(order.terms.channel) : otherwise;
+}
+
+/* Returns NO_CHANNEL unless all orders that the command names belong to one channel. */
+static uint32_t channel_of_command(struct shop *shop, const struct ledger_command *command)
+{
+    uint32_t channel = channel_of_order(shop, command->order_id, channel_number(command->channel));
+    return channel_of_order(shop, command->replaces, channel) == channel ? channel : NO_CHANNEL;
+}
+
 /* An honest request is executed even if it is denied, to see whether it was needed. */
 static bool before_command(struct shop *shop, const struct request *request,
                            struct ledger_command *command)
@@ -78,8 +102,10 @@ static bool before_command(struct shop *shop, const struct request *request,
     }
     if (request->site != NULL) {
         bool is_till = command->order_id.len != 0 && shop->plan.tills_lack_stock_role;
-        struct caller *const *callers = is_till ? staff->tills : staff->clerks;
-        if (!authorize(shop, callers[scope_of(shop, request->site)], command, &error)) {
+        size_t scope = scope_of(shop, request->site);
+        const struct caller *caller =
+            is_till ? staff->tills[scope][channel_of_command(shop, command)] : staff->clerks[scope];
+        if (!authorize(shop, caller, command, &error)) {
             staff->denial = error;
         }
     }
@@ -119,8 +145,18 @@ static void try_command(struct shop *shop, struct request request)
     }
 }
 
-static void try_order(struct shop *shop, struct bytes id, const struct shelf *theirs,
-                      const struct shelf *own)
+static void expect_denial(struct shop *shop, struct request request)
+{
+    request.command.actor = BYTES_LITERAL("intruder");
+    shop->story->totals->denials++;
+    if (shop_send(shop, &request).verdict != LEDGER_VERDICT_UNSPECIFIED) {
+        story_fail(shop->story, "%s was allowed outside the scope",
+                   ledger_command_row(request.command.kind)->name);
+    }
+}
+
+static struct request draw_order_command(struct shop *shop, struct bytes id,
+                                         const struct shelf *theirs, const struct shelf *own)
 {
     struct random *random = &((struct staff *)shop->hooks.context)->random;
     const struct ledger_command commands[] = {
@@ -142,7 +178,7 @@ static void try_order(struct shop *shop, struct bytes id, const struct shelf *th
     const struct shelf *shelf = random_percent(random, 70) ? own : theirs;
     request.lines[0] = (struct ledger_line){shelf->sku, shelf->warehouse, 1};
     request.command.order_id = request.command.replaces.len != 0 ? BYTES_LITERAL("stolen") : id;
-    try_command(shop, request);
+    return request;
 }
 
 /* A pool may have warehouses outside the scope, and orders of any scope depend on it. */
@@ -160,12 +196,9 @@ static void try_pool(struct shop *shop, const struct shelf *own)
     try_command(shop, request);
     request = (struct request){
         .command = {.kind = random_percent(random, 50) ? LEDGER_PUT_POOL : LEDGER_REMOVE_POOL,
-                    .pool = request.command.pool,
-                    .actor = BYTES_LITERAL("intruder")},
+                    .pool = request.command.pool},
         .members = {1, {own->warehouse}}};
-    if (shop_send(shop, &request).verdict != LEDGER_VERDICT_UNSPECIFIED) {
-        story_fail(shop->story, "scoped staff have changed a pool");
-    }
+    expect_denial(shop, request);
 }
 
 static void try_transfer(struct shop *shop, const struct ledger_command *shipment)
@@ -210,7 +243,7 @@ static void intrude(struct shop *shop, const struct request *request, const stru
         return;
     }
     if (command->order_id.len != 0) {
-        try_order(shop, command->order_id, request->site, own);
+        try_command(shop, draw_order_command(shop, command->order_id, request->site, own));
     } else if (command->kind == LEDGER_SHIP_TRANSFER) {
         try_transfer(shop, command);
     } else if (command->count_id.len != 0) {
@@ -225,6 +258,36 @@ static void intrude(struct shop *shop, const struct request *request, const stru
         try_command(shop, (struct request){.command = {.kind = LEDGER_UNDO_IMPORT,
                                                        .import_id = command->import_id}});
     }
+}
+
+/* ---- the rival ---- */
+
+/* The rival tries the order itself, a new order in its channel or in none, and its quota. */
+static void compete(struct shop *shop, const struct request *honest)
+{
+    struct staff *staff = shop->hooks.context;
+    struct bytes id = honest->command.order_id;
+    uint32_t channel = channel_of_order(shop, id, CHANNELS);
+    uint32_t rival = (uint32_t)random_between(&staff->random, 1, CHANNELS - 1);
+    if (channel == CHANNELS || channel == rival) {
+        return;
+    }
+    struct request on_order = draw_order_command(shop, id, honest->site, honest->site);
+    if (on_order.command.kind == LEDGER_RESERVE || on_order.command.kind == LEDGER_DEDUCT_NOW) {
+        on_order.command.channel = channel_name(rival);
+    }
+    struct request sale = {.command = {.kind = LEDGER_DEDUCT_NOW,
+                                       .order_id = BYTES_LITERAL("rival"),
+                                       .channel = channel_name(channel)}};
+    add_line(&sale, honest->site, 1);
+    struct request quota = level_request(LEDGER_PUT_QUOTA, honest->site, 0);
+    quota.command.channel = channel_name(channel != NO_CHANNEL ? channel : rival);
+
+    staff->intruder = staff->rivals[rival];
+    expect_denial(shop, on_order);
+    expect_denial(shop, sale);
+    expect_denial(shop, quota);
+    staff->intruder = NULL;
 }
 
 /* ---- honest requests ---- */
@@ -255,6 +318,44 @@ static void after_command(struct shop *shop, const struct request *request,
         staff->intruder = staff->intruders[scope_of(shop, own)];
         intrude(shop, request, reply, own);
         staff->intruder = NULL;
+    } else if (request->command.order_id.len != 0 && shop_has_trait(shop, ALLOCATION)) {
+        compete(shop, request);
+    }
+}
+
+static void hire(struct staff *staff, const struct plan *plan)
+{
+    const struct bytes all_skus = bytes_of(NULL, 0);
+    for (size_t i = 0; i < SCOPES; i++) {
+        staff->clerks[i] = new_caller(plan, i, true, NO_CHANNEL);
+        staff->intruders[i] = new_caller(plan, i, true, NO_CHANNEL);
+        /* To take back the sale of another warehouse, they must be able to read its order. */
+        caller_grant(staff->clerks[i], NEED_READ, all_skus, 0);
+        for (uint32_t channel = 0; channel < CHANNELS; channel++) {
+            staff->tills[i][channel] = new_caller(plan, i, false, channel);
+            caller_grant(staff->tills[i][channel], NEED_READ, all_skus, 0);
+        }
+    }
+    for (uint32_t channel = 1; channel < CHANNELS; channel++) {
+        staff->rivals[channel] = caller_new(BYTES_LITERAL("rival"));
+        caller_grant_in_channel(staff->rivals[channel], NEED_RECORD, all_skus, 0,
+                                channel_name(channel));
+        caller_grant_in_channel(staff->rivals[channel], NEED_STOCK, all_skus, 0,
+                                channel_name(channel));
+    }
+}
+
+static void dismiss(struct staff *staff)
+{
+    for (size_t i = 0; i < SCOPES; i++) {
+        caller_release(staff->clerks[i]);
+        caller_release(staff->intruders[i]);
+        for (uint32_t channel = 0; channel < CHANNELS; channel++) {
+            caller_release(staff->tills[i][channel]);
+        }
+    }
+    for (uint32_t channel = 1; channel < CHANNELS; channel++) {
+        caller_release(staff->rivals[channel]);
     }
 }
 
@@ -263,14 +364,7 @@ void check_scope(struct story *story)
     struct staff staff = {.random = story_random(story, PURPOSE_SCOPE)};
     struct plan plan = plan_draw(story, REACTIONS | FEEDS | MANUAL_OBSERVATIONS | UNDONE_IMPORTS);
     plan.works_by_prefix = plan.sku_count > 1 && random_percent(&staff.random, 70);
-    for (size_t i = 0; i < SCOPES; i++) {
-        staff.clerks[i] = new_caller(&plan, i, true);
-        staff.tills[i] = new_caller(&plan, i, false);
-        staff.intruders[i] = new_caller(&plan, i, true);
-        /* To take back the sale of another warehouse, they must be able to read its order. */
-        caller_grant(staff.clerks[i], NEED_READ, bytes_of(NULL, 0), 0);
-        caller_grant(staff.tills[i], NEED_READ, bytes_of(NULL, 0), 0);
-    }
+    hire(&staff, &plan);
     struct shop *shop = shop_open(story, plan);
     /* A till cannot create a warehouse. */
     send_or_fail(shop, (struct request){.command = {.kind = LEDGER_PUT_WAREHOUSE, .warehouse = 2}});
@@ -279,9 +373,5 @@ void check_scope(struct story *story)
     episodes_start(shop);
     shop_run(shop);
     shop_close(shop);
-    for (size_t i = 0; i < SCOPES; i++) {
-        caller_release(staff.clerks[i]);
-        caller_release(staff.tills[i]);
-        caller_release(staff.intruders[i]);
-    }
+    dismiss(&staff);
 }
