@@ -132,7 +132,7 @@ def test_a_wrong_value_is_named(call: str, fields: dict[str, Any], message: str)
 
 def test_every_field_of_every_call_is_named() -> None:
     for method in METHODS:
-        required = {"on_hand": 1} if method.name == "SetStock" else {}
+        required = {"SetStock": {"on_hand": 1}, "PutQuota": {"quantity": 1}}.get(method.name, {})
         for field in method.request.DESCRIPTOR.fields:
             with pytest.raises(holdfast.Invalid, match=f"^{method.python_name}: {field.name} must be "):
                 method.message(None, {**required, field.name: object()})
