@@ -50,14 +50,16 @@ const struct ledger_command_row *ledger_command_row(unsigned kind)
 
 /* Returns the fields in `among` that are set in the command. The macros expand to one presence test
  * for every field. Callers pass a constant for `among`, so the compiler removes the tests of all
- * other fields. The 128-bit result is built in two 64-bit halves. */
+ * other fields. The 128-bit result is built in two 64-bit halves. Most fields are absent, and
+ * the hint keeps the test of such a field down to a comparison and a branch. */
 static inline __attribute__((always_inline)) ledger_field_set
 fields_among(const struct ledger_command *command, ledger_field_set among)
 {
     uint64_t halves[2] = {0, 0};
 #define SET_BIT_IF(number, has)                                                                    \
-    halves[(number) / 64] |= (uint64_t)((among & LEDGER_FIELD_BIT(number)) != 0 && (has))          \
-                             << (number) % 64;
+    if ((among & LEDGER_FIELD_BIT(number)) != 0 && __builtin_expect((has), false)) {               \
+        halves[(number) / 64] |= UINT64_C(1) << (number) % 64;                                     \
+    }
 #define X(number, name, type, member)     SET_BIT_IF(number, HAS_##type(command->member))
 #define MAYBE(number, name, type, member) SET_BIT_IF(number, command->has_##name)
     LEDGER_FIELDS(X, MAYBE)
