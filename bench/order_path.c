@@ -10,18 +10,22 @@
  *         --toggle-collect=store_scan --toggle-collect=store_scan_back \
  *         build/bench/order_path 5000
  *
- * Run it with 0 orders too, and take the difference.
+ * Run it with 0 orders too, and take the difference. With "allocation" before the number, each
+ * stock level has a quota, and each order has that quota's channel and a purchase limit with a new
+ * key.
  */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "holdfast/v1/ledger.pb-c.h"
 #include "memory_store.h"
 #include "requests/admission.h"
 #include "requests/result_reply.h"
 
-#define SKUS 100
+#define SKUS    100
+#define CHANNEL "app"
 
 struct path {
     struct admission *admission;
@@ -31,6 +35,7 @@ struct path {
     struct buffer reply;
     uint64_t index;
     uint64_t done;
+    bool has_allocation;
 };
 
 static void on_result(void *context, uint32_t position, const struct ledger_result *result)
@@ -46,7 +51,8 @@ static void on_result(void *context, uint32_t position, const struct ledger_resu
 static void run(struct path *path, enum ledger_command_kind kind, const ProtobufCMessage *request)
 {
     uint8_t message[512];
-    struct admitted admitted = {.ledger_version = LEDGER_VERSION_FIRST};
+    struct admitted admitted = {.ledger_version =
+                                    path->has_allocation ? LEDGER_VERSION : LEDGER_VERSION_FIRST};
     struct error error;
     size_t size = protobuf_c_message_pack(request, message);
     if (!admission_command(path->admission, kind, bytes_of(message, size), &admitted, &error)) {
@@ -101,6 +107,35 @@ static void set_stock(struct path *path, int number)
     run(path, LEDGER_SET_STOCK, &request.base);
 }
 
+static void put_quota(struct path *path, int number)
+{
+    char sku[32];
+    char id[32];
+    Holdfast__V1__PutQuotaRequest request = HOLDFAST__V1__PUT_QUOTA_REQUEST__INIT;
+    snprintf(sku, sizeof sku, "SKU-%d", number);
+    snprintf(id, sizeof id, "quota-%d", number);
+    request.sku = sku;
+    request.request_id = id;
+    request.channel = CHANNEL;
+    request.quantity = 1000000;
+    run(path, LEDGER_PUT_QUOTA, &request.base);
+}
+
+static void reserve_with_terms(struct path *path, Holdfast__V1__ReserveRequest reserve)
+{
+    Google__Protobuf__Timestamp until = GOOGLE__PROTOBUF__TIMESTAMP__INIT;
+    Holdfast__V1__PurchaseLimit limit = HOLDFAST__V1__PURCHASE_LIMIT__INIT;
+    Holdfast__V1__PurchaseLimit *limits[] = {&limit};
+    until.seconds = reserve.requested_at->seconds + 3600;
+    limit.key = reserve.order_id;
+    limit.maximum = 3;
+    limit.until = &until;
+    reserve.channel = CHANNEL;
+    reserve.purchase_limits = limits;
+    reserve.n_purchase_limits = 1;
+    run(path, LEDGER_RESERVE, &reserve.base);
+}
+
 static void order(struct path *path, int number, bool is_sold)
 {
     char order_id[32];
@@ -123,7 +158,11 @@ static void order(struct path *path, int number, bool is_sold)
     reserve.n_lines = 2;
     reserve.request_id = id;
     reserve.requested_at = &now;
-    run(path, LEDGER_RESERVE, &reserve.base);
+    if (path->has_allocation) {
+        reserve_with_terms(path, reserve);
+    } else {
+        run(path, LEDGER_RESERVE, &reserve.base);
+    }
     if (!is_sold) {
         return;
     }
@@ -137,21 +176,31 @@ static void order(struct path *path, int number, bool is_sold)
 
 int main(int argc, char **argv)
 {
+    bool has_allocation = argc > 1 && strcmp(argv[1], "allocation") == 0;
+    if (has_allocation) {
+        argc--;
+        argv++;
+    }
     int orders = argc > 1 ? (int)strtol(argv[1], NULL, 10) : 20000;
     bool is_sold = argc < 3; /* else they are only held */
     struct memory_store *store = memory_store_new();
     struct error error;
-    struct path path = {.admission = admission_new(),
+    struct path path = {.has_allocation = has_allocation,
+                        .admission = admission_new(),
                         .ledger = ledger_open(memory_store_interface(store), &error)};
     arena_init(&path.replies, 1u << 20);
     raise_version(&path);
     for (int i = 0; i < SKUS; i++) {
         set_stock(&path, i);
     }
+    int quotas = has_allocation ? SKUS : 0;
+    for (int i = 0; i < quotas; i++) {
+        put_quota(&path, i);
+    }
     for (int i = 0; i < orders; i++) {
         order(&path, i, is_sold);
     }
-    int commands = SKUS + orders * (is_sold ? 2 : 1);
+    int commands = SKUS + quotas + orders * (is_sold ? 2 : 1);
     printf("%" PRIu64 " of %d commands done\n", path.done, commands);
     arena_free(&path.replies);
     buffer_free(&path.entry);
