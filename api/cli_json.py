@@ -66,7 +66,6 @@ RELEASED: dict[str, tuple[str, tuple[str, ...]]] = {
     "time_confirmation": ("ConfirmTimeResponse", ()),
     "upgrade": ("RaiseLedgerVersionResponse", ()),
     "verification": ("VerifyResponse", ("violations",)),
-    "warehouse": ("Warehouse", ()),
 }
 
 WRITERS: dict[int, str] = {

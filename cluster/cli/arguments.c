@@ -244,6 +244,17 @@ static void defer_warehouse(struct arguments *out, const struct command_option *
     out->warehouses[at].text = text;
 }
 
+static bool append_value(const struct command_option *option, const char *what, const char *value,
+                         struct error *error)
+{
+    size_t *count = option->target;
+    if (*count == option->values_max) {
+        return error_set(error, "%s is given more than %zu times", what, option->values_max);
+    }
+    option->values[(*count)++] = value;
+    return check_text(what, bytes_of_string(value), (size_t)option->max, error);
+}
+
 static bool option_set(const struct command_option *option, const char *value,
                        struct arguments *out, struct error *error)
 {
@@ -287,6 +298,8 @@ static bool option_set(const struct command_option *option, const char *value,
     case OPTION_WAREHOUSE:
         defer_warehouse(out, option, value);
         return check_id(what, bytes_of_string(value), error);
+    case OPTION_LIST:
+        return append_value(option, what, value, error);
     case OPTION_END:
         break;
     }
@@ -386,6 +399,8 @@ size_t option_size(const struct command_option *option)
         return sizeof(int);
     case OPTION_WAREHOUSE:
         return sizeof(uint32_t);
+    case OPTION_LIST:
+        return sizeof(size_t);
     default:
         return sizeof(int64_t);
     }

@@ -29,6 +29,9 @@ enum option_kind {
     /* uint32_t *: a warehouse, given as a number of at least `min` or as a name. The caller
      * resolves it (see struct arguments). */
     OPTION_WAREHOUSE,
+    /* size_t *: how often the option is given. Each value is a text as for OPTION_TEXT, and is
+     * appended to `values`. */
+    OPTION_LIST,
 };
 
 /* One option. If the option is not given, `target` is not changed, so its initial value is the
@@ -45,6 +48,8 @@ struct command_option {
     /* A NULL-terminated list. For OPTION_CHOICE, these are the allowed values. For a text option,
      * they are suggestions for shell completion. */
     const char *const *choices;
+    const char **values; /* for OPTION_LIST: an array with values_max elements */
+    size_t values_max;
     bool *given;     /* set to true if the option is on the command line; may be NULL */
     bool needs_unit; /* for OPTION_TIME: rejects a bare number, because the user may mean days */
     /* Rules between options. An option counts as set if *given is true. If `given` is NULL, the
@@ -71,6 +76,10 @@ struct command_option {
                .help = __VA_ARGS__)
 #define ID_OPTION(name, target, value, ...)                                                        \
     TEXT_OPTION(name, target, value, LIMIT_ID_BYTES, __VA_ARGS__)
+#define LIST_OPTION(name, count, array, value, bytes, ...)                                         \
+    OPTION_ROW(OPTION_LIST, size_t *, name, count, .values = (array),                              \
+               .values_max = sizeof(array) / sizeof *(array), .value_name = (value),               \
+               .max = (bytes), .help = __VA_ARGS__)
 #define NUMBER_OPTION(name, target, value, min_, max_, ...)                                        \
     OPTION_ROW(OPTION_NUMBER, int64_t *, name, target, .value_name = (value), .min = (min_),       \
                .max = (max_), .help = __VA_ARGS__)
@@ -123,8 +132,8 @@ struct arguments {
 
 /* Parses the arguments that follow the subcommand's name, and moves the operands to the front of
  * argv. Options may appear anywhere before `--`. An argument that begins with '-' and a digit is an
- * operand (a negative number). If an option is repeated, the last value is used. If --help or
- * --version is present, nothing else is checked. */
+ * operand (a negative number). If an option other than a list is repeated, the last value is used.
+ * If --help or --version is present, nothing else is checked. */
 bool arguments_parse(const struct command_syntax *syntax, int argc, char **argv,
                      struct arguments *out, struct error *error);
 

@@ -14,6 +14,7 @@
 #include "commands/admin/user_syntax.h"
 #include "commands/counts/count_missing.h"
 #include "commands/stock/warehouse.h"
+#include "output/partial_order.h"
 #include "output/readable.h"
 #include "output/render.h"
 #include "output/tabulate.h"
@@ -101,6 +102,21 @@ static void append_order_state(struct buffer *line, const hf_command *command,
     }
 }
 
+/* The times show which day a value such as "18:00" was read as. */
+static void append_quota(struct buffer *line, const hf_request *request)
+{
+    char text[READABLE_BYTES];
+    buffer_printf(line, ", quota of %s for channel ",
+                  readable_number(request->command.quantity, text));
+    append_name(line, bytes_of_string(request->channel));
+    if (request->starts_at_ms != 0) {
+        buffer_printf(line, " from %s", readable_time(request->starts_at_ms, text));
+    }
+    if (request->ends_at_ms != 0) {
+        buffer_printf(line, " until %s", readable_time(request->ends_at_ms, text));
+    }
+}
+
 /* Describes the effect of a successful command whose result shows no stock level or order. */
 static void append_effect(struct buffer *line, const hf_request *request, const hf_result *result)
 {
@@ -152,6 +168,26 @@ static void append_effect(struct buffer *line, const hf_request *request, const 
             append_limits(line, request->limits, request->limit_count);
         }
         break;
+    case HF_PUT_QUOTA:
+        append_quota(line, request);
+        break;
+    case HF_REMOVE_QUOTA:
+        buffer_printf(
+            line,
+            result->existed
+                ? ", quota removed"
+                : ", but the channel had no quota; to list the quotas, run: holdfast quota list");
+        break;
+    case HF_PUT_POOL:
+        buffer_printf(line, ", the pool has %zu %s", request->warehouses_count,
+                      readable_plural(request->warehouses_count, "warehouse", "warehouses"));
+        break;
+    case HF_REMOVE_POOL:
+        buffer_printf(
+            line, result->existed
+                      ? ", pool removed"
+                      : ", but the pool did not exist; to list the pools, run: holdfast pool list");
+        break;
     case HF_PUT_WAREHOUSE:
         if (request->has_enabled) {
             buffer_printf(line, ", new holds are %s", request->enabled ? "enabled" : "disabled");
@@ -162,18 +198,27 @@ static void append_effect(struct buffer *line, const hf_request *request, const 
     }
 }
 
-static const char *sources_advice(const hf_request *request)
+static void append_sources_advice(struct buffer *line, const hf_request *request)
 {
-    if (request->split_lines) {
-        return "the warehouses in --sources together have too little stock (the shortfall is shown "
-               "at the first)";
+    const char *sources = request->pool != NULL ? "the pool" : "--sources";
+    if (request->split_lines || request->fill == HF_V1_FILL_UNITS) {
+        buffer_printf(line,
+                      "; the warehouses in %s together have too little stock (the shortfall is "
+                      "shown at the first)",
+                      sources);
+    } else if (request->split || request->fill == HF_V1_FILL_LINES ||
+               request->command.line_count == 1) {
+        buffer_printf(line,
+                      "; no warehouse in %s has enough stock (the first is shown); use "
+                      "--split-lines to divide a line among them",
+                      sources);
+    } else {
+        buffer_printf(
+            line,
+            "; no warehouse in %s can fill all lines (the first is shown); use --split to allow a "
+            "different warehouse for each line, or --split-lines to also divide a line",
+            sources);
     }
-    if (request->split || request->command.line_count == 1) {
-        return "no warehouse in --sources has enough stock (the first is shown); use --split-lines "
-               "to divide a line among them";
-    }
-    return "no warehouse in --sources can fill all lines (the first is shown); use --split to "
-           "allow a different warehouse for each line, or --split-lines to also divide a line";
 }
 
 /* Returns the advice for a lack of stock that --force would override, or NULL. */
@@ -211,6 +256,7 @@ static void append_advice(struct buffer *line, const hf_request *request, const 
         const char *text;
     } advice[] = {
         {HF_ADJUST_STOCK, HF_SKU_NOT_FOUND, "to create the stock level, use holdfast stock set"},
+        {HF_PUT_QUOTA, HF_SKU_NOT_FOUND, "to create the stock level, use holdfast stock set"},
         {HF_DEDUCT, HF_ORDER_EXPIRED, "to sell it anyway if stock is available, use --reacquire"},
         {HF_DEDUCT, HF_ORDER_RELEASED, "to sell it anyway if stock is available, use --reacquire"},
         {HF_CONFIRM, HF_ORDER_EXPIRED, "to hold it again if stock is available, use --reacquire"},
@@ -246,20 +292,24 @@ static void append_advice(struct buffer *line, const hf_request *request, const 
                     (result->order_state == HF_STATE_RETURNED ||
                      strstr(result->message, "was replaced by") != NULL);
     /* The table's advice would be wrong if the user already gave one of these options. */
-    bool is_plain =
-        !command->add_lines && !command->reacquire && !request->force && request->replaces == NULL;
+    bool is_plain = !command->add_lines && !command->reacquire && !request->force &&
+                    request->replaces == NULL && request->fill == HF_V1_FILL_ALL;
+    /* No edit changes an order's channel. The ledger's message says what to do instead. */
+    bool is_about_channel =
+        result->verdict == HF_ORDER_CONFLICT && strstr(result->message, " channel") != NULL;
     for (size_t i = 0; i < sizeof advice / sizeof *advice; i++) {
-        if (is_plain && !is_final && command->kind == advice[i].kind &&
+        if (is_plain && !is_final && !is_about_channel && command->kind == advice[i].kind &&
             result->verdict == advice[i].verdict) {
             buffer_printf(line, "; %s", advice[i].text);
         }
     }
     bool lacks_stock =
         result->verdict == HF_INSUFFICIENT_STOCK || result->verdict == HF_WAREHOUSE_DISABLED;
-    if (lacks_stock && !request->force && force_advice(request) != NULL) {
+    if (lacks_stock && !request->force && request->fill == HF_V1_FILL_ALL &&
+        force_advice(request) != NULL) {
         buffer_printf(line, "; %s", force_advice(request));
     }
-    if (command->add_lines && result->verdict == HF_ORDER_CONFLICT) {
+    if (command->add_lines && result->verdict == HF_ORDER_CONFLICT && !is_about_channel) {
         buffer_printf(line, "; to change existing lines, use --set-lines");
     }
     if (result->verdict == HF_COUNT_STALE && request->counted_at_ms != 0) {
@@ -286,8 +336,9 @@ static void append_advice(struct buffer *line, const hf_request *request, const 
                 ? "; each line must name its source warehouse (see holdfast transfer list TRANSFER)"
                 : "; to record surplus units, use holdfast stock adjust");
     }
-    if (request->source_count > 1 && result->failed_line_count > 0) {
-        buffer_printf(line, "; %s", sources_advice(request));
+    bool has_choice = request->source_count > 1 || request->pool != NULL;
+    if (has_choice && result->failed_line_count > 0 && result->verdict != HF_LIMIT_EXCEEDED) {
+        append_sources_advice(line, request);
     }
     if (result->verdict == HF_VERSION_MISMATCH && result->stock == NULL) {
         buffer_printf(line, "; the stock level does not exist");
@@ -406,6 +457,11 @@ static void append_message(struct buffer *line, const hf_command *command, const
         {"without hold_again, or set force", "without --hold-again, or use --force"},
         {"with MarkStock", "with holdfast stock mark --discard"},
         {"set actor to", "use --actor to"},
+        {"`until` of a purchase limit", "--limit-until"},
+        {"its \"available\" is the remaining", "AVAILABLE is the remaining"},
+        {"ends_at is in the past", "--until is in the past"},
+        {"set backorder_limit to 0", "run holdfast stock policy SKU --backorder-limit 0"},
+        {"or create the pool", "or create the pool with holdfast pool put"},
     };
     if (command->kind == HF_SUBMIT_COUNT) {
         change_append_count_message(line, result->message, false);
@@ -555,6 +611,9 @@ static void print_table(struct cli *cli, const hf_request *request, const hf_res
     cli_print_line(&line);
     buffer_free(&line);
     change_print_lines(message);
+    if (request->fill != HF_V1_FILL_ALL && message->placed_lines_count > 0) {
+        print_dropped_units(&request->command, message);
+    }
     if (result->stock != NULL) {
         table_begin(&table, stdout, stock_headings);
         tabulate_stock(&table, message->stock);

@@ -23,6 +23,19 @@ static bool is_past(enum moment_kind kind)
     return kind == MOMENT_PAST || kind == MOMENT_DEPARTURE;
 }
 
+static bool is_future(enum moment_kind kind)
+{
+    return kind == MOMENT_FUTURE || kind == MOMENT_START;
+}
+
+static const char *examples_of(enum moment_kind kind)
+{
+    if (kind == MOMENT_START) {
+        return MOMENT_START_HELP;
+    }
+    return kind == MOMENT_FUTURE ? MOMENT_FUTURE_HELP : MOMENT_HELP;
+}
+
 /* Formats the date that is `days` days from today as "2026-11-20 ", with a trailing space. */
 static void format_day(int64_t now_ms, int days, char *out, size_t size)
 {
@@ -71,10 +84,28 @@ static bool add_date(const char *text, enum moment_kind kind, int64_t now_ms,
     if (is_past(kind) && today.earlier_ms > now_ms) {
         return parse_time_on_day(text, now_ms, -1, timestamp, &other_day);
     }
-    if (kind == MOMENT_FUTURE && today.later_ms < now_ms) {
+    if (is_future(kind) && today.later_ms < now_ms) {
         return parse_time_on_day(text, now_ms, 1, timestamp, &other_day);
     }
     return true;
+}
+
+/* Parses a date such as "2026-11-20" together with a time of day. */
+static bool parse_date_at(const char *date, const char *time, struct time_readings *readings)
+{
+    char timestamp[TIMESTAMP_BYTES];
+    struct error why;
+    int len = snprintf(timestamp, sizeof timestamp, "%s %s", date, time);
+    return len > 0 && (size_t)len < sizeof timestamp &&
+           cell_time_readings(bytes_of_string(timestamp), readings, &why);
+}
+
+bool moment_is_absolute(const char *text)
+{
+    struct time_readings readings;
+    struct error why;
+    return cell_time_readings(bytes_of_string(text), &readings, &why) ||
+           parse_date_at(text, DAY_BEGINS, &readings);
 }
 
 static bool parse_day_at(const char *day, const char *time, int64_t now_ms,
@@ -82,16 +113,13 @@ static bool parse_day_at(const char *day, const char *time, int64_t now_ms,
 {
     static const char *const days[] = {"yesterday", "today", "tomorrow"};
     char timestamp[TIMESTAMP_BYTES];
-    struct error why;
     for (int i = 0; i < 3; i++) {
         if (strcmp(day, days[i]) == 0) {
             int days_from_today = i - 1;
             return parse_time_on_day(time, now_ms, days_from_today, timestamp, readings);
         }
     }
-    int len = snprintf(timestamp, sizeof timestamp, "%s %s", day, time);
-    return len > 0 && (size_t)len < sizeof timestamp &&
-           cell_time_readings(bytes_of_string(timestamp), readings, &why);
+    return parse_date_at(day, time, readings);
 }
 
 bool moment_parse_day(const char *text, int64_t now_ms, int64_t *start_ms, int64_t *end_ms)
@@ -157,7 +185,7 @@ static bool parse_relative_time(const char *text, enum moment_kind kind, int64_t
         !cell_duration(bytes_of_string(text), &span_ms, &why)) {
         return false;
     }
-    *time_ms = kind == MOMENT_FUTURE ? now_ms + span_ms : now_ms - span_ms;
+    *time_ms = is_future(kind) ? now_ms + span_ms : now_ms - span_ms;
     return true;
 }
 
@@ -175,8 +203,7 @@ bool moment_parse(const char *text, enum moment_kind kind, int64_t now_ms, int64
         }
     } else if (strcmp(text, "now") != 0 && !parse_day(text, kind, now_ms, time_ms) &&
                !parse_relative_time(text, kind, now_ms, time_ms)) {
-        return error_set(error, "is not a valid time; use a value %s",
-                         kind == MOMENT_FUTURE ? MOMENT_FUTURE_HELP : MOMENT_HELP);
+        return error_set(error, "is not a valid time; use a value %s", examples_of(kind));
     }
     if (*time_ms <= 0) {
         return error_set(error, "is before 1970");

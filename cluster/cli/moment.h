@@ -22,11 +22,15 @@ enum moment_kind {
     /* The time at which units left a warehouse. Like MOMENT_PAST, except that a date means the end
      * of that day, or now if the day has not ended. */
     MOMENT_DEPARTURE,
+    /* The start of a schedule. Like MOMENT_FUTURE, except that a date is the start of that day. */
+    MOMENT_START,
 };
 
 #define MOMENT_HELP "such as 9:00, 2h (ago), yesterday, 2026-11-20 or \"2026-11-20 07:35\""
 #define MOMENT_FUTURE_HELP                                                                         \
     "such as 2d (from now), tomorrow (end of day), 18:00, 2026-11-20 or \"2026-11-20 18:00\""
+#define MOMENT_START_HELP                                                                          \
+    "such as 2d (from now), tomorrow (start of day), 9:00, 2026-11-20 or \"2026-11-20 09:00\""
 
 bool moment_parse(const char *text, enum moment_kind kind, int64_t now_ms, int64_t *time_ms,
                   struct error *error);
@@ -37,6 +41,9 @@ bool moment_parse_option(const char *option, const char *text, enum moment_kind 
  * false. */
 bool parse_time_argument(struct cli *cli, const char *option, const char *text,
                          enum moment_kind kind, int64_t *time_ms);
+
+/* Returns true if the text has a date, so that its meaning does not depend on the current time. */
+bool moment_is_absolute(const char *text);
 
 /* Returns true if the text is a day without a time, such as "today" or "2026-11-20", and sets the
  * first and the last millisecond of that day. */

@@ -98,6 +98,34 @@ static const struct command_option *const change_options =
             TEXT_OPTION("trace-id", &request.command.trace_id, "ID", LIMIT_TEXT_BYTES,
                         "Trace id to record"));
 
+static bool command_has_metadata(hf_command_kind kind)
+{
+    switch ((int)kind) {
+    case HF_SET_STOCK:
+    case HF_ADJUST_STOCK:
+    case HF_SET_POLICY:
+    case HF_RETIRE_SKU:
+    case HF_MARK_STOCK:
+    case HF_PUT_QUOTA:
+    case HF_REMOVE_QUOTA:
+    case HF_TRANSFER:
+    case HF_SHIP_TRANSFER:
+    case HF_RECEIVE_TRANSFER:
+    case HF_CANCEL_TRANSFER:
+    case HF_POST_COUNT:
+    case HF_RESERVE:
+    case HF_CONFIRM:
+    case HF_DEDUCT:
+    case HF_RELEASE:
+    case HF_DEDUCT_NOW:
+    case HF_CANCEL:
+    case HF_RETURN_ORDER:
+        return true;
+    default:
+        return false;
+    }
+}
+
 static void invocation_init(struct invocation *invocation, const struct subcommand *subcommand)
 {
     struct cli *cli = &invocation->cli;
@@ -127,6 +155,9 @@ static void invocation_init(struct invocation *invocation, const struct subcomma
     }
     if (subcommand->sends != 0) {
         append_options(invocation->options, change_options);
+    }
+    if (command_has_metadata(subcommand->sends)) {
+        append_options(invocation->options, OPTIONS(METADATA_OPTION));
     }
     if (subcommand->reads) {
         append_options(

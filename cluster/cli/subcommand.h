@@ -78,6 +78,10 @@ extern uint32_t lines_warehouse;
                 "Record " event ", even if the stock is held, withheld or missing. Missing units " \
                 "become a shortfall")
 
+#define METADATA_OPTION                                                                            \
+    TEXT_OPTION("metadata", &request.metadata, "JSON", LIMIT_TEXT_BYTES,                           \
+                "JSON object of at most 255 bytes to record, such as '{\"till\": 7}'")
+
 /* Runs a subcommand. argv holds the arguments that follow its name. If `collector` is not NULL, the
  * subcommand is a line of a batch, and its request goes to the collector. */
 enum exit_code subcommand_run(const struct subcommand *subcommand, int argc, char **argv,

@@ -27,6 +27,7 @@
     X(NULL, stock_retire) \
     X(NULL, stock_get) \
     X(NULL, stock_list) \
+    X(NULL, stock_sum) \
     X(NULL, stock_promise) \
     X(NULL, stock_check) \
     X(NULL, stock_history) \
@@ -45,6 +46,9 @@
     X(NULL, order_get) \
     X(NULL, order_history) \
     X(NULL, order_list) \
+    X("Quotas for sales channels", quota_put) \
+    X(NULL, quota_list) \
+    X(NULL, quota_remove) \
     X("Counts", count_open) \
     X(NULL, count_submit) \
     X(NULL, count_show) \
@@ -53,6 +57,9 @@
     X(NULL, count_list) \
     X("Warehouses and transfers", warehouse_put) \
     X(NULL, warehouse_list) \
+    X(NULL, pool_put) \
+    X(NULL, pool_list) \
+    X(NULL, pool_remove) \
     X(NULL, transfer_ship) \
     X(NULL, transfer_receive) \
     X(NULL, transfer_cancel) \

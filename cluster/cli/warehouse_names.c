@@ -5,6 +5,7 @@
 #include "warehouse_names.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <strings.h>
 
 #include "subcommand.h"
@@ -155,27 +156,58 @@ bool resolve_warehouse(struct cli *cli, const char *what, const char *text, uint
     return true;
 }
 
+bool resolve_warehouse_list(struct cli *cli, const char *what, const char *text,
+                            uint32_t *warehouses, size_t max, size_t *count)
+{
+    char *copy = memory_strdup(text);
+    char *rest = copy;
+    bool is_valid = true;
+    for (*count = 0; is_valid && rest != NULL; ++*count) {
+        const char *one = strsep(&rest, ",");
+        if (*count == max) {
+            is_valid =
+                cli_fail(cli, EXIT_CODE_USAGE, "%s lists more than %zu warehouses", what, max);
+        } else {
+            is_valid = resolve_warehouse(cli, what, one, 0, &warehouses[*count]);
+        }
+    }
+    free(copy);
+    return is_valid;
+}
+
 const char *sources_option;
+
+/* Returns an option that was given and that needs candidate warehouses, or NULL. */
+static const char *option_that_needs_sources(void)
+{
+    if (request.split) {
+        return "--split";
+    }
+    if (request.split_lines) {
+        return "--split-lines";
+    }
+    return request.near != NULL ? "--near" : NULL;
+}
 
 bool resolve_sources(struct cli *cli)
 {
     static uint32_t warehouses[LIMIT_SOURCES];
-    char text[LIMIT_ID_BYTES + 1];
-    char *rest = text;
+    struct error error;
+    bool has_sources = sources_option != NULL || request.pool != NULL;
+    const char *dependent = option_that_needs_sources();
+    if (!has_sources && dependent != NULL) {
+        error_set(&error, "%s requires --sources or --pool", dependent);
+        return cli_usage_error(cli, error.text);
+    }
+    if (has_sources && lines_warehouse != 0) {
+        error_set(&error, "--warehouse and %s cannot be used together",
+                  request.pool != NULL ? "--pool" : "--sources");
+        return cli_usage_error(cli, error.text);
+    }
     if (sources_option == NULL) {
         return true;
     }
-    snprintf(text, sizeof text, "%s", sources_option);
     request.sources = warehouses;
-    for (char *one; (one = strsep(&rest, ",")) != NULL;) {
-        if (request.source_count == LIMIT_SOURCES) {
-            return cli_fail(cli, EXIT_CODE_USAGE, "--sources lists more than %d warehouses",
-                            LIMIT_SOURCES);
-        }
-        if (!resolve_warehouse(cli, "--sources", one, 0, &warehouses[request.source_count++])) {
-            return false;
-        }
-    }
-    return lines_warehouse == 0 ||
-           cli_usage_error(cli, "--warehouse and --sources cannot be used together");
+    return resolve_warehouse_list(cli, "--sources", sources_option, warehouses, LIMIT_SOURCES,
+                                  &request.source_count);
 }

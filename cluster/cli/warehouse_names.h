@@ -26,7 +26,11 @@ bool warehouse_name_matches_other(const char *name, uint32_t warehouse);
 /* Returns true if the list of warehouses has been read, and no warehouse has a name. */
 bool warehouse_names_are_unused(void);
 
-/* Sets request.sources from the value of --sources, such as "2,Berlin". */
+/* Resolves a list such as "2,Berlin" into `warehouses`, which has `max` elements. */
+bool resolve_warehouse_list(struct cli *cli, const char *what, const char *text,
+                            uint32_t *warehouses, size_t max, size_t *count);
+
+/* Validates SOURCES_OPTIONS, and sets request.sources from the value of --sources. */
 bool resolve_sources(struct cli *cli);
 
 extern const char *sources_option;
@@ -34,12 +38,15 @@ extern const char *sources_option;
     ID_OPTION("sources", &sources_option, "W,W",                                                   \
               "Candidate warehouses for lines that name none; the first that can supply all "      \
               "of those lines is used"),                                                           \
+        ID_OPTION("pool", &request.pool, "NAME", "Use the warehouses of this pool as --sources",   \
+                  .excludes = "sources"),                                                          \
+        ID_OPTION("near", &request.near, "LAT,LON",                                                \
+                  "Try the warehouse of --sources or --pool that is nearest to this position "     \
+                  "first, and those without a position last"),                                     \
         FLAG_OPTION("split", &request.split,                                                       \
-                    "If no warehouse in --sources can supply all lines, take each line from the "  \
-                    "first warehouse that can supply it",                                          \
-                    .requires = "sources"),                                                        \
+                    "If no warehouse in --sources or --pool can supply all lines, take each line " \
+                    "from the first warehouse that can supply it"),                                \
         FLAG_OPTION("split-lines", &request.split_lines,                                           \
-                    "Like --split, but divide a line among the warehouses if none has all of it",  \
-                    .requires = "sources")
+                    "Like --split, but divide a line among the warehouses if none has all of it")
 
 #endif

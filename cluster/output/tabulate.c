@@ -120,16 +120,17 @@ void tabulate_adjustment(struct table *table, const hf_v1_waiting_adjustment *ad
     buffer_free(&command);
 }
 
-const char *const warehouse_headings[] = {">WAREHOUSE", "NAME",      "?KIND", "NEW HOLDS",
-                                          "?CONTACT",   "?~ADDRESS", NULL};
+const char *const warehouse_headings[] = {">WAREHOUSE", "NAME",      "?KIND",     "NEW HOLDS",
+                                          "?CONTACT",   "?POSITION", "?~ADDRESS", NULL};
 
-void tabulate_warehouse(struct table *table, const hf_warehouse *warehouse)
+void tabulate_warehouse(struct table *table, const hf_v1_warehouse *warehouse)
 {
     table_uint(table, warehouse->warehouse);
     table_text(table, warehouse->name);
     table_text(table, warehouse->kind);
     table_text(table, warehouse->enabled ? "yes" : "no");
     table_text(table, warehouse->contact);
+    table_text(table, warehouse->position);
     table_text(table, warehouse->address);
 }
 
@@ -165,6 +166,9 @@ static void append_stock_notes(struct buffer *out, const hf_v1_stock *stock)
     }
     if (stock->safety_stock > 0) {
         buffer_printf(out, ", %s safety stock", readable_number(stock->safety_stock, number));
+    }
+    if (stock->in_quotas > 0) {
+        buffer_printf(out, ", %s in quotas", readable_number(stock->in_quotas, number));
     }
     if (stock->incoming > 0) {
         buffer_printf(out, ", %s incoming", readable_number(stock->incoming, number));
@@ -268,6 +272,9 @@ static const char *format_row_note(const hf_v1_history_row *row, char out[NOTE_B
     } else if (row->op == HF_OP_REJECTED) {
         snprintf(out, NOTE_BYTES, "%s%s, requested by %s", row->requested > 0 ? "+" : "",
                  readable_number(row->requested, other), row->asked_by);
+    } else if (row->op == HF_OP_UNUSUAL) {
+        snprintf(out, NOTE_BYTES, "change of %s%s", row->requested > 0 ? "+" : "",
+                 readable_number(row->requested, other));
     } else if (row->op == HF_OP_LOST) {
         snprintf(out, NOTE_BYTES, "%s lost", readable_number(row->requested, other));
     } else if (row->op == HF_OP_BACK_IN_STOCK) {
@@ -289,8 +296,20 @@ static void append_edit(struct buffer *out, const char *name, int64_t before, in
     }
 }
 
-/* Appends the row's changes to the damaged and inspection quantities and to the stock policy,
- * followed by a NUL. */
+/* A removed quota has the quantity 0. A row without a channel records a start, an end or a return.
+ */
+static void append_quota_edit(struct buffer *out, const hf_v1_history_row *row)
+{
+    char number[READABLE_BYTES];
+    if (row->channel[0] != '\0') {
+        buffer_printf(out, "%s for channel %s", readable_number(row->requested, number),
+                      row->channel);
+    }
+    append_edit(out, "available", row->available_before, row->available_after);
+}
+
+/* Appends the row's changes to the damaged and inspection quantities, to the stock policy and to
+ * quotas, followed by a NUL. */
 static void append_edits(struct buffer *out, const hf_v1_history_row *row)
 {
     append_edit(out, "damaged", row->damaged_after - row->damaged_change, row->damaged_after);
@@ -301,6 +320,9 @@ static void append_edits(struct buffer *out, const hf_v1_history_row *row)
         append_edit(out, "low-stock threshold", row->low_stock_threshold_before,
                     row->low_stock_threshold);
         append_edit(out, "backorder limit", row->backorder_limit_before, row->backorder_limit);
+    }
+    if (row->op == HF_OP_QUOTA) {
+        append_quota_edit(out, row);
     }
     buffer_append(out, "", 1);
 }
@@ -327,10 +349,10 @@ void tabulate_history_details(struct table *table, const hf_v1_history_row *row)
         buffer_printf(&approved, "approved by %s", row->approved_by);
     }
     buffer_append(&approved, "", 1);
-    table_texts(table,
-                (const char *[]){row->order_id, hold_note, format_row_note(row, note),
-                                 (const char *)edits.data, (const char *)approved.data,
-                                 row->forced ? "forced" : "", row->reason, row->remark, NULL});
+    table_texts(table, (const char *[]){row->order_id, hold_note, format_row_note(row, note),
+                                        (const char *)edits.data, (const char *)approved.data,
+                                        row->forced ? "forced" : "", row->reason, row->remark,
+                                        row->metadata, NULL});
     buffer_free(&approved);
     buffer_free(&edits);
 }

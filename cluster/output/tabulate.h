@@ -31,7 +31,7 @@ extern const char *const transfer_line_headings[];
 void tabulate_transfer_source(struct table *table, const char *sku, uint32_t warehouse);
 void tabulate_transfer_line(struct table *table, const hf_v1_line *line);
 extern const char *const warehouse_headings[];
-void tabulate_warehouse(struct table *table, const hf_warehouse *warehouse);
+void tabulate_warehouse(struct table *table, const hf_v1_warehouse *warehouse);
 /* Use history_headings for the history of one stock level, with `with_stock` false. Use
  * change_headings for several stock levels, with `with_stock` true, which adds the SKU and
  * warehouse to the row. */

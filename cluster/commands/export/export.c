@@ -86,7 +86,8 @@ static const char *const stock_columns[] = {
     "sku",       "warehouse",           "on_hand",         "reserved",    "available",
     "version",   "low_stock_threshold", "created_at",      "updated_at",  "last_index",
     "log_index", "safety_stock",        "backorder_limit", "backordered", "confirmed",
-    "damaged",   "inspection",          "retired",         "shortfall",   NULL};
+    "damaged",   "inspection",          "retired",         "shortfall",   "in_quotas",
+    NULL};
 
 static bool write_stocks(struct export *export, const hf_stock_list *page)
 {
@@ -114,6 +115,7 @@ static bool write_stocks(struct export *export, const hf_stock_list *page)
         sheet_int(sheet, stock_message->inspection);
         sheet_uint(sheet, stock_message->retired);
         sheet_int(sheet, stock_message->shortfall);
+        sheet_int(sheet, stock_message->in_quotas);
     }
     export->rows += (int64_t)page->count;
     return export_can_write(export);

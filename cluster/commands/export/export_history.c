@@ -63,6 +63,8 @@ static const char *const history_columns[] = {"sku",
                                               "occurred_at",
                                               "import_id",
                                               "forced",
+                                              "metadata",
+                                              "channel",
                                               NULL};
 
 struct history_export {
@@ -191,6 +193,8 @@ static void write_history_page(struct export *export, const struct history_page 
         sheet_time(sheet, row_message->occurred_at_ms);
         sheet_text(sheet, row_message->import_id);
         sheet_uint(sheet, row_message->forced);
+        sheet_text(sheet, row_message->metadata);
+        sheet_text(sheet, row_message->channel);
         export->rows++;
     }
 }

@@ -11,13 +11,16 @@
 #include "cli/subcommand.h"
 #include "export.h"
 #include "files/stock_keys.h"
+#include "output/render.h"
 
 /* An import of open holds relies on the names `quantity`, `created_at` and `expires_at`. */
 static const char *const columns[] = {
-    "order_id",        "sku",           "warehouse",     "quantity",  "state",       "reserved",
-    "deducted",        "released",      "expired",       "returned",  "created_at",  "expires_at",
-    "closed_at",       "actor",         "reason",        "log_index", "backordered", "confirmed_at",
-    "backorder_index", "backorder_sub", "overcommitted", NULL};
+    "order_id",      "sku",          "warehouse",       "quantity",
+    "state",         "reserved",     "deducted",        "released",
+    "expired",       "returned",     "created_at",      "expires_at",
+    "closed_at",     "actor",        "reason",          "log_index",
+    "backordered",   "confirmed_at", "backorder_index", "backorder_sub",
+    "overcommitted", "channel",      "purchase_limits", NULL};
 
 /* The overcommitted stock levels, whose orders hold more units than are there. The export records
  * the missing units of each level, so that an import of the file may overcommit the level by the
@@ -57,6 +60,23 @@ static void read_overcommitted(struct cli *cli)
     }
 }
 
+/* Writes a cell with the order's purchase limits as a JSON array, or an empty cell. */
+static void write_limits(struct sheet *sheet, const hf_v1_order *order)
+{
+    struct buffer text = {0};
+    if (order->purchase_limits_count > 0) {
+        struct json json = json_into(&text);
+        json_array_begin(&json);
+        for (size_t i = 0; i < order->purchase_limits_count; i++) {
+            render_purchase_limit(&json, order->purchase_limits[i]);
+        }
+        json_array_end(&json);
+    }
+    buffer_append(&text, "", 1);
+    sheet_text(sheet, (const char *)text.data);
+    buffer_free(&text);
+}
+
 static void write_line(struct export *export, const hf_v1_order *order, size_t at,
                        uint64_t log_index)
 {
@@ -83,6 +103,8 @@ static void write_line(struct export *export, const hf_v1_order *order, size_t a
     sheet_uint(sheet, line->backorder_index);
     sheet_uint(sheet, line->backorder_sub);
     sheet_int(sheet, overcommitted(line));
+    sheet_text(sheet, order->channel);
+    write_limits(sheet, order);
     export->rows++;
 }
 

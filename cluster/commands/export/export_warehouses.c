@@ -3,19 +3,21 @@
  *
  * The exit status is 3 if the cluster does not answer.
  */
+#include <holdfast/messages.h>
+
 #include "base/limits.h"
 #include "cli/subcommand.h"
 #include "export.h"
 
 static const char *const columns[] = {"warehouse",  "name",      "address",    "contact",
                                       "kind",       "enabled",   "created_at", "updated_at",
-                                      "last_index", "log_index", NULL};
+                                      "last_index", "log_index", "position",   NULL};
 
-static void write_page(struct export *export, const hf_warehouse_list *page)
+static void write_page(struct export *export, const hf_v1_list_warehouses_response *page)
 {
     struct sheet *sheet = &export->sheet;
     for (size_t i = 0; i < page->count; i++) {
-        const hf_warehouse *warehouse = &page->items[i];
+        const hf_v1_warehouse *warehouse = page->items[i];
         sheet_uint(sheet, warehouse->warehouse);
         sheet_text(sheet, warehouse->name);
         sheet_text(sheet, warehouse->address);
@@ -26,6 +28,7 @@ static void write_page(struct export *export, const hf_warehouse_list *page)
         sheet_time(sheet, warehouse->updated_at_ms);
         sheet_uint(sheet, warehouse->last_index);
         sheet_uint(sheet, page->log_index);
+        sheet_text(sheet, warehouse->position);
         export->rows++;
     }
 }
@@ -34,11 +37,12 @@ static void write_all(struct export *export)
 {
     struct cli *cli = export->cli;
     struct pages pages = pages_of(cli, export->sheet.out);
-    hf_warehouse_list *page;
+    hf_v1_list_warehouses_response *page;
     while (pages_next(&pages)) {
-        hf_verdict verdict =
-            CLI_CALL(cli, hf_list_warehouses(cli->client, LIMIT_PAGE_ROWS, pages.token,
-                                             &export->cli->reading.options, &page));
+        const hf_v1_list_warehouses_request list = {
+            .size = sizeof list, .page_size = LIMIT_PAGE_ROWS, .page_token = pages.token};
+        hf_verdict verdict = CLI_CALL(
+            cli, hf_v1_list_warehouses(cli->client, &list, &export->cli->reading.options, &page));
         if (pages_accept(&pages, verdict, page)) {
             write_page(export, page);
         }

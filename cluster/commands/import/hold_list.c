@@ -14,6 +14,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "commands/orders/hold_terms.h"
 #include "files/cell_time.h"
 #include "files/json_lines.h"
 #include "hold_tables.h"
@@ -191,6 +192,18 @@ static bool take_exported(struct reader *reader, const struct table_file *file, 
     return true;
 }
 
+static bool take_terms(const struct reader *reader, const struct table_file *file,
+                       struct held_order *order, struct error *error)
+{
+    const struct terms_columns columns = {.channel = EXPORT_CHANNEL, .limits = EXPORT_LIMITS};
+    if (!hold_table_is_export(file)) {
+        return true;
+    }
+    return order->row_count == 1
+               ? hold_terms_read(&order->terms, file, columns, reader->import->now_ms, error)
+               : hold_terms_check_row(order->terms, file, columns, error);
+}
+
 /* Reads one order line, whose columns start at index `first`. */
 static bool take_line(struct reader *reader, const struct order_fields *order_fields,
                       const struct table_file *file, size_t first, struct error *error)
@@ -225,7 +238,7 @@ static bool take_line(struct reader *reader, const struct order_fields *order_fi
                      (const char *)order_fields->order.data, ORDER_ROWS_MAX);
         return table_file_add_location(file, error);
     }
-    return true;
+    return take_terms(reader, file, parent_order, error);
 }
 
 /* Reads the order lines from a cell such as [{"goods_id": 7, "num": 2}]. The array is converted to
@@ -396,6 +409,9 @@ bool hold_list_read(struct hold_list *list, const struct import *import, struct 
 
 void hold_list_free(struct hold_list *list)
 {
+    for (uint32_t i = 0; i < list->ids.count; i++) {
+        hold_terms_free(list->orders[i].terms);
+    }
     id_table_free(&list->ids);
     id_table_free(&list->skus);
     free(list->orders);

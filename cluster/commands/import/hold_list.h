@@ -10,6 +10,8 @@
 #include "files/id_table.h"
 #include "import.h"
 
+struct hold_terms;
+
 struct held_order {
     uint64_t line;     /* the file line of the order's first row */
     size_t first_line; /* the index of the order's first line in hold_list.lines */
@@ -24,8 +26,9 @@ struct held_order {
     /* True if some row has a `backordered` value, even 0. The order may once have been a backorder,
      * so its limit is longest_hold instead of longest_ttl. */
     bool may_have_backordered;
-    bool is_confirmed;    /* a confirmed order does not expire */
-    bool needs_restoring; /* true if restore_holds.c must send it; only in exports */
+    bool is_confirmed;        /* a confirmed order does not expire */
+    bool needs_restoring;     /* true if restore_holds.c must send it; only in exports */
+    struct hold_terms *terms; /* the channel and purchase limits; NULL if it has none */
 };
 
 /* The additional columns that an export has for an order line, and the line's import progress. */

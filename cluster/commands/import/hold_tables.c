@@ -41,6 +41,8 @@ static const struct table_column export_columns[] = {
     [EXPORT_QUEUE_INDEX] = {.name = "backorder_index", .optional = true},
     [EXPORT_QUEUE_SUB] = {.name = "backorder_sub", .optional = true},
     [EXPORT_OVERCOMMITTED] = {.name = "overcommitted", .optional = true},
+    [EXPORT_CHANNEL] = {.name = "channel", .optional = true},
+    [EXPORT_LIMITS] = {.name = "purchase_limits", .optional = true},
     {.name = NULL},
 };
 static const struct table_layout export_layout = {

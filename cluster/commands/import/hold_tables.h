@@ -26,7 +26,9 @@ enum export_column {
     EXPORT_CONFIRMED = HOLD_LINE + LINE_BACKORDERED + 1,
     EXPORT_QUEUE_INDEX,
     EXPORT_QUEUE_SUB,
-    EXPORT_OVERCOMMITTED
+    EXPORT_OVERCOMMITTED,
+    EXPORT_CHANNEL,
+    EXPORT_LIMITS
 };
 
 /* Returns true if the file was written by `holdfast export orders`. */

@@ -17,6 +17,7 @@
 
 #include "base/amount.h"
 #include "base/limits.h"
+#include "commands/orders/hold_terms.h"
 #include "import_send.h"
 #include "output/readable.h"
 #include "output/summary.h"
@@ -79,6 +80,7 @@ static struct hash128 order_hash(const struct hold_list *list, const struct held
         buffer_printf(&text, "\n%" PRId64 " %" PRIu32 " %s", line->quantity, line->warehouse,
                       line->sku);
     }
+    hold_terms_describe(order->terms, &text);
     struct hash128 content_hash = hash128_of_pair(bytes_of_string(id), buffer_bytes(&text));
     buffer_free(&text);
     return content_hash;
@@ -103,6 +105,7 @@ hf_request hold_request(const struct holds_import *run, size_t item, bool allows
     request.command.line_count = order->line_count;
     request.command.ttl_ms = order->is_confirmed ? 0 : left_ms;
     request.command.reason = IMPORT_REASON;
+    hold_terms_apply(order->terms, &request);
     return request;
 }
 

@@ -8,6 +8,7 @@
  * The exit status is 1 if a warehouse differs or is refused. It is 2 if the file is invalid, and 3
  * or 4 if the cluster does not answer.
  */
+#include <holdfast/messages.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -25,6 +26,7 @@ enum column {
     COLUMN_ADDRESS,
     COLUMN_CONTACT,
     COLUMN_KIND,
+    COLUMN_POSITION,
     COLUMN_SKU
 };
 enum { TEXT_COLUMNS = COLUMN_SKU - COLUMN_NAME };
@@ -36,6 +38,7 @@ static const struct table_column warehouse_list_columns[] = {
     [COLUMN_ADDRESS] = {.name = "address", .optional = true},
     [COLUMN_CONTACT] = {.name = "contact", .optional = true},
     [COLUMN_KIND] = {.name = "kind", .optional = true},
+    [COLUMN_POSITION] = {.name = "position", .optional = true},
     [COLUMN_SKU] = {.name = "sku", .optional = true}, /* a row with a SKU is refused */
     {.name = NULL},
 };
@@ -50,7 +53,7 @@ struct warehouse_row {
     uint64_t line;
     uint32_t warehouse;
     bool enabled;
-    /* The name, address, contact and kind, in that order. */
+    /* The name, address, contact, kind and position, in that order. */
     char *texts[TEXT_COLUMNS]; /* NULL if the cell is empty or missing */
 };
 
@@ -90,6 +93,33 @@ static bool take_text(const struct table_file *file, size_t column, char **text,
     return true;
 }
 
+/* Skips a decimal number of degrees. Returns false if there is none, or it exceeds +-maximum. */
+static bool skip_angle(const char **text, double maximum)
+{
+    static const char digits[] = "0123456789";
+    const char *magnitude = **text == '-' ? *text + 1 : *text;
+    const char *end = magnitude + strspn(magnitude, digits);
+    if (end == magnitude) {
+        return false;
+    }
+    if (*end == '.') {
+        end += 1 + strspn(end + 1, digits);
+    }
+    *text = end;
+    return strtod(magnitude, NULL) <= maximum;
+}
+
+/* The ledger checks a position too, but the import would by then have applied the earlier rows. */
+static bool is_position(const char *text)
+{
+    enum { MAX_LATITUDE = 90, MAX_LONGITUDE = 180 };
+    if (!skip_angle(&text, MAX_LATITUDE) || *text != ',') {
+        return false;
+    }
+    text += text[1] == ' ' ? 2 : 1;
+    return skip_angle(&text, MAX_LONGITUDE) && *text == '\0';
+}
+
 static bool take_row(void *user, const struct table_file *file, struct error *error)
 {
     struct warehouses_import *run = user;
@@ -119,15 +149,21 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
     for (size_t i = 0; good && i < TEXT_COLUMNS; i++) {
         good = take_text(file, COLUMN_NAME + i, &run->rows[previous_count].texts[i], error);
     }
+    const char *position = run->rows[previous_count].texts[COLUMN_POSITION - COLUMN_NAME];
+    if (good && position != NULL && !is_position(position)) {
+        return table_file_refuse(
+            file, COLUMN_POSITION, error,
+            "is not a latitude and longitude in degrees, such as 52.52,13.405");
+    }
     return good;
 }
 
 /* ---- the ledger ---- */
 
-static bool matches_existing(const struct warehouse_row *row, const hf_warehouse *existing)
+static bool matches_existing(const struct warehouse_row *row, const hf_v1_warehouse *existing)
 {
     const char *const texts[TEXT_COLUMNS] = {existing->name, existing->address, existing->contact,
-                                             existing->kind};
+                                             existing->kind, existing->position};
     bool matches = row->enabled == existing->enabled;
     for (size_t i = 0; i < TEXT_COLUMNS; i++) {
         matches = matches && (row->texts[i] == NULL || strcmp(row->texts[i], texts[i]) == 0);
@@ -150,6 +186,7 @@ static bool put(struct warehouses_import *run, const struct warehouse_row *row, 
     request.address = row->texts[1];
     request.contact = row->texts[2];
     request.warehouse_kind = row->texts[3];
+    request.position = row->texts[4];
     cli_call_begin(cli);
     hf_verdict verdict = cli_call_end(cli, hf_call_request(cli->client, &request, NULL, &result));
     if (verdict < 0) {
@@ -165,7 +202,7 @@ static bool put(struct warehouses_import *run, const struct warehouse_row *row, 
 }
 
 static bool apply_row(struct warehouses_import *run, const struct warehouse_row *row,
-                      const hf_warehouse *existing)
+                      const hf_v1_warehouse *existing)
 {
     const struct import *import = run->import;
     uint64_t *count = existing == NULL ? &run->created : &run->changed;
@@ -195,18 +232,18 @@ static bool apply_row(struct warehouses_import *run, const struct warehouse_row 
 static bool import_row(struct warehouses_import *run, const struct warehouse_row *row)
 {
     struct cli *cli = run->import->cli;
-    hf_warehouse_list *list;
+    const hf_v1_get_warehouse_request get = {.size = sizeof get, .warehouse = row->warehouse};
+    hf_v1_get_warehouse_response *reply;
     cli_call_begin(cli);
-    hf_verdict verdict =
-        cli_call_end(cli, hf_get_warehouse(cli->client, row->warehouse, NULL, &list));
+    hf_verdict verdict = cli_call_end(cli, hf_v1_get_warehouse(cli->client, &get, NULL, &reply));
     bool good = false;
     if (verdict < 0) {
-        cli_fail_call(cli, verdict, list->message, NULL);
+        cli_fail_call(cli, verdict, reply->message, NULL);
     } else {
-        const hf_warehouse *existing = verdict == HF_OK ? &list->items[0] : NULL;
+        const hf_v1_warehouse *existing = verdict == HF_OK ? reply->warehouse : NULL;
         good = apply_row(run, row, existing);
     }
-    hf_free(list);
+    hf_free(reply);
     return good;
 }
 

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "commands/orders/hold_terms.h"
 #include "commands/orders/order_search.h"
 #include "import_holds.h"
 
@@ -23,6 +24,7 @@ struct existing {
         EXISTING_NEEDS_EXTENSION,
         EXISTING_PARTIAL,
         EXISTING_DIFFERENT,
+        EXISTING_OTHER_TERMS,
         EXISTING_CLOSED
     } what;
     hf_order_state state;
@@ -104,6 +106,8 @@ static void classify_order(void *user, size_t item, const hf_order *order)
     existing->state = order->state;
     if (order->state != HF_STATE_ACTIVE && (is_later || !is_imported)) {
         existing->what = EXISTING_CLOSED;
+    } else if (!hold_terms_match(live_order(run, item)->terms, hf_order_message(order))) {
+        existing->what = EXISTING_OTHER_TERMS;
     } else if (!has_same_lines(run, item, order)) {
         existing->what = EXISTING_DIFFERENT;
     } else if (is_later) {
@@ -143,6 +147,11 @@ static bool triage_order(struct holds_import *run, size_t item, const struct exi
         return !run->import->dry_run;
     case EXISTING_DIFFERENT:
         refuse_hold(run, item, "already exists with different lines and was not changed");
+        return false;
+    case EXISTING_OTHER_TERMS:
+        refuse_hold(
+            run, item,
+            "already exists with a different channel or purchase limits, and was not changed");
         return false;
     case EXISTING_CLOSED:
         refuse_hold(run, item, "already exists and is %s", hf_order_state_name(existing->state));

@@ -47,7 +47,10 @@ static void free_batch(struct batch *batch)
         free((void *)batch->requests[i].command.lines);
         free((void *)batch->requests[i].sources);
         free((void *)batch->requests[i].grants);
+        free((void *)batch->requests[i].grant_channels);
         free((void *)batch->requests[i].limits);
+        free((void *)batch->requests[i].warehouses);
+        free((void *)batch->requests[i].purchase_limits);
     }
     free(batch->requests);
     free(batch->lines);
@@ -56,6 +59,13 @@ static void free_batch(struct batch *batch)
 }
 
 /* ---- parsing the file ---- */
+
+/* Returns a copy for free_batch to free, or NULL if the array is empty. */
+static void *copy_array(const void *items, size_t bytes)
+{
+    return items != NULL && bytes > 0 ? memory_copy(items, bytes) : NULL;
+}
+#define COPY_ARRAY(items, count) copy_array((const void *)(items), (count) * sizeof *(items))
 
 /* Receives the request that a line's subcommand built, and adds it to the batch. The request's
  * arrays are valid only during this call, so they are copied. */
@@ -70,24 +80,13 @@ static void collect_request(void *user, const hf_request *given)
     }
     hf_request *taken = &batch->requests[batch->count];
     *taken = *given;
-    /* free_batch frees these arrays, so never keep the caller's pointer, even to an empty one. */
-    taken->command.lines = NULL;
-    taken->sources = NULL;
-    taken->grants = NULL;
-    taken->limits = NULL;
-    if (given->command.line_count > 0) {
-        taken->command.lines = memory_copy(given->command.lines, given->command.line_count *
-                                                                     sizeof *given->command.lines);
-    }
-    if (given->source_count > 0) {
-        taken->sources = memory_copy(given->sources, given->source_count * sizeof *given->sources);
-    }
-    if (given->grant_count > 0) {
-        taken->grants = memory_copy(given->grants, given->grant_count * sizeof *given->grants);
-    }
-    if (given->limit_count > 0) {
-        taken->limits = memory_copy(given->limits, given->limit_count * sizeof *given->limits);
-    }
+    taken->command.lines = COPY_ARRAY(given->command.lines, given->command.line_count);
+    taken->sources = COPY_ARRAY(given->sources, given->source_count);
+    taken->grants = COPY_ARRAY(given->grants, given->grant_count);
+    taken->grant_channels = COPY_ARRAY(given->grant_channels, given->grant_count);
+    taken->limits = COPY_ARRAY(given->limits, given->limit_count);
+    taken->warehouses = COPY_ARRAY(given->warehouses, given->warehouses_count);
+    taken->purchase_limits = COPY_ARRAY(given->purchase_limits, given->purchase_limits_count);
     batch->lines[batch->count++] = batch->line;
 }
 

@@ -11,8 +11,9 @@ static const char *const states[] = {"any",     "active",   "deducted", "release
                                      "expired", "returned", NULL};
 
 /* '>' aligns a column to the right, and '?' hides it while it is empty (see table.h). */
-static const char *const headings[] = {"ORDER", "STATE",   ">LINES",     ">HELD", "?>BACKORDERED",
-                                       ">SOLD", "EXPIRES", "?CONFIRMED", NULL};
+static const char *const headings[] = {"ORDER",         "STATE", ">LINES",  ">HELD",
+                                       "?>BACKORDERED", ">SOLD", "EXPIRES", "?CONFIRMED",
+                                       "?CHANNEL",      NULL};
 
 static void tabulate_order(struct table *table, const hf_v1_order *order)
 {
@@ -43,6 +44,7 @@ static void tabulate_order(struct table *table, const hf_v1_order *order)
     table_text(table, order->confirmed_at_ms != 0
                           ? readable_local_time(order->confirmed_at_ms, time)
                           : "");
+    table_text(table, order->channel);
 }
 
 static hf_v1_list_orders_request filter = {.size = sizeof filter, .page_size = LIMIT_PAGE_ROWS};

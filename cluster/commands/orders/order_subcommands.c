@@ -10,6 +10,7 @@
 #include "cli/subcommand.h"
 #include "cli/warehouse_names.h"
 #include "commands/stock/conditions.h"
+#include "limit_options.h"
 #include "output/readable.h"
 #include "output/render.h"
 #include "output/tabulate.h"
@@ -31,9 +32,24 @@ static const char ttl_help[] =
 
 #define ORDER_ID {"the order id", &request.command.order_id}
 
-#define SOURCES_AND_REPLACES_OPTIONS                                                               \
+#define FILL_HELP                                                                                  \
+    "With --fill, the output lists what was granted and what was dropped. If nothing is "          \
+    "available, the order is refused."
+
+/* The values of --fill, indexed by hf_v1_fill. */
+static const char *const fill_names[] = {"all", "lines", "units", NULL};
+static int fill;
+static struct limit_options limits;
+
+#define NEW_ORDER_OPTIONS                                                                          \
     ID_OPTION("replaces", &request.replaces, "ORDER",                                              \
               "Replace this order, such as a cart; the units it holds count as available"),        \
+        TEXT_OPTION("channel", &request.channel, "NAME", LIMIT_CHANNEL_BYTES,                      \
+                    "Sales channel, whose quotas the order can use"),                              \
+        LIMIT_OPTIONS(limits),                                                                     \
+        CHOICE_OPTION("fill", &fill, "all|lines|units", fill_names,                                \
+                      "If units are missing: refuse the order, grant the complete lines, or "      \
+                      "grant as many units as possible"),                                          \
         SOURCES_OPTIONS
 
 /*
@@ -61,11 +77,30 @@ static bool check_order_exists(struct cli *cli, const char *order_id, const char
     return verdict == HF_OK;
 }
 
-/* Resolves the warehouses in --sources. In interactive use, also checks that the order in
- * --replaces exists. */
-static bool check_sources_and_replaces(struct cli *cli)
+static bool check_fill(struct cli *cli)
 {
-    return resolve_sources(cli) &&
+    request.fill = (hf_v1_fill)fill;
+    if (request.fill == HF_V1_FILL_ALL) {
+        return true;
+    }
+    if (cli->collector != NULL) {
+        return cli_fail(cli, EXIT_CODE_USAGE,
+                        "--fill cannot be used in a batch, which applies everything or nothing");
+    }
+    if (request.command.add_lines || request.set_lines || request.allow_backorder ||
+        request.force) {
+        return cli_usage_error(
+            cli,
+            "--fill cannot be used with --add-lines, --set-lines, --allow-backorder or --force");
+    }
+    return true;
+}
+
+/* Applies NEW_ORDER_OPTIONS to the request. In interactive use, also checks that the order in
+ * --replaces exists. */
+static bool check_new_order(struct cli *cli)
+{
+    return check_fill(cli) && limit_options_apply(cli, &limits, &request) && resolve_sources(cli) &&
            (request.replaces == NULL || !cli_is_interactive(cli) ||
             check_order_exists(cli, request.replaces, "to continue without it, omit --replaces"));
 }
@@ -74,16 +109,19 @@ const struct subcommand order_reserve_subcommand = {
     .name = "order reserve",
     .title = "Reserve stock for an order",
     .operands = "ORDER SKU=QTY[@WAREHOUSE]...",
-    .summary = "Reserve stock for an order. Either all lines are held or none is.",
+    .summary = "Reserve stock for an order. Without --fill, either all lines are held or none is.",
     .details =
         "The hold expires after --ttl. Time during which the cluster has no leader does not "
         "count. Reserving the same order again with the same lines holds no more units, but "
         "keeps the hold for at least the given --ttl from now.\n\n"
         "With --allow-backorder, the output lists the backordered units. Arriving stock fills "
         "backorders automatically, oldest order first, and the units can then be "
-        "deducted.\n\n" FORCE_ROLE_HELP,
+        "deducted.\n\n" FILL_HELP "\n\n" FORCE_ROLE_HELP,
     .examples = "holdfast order reserve order-1 apple=3 pear=1 --ttl 15m\n"
-                "holdfast order reserve order-2 apple=3 --sources 2,1\n",
+                "holdfast order reserve order-2 apple=3 --sources 2,1\n"
+                "holdfast order reserve order-3 apple=3 --pool germany --near 48.14,11.58\n"
+                "holdfast order reserve order-4 apple=9 --channel app --fill units\n"
+                "holdfast order reserve order-5 apple=2 --limit c-17=2 --limit-until 2026-11-20\n",
     .options = OPTIONS(
         DURATION_OPTION("ttl", &request.command.ttl_ms, 1, LONGEST_TTL_MS, ttl_help),
         FLAG_OPTION("add-lines", &request.command.add_lines,
@@ -100,10 +138,10 @@ const struct subcommand order_reserve_subcommand = {
                     "With --confirm: hold all units for an order that is already paid, even if "
                     "that overcommits the stock",
                     .requires = "confirm"),
-        SOURCES_AND_REPLACES_OPTIONS, LINES_WAREHOUSE_OPTION("Warehouse")),
+        NEW_ORDER_OPTIONS, LINES_WAREHOUSE_OPTION("Warehouse")),
     .id = ORDER_ID,
     .lines = true,
-    .check = check_sources_and_replaces,
+    .check = check_new_order,
     .sends = HF_RESERVE,
 };
 
@@ -111,16 +149,17 @@ const struct subcommand order_sell_subcommand = {
     .name = "order sell",
     .title = "Sell an order in one step, without a hold",
     .operands = "ORDER SKU=QTY[@WAREHOUSE]...",
-    .summary =
-        "Sell a new order in one step, without a hold. Either all lines are sold or none is.",
-    .details = "To sell an order that is already reserved, use order deduct. " FORCE_ROLE_HELP,
+    .summary = "Sell a new order in one step, without a hold. Without --fill, either all lines are "
+               "sold or none is.",
+    .details = "To sell an order that is already reserved, use order deduct. " FORCE_ROLE_HELP
+               "\n\n" FILL_HELP,
     .examples = "holdfast order sell receipt-1 apple=2\n"
                 "holdfast order sell receipt-2 apple=1 --occurred-at 10m --force\n",
     .options = OPTIONS(FORCE_DEPARTURE_OPTION("a sale that has already been made"),
-                       SOURCES_AND_REPLACES_OPTIONS, LINES_WAREHOUSE_OPTION("Warehouse")),
+                       NEW_ORDER_OPTIONS, LINES_WAREHOUSE_OPTION("Warehouse")),
     .id = ORDER_ID,
     .lines = true,
-    .check = check_sources_and_replaces,
+    .check = check_new_order,
     .sends = HF_DEDUCT_NOW,
 };
 
@@ -301,6 +340,22 @@ static void print_backorders(const hf_v1_order *order)
     print_order_field("pending", units > 0 ? text : NULL);
 }
 
+/* The end time is exact to the millisecond, because it is part of the counter's identity. */
+static void print_limit(const hf_v1_purchase_limit *limit)
+{
+    char number[READABLE_BYTES];
+    char time[TIME_TEXT_BYTES];
+    struct buffer text = {0};
+    buffer_printf(&text, "%s: at most %s", limit->key, readable_number(limit->maximum, number));
+    if (limit->sku[0] != '\0') {
+        buffer_printf(&text, " of %s", limit->sku);
+    }
+    buffer_printf(&text, " until %s", time_text(limit->until_ms, time));
+    buffer_append(&text, "", 1);
+    print_order_field("limit", (const char *)text.data);
+    buffer_free(&text);
+}
+
 static void print_order_table(const hf_v1_get_order_response *reply)
 {
     const hf_v1_order *order = reply->order;
@@ -319,6 +374,10 @@ static void print_order_table(const hf_v1_get_order_response *reply)
     print_backorders(order);
     print_order_time("closed", order->closed_at_ms);
     print_order_field("successor", order->replaced_by);
+    print_order_field("channel", order->channel);
+    for (size_t i = 0; i < order->purchase_limits_count; i++) {
+        print_limit(order->purchase_limits[i]);
+    }
     print_order_field("actor", order->actor);
     print_order_field("reason", order->reason);
     struct table table;

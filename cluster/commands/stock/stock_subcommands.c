@@ -332,6 +332,8 @@ static void run_check(struct cli *cli)
     check.lines_count = request.command.line_count;
     check.sources = request.sources;
     check.sources_count = request.source_count;
+    check.pool = request.pool;
+    check.near = request.near;
     check.split = request.split;
     check.split_lines = request.split_lines;
     hf_verdict verdict =
@@ -350,13 +352,16 @@ const struct subcommand stock_check_subcommand = {
     .summary = "Check whether all lines are available, at one log index, without reserving "
                "them. Exits with status 1 if any line is not.",
     .examples = "holdfast stock check apple=3 pear=1@2\n"
-                "holdfast stock check apple=3 --sources 2,1 --split-lines\n",
+                "holdfast stock check apple=3 --sources 2,1 --split-lines\n"
+                "holdfast stock check apple=3 --channel app --pool germany\n",
     .options =
         OPTIONS(LINES_WAREHOUSE_OPTION("Warehouse"),
                 ID_OPTION("replaces", &check.replaces, "ORDER",
                           "Count the units held by this order, such as a cart, as available"),
                 FLAG_OPTION("allow-backorder", &check.allow_backorder,
                             "Count units that can be backordered as available"),
+                TEXT_OPTION("channel", &check.channel, "NAME", LIMIT_CHANNEL_BYTES,
+                            "Check for an order of this sales channel, with its quotas"),
                 SOURCES_OPTIONS),
     .lines = true,
     .check = resolve_sources,

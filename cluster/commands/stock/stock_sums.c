@@ -1,6 +1,6 @@
 /*
  * stock_sums.c - shows the stock of SKUs across all warehouses, for `holdfast stock get
- * --all-warehouses` and `holdfast stock promise`.
+ * --all-warehouses`, `holdfast stock sum` and `holdfast stock promise`.
  */
 #include "stock_sums.h"
 
@@ -15,6 +15,9 @@
 #include "output/table.h"
 #include "stock_common.h"
 #include "warehouse.h"
+
+static const char *pool;
+#define POOL_OPTION ID_OPTION("pool", &pool, "NAME", "Include only the warehouses of this pool")
 
 static void render_sum(struct json *json, const hf_v1_stock_sum *sum,
                        const hf_v1_sum_stock_response *sums)
@@ -56,6 +59,7 @@ static void tabulate_remark(struct table *table, const hf_v1_stock_place *place,
         buffer_printf(&remark, "%sretired", remark.len > 0 ? ", " : "");
     }
     append_units(&remark, place != NULL ? place->stock->safety_stock : 0, "safety stock");
+    append_units(&remark, place != NULL ? place->stock->in_quotas : 0, "in quotas");
     append_units(&remark, place != NULL ? place->stock->overcommitted : 0, "overcommitted");
     if (shows_promisable) {
         append_units(&remark, overdue, "overdue");
@@ -156,8 +160,8 @@ static void print_sums(struct cli *cli, const hf_v1_sum_stock_response *sums, bo
             tabulate_sum(&table, sum, shows_promisable);
             found = true;
         } else {
-            cli_fail(cli, EXIT_CODE_REFUSED, "%s: %s: the SKU does not exist in any warehouse",
-                     sum->sku, hf_verdict_name(sum->verdict));
+            cli_fail(cli, EXIT_CODE_REFUSED, "%s: %s: the SKU does not exist in any warehouse%s",
+                     sum->sku, hf_verdict_name(sum->verdict), pool != NULL ? " of the pool" : "");
         }
     }
     if (found) {
@@ -173,7 +177,8 @@ void show_stock_sums(struct cli *cli, int64_t promise_by_ms)
     const hf_v1_sum_stock_request sum = {.size = sizeof sum,
                                          .skus = (const char *const *)cli->arguments.operands,
                                          .skus_count = (size_t)cli->arguments.operand_count,
-                                         .promise_by_ms = promise_by_ms};
+                                         .promise_by_ms = promise_by_ms,
+                                         .pool = pool};
     render_options.promise = promise_by_ms != 0;
     hf_verdict verdict =
         CLI_CALL(cli, hf_v1_sum_stock(cli->client, &sum, &cli->reading.options, &sums));
@@ -182,6 +187,28 @@ void show_stock_sums(struct cli *cli, int64_t promise_by_ms)
     }
     hf_free(sums);
 }
+
+/* ---- sum ---- */
+
+static void run_sum(struct cli *cli)
+{
+    show_stock_sums(cli, 0);
+}
+
+const struct subcommand stock_sum_subcommand = {
+    .name = "stock sum",
+    .title = "Add up stock across warehouses, or in a pool",
+    .operands = "SKU...",
+    .operands_max = LIMIT_SUMMED_SKUS,
+    .summary = "Show the stock of SKUs per warehouse and in total. Exits with status 1 if a SKU is "
+               "not found.",
+    .examples = "holdfast stock sum apple pear\n"
+                "holdfast stock sum apple --pool germany\n",
+    .options = OPTIONS(POOL_OPTION),
+    .check = check_skus,
+    .reads = true,
+    .run = run_sum,
+};
 
 /* ---- promise ---- */
 
@@ -203,9 +230,11 @@ const struct subcommand stock_promise_subcommand = {
                "that time, minus backorders (PROMISED). Overdue and undated arrivals are shown "
                "but not counted. Nothing is reserved.",
     .examples = "holdfast stock promise apple --by tomorrow\n",
-    .options = OPTIONS(FUTURE_OPTION(
-        "by", &by_ms, "Time by which the units are needed, " MOMENT_FUTURE_HELP " (required)",
-        .required = true)),
+    .options = OPTIONS(FUTURE_OPTION("by", &by_ms,
+                                     "Time by which the units are needed, " MOMENT_FUTURE_HELP
+                                     " (required)",
+                                     .required = true),
+                       POOL_OPTION),
     .check = check_skus,
     .reads = true,
     .run = run_promise,

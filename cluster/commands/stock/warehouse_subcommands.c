@@ -34,6 +34,7 @@ const struct subcommand warehouse_put_subcommand = {
                "changed, and an empty value clears a field. A warehouse "
                "can have stock without being registered.",
     .examples = "holdfast warehouse put 2 --name Berlin --kind STORE\n"
+                "holdfast warehouse put 2 --position 52.52,13.405\n"
                 "holdfast warehouse put 2 --disable\n",
     .options =
         OPTIONS(FIELD_OPTION("name", &request.name, "NAME", "Name of the warehouse"),
@@ -41,6 +42,8 @@ const struct subcommand warehouse_put_subcommand = {
                 FIELD_OPTION("contact", &request.contact, "NAME", "Contact person"),
                 FIELD_OPTION("kind", &request.warehouse_kind, "KIND",
                              "Free-form type, such as STORE or RETURNS"),
+                FIELD_OPTION("position", &request.position, "LAT,LON",
+                             "Latitude and longitude in degrees, for orders with --near"),
                 FLAG_OPTION("enable", &request.enabled, "Allow new holds", .excludes = "disable"),
                 FLAG_OPTION("disable", &disable, "Refuse new holds; existing holds remain valid")),
     .check = check_put,
@@ -60,27 +63,55 @@ static bool check_list(struct cli *cli)
 
 static hf_verdict fetch_warehouses(struct cli *cli, const char *token, void *page)
 {
-    return selected_warehouse != 0
-               ? hf_get_warehouse(cli->client, selected_warehouse, &cli->reading.options, page)
-               : hf_list_warehouses(cli->client, LIMIT_PAGE_ROWS, token, &cli->reading.options,
-                                    page);
+    const hf_v1_list_warehouses_request list = {
+        .size = sizeof list, .page_size = LIMIT_PAGE_ROWS, .page_token = token};
+    return hf_v1_list_warehouses(cli->client, &list, &cli->reading.options, page);
 }
 
 static void print_warehouse(struct table *table, const void *page, size_t at)
 {
-    const hf_warehouse_list *list = page;
+    const hf_v1_list_warehouses_response *list = page;
     if (table != NULL) {
-        tabulate_warehouse(table, &list->items[at]);
+        tabulate_warehouse(table, list->items[at]);
     } else {
-        PRINT_JSON(render_hf_warehouse, &list->items[at]);
+        PRINT_JSON(render_warehouse, list->items[at]);
     }
 }
 
-static void report_not_registered(struct cli *cli, hf_verdict verdict)
+static void show_selected_warehouse(struct cli *cli)
 {
-    cli_fail(cli, EXIT_CODE_REFUSED,
-             "%s: warehouse %u is not registered; it accepts holds by default",
-             hf_verdict_name(verdict), selected_warehouse);
+    const hf_v1_get_warehouse_request get = {.size = sizeof get, .warehouse = selected_warehouse};
+    hf_v1_get_warehouse_response *reply;
+    hf_verdict verdict =
+        CLI_CALL(cli, hf_v1_get_warehouse(cli->client, &get, &cli->reading.options, &reply));
+    if (verdict < 0) {
+        cli_fail_call(cli, verdict, reply->message, NULL);
+    } else if (verdict != HF_OK) {
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "%s: warehouse %u is not registered; it accepts holds by default",
+                 hf_verdict_name(verdict), selected_warehouse);
+    } else if (cli->output == OUTPUT_JSON) {
+        PRINT_JSON(render_warehouse, reply->warehouse);
+    } else {
+        struct table table;
+        table_begin(&table, stdout, warehouse_headings);
+        tabulate_warehouse(&table, reply->warehouse);
+        table_end(&table);
+    }
+    if (verdict == HF_OK) {
+        cli_record_reply(cli, reply->log_index, reply->age_ms);
+    }
+    hf_free(reply);
+}
+
+static void run_list(struct cli *cli)
+{
+    if (selected_warehouse != 0) {
+        show_selected_warehouse(cli);
+    } else {
+        listing_print(
+            cli, &(struct listing){fetch_warehouses, warehouse_headings, print_warehouse, NULL});
+    }
 }
 
 const struct subcommand warehouse_list_subcommand = {
@@ -92,6 +123,5 @@ const struct subcommand warehouse_list_subcommand = {
     .examples = "holdfast warehouse list\n",
     .check = check_list,
     .reads = true,
-    .list = &(const struct listing){fetch_warehouses, warehouse_headings, print_warehouse,
-                                    report_not_registered},
+    .run = run_list,
 };

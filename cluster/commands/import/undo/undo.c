@@ -91,6 +91,7 @@ static bool undo_page(struct undo *undo)
     page.command.actor = request.command.actor;
     page.command.reason = request.command.reason != NULL ? request.command.reason : "UNDO";
     page.command.remark = request.command.remark;
+    page.metadata = request.metadata;
     hf_verdict verdict = CLI_CALL(cli, hf_call_request(cli->client, &page, NULL, &result));
     progress_clear();
     if (verdict == HF_OK) {
@@ -165,7 +166,8 @@ const struct subcommand undo_subcommand = {
         ID_OPTION("actor", &request.command.actor, "NAME", "Who undoes it, for the history"),
         ID_OPTION("reason", &request.command.reason, "TEXT",
                   "Reason, for the history (default: UNDO)"),
-        ID_OPTION("remark", &request.command.remark, "TEXT", "Remark, for the history")),
+        ID_OPTION("remark", &request.command.remark, "TEXT", "Remark, for the history"),
+        METADATA_OPTION),
     .id = {"the import id", &import_id},
     .timeout_ms = 30000,
     .run = run_undo,
