@@ -74,6 +74,14 @@ void judge_by_kind(struct model *model, const struct ledger_command *command,
     case LEDGER_REJECT_ADJUSTMENT:
         adjustments_judge(model, command, result);
         return;
+    case LEDGER_PUT_QUOTA:
+    case LEDGER_REMOVE_QUOTA:
+        quotas_judge(model, command, result);
+        return;
+    case LEDGER_PUT_POOL:
+    case LEDGER_REMOVE_POOL:
+        pools_judge(model, command, result);
+        return;
     case LEDGER_PUT_ITEM:
         items_put(model, command, result);
         return;
@@ -183,7 +191,8 @@ static bool is_of_version_5(const struct ledger_command *command)
     return (command->force && !is_mark && command->kind != LEDGER_SET_STOCK) ||
            (command->from_condition != 0 && !is_mark) || command->lacks_stock_role ||
            command->has_keep_missing_marks || command->has_larger_deliveries_wait ||
-           observations_need_version_5(command) || grants_role(command, LEDGER_ROLE_RECORD);
+           allocation_is_used(command) || observations_need_version_5(command) ||
+           grants_role(command, LEDGER_ROLE_RECORD);
 }
 
 /* A batch is as new as its newest member. */
@@ -216,6 +225,8 @@ static bool judge_form(struct model *model, const struct ledger_command *command
     model->confirmed_ms = 0;
     model->keeps_waiting = model_version(model) >= 4 && !command->allow_backorder;
     model->is_forced = command->force;
+    model->terms = (struct order_terms){0};
+    model->used_counters.count = 0;
     bool is_early = (model_version(model) < 5 && is_or_has(command, is_of_version_5)) ||
                     (model_version(model) < 4 && is_or_has(command, is_of_version_4)) ||
                     (model_version(model) < 2 && is_of_version_2(command)) ||
@@ -231,7 +242,7 @@ static bool judge_form(struct model *model, const struct ledger_command *command
     }
     wants_take(&model->wants, command->lines, command->line_count);
     if (model->wants.overflow ||
-        (command->sources.count != 0 && !wants_fit_together(&model->wants))) {
+        (ledger_command_has_sources(command) && !wants_fit_together(&model->wants))) {
         result->verdict = LEDGER_OVERFLOW;
         return false;
     }

@@ -54,6 +54,7 @@ bool model_stock_record_equal(const struct stock_record *a, const struct stock_r
            same_signed("confirmed", a->confirmed, b->confirmed, difference) &&
            same_signed("damaged", a->damaged, b->damaged, difference) &&
            same_signed("inspection", a->inspection, b->inspection, difference) &&
+           same_signed("quota_remaining", a->quota_remaining, b->quota_remaining, difference) &&
            same_signed("created_ms", a->created_ms, b->created_ms, difference) &&
            same_signed("observed", stock_observed_ms(a), stock_observed_ms(b), difference) &&
            same_signed("newest", stock_newest_observed_ms(a), stock_newest_observed_ms(b),
@@ -70,8 +71,9 @@ static bool stock_memory_equal(const struct stock_record *a, const struct stock_
                                struct error *difference)
 {
 #define SAME(member) same_signed(#member, a->member, b->member, difference)
-    bool same = SAME(observed.net_of) && SAME(observed.import) && SAME(observed.orders_until_ms) &&
-                SAME(observed.stale_ms) && SAME(observed.skipped_ms) && SAME(observed.assumed_ms) &&
+    bool same = SAME(quota_count) && SAME(observed.net_of) && SAME(observed.import) &&
+                SAME(observed.orders_until_ms) && SAME(observed.stale_ms) &&
+                SAME(observed.skipped_ms) && SAME(observed.assumed_ms) &&
                 SAME(observed.restorable_marks) && SAME(allowance.observed) &&
                 SAME(allowance.used) && SAME(allowance.unexplained) &&
                 SAME(allowance.unexplained_ms) && SAME(allowance.unexplained_since_ms);
@@ -105,6 +107,9 @@ static bool order_line_equal(const struct order_line *a, const struct order_line
            same_signed("released_last", a->released_last, b->released_last, difference) &&
            same_signed("backordered", a->backordered, b->backordered, difference) &&
            departure_equal(&a->departure, &b->departure, difference) &&
+           same_signed("units in a quota", a->draw.units, b->draw.units, difference) &&
+           same_signed("quota's index", a->draw.quota.index, b->draw.quota.index, difference) &&
+           same_signed("quota's sub", a->draw.quota.sub, b->draw.quota.sub, difference) &&
            (a->backordered == 0 ||
             (same_unsigned("waits_index", a->waits_index, b->waits_index, difference) &&
              same_unsigned("waits_sub", a->waits_sub, b->waits_sub, difference)));
@@ -122,6 +127,8 @@ bool model_order_record_equal(const struct order_record *a, const struct order_r
         !same_signed("purge_ms", a->purge_ms, b->purge_ms, difference) ||
         !same_signed("confirmed_ms", a->confirmed_ms, b->confirmed_ms, difference) ||
         !same_signed("released_ms", a->released_ms, b->released_ms, difference) ||
+        !same_bytes("channel", a->terms.channel, b->terms.channel, difference) ||
+        !same_bytes("purchase limits", a->terms.limits, b->terms.limits, difference) ||
         !same_bytes("replaced_by", a->replaced_by, b->replaced_by, difference) ||
         !same_bytes("actor", a->actor, b->actor, difference) ||
         !same_bytes("reason", a->reason, b->reason, difference) ||
@@ -161,6 +168,8 @@ static bool history_row_equal(const struct history_record *a, const struct histo
            same_signed("occurred_ms", a->occurred_ms, b->occurred_ms, difference) &&
            same_signed("confirmed_ms", a->confirmed_ms, b->confirmed_ms, difference) &&
            same_signed("forced", a->forced, b->forced, difference) &&
+           same_bytes("metadata", a->metadata, b->metadata, difference) &&
+           same_bytes("channel", a->channel, b->channel, difference) &&
            same_bytes("import_id", a->import_id, b->import_id, difference) &&
            same_bytes("order_id", a->order_id, b->order_id, difference) &&
            same_bytes("request_id", a->request_id, b->request_id, difference) &&
@@ -413,6 +422,7 @@ static bool compare_warehouses(const struct model *model, struct ledger *ledger,
             !same_bytes("name", a->name, b.name, error) ||
             !same_bytes("address", a->address, b.address, error) ||
             !same_bytes("contact", a->contact, b.contact, error) ||
+            !same_bytes("position", a->position, b.position, error) ||
             !same_bytes("kind", a->kind, b.kind, error)) {
             return error_wrap(error, "warehouse %" PRIu32, warehouse->number);
         }
@@ -484,13 +494,16 @@ static bool compare_shipments(const struct model *model, struct ledger *ledger, 
 }
 
 bool model_compare_check(const struct model *model, struct ledger *ledger,
-                         const struct ledger_line *lines, uint32_t line_count, struct error *error)
+                         const struct ledger_line *lines, uint32_t line_count, struct bytes channel,
+                         struct error *error)
 {
+    struct model buyer = *model; /* a shallow copy, which is only read */
     struct ledger_result result;
     struct wants wants = {0};
     bool may_wait = line_count % 2 == 0; /* now as the one kind of Reserve, now as the other */
     const struct ledger_command reserve = {
-        .lines = lines, .line_count = line_count, .allow_backorder = may_wait};
+        .lines = lines, .line_count = line_count, .allow_backorder = may_wait, .channel = channel};
+    buyer.terms.channel = channel;
     bool same = ledger_check_stock(ledger, &reserve, &result, error);
     const struct ledger_failed_line *failed = result.failed_lines;
     uint32_t failed_count = result.failed_line_count;
@@ -503,8 +516,8 @@ bool model_compare_check(const struct model *model, struct ledger *ledger,
         int64_t lacking;
         const struct part none = {0};
         enum ledger_verdict reason = may_wait
-                                         ? waiting_judge(model, want, none, &available, &lacking)
-                                         : stocks_judge_hold(model, want, none, &available);
+                                         ? waiting_judge(&buyer, want, none, &available, &lacking)
+                                         : stocks_judge_hold(&buyer, want, none, &available);
         if (reason == LEDGER_OK) {
             continue;
         }
@@ -591,5 +604,6 @@ bool model_compare_all(const struct model *model, struct ledger *ledger, struct 
            compare_settings(model, ledger, error) && compare_warehouses(model, ledger, error) &&
            compare_shipments(model, ledger, error) && compare_counts(model, ledger, error) &&
            adjustments_compare(model, ledger, error) && compare_users(model, ledger, error) &&
-           compare_items(model, ledger, error) && model_compare_clock(model, ledger, error);
+           compare_items(model, ledger, error) && compare_allocation(model, ledger, error) &&
+           model_compare_clock(model, ledger, error);
 }

@@ -212,6 +212,7 @@ static int64_t units_of(const struct history_record *row)
     case HISTORY_RESERVE_FAILED:
         return row->requested;
     case HISTORY_REJECTED:
+    case HISTORY_UNUSUAL:
         return llabs(row->requested);
     case HISTORY_RELEASE:
     case HISTORY_EXPIRE:
@@ -246,7 +247,8 @@ static bool compare_sums(struct ledger *ledger, const struct ledger_history_filt
     for (size_t i = 0; i < count; i++) {
         const struct history_record *row = rows[i].row;
         bool is_summed = row->op != HISTORY_POLICY && row->op != HISTORY_RETIRE &&
-                         row->op != HISTORY_REVIVE && row->op != HISTORY_CREATE;
+                         row->op != HISTORY_REVIVE && row->op != HISTORY_CREATE &&
+                         row->op != HISTORY_QUOTA;
         if (is_summed && row->time_ms >= filter->since_ms && row->time_ms < filter->until_ms) {
             sum_row(&expected[row->op], row);
         }

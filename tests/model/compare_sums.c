@@ -42,7 +42,8 @@ static void add_stock(const struct model *model, const struct stock *stock,
     if (now->retired || (warehouse != NULL && !warehouse->record.enabled)) {
         return;
     }
-    int64_t left = conditions_sellable(now) - now->reserved - now->safety_stock - now->backordered;
+    int64_t left = conditions_sellable(now) - now->reserved - now->safety_stock - now->backordered -
+                   now->quota_remaining;
     sum->available += left > 0 ? left : 0;
     if (model_version(model) >= 5 &&
         arriving != 0) { /* they repay the shortfall, and fill hidden marks */

@@ -117,7 +117,8 @@ static void hold_anew(struct model *model, const struct order_record *order,
                       const struct ledger_command *command, struct ledger_result *result)
 {
     rules_want_everything(model, order, true);
-    if (!rules_all_available(model, false, false, result)) {
+    terms_keep(model, command);
+    if (!rules_all_available(model, command, result)) {
         return;
     }
     struct order_version *version = state_change_order(model, command->order_id, order->line_count);
@@ -134,6 +135,7 @@ static void hold_anew(struct model *model, const struct order_record *order,
         line->released_last = 0;
         line->expired = 0;
         if (units > 0) {
+            terms_count(model, &version->record, line, units);
             rules_count_held(model, line, units);
             state_change_stock(model, line->sku, line->warehouse, HISTORY_RESERVE, 0, units,
                                command->order_id, command);

@@ -164,6 +164,12 @@ static void trim(struct model *model, uint64_t record_limit, uint64_t byte_limit
                                   shipment->id, transfer_bytes(shipment)});
         }
     }
+    for (uint32_t i = 0; i < model->counters.count; i++) {
+        const struct counter *counter = &model->counters.items[i];
+        consider(&list, model->retention_ms,
+                 (struct due){counter->record.purge_ms, LEDGER_KIND_PURCHASE_COUNTER, counter->id,
+                              1 + sizeof counter->record});
+    }
     uint64_t *tags = memory_alloc((model->imports.count + 1) * sizeof *tags);
     for (uint32_t i = 0; i < model->imports.count; i++) {
         tags[i] = htobe64((uint64_t)model->imports.items[i].tag);
@@ -182,11 +188,14 @@ static void trim(struct model *model, uint64_t record_limit, uint64_t byte_limit
                               adjustment_bytes(&adjustment->record)});
     }
     choose(&list, record_limit, byte_limit);
+    model->no_trimming_before_ms = list.next_ms;
     for (uint32_t i = 0; i < list.all.count; i++) {
         struct bytes id = list.all.items[i].id;
         if (list.all.items[i].kind == LEDGER_KIND_ORDER) {
             const struct order_record *order = state_order_now(state_order(model, id));
             state_change_order(model, id, order->line_count)->present = false;
+        } else if (list.all.items[i].kind == LEDGER_KIND_PURCHASE_COUNTER) {
+            terms_purge_counter(model, id);
         } else if (list.all.items[i].kind == LEDGER_KIND_COUNT) {
             counts_remove(model, id);
         } else if (list.all.items[i].kind == LEDGER_KIND_CLOSED_TRANSFER) {
@@ -204,7 +213,6 @@ static void trim(struct model *model, uint64_t record_limit, uint64_t byte_limit
                                  (uint32_t)(state_request(model, id) - model->requests.items));
         }
     }
-    model->no_trimming_before_ms = list.next_ms;
     free(tags);
     free(numbers);
     free(list.all.items);
@@ -215,6 +223,7 @@ static void trim(struct model *model, uint64_t record_limit, uint64_t byte_limit
  */
 void due_sweep(struct model *model, uint32_t command_count, size_t entry_bytes)
 {
+    quotas_sweep(model);
     expire(model, LIMIT_EXPIRED_ORDERS_PER_ENTRY + (uint64_t)command_count,
            LIMIT_EXPIRED_LINES_PER_ENTRY + entry_bytes / 14);
     trim(model, LIMIT_TRIMMED_RECORDS_PER_ENTRY + 2 * (uint64_t)command_count,
@@ -226,6 +235,10 @@ int64_t model_next_due_ms(const struct model *model)
 {
     int64_t shift_ms = model->time_ms - model->retention_ms;
     int64_t next_ms = model->is_behind ? model->time_ms : settings_next_due_ms(model);
+    next_ms = lesser(next_ms, quotas_next_due_ms(model));
+    for (uint32_t i = 0; i < model->counters.count; i++) {
+        next_ms = lesser(next_ms, model->counters.items[i].record.purge_ms + shift_ms + 1);
+    }
     for (uint32_t i = 0; i < model->orders.count; i++) {
         const struct order_record *order = state_order_now(&model->orders.items[i]);
         if (order != NULL && (order->state != ORDER_ACTIVE || order->confirmed_ms == 0)) {

@@ -40,7 +40,7 @@ static bool good_places(const struct ledger_command *command)
             (good_id(command->replaces) && !bytes_equal(command->replaces, command->order_id))) &&
            command->sources.count <= 16 &&
            command->sources.count * command->line_count <= LIMIT_LINES &&
-           (command->sources.count > 0 || !(command->split || command->split_lines));
+           (ledger_command_has_sources(command) || !(command->split || command->split_lines));
 }
 
 /* Each by itself, but for what they have in common: who they are. */
@@ -56,7 +56,8 @@ static bool good_members(const struct ledger_command *batch)
         good = command.kind != LEDGER_BATCH && command.kind < LEDGER_REGISTER_NODE &&
                command.kind != LEDGER_APPROVE_ADJUSTMENT &&
                command.kind != LEDGER_REJECT_ADJUSTMENT && command.request_id.len == 0 &&
-               command.requested_at_ms == 0 && !command.resent && !command.dry_run;
+               command.requested_at_ms == 0 && !command.resent && !command.dry_run &&
+               command.fill == LEDGER_FILL_ALL;
         command.request_id = batch->request_id;
         good = good && form_is_good(&command);
         lines += command.line_count > 0 ? command.line_count : 1;
@@ -73,7 +74,7 @@ bool form_is_good(const struct ledger_command *command)
         command->requested_at_ms > LIMIT_TIME_MS || !conditions_form_is_good(command)) {
         return false;
     }
-    if (!observations_form_is_good(command)) {
+    if (!observations_form_is_good(command) || !allocation_form_is_good(command)) {
         return false;
     }
     switch (command->kind) {
@@ -106,6 +107,11 @@ bool form_is_good(const struct ledger_command *command)
     case LEDGER_APPROVE_ADJUSTMENT:
     case LEDGER_REJECT_ADJUSTMENT:
         return command->request_id.len > 0 && command->actor.len > 0 && command->adjustment != 0;
+    case LEDGER_PUT_QUOTA:
+    case LEDGER_REMOVE_QUOTA:
+    case LEDGER_PUT_POOL:
+    case LEDGER_REMOVE_POOL:
+        return command->request_id.len > 0;
     case LEDGER_PUT_ITEM:
         return command->request_id.len > 0 && items_form_is_good(command);
     case LEDGER_SET_USER:
@@ -153,8 +159,8 @@ bool form_is_good(const struct ledger_command *command)
 bool form_needs_request_id(const struct ledger_command *command)
 {
     return stocks_has(command->kind) || users_have(command->kind) ||
-           command->kind == LEDGER_PUT_ITEM || command->kind == LEDGER_BATCH ||
-           command->kind == LEDGER_APPROVE_ADJUSTMENT ||
+           allocation_has(command->kind) || command->kind == LEDGER_PUT_ITEM ||
+           command->kind == LEDGER_BATCH || command->kind == LEDGER_APPROVE_ADJUSTMENT ||
            command->kind == LEDGER_REJECT_ADJUSTMENT || command->kind == LEDGER_CHANGE_SETTINGS ||
            command->kind == LEDGER_SET_STOCK || command->kind == LEDGER_ADJUST_STOCK ||
            command->kind == LEDGER_RETURN_ORDER || command->kind == LEDGER_CANCEL ||

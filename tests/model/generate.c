@@ -203,6 +203,8 @@ void generate_sequence(struct sequence *sequence, struct command_pool *pool, uin
     struct generator g = {
         .random = {seed},
         .late_random = {~seed},
+        .allocation = {.random = {seed ^ UINT64_C(0x5555555555555555)},
+                       .rare_channel_chance = seed % 7 == 0 ? 900 : 20},
         .settings = ledger_settings_default(),
         .pool = pool,
         .unit = 1,
@@ -216,12 +218,20 @@ void generate_sequence(struct sequence *sequence, struct command_pool *pool, uin
         generator_make_short(&g, sequence, commands);
         return;
     }
+    if (seed % 100 == 58) {
+        generator_make_campaign(&g, sequence);
+        return;
+    }
     if (seed % 50 == 17) {
         generator_make_second(&g, sequence, commands);
         return;
     }
+    if (seed % 10 == 4) {
+        generator_make_late(&g, sequence, commands, seed % 40 == 34, true);
+        return;
+    }
     if (seed % 10 == 6 || seed % 20 == 12) {
-        generator_make_late(&g, sequence, commands, seed % 40 == 32);
+        generator_make_late(&g, sequence, commands, seed % 40 == 32, false);
         return;
     }
     draw_shape(&g);
@@ -234,6 +244,13 @@ void generate_sequence(struct sequence *sequence, struct command_pool *pool, uin
     raise_version(&g, generator_next_entry(&g, sequence));
     g.has_wrong_clocks = g.authenticates && seed % 4 == 1;
     g.shape.late_chance = seed % 2 == 0 ? 0 : g.authenticates ? 500 : 30;
+    if (g.authenticates && seed % 3 == 0) {
+        g.allocation.skus = g.shape.skus;
+        g.allocation.warehouses = g.shape.warehouses;
+        g.allocation.line_units = g.shape.quantity;
+        g.allocation.level_units = g.shape.stock + (2 * g.shape.orders);
+        g.allocation.period_ms = 40 * g.shape.step_ms;
+    }
     stock_up(&g, generator_next_entry(&g, sequence));
     uint64_t made = sequence->entries[1].count;
     while (made < commands) {

@@ -106,6 +106,7 @@ static bool again(struct generator *g, struct ledger_command *command)
     default:
         break;
     }
+    generator_allocate(g, command, true);
     /* The cluster's own commands have no such flag, though one may have been spoilt with an id.
      */
     command->resent |=

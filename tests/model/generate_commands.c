@@ -527,4 +527,5 @@ void generator_fresh_command(struct generator *g, struct ledger_command *command
     }
     generator_dress(g, command);
     generator_report_late(g, command);
+    generator_allocate(g, command, false);
 }

@@ -268,6 +268,7 @@ static struct ledger_command some_command(struct shop *shop)
     if (chance(g, shop->signed_chance)) {
         generator_add_signed_options(g, &command);
     }
+    generator_allocate(g, &command, false);
     return command;
 }
 
@@ -367,7 +368,7 @@ static void change_settings(struct shop *shop)
 }
 
 void generator_make_late(struct generator *g, struct sequence *sequence, uint32_t commands,
-                         bool has_wrong_clocks)
+                         bool has_wrong_clocks, bool has_allocation)
 {
     /* With 40 units, a few lines exceed the smallest allowance. With the last, levels overflow. */
     static const int64_t units[] = {1, 1, 40, 40, 40, LIMIT_QUANTITY / 16};
@@ -376,6 +377,9 @@ void generator_make_late(struct generator *g, struct sequence *sequence, uint32_
     /* Counts, adjustments, shortfalls and imports span the raises. */
     uint32_t version_4_at = chance(g, 500) ? 1 : 100;
     uint32_t version_5_at = version_4_at + one_of(g, 1, 200, 600);
+    if (has_allocation) {
+        version_5_at = version_4_at + 1;
+    }
     g->unit = units[below(g, sizeof units / sizeof units[0])];
     g->shape.step_ms = STEP_MS;
     g->ledger_ms = g->time_ms;
@@ -396,6 +400,13 @@ void generator_make_late(struct generator *g, struct sequence *sequence, uint32_
             g->time_ms = g->ledger_ms;
             next_entry(&shop, sequence);
             shop.entry->reopen = chance(g, 20);
+        }
+        if (has_allocation && shop.round == version_5_at + 1) {
+            g->allocation.skus = SKUS;
+            g->allocation.warehouses = 3;
+            g->allocation.line_units = 3;
+            g->allocation.level_units = 16;
+            g->allocation.period_ms = INT64_C(60) * STEP_MS;
         }
         if (shop.round == version_4_at || shop.round == version_5_at) {
             raise_version(&shop, sequence, shop.round == version_4_at ? 4 : LEDGER_VERSION);

@@ -47,11 +47,26 @@ struct moment {
     bool hold; /* in hold time: credits put it off */
 };
 
+/* What generate_allocation.c knows about a world. It does nothing while `skus` is 0. */
+struct allocation_shape {
+    struct random random;
+    uint32_t skus;
+    uint32_t warehouses;
+    uint32_t line_units;  /* the size of a large line */
+    uint32_t level_units; /* the size of a large stock level */
+    unsigned rare_channel_chance;
+    int64_t period_ms;      /* quotas and limits start and end at its multiples */
+    struct bytes orders[4]; /* the ids of some recent orders */
+    uint32_t order_count;
+    uint8_t list[256]; /* the purchase limits or warehouses of the current command */
+};
+
 struct generator {
     bool authenticates; /* the ledger is of the newest version, so actors may be authenticated */
     struct random random;
     struct random late_random; /* separate, so that late_chance changes nothing else */
     struct shape shape;
+    struct allocation_shape allocation;
     struct ledger_settings settings; /* as they were asked for last */
     struct command_pool *pool;
     int64_t unit; /* quantities are so many times as large */
@@ -131,7 +146,7 @@ void generator_make_wide(struct generator *g, struct sequence *sequence);
 
 /* Observations and movements that are reported late. */
 void generator_make_late(struct generator *g, struct sequence *sequence, uint32_t commands,
-                         bool has_wrong_clocks);
+                         bool has_wrong_clocks, bool has_allocation);
 
 /* ---- generate_signed.c ---- */
 
@@ -140,6 +155,14 @@ void generator_add_signed_options(struct generator *g, struct ledger_command *co
 void generator_complete_import(struct generator *g, struct ledger_command *command);
 /* May add a time, an import and those options to a fresh command, by shape.late_chance. */
 void generator_report_late(struct generator *g, struct ledger_command *command);
+
+/* ---- generate_allocation.c ---- */
+
+/* May add terms or metadata to a command whose lines are g->lines, or replace it with one on quotas
+ * or pools. In a retry, it may change one such field. */
+void generator_allocate(struct generator *g, struct ledger_command *command, bool is_retry);
+/* More quotas start and end at once than one entry sweeps, in a pool of the largest size. */
+void generator_make_campaign(struct generator *g, struct sequence *sequence);
 
 /* ---- generate_second.c ---- */
 

@@ -378,13 +378,22 @@ static void undo_level(struct model *model, const struct ledger_command *command
 {
     struct stock *stock = state_stock(model, level->sku, level->warehouse);
     const struct stock_record before = *state_stock_now(stock);
+    struct stock_record restored = before;
+    restore_policies(model, stock, level, &restored);
+    model->worked_lines += 2;
+    if (restored.backorder_limit > 0 && before.quota_count > 0) {
+        *array_add(&model->failed) = (struct ledger_failed_line){
+            level->sku, level->warehouse, greater(level->did.quantity, 0), before.on_hand,
+            LEDGER_LIMIT_EXCEEDED};
+        totals->skipped++;
+        return;
+    }
     const struct withdrawn withdrawn = withdraw_level(model, command, level);
     struct stock_record wanted = withdrawn.stock;
     struct moved by = withdrawn.by;
     by.occurred_ms = model->time_ms;
     bool corrects = by.on_hand != 0 || by.damaged != 0 || by.inspection != 0;
     bool retires = wanted.retired != before.retired;
-    model->worked_lines += 2;
     restore_policies(model, stock, level, &wanted);
     wanted.retired = before.retired;
     if (stock_has_same_policies(&wanted, &before)) {

@@ -164,5 +164,5 @@ bool model_check_all_invariants(const struct model *model, struct error *error)
     }
     free(held);
     free(waiting);
-    return good;
+    return good && allocation_check_sums(model, error);
 }

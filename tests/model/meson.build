@@ -1,13 +1,13 @@
 # A second implementation of the ledger's rules, and the ledger against it. model_dep: the model alone, for whoever needs an oracle.
-model_sources = files('adjustments.c', 'apply.c', 'batch.c', 'compare.c', 'compare_changes.c', 'compare_sums.c', 'compare_counts.c', 'counts.c', 'compare_history.c', 'due.c', 'form.c', 'invariants.c', 'items.c', 'old_changes.c', 'order_edits.c', 'places.c', 'refusals.c', 'requests.c',
+model_sources = files('adjustments.c', 'allocation_form.c', 'compare_allocation.c', 'pools.c', 'quotas.c', 'terms.c', 'apply.c', 'batch.c', 'compare.c', 'compare_changes.c', 'compare_sums.c', 'compare_counts.c', 'counts.c', 'compare_history.c', 'due.c', 'form.c', 'invariants.c', 'items.c', 'old_changes.c', 'order_edits.c', 'places.c', 'refusals.c', 'requests.c',
   'allowances.c', 'arrivals.c', 'balance.c', 'conditions.c', 'confirm.c', 'cutoffs.c', 'imports.c', 'movements.c', 'net_figures.c',
   'observations.c', 'savepoint.c', 'sightings.c', 'undo.c',
   'return_order.c', 'rules.c', 'settings.c', 'shipments.c', 'state.c', 'stocks.c', 'times.c', 'users.c', 'waiting.c')
 model_lib = static_library('model', model_sources,
-  dependencies: ledger_dep)
-model_dep = declare_dependency(link_with: model_lib, include_directories: '.', dependencies: ledger_dep)
+  dependencies: [ledger_dep, math])
+model_dep = declare_dependency(link_with: model_lib, include_directories: '.', dependencies: [ledger_dep, math])
 
-model_run_lib = static_library('model_run', 'generate.c', 'generate_again.c', 'generate_commands.c', 'generate_items.c', 'generate_late.c', 'generate_second.c', 'generate_short.c', 'generate_signed.c', 'generate_users.c', 'generate_wide.c', 'script.c', 'sequence.c', 'shrink.c', 'side_by_side.c',
+model_run_lib = static_library('model_run', 'generate.c', 'generate_again.c', 'generate_allocation.c', 'generate_commands.c', 'generate_items.c', 'generate_late.c', 'generate_second.c', 'generate_short.c', 'generate_signed.c', 'generate_users.c', 'generate_wide.c', 'script.c', 'sequence.c', 'shrink.c', 'side_by_side.c',
   dependencies: [model_dep, in_memory_dep])
 model_run_dep = declare_dependency(link_with: model_run_lib, dependencies: [model_dep, in_memory_dep])
 model_test = executable('model-test', 'model_test.c', dependencies: model_run_dep)

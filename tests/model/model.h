@@ -20,6 +20,7 @@
 #ifndef TESTS_MODEL_H
 #define TESTS_MODEL_H
 
+#include "ledger/allocation.h"
 #include "ledger/ledger.h"
 
 struct model;
@@ -72,6 +73,8 @@ struct model_counts {
     uint64_t counted_lines;     /* of all counts */
     uint64_t users;
     uint64_t tokens; /* of all users */
+    uint64_t purchase_counters;
+    uint64_t pools;
     uint64_t waiting_lines;
     uint64_t stocks_to_cover; /* that have units for these */
 };
@@ -88,6 +91,11 @@ void model_convert_stored_stock(const struct model *model, struct stock_record *
 /* Visits the ids of all request records, in no order. */
 void model_list_requests(const struct model *model,
                          void (*visit)(void *context, struct bytes request_id), void *context);
+
+/* Visits the counters of purchase limits, in no order. `id` is the key in the ledger's store. */
+typedef void (*model_counter_visit)(void *context, struct bytes id,
+                                    const struct purchase_counter *counter);
+void model_list_counters(const struct model *model, model_counter_visit visit, void *context);
 
 /* ---- the ledger's invariants, of the model itself ---- */
 
@@ -119,9 +127,10 @@ bool model_compare_order(const struct model *model, struct ledger *ledger, struc
                          struct error *error);
 /* Clock, credits, next due (the ledger's may be early), registered nodes. Looks at every order. */
 bool model_compare_clock(const struct model *model, struct ledger *ledger, struct error *error);
-/* What ledger_check_stock says of these lines. */
+/* What ledger_check_stock says of these lines for the channel, which may be empty. */
 bool model_compare_check(const struct model *model, struct ledger *ledger,
-                         const struct ledger_line *lines, uint32_t line_count, struct error *error);
+                         const struct ledger_line *lines, uint32_t line_count, struct bytes channel,
+                         struct error *error);
 /* Time and credits, and the stocks and orders that the last entry touched (histories and the rest
  * are left to model_compare_all): costs what the entry touched. */
 bool model_compare_touched(const struct model *model, struct ledger *ledger, struct error *error);

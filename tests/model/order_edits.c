@@ -22,8 +22,8 @@ static const struct want *want_of(const struct wants *wants, const struct order_
 }
 
 /* The order's own units are there for it, beside what is free. */
-static bool could_be_held(struct model *model, const struct order_record *order, bool may_wait,
-                          struct ledger_result *result)
+static bool could_be_held(struct model *model, const struct order_record *order,
+                          const struct ledger_command *command, struct ledger_result *result)
 {
     wants_sort_by_appearance(&model->wants);
     for (uint32_t i = 0; i < model->wants.count; i++) {
@@ -34,7 +34,7 @@ static bool could_be_held(struct model *model, const struct order_record *order,
         int64_t available;
         int64_t lacking = 0;
         enum ledger_verdict reason =
-            confirm_judge(model, want, order, may_wait, &available, &lacking);
+            confirm_judge(model, want, order, command->allow_backorder, &available, &lacking);
         reason = movements_force(model, want, true, reason, &available);
         int64_t gone = line != NULL ? line->deducted + line->released + line->expired : 0;
         if (want->quantity + gone > LIMIT_QUANTITY) {
@@ -46,6 +46,7 @@ static bool could_be_held(struct model *model, const struct order_record *order,
         }
         waiting_note(model, want, own, lacking);
     }
+    terms_check_limits(model, command, result);
     wants_sort_by_key(&model->wants);
     return model->failed.count == 0;
 }
@@ -64,13 +65,14 @@ static uint32_t lines_afterwards(const struct model *model, const struct order_r
 
 /* Brings a line to what is wanted of it. True if it has changed. */
 static bool edit_line(struct model *model, const struct ledger_command *command,
-                      struct order_line *line, int64_t wanted)
+                      const struct order_record *order, struct order_line *line, int64_t wanted)
 {
     const struct promise *promise = wanted > 0 ? waiting_promise_of(model, line) : NULL;
     int64_t waiting = promise != NULL ? promise->units : 0;
     struct part had = waiting_part(line);
     int64_t held = wanted - waiting - had.held;
     int64_t given_up = had.waiting > waiting ? had.waiting - waiting : 0;
+    terms_count(model, order, line, wanted - had.held - had.waiting);
     line->reserved += wanted - had.held - had.waiting;
     line->backordered -= given_up;
     if (held != 0 || given_up != 0) {
@@ -96,7 +98,8 @@ static bool edit_lines(struct model *model, const struct ledger_command *command
     for (uint32_t i = 0; i < version->record.line_count; i++) {
         struct order_line line = version->lines[i];
         const struct want *want = want_of(&model->wants, &line);
-        changed |= edit_line(model, command, &line, want != NULL ? want->quantity : 0);
+        changed |=
+            edit_line(model, command, &version->record, &line, want != NULL ? want->quantity : 0);
         if (want != NULL) {
             uint32_t at = (uint32_t)(want - model->wants.items);
             model->wants.count--;
@@ -114,18 +117,20 @@ static bool edit_lines(struct model *model, const struct ledger_command *command
 void rules_set_lines(struct model *model, const struct order_record *order,
                      const struct ledger_command *command, struct ledger_result *result)
 {
-    if (places_refuse(model, command, result)) {
+    if (places_refuse(model, command, result) || terms_refuse_old_units(model, command, result)) {
         return;
     }
     uint32_t count = lines_afterwards(model, order);
     if (count > order->line_count && rules_has_too_many_lines(model, count, result)) {
         return;
     }
-    if (!could_be_held(model, order, command->allow_backorder, result)) {
+    if (!could_be_held(model, order, command, result)) {
         return;
     }
     bool changed = model->confirmed_ms != order->confirmed_ms ||
-                   rules_ends_later(model, order, command) || places_has_other(model, command);
+                   rules_ends_later(model, order, command) || places_has_other(model, command) ||
+                   terms_change(model, order);
+    terms_apply(model, command);
     places_take(model, command, false);
     changed = edit_lines(model, command) || changed || model->wants.count > 0;
     if (changed) {
@@ -163,12 +168,14 @@ static void sell_now(struct model *model, const struct ledger_command *command)
     struct order_version *version =
         state_change_order(model, command->order_id, model->wants.count);
     struct order_record *order = &version->record;
+    order->terms = model->terms;
     for (uint32_t i = 0; i < model->wants.count; i++) {
         const struct want *want = &model->wants.items[i];
         version->lines[i] = (struct order_line){.sku = state_text(model, want->sku),
                                                 .warehouse = want->warehouse,
                                                 .reserved = want->quantity,
                                                 .deducted = want->quantity};
+        terms_count(model, order, &version->lines[i], want->quantity);
         struct moved by = {.on_hand = -want->quantity, .confirmed = -confirmed[i]};
         if (confirmed[i] != 0 && model_version(model) >= 5) {
             by.confirmed_ms = state_order_now(state_order(model, command->replaces))->confirmed_ms;
@@ -199,7 +206,11 @@ void rules_deduct_now(struct model *model, const struct ledger_command *command,
     }
     if (order != NULL) {
         model->replaced = (struct bytes){0}; /* nothing is taken over */
-        places_choose(model, command);
+        terms_keep(model, command);
+        if (!places_choose(model, command, result)) {
+            rules_show_hold(model, command, result);
+            return;
+        }
         result->verdict = LEDGER_OK;
         if (order->state == ORDER_ACTIVE) {
             result->verdict = LEDGER_ORDER_CONFLICT;
@@ -214,12 +225,12 @@ void rules_deduct_now(struct model *model, const struct ledger_command *command,
         return;
     } else {
         places_look(model, command);
-        if (places_refuse(model, command, result)) {
+        if (places_refuse(model, command, result) || !terms_resolve(model, command, result) ||
+            !places_choose(model, command, result)) {
             return;
         }
-        places_choose(model, command);
         if (!rules_has_too_many_lines(model, model->wants.count, result) &&
-            rules_all_available(model, true, false, result)) {
+            rules_all_available(model, command, result)) {
             sell_now(model, command);
             rules_note_first(model, command);
             result->verdict = LEDGER_OK;

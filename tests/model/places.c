@@ -97,7 +97,8 @@ void places_look(struct model *model, const struct ledger_command *command)
 static void choose(const struct model *model, const struct ledger_command *command,
                    struct ledger_line *lines, uint32_t count, bool open_only, bool may_wait)
 {
-    const struct ledger_sources *sources = &command->sources;
+    const struct pool_record *sources = &model->sources;
+    bool may_split = command->split || command->split_lines || command->fill != LEDGER_FILL_ALL;
     for (uint32_t i = 0; i < sources->count; i++) {
         uint32_t source = ledger_warehouse(sources->warehouses[i]);
         if (could_give_all(model, lines, count, open_only, source, may_wait)) {
@@ -105,7 +106,7 @@ static void choose(const struct model *model, const struct ledger_command *comma
             return;
         }
     }
-    for (uint32_t i = 0; (command->split || command->split_lines) && i < sources->count; i++) {
+    for (uint32_t i = 0; may_split && i < sources->count; i++) {
         give_what_it_has(model, lines, count, open_only, ledger_warehouse(sources->warehouses[i]),
                          may_wait);
     }
@@ -171,28 +172,34 @@ static uint32_t choose_parts(const struct model *model, const struct ledger_comm
             choose(model, command, lines, count, order != NULL, false);
         }
         for (uint32_t i = 0;
-             i < command->sources.count && (round != WHAT_IS_PROMISED || command->allow_backorder);
+             i < model->sources.count && (round != WHAT_IS_PROMISED || command->allow_backorder);
              i++) {
-            count = take_parts(model, command, order, lines, count,
-                               ledger_warehouse(command->sources.warehouses[i]), round);
+            count = take_parts(model, command, order, lines, count, model->sources.warehouses[i],
+                               round);
         }
     }
     return count;
 }
 
-void places_choose(struct model *model, const struct ledger_command *command)
+bool places_choose(struct model *model, const struct ledger_command *command,
+                   struct ledger_result *result)
 {
     const struct order_record *order = state_order_now(state_order(model, command->order_id));
-    const struct ledger_sources *sources = &command->sources;
+    const struct pool_record *sources = &model->sources;
     uint32_t count = command->line_count;
-    if (sources->count == 0) {
-        return;
+    if (!ledger_command_has_sources(command)) {
+        return true;
+    }
+    enum ledger_verdict verdict = pools_find_sources(model, command);
+    if (verdict != LEDGER_OK) {
+        result->verdict = verdict;
+        return false;
     }
     model->worked_lines += count * sources->count;
     struct ledger_line *lines =
         memory_alloc((count * (1 + 4 * sources->count) + 1) * sizeof *lines);
     memcpy(lines, command->lines, count * sizeof *lines);
-    if (command->split_lines) {
+    if (command->split_lines || command->fill == LEDGER_FILL_UNITS) {
         count = choose_parts(model, command, order, lines);
     } else {
         if (order != NULL) {
@@ -206,13 +213,15 @@ void places_choose(struct model *model, const struct ledger_command *command)
     give_all(lines, count, ledger_warehouse(sources->warehouses[0]));
     wants_take(&model->wants, lines, count);
     free(lines);
+    return true;
 }
 
 void places_show(struct model *model, const struct ledger_command *command,
                  struct ledger_result *result)
 {
     const struct order_record *order = state_order_now(state_order(model, command->order_id));
-    if (command->sources.count == 0 || result->verdict != LEDGER_OK) {
+    bool is_listed = ledger_command_has_sources(command) || command->fill != LEDGER_FILL_ALL;
+    if (!is_listed || result->verdict != LEDGER_OK) {
         return;
     }
     model->placed.count = 0;

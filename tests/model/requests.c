@@ -52,7 +52,7 @@ static void take_unplaced(struct wants *wants, const struct ledger_command *comm
 {
     struct ledger_line *lines = memory_alloc((command->line_count + 1) * sizeof *lines);
     uint32_t count = 0;
-    for (uint32_t i = 0; i < command->line_count && command->sources.count > 0; i++) {
+    for (uint32_t i = 0; i < command->line_count && ledger_command_has_sources(command); i++) {
         if (command->lines[i].warehouse == 0) {
             lines[count++] = command->lines[i];
         }
@@ -99,7 +99,7 @@ bool requests_same(const struct wish *asked, const struct ledger_command *comman
         !conditions_same(&asked->stocks, command)) {
         return false;
     }
-    if (!observations_same(&asked->stocks, command)) {
+    if (!observations_same(&asked->stocks, command) || !allocation_same(&asked->stocks, command)) {
         return false;
     }
     if (command->kind == LEDGER_SET_STOCK || command->kind == LEDGER_ADJUST_STOCK) {

@@ -79,6 +79,7 @@ void rules_bring_back(struct model *model, const struct ledger_command *command,
         const struct origin origin = {line->warehouse, &line->departure,
                                       line->deducted - line->returned};
         line->returned += want->quantity;
+        terms_count(model, &version->record, line, -want->quantity);
         arrivals_arrive(model,
                         (struct booking){line->sku,
                                          conditions_destination(command, line->warehouse),
@@ -87,6 +88,7 @@ void rules_bring_back(struct model *model, const struct ledger_command *command,
                                          command->order_id,
                                          command},
                         command->condition, &origin);
+        quotas_report_return(model, line, command);
     }
 }
 
@@ -163,6 +165,7 @@ void rules_return_order(struct model *model, const struct ledger_command *comman
     if (holds) {
         struct ledger_command again = *command;
         again.order_id = command->hold_again;
+        terms_keep(model, command);
         confirm_look(model, &again);
         rules_hold(model, &again, NULL);
         result->expires_at_ms = command->confirm ? ORDER_NEVER_EXPIRES_MS

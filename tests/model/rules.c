@@ -249,6 +249,7 @@ void rules_give_back(struct model *model, struct order_version *version, struct 
             *(op == HISTORY_EXPIRE ? &line->expired : &line->released) += open;
             line->released_last = op == HISTORY_RELEASE ? open : 0;
             line->backordered = 0;
+            terms_count(model, &version->record, line, -open);
             rules_count_held(model, line, -part.held);
             state_move(model, line->sku, line->warehouse, op, by, order_id, command);
         }
@@ -420,7 +421,8 @@ static bool adds_something(struct model *model, const struct order_record *order
         return false;
     }
     if (fresh == 0 && model->confirmed_ms == order->confirmed_ms &&
-        !rules_ends_later(model, order, command) && !places_has_other(model, command)) {
+        !rules_ends_later(model, order, command) && !places_has_other(model, command) &&
+        !terms_change(model, order)) {
         result->verdict = LEDGER_OK;
         result->replayed = true;
         return false;
@@ -442,12 +444,12 @@ static bool has_left(const struct model *model, const struct want *want, enum le
             return false;
         }
     }
-    return reason == LEDGER_INSUFFICIENT_STOCK &&
+    return reason == LEDGER_INSUFFICIENT_STOCK && want->quantity <= quotas_cap(model, want, 0) &&
            observations_saw_leave(model, &sale, want->sku, want->warehouse, want->quantity);
 }
 
-bool rules_all_available(struct model *model, bool to_be_sold, bool may_wait,
-                         struct ledger_result *result)
+static void check_stock(struct model *model, bool to_be_sold, bool may_wait,
+                        struct ledger_result *result)
 {
     const struct part none = {0};
     bool is_paid = confirm_is_confirmed(model, model->replaced);
@@ -471,6 +473,15 @@ bool rules_all_available(struct model *model, bool to_be_sold, bool may_wait,
         }
         waiting_note(model, want, none, lacking);
     }
+}
+
+bool rules_all_available(struct model *model, const struct ledger_command *command,
+                         struct ledger_result *result)
+{
+    do {
+        check_stock(model, command->kind == LEDGER_DEDUCT_NOW, command->allow_backorder, result);
+        terms_check_limits(model, command, result);
+    } while (model->failed.count != 0 && terms_reduce(model, command));
     return model->failed.count == 0;
 }
 
@@ -494,6 +505,7 @@ void rules_hold(struct model *model, const struct ledger_command *command,
     if (old == NULL) {
         int64_t ttl_ms = command->has_ttl ? command->ttl_ms : model->settings.default_ttl;
         order->state = ORDER_ACTIVE;
+        order->terms = model->terms;
         order->created_ms = model->time_ms;
         order->expires_hold_ms = model->time_ms - model->credits_ms + ttl_ms;
         order->actor = state_text(model, command->actor);
@@ -515,8 +527,9 @@ void rules_hold(struct model *model, const struct ledger_command *command,
     }
     qsort(version->lines + had, model->wants.count, sizeof *version->lines, by_line_key);
     for (uint32_t i = had; i < order->line_count; i++) {
-        const struct order_line *line = &version->lines[i];
+        struct order_line *line = &version->lines[i];
         const struct promise *promise = waiting_promise_of(model, line);
+        terms_count(model, order, line, line->reserved);
         int64_t held = line->reserved - (promise != NULL ? promise->units : 0);
         if (held > 0) {
             state_change_stock(model, line->sku, line->warehouse, HISTORY_RESERVE, 0, held,
@@ -606,7 +619,9 @@ static void reserve_more(struct model *model, const struct order_record *order,
     } else if (!requests_in_time(model, command)) {
         result->verdict = LEDGER_REQUEST_EXPIRED;
     } else if (!places_refuse(model, command, result) &&
-               rules_all_available(model, false, command->allow_backorder, result)) {
+               !terms_refuse_old_units(model, command, result) &&
+               rules_all_available(model, command, result)) {
+        terms_apply(model, command);
         places_take(model, command, true);
         rules_hold(model, command, state_order_now(state_order(model, command->order_id)));
         result->verdict = LEDGER_OK;
@@ -628,6 +643,10 @@ void rules_reserve(struct model *model, const struct ledger_command *command,
         return;
     }
     places_look(model, command);
+    if (!terms_resolve(model, command, result)) {
+        rules_show_hold(model, command, result);
+        return;
+    }
     confirm_look(model, command);
     if (order != NULL && order->state == ORDER_ACTIVE &&
         order->confirmed_ms != model->confirmed_ms && command->mode != LEDGER_RESERVE_SET_LINES &&
@@ -635,14 +654,15 @@ void rules_reserve(struct model *model, const struct ledger_command *command,
         rules_show_hold(model, command, result);
         return;
     }
-    places_choose(model, command);
-    if (order != NULL) {
+    if (!places_choose(model, command, result)) {
+        /* the pool is refused */
+    } else if (order != NULL) {
         reserve_more(model, order, command, result);
     } else if (!requests_in_time(model, command)) {
         result->verdict = LEDGER_REQUEST_EXPIRED;
     } else if (!places_refuse(model, command, result) &&
                !rules_has_too_many_lines(model, model->wants.count, result) &&
-               rules_all_available(model, false, command->allow_backorder, result)) {
+               rules_all_available(model, command, result)) {
         places_take(model, command, true);
         rules_hold(model, command, NULL);
         rules_note_first(model, command);
@@ -787,6 +807,7 @@ static void take(struct model *model, struct order_version *version, bool reacqu
         const struct want *want = &model->wants.items[i];
         struct order_line *line =
             state_order_line(order, version->lines, want->sku, want->warehouse);
+        terms_count(model, order, line, reacquire ? want->quantity : 0);
         int64_t held = reacquire ? take_again(model, order, line, want, command)
                                  : lesser(waiting_part(line).held, want->quantity);
         const struct moved by = {.on_hand = -want->quantity,
@@ -851,7 +872,12 @@ void rules_deduct(struct model *model, const struct ledger_command *command,
     if (whole) {
         rules_want_everything(model, order, reacquire);
     }
-    if (!all_deductible(model, order, reacquire, true, result)) {
+    if (reacquire) {
+        terms_keep(model, command);
+    }
+    (void)all_deductible(model, order, reacquire, true, result);
+    terms_check_limits(model, command, result);
+    if (model->failed.count != 0) {
         return;
     }
     struct order_version *version = state_change_order(model, command->order_id, order->line_count);
@@ -892,6 +918,7 @@ static void release_lines(struct model *model, const struct ledger_command *comm
         struct moved by = {.reserved = promised - want->quantity, .backordered = -promised};
         line->released += want->quantity;
         line->released_last = want->quantity;
+        terms_count(model, &version->record, line, -want->quantity);
         rules_count_held(model, line, by.reserved);
         state_move(model, line->sku, line->warehouse, HISTORY_RELEASE, by, command->order_id,
                    command);

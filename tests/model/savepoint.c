@@ -24,7 +24,9 @@ struct savepoint {
 
 #define DROP(array) free(was->array.items);
 
-#define COPIED_ARRAYS(X) X(warehouses) X(users) X(imports) X(imported) X(cutoffs) X(adjustments)
+#define COPIED_ARRAYS(X)                                                                           \
+    X(warehouses)                                                                                  \
+    X(users) X(imports) X(imported) X(cutoffs) X(adjustments) X(quotas) X(counters) X(pools)
 
 struct savepoint *savepoint_set(struct model *model)
 {

@@ -131,6 +131,41 @@ static void put_settings(struct buffer *out, const struct ledger_command *comman
 #undef X
 }
 
+static void put_time(struct buffer *out, const char *name, int64_t time_ms, int64_t now_ms)
+{
+    if (time_ms != 0) {
+        buffer_printf(out, " %s=%" PRId64 "ms", name, time_ms - now_ms);
+    }
+}
+
+static void put_allocation_options(struct buffer *out, const struct ledger_command *command,
+                                   int64_t now_ms)
+{
+    static const char *const fills[] = {"", "lines", "units"};
+    struct reader limits = reader_of(command->purchase_limits);
+    struct purchase_limit limit;
+    put_option(out, "channel", command->channel);
+    if (command->priority != 0) {
+        buffer_printf(out, " priority=%" PRId64, command->priority);
+    }
+    put_time(out, "starts", command->starts_at_ms, now_ms);
+    put_time(out, "ends", command->ends_at_ms, now_ms);
+    buffer_printf(out, "%s%s", command->cap ? " cap" : "", command->borrow ? " borrow" : "");
+    while (purchase_limit_next(&limits, &limit)) {
+        put_option(out, "limit", limit.key);
+        buffer_printf(out, ":%" PRId64 ":%" PRId64 "ms%s", limit.maximum,
+                      limit.until_ms - SCRIPT_START_MS, limit.sku.len != 0 ? ":" : "");
+        put_text(out, limit.sku);
+    }
+    put_option(out, "fill", bytes_of_string(fills[command->fill]));
+    if (command->order_id.len != 0) {
+        put_option(out, "pool", command->pool);
+    }
+    put_option(out, "near", command->near);
+    put_named(out, "position", command->has_position, command->position);
+    put_option(out, "metadata", command->metadata);
+}
+
 static void put_options(struct buffer *out, const struct ledger_command *command, int64_t now_ms)
 {
     if (command->mode == LEDGER_RESERVE_ADD_LINES) {
@@ -189,6 +224,7 @@ static void put_options(struct buffer *out, const struct ledger_command *command
     }
     put_count_options(out, command, now_ms);
     put_condition_options(out, command);
+    put_allocation_options(out, command, now_ms);
     put_observation_options(out, command, now_ms);
     if (command->has_enabled) {
         buffer_printf(out, command->enabled ? " on" : " off");
@@ -201,7 +237,9 @@ static void put_options(struct buffer *out, const struct ledger_command *command
     if (command->has_safety_stock) {
         buffer_printf(out, " safety=%" PRId64, command->safety_stock);
     }
-    if (command->request_id.len == 0 && ledger_command_needs_request_id(command)) {
+    bool needs_id = ledger_command_needs_request_id(command) || command->pool.len != 0 ||
+                    command->fill != LEDGER_FILL_ALL;
+    if (command->request_id.len == 0 && needs_id) {
         buffer_printf(out, " no-id");
     }
     if (command->reason.len == 0 && command->kind == LEDGER_ADJUST_STOCK) {
@@ -218,6 +256,15 @@ static void put_options(struct buffer *out, const struct ledger_command *command
     put_option(out, "actor", command->actor);
     put_option(out, "reason", command->reason);
     put_option(out, "remark", command->remark);
+}
+
+static void put_pool(struct buffer *out, const struct ledger_command *command)
+{
+    struct reader in = reader_of(command->warehouses);
+    put_text(out, command->pool);
+    for (char separator = ' '; reader_left(&in) >= sizeof(uint32_t); separator = ',') {
+        buffer_printf(out, "%c%" PRIu32, separator, read_u32(&in));
+    }
 }
 
 static void put_user(struct buffer *out, const struct ledger_command *command)
@@ -269,6 +316,10 @@ static void put_command(struct buffer *out, const struct ledger_command *command
         [LEDGER_SET_POLICY] = "policy",
         [LEDGER_PUT_WAREHOUSE] = "put",
         [LEDGER_PUT_ITEM] = "item",
+        [LEDGER_PUT_QUOTA] = "quota",
+        [LEDGER_REMOVE_QUOTA] = "drop-quota",
+        [LEDGER_PUT_POOL] = "pool",
+        [LEDGER_REMOVE_POOL] = "drop-pool",
         [LEDGER_TRANSFER] = "transfer",
         [LEDGER_SHIP_TRANSFER] = "ship",
         [LEDGER_RECEIVE_TRANSFER] = "receive",
@@ -293,11 +344,17 @@ static void put_command(struct buffer *out, const struct ledger_command *command
     switch (command->kind) {
     case LEDGER_SET_STOCK:
     case LEDGER_MARK_STOCK:
+    case LEDGER_PUT_QUOTA:
     case LEDGER_ADJUST_STOCK:
         put_sku(out, command->sku, command->warehouse);
         buffer_printf(out, command->kind == LEDGER_ADJUST_STOCK ? " %+" PRId64 : " %" PRId64,
                       command->quantity);
         break;
+    case LEDGER_PUT_POOL:
+    case LEDGER_REMOVE_POOL:
+        put_pool(out, command);
+        break;
+    case LEDGER_REMOVE_QUOTA:
     case LEDGER_SET_POLICY:
     case LEDGER_RETIRE_SKU:
         put_sku(out, command->sku, command->warehouse);
@@ -457,6 +514,22 @@ static void put_answer(struct buffer *out, const struct ledger_result *result)
     }
 }
 
+static bool can_say_allocation(const struct ledger_command *command)
+{
+    enum { MOST_LIST_BYTES = 128 };
+    struct ledger_grant grants[LIMIT_GRANTS];
+    bool is_on_quota = command->kind == LEDGER_PUT_QUOTA || command->kind == LEDGER_REMOVE_QUOTA;
+    bool has_grants = ledger_grants_read(&command->grants, grants);
+    for (uint32_t i = 0; has_grants && i < command->grants.count; i++) {
+        if (grants[i].channel.len != 0) {
+            return false;
+        }
+    }
+    return is_plain(command->channel) && is_plain(command->pool) && is_plain(command->near) &&
+           is_plain(command->position) && is_plain(command->metadata) &&
+           command->warehouses.len <= MOST_LIST_BYTES && (!is_on_quota || command->sku.len != 0);
+}
+
 bool script_can_say(const struct ledger_command *command)
 {
     bool stock = command->kind == LEDGER_SET_STOCK || command->kind == LEDGER_ADJUST_STOCK ||
@@ -465,20 +538,20 @@ bool script_can_say(const struct ledger_command *command)
     bool order = (command->kind >= LEDGER_RESERVE && command->kind <= LEDGER_RELEASE) ||
                  (command->kind >= LEDGER_DEDUCT_NOW && command->kind <= LEDGER_RETURN_ORDER);
     bool user = command->kind >= LEDGER_SET_USER && command->kind <= LEDGER_REMOVE_TOKEN;
-    bool can = command->kind != LEDGER_BATCH && is_plain(command->request_id) &&
-               is_plain(command->actor) && is_plain(command->reason) && is_plain(command->remark) &&
-               is_plain(command->sku) && is_plain(command->order_id) &&
-               is_plain(command->hold_again) && is_plain(command->replaces) &&
-               is_plain(command->name) && is_plain(command->transfer_id) &&
-               is_plain(command->count_id) && is_plain(command->import_id) &&
-               is_plain(command->sku_prefix) && is_plain(command->address) &&
-               is_plain(command->contact) && is_plain(command->barcode) &&
-               is_plain(command->warehouse_kind) && command->trace_id.len == 0 &&
-               !command->has_history_exported && /* an index: others have other ones */
-               is_plain(command->user) && is_plain(command->token_hash) &&
-               (!user || command->user.len != 0) && command->limits.count == 0 &&
-               command->line_count <= 32 && (!stock || command->sku.len != 0) &&
-               (!order || command->order_id.len != 0) && command->requested_at_ms >= 0;
+    bool can =
+        command->kind != LEDGER_BATCH && can_say_allocation(command) &&
+        is_plain(command->request_id) && is_plain(command->actor) && is_plain(command->reason) &&
+        is_plain(command->remark) && is_plain(command->sku) && is_plain(command->order_id) &&
+        is_plain(command->hold_again) && is_plain(command->replaces) && is_plain(command->name) &&
+        is_plain(command->transfer_id) && is_plain(command->count_id) &&
+        is_plain(command->import_id) && is_plain(command->sku_prefix) &&
+        is_plain(command->address) && is_plain(command->contact) && is_plain(command->barcode) &&
+        is_plain(command->warehouse_kind) && command->trace_id.len == 0 &&
+        !command->has_history_exported && /* an index: others have other ones */
+        is_plain(command->user) && is_plain(command->token_hash) &&
+        (!user || command->user.len != 0) && command->limits.count == 0 &&
+        command->line_count <= 32 && (!stock || command->sku.len != 0) &&
+        (!order || command->order_id.len != 0) && command->requested_at_ms >= 0;
     for (uint32_t i = 0; can && i < command->line_count; i++) {
         can = command->lines[i].sku.len != 0 && is_plain(command->lines[i].sku);
     }

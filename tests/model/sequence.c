@@ -82,6 +82,8 @@ struct ledger_command *command_pool_add_with_lines(struct command_pool *pool,
     copy->commands.encoded = command_pool_text(pool, command->commands.encoded);
     copy->grants.encoded = command_pool_text(pool, command->grants.encoded);
     copy->limits.encoded = command_pool_text(pool, command->limits.encoded);
+    copy->purchase_limits = command_pool_text(pool, command->purchase_limits);
+    copy->warehouses = command_pool_text(pool, command->warehouses);
     copy->lines = room;
     copy->line_count = count;
     return copy;

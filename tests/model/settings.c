@@ -34,7 +34,9 @@ bool settings_form_is_good(const struct ledger_command *command)
            within(command->has_reserve_failed_events, s->reserve_failed_events, 0, 1) &&
            within(command->has_read_only, s->read_only, 0, 1) &&
            within(command->has_keep_missing_marks, s->keep_missing_marks, 0, 1) &&
-           within(command->has_larger_deliveries_wait, s->larger_deliveries_wait, 0, 1);
+           within(command->has_larger_deliveries_wait, s->larger_deliveries_wait, 0, 1) &&
+           within(command->has_unusual_units, s->unusual_units, 0, LIMIT_QUANTITY) &&
+           within(command->has_unusual_percent, s->unusual_percent, 0, 1000);
 }
 
 static struct ledger_settings named_of(const struct ledger_command *command,

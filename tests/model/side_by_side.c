@@ -132,7 +132,7 @@ static bool compare_lines(struct pair *pair, const struct ledger_command *comman
     }
     return command->kind != LEDGER_RESERVE ||
            model_compare_check(pair->model, pair->ledger, command->lines, command->line_count,
-                               pair->difference);
+                               command->channel, pair->difference);
 }
 
 /* What the commands named, where it is well-formed. */
@@ -222,10 +222,33 @@ static void compare_request(void *context, struct bytes request_id)
     }
 }
 
+static void compare_counter(void *context, struct bytes id, const struct purchase_counter *expected)
+{
+    struct pair *pair = context;
+    struct ledger_store store = memory_store_interface(pair->store);
+    struct purchase_counter actual;
+    struct bytes value;
+    if (!pair->same) {
+        return;
+    }
+    if (store.ops->get(store.store, LEDGER_KIND_PURCHASE_COUNTER, id, &value, pair->difference) !=
+        STORE_FOUND) {
+        pair->same = error_set(pair->difference, "the counter of a purchase limit is missing");
+    } else if (!purchase_counter_decode(value, &actual, pair->difference)) {
+        pair->same = false;
+    } else if (actual.units != expected->units || actual.purge_ms != expected->purge_ms) {
+        pair->same = error_set(pair->difference,
+                               "purchase limit: %" PRId64 " units until %" PRId64
+                               " are expected, not %" PRId64 " until %" PRId64,
+                               expected->units, expected->purge_ms, actual.units, actual.purge_ms);
+    }
+}
+
 static bool compare_store(struct pair *pair)
 {
     struct model_counts counts = model_count(pair->model);
     model_list_requests(pair->model, compare_request, pair);
+    model_list_counters(pair->model, compare_counter, pair);
     return pair->same && same_count(pair, LEDGER_KIND_STOCK, counts.stocks) &&
            same_count(pair, LEDGER_KIND_ORDER, counts.orders) &&
            same_count(pair, LEDGER_KIND_REQUEST, counts.requests + counts.aliases) &&
@@ -239,6 +262,8 @@ static bool compare_store(struct pair *pair)
            same_count(pair, LEDGER_KIND_ADJUSTMENT, counts.adjustments) &&
            same_count(pair, LEDGER_KIND_IMPORT, counts.imports + counts.imported_levels) &&
            same_count(pair, LEDGER_KIND_CUTOFF, counts.cutoff_warehouses) &&
+           same_count(pair, LEDGER_KIND_PURCHASE_COUNTER, counts.purchase_counters) &&
+           same_count(pair, LEDGER_KIND_POOL, counts.pools) &&
            same_count(pair, LEDGER_KIND_USER, counts.users) &&
            same_count(pair, LEDGER_KIND_TOKEN, counts.tokens) &&
            same_count(pair, LEDGER_KIND_BACKORDER, counts.waiting_lines) &&
@@ -246,7 +271,8 @@ static bool compare_store(struct pair *pair)
            same_count(pair, LEDGER_KIND_EXPIRY, counts.open_orders) &&
            same_count(pair, LEDGER_KIND_PURGE,
                       counts.closed_orders + counts.closed_transfers + counts.requests +
-                          counts.counts + counts.adjustments + counts.imports);
+                          counts.counts + counts.adjustments + counts.imports +
+                          counts.purchase_counters);
 }
 
 static bool audit(struct pair *pair)

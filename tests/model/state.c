@@ -138,6 +138,10 @@ void model_free(struct model *model)
     free(model->imports.items);
     free(model->imported.items);
     free(model->cutoffs.items);
+    free(model->quotas.items);
+    free(model->counters.items);
+    free(model->pools.items);
+    free(model->used_counters.items);
     shipments_free(model);
     counts_forget(&model->countings);
     free(model->touched_stocks.items);
@@ -237,6 +241,7 @@ static struct history_record make_row(struct model *model, enum history_op op,
         .trace_id = state_text(model, who->trace_id),
         .approved_by = state_text(model, who->approved_by),
         .import_id = state_text(model, who->import_id),
+        .metadata = state_text(model, who->metadata),
         .forced = who->force && model_version(model) >= 5,
     };
 }
@@ -249,6 +254,7 @@ static struct change *add_change(struct model *model, struct stock *stock)
     struct change *change = array_add(&stock->changes);
     change->told_low = before.told_low;
     change->told_missing = before.told_missing;
+    change->unusual = before.unusual;
     change->was_in_stock = before.was_in_stock;
     if (model->has_savepoint) {
         *array_add(&model->deeds) =
@@ -259,7 +265,8 @@ static struct change *add_change(struct model *model, struct stock *stock)
 
 static int64_t for_sale(const struct stock_record *now)
 {
-    int64_t units = conditions_sellable(now) - now->reserved - now->safety_stock - now->backordered;
+    int64_t units = conditions_sellable(now) - now->reserved - now->safety_stock -
+                    now->backordered - now->quota_remaining;
     return units < 0 || now->retired ? 0 : units;
 }
 
@@ -292,8 +299,13 @@ static struct change *add_alarm(struct model *model, struct stock *stock, enum h
     struct change *alarm = add_change(model, stock);
     alarm->after = now;
     alarm->row = make_row(model, op, &now, order_id, command);
-    alarm->row.low_stock_threshold = now.low_stock_threshold;
-    alarm->row.safety_stock = now.safety_stock;
+    if (op == HISTORY_UNUSUAL) {
+        alarm->row.requested = alarm->unusual;
+        alarm->unusual = 0;
+    } else {
+        alarm->row.low_stock_threshold = now.low_stock_threshold;
+        alarm->row.safety_stock = now.safety_stock;
+    }
     add_availability(model, stock, false);
     settings_note_row(model, stock);
     return alarm;
@@ -310,6 +322,9 @@ void state_tell_alarm(struct model *model, struct stock *stock, struct bytes ord
         now.low_stock_threshold > 0 && for_sale(&now) <= now.low_stock_threshold && !now.retired;
     bool is_missing = conditions_sellable(&now) < now.reserved;
     struct change told = stock->changes.items[stock->changes.count - 1];
+    if (told.unusual != 0) {
+        add_alarm(model, stock, HISTORY_UNUSUAL, order_id, command);
+    }
     if (is_low != told.told_low) {
         add_alarm(model, stock, is_low ? HISTORY_LOW_STOCK : HISTORY_RECOVERED, order_id, command)
             ->told_low = is_low;
@@ -359,6 +374,19 @@ void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum 
     }
 }
 
+/* Returns true for a correction, adjustment or write-off that exceeds both settings. */
+static bool is_unusual(const struct model *model, const struct history_record *row,
+                       const struct ledger_command *command)
+{
+    const struct ledger_settings *settings = &model->settings;
+    int64_t units = llabs(row->on_hand_after - row->on_hand_before);
+    bool is_undo = row->op == HISTORY_CORRECTION && command->kind == LEDGER_UNDO_IMPORT;
+    bool is_adjustment = row->op == HISTORY_SET || row->op == HISTORY_COUNT ||
+                         row->op == HISTORY_ADJUST || row->op == HISTORY_WRITE_OFF || is_undo;
+    return is_adjustment && settings->unusual_units != 0 && units > settings->unusual_units &&
+           100 * units > settings->unusual_percent * row->on_hand_before;
+}
+
 void state_write_row(struct model *model, struct bytes sku, uint32_t warehouse, enum history_op op,
                      struct moved by, struct bytes order_id, const struct ledger_command *command)
 {
@@ -391,6 +419,10 @@ void state_write_row(struct model *model, struct bytes sku, uint32_t warehouse, 
     change->row.confirmed_after += by.confirmed;
     change->row.damaged_after += by.damaged;
     change->row.inspection_after += by.inspection;
+    if (now.version != 0 && is_unusual(model, &change->row, command)) {
+        change->unusual = by.on_hand;
+    }
+    quotas_summarize(model, stock, &now);
     if (by.on_hand != 0 || now.version == 0) {
         now.version++;
     }
@@ -523,7 +555,8 @@ struct order_version *state_change_order(struct model *model, struct bytes order
     if (model->has_savepoint) { /* what it was may come back */
         *array_add(&model->deeds) = (struct deed){DEED_ORDER, name->order, 0};
     }
-    if (version == NULL || version->index != model->last_index || model->has_savepoint) {
+    if (version == NULL || version->index != model->last_index || model->has_savepoint ||
+        !version->present) {
         version = array_add(&order->versions);
     } else {
         free(version->lines);
@@ -764,6 +797,8 @@ struct model_counts model_count(const struct model *model)
         .counts = model->countings.count,
         .adjustments = model->adjustments.count,
         .users = model->users.count,
+        .purchase_counters = model->counters.count,
+        .pools = model->pools.count,
     };
     for (uint32_t i = 0; i < model->shipments.count; i++) {
         counts.transfers += model->shipments.items[i].record.closed_ms == 0;

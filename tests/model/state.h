@@ -63,6 +63,7 @@ struct change {
     /* The last alarms up to here say so. */
     bool told_low;
     bool told_missing;
+    int64_t unusual;   /* a change that is still to be reported as UNUSUAL */
     bool was_in_stock; /* when the last command ended, if the warehouse was enabled */
 };
 
@@ -300,6 +301,33 @@ struct item {
     struct item_record record; /* without texts: removed */
 };
 
+struct model_quota {
+    struct bytes sku;
+    uint32_t warehouse;
+    struct bytes channel;
+    struct row_link id; /* the history row with which the campaign began */
+    int64_t quantity;
+    int64_t used;
+    int64_t priority;
+    int64_t starts_ms;
+    int64_t ends_ms;
+    int64_t evaluated_ms; /* the time as of which `available` counts it */
+    bool cap;
+    bool borrow;
+};
+
+struct counter {
+    struct bytes id; /* its key in the store, by which counters are purged */
+    struct bytes key;
+    int64_t until_ms;
+    struct purchase_counter record;
+};
+
+struct pool {
+    struct bytes name;
+    struct bytes warehouses; /* as in the command */
+};
+
 struct model {
     struct ledger_settings settings;
     ARRAY_OF(struct request_era) eras_of_requests;
@@ -353,6 +381,10 @@ struct model {
     ARRAY_OF(struct import) imports;
     ARRAY_OF(struct imported) imported;
     ARRAY_OF(struct complete_feed) cutoffs;
+    ARRAY_OF(struct model_quota) quotas;
+    ARRAY_OF(struct counter) counters;
+    ARRAY_OF(struct pool) pools;
+    bool has_saturated; /* a quota's used units or a counter have reached LIMIT_QUANTITY */
     ARRAY_OF(struct user_record) users; /* in no order */
     uint64_t users_changed;             /* by this entry */
     ARRAY_OF(struct era) eras;          /* never empty */
@@ -376,6 +408,9 @@ struct model {
     ARRAY_OF(struct promise) promises;
     ARRAY_OF(struct ledger_line) backordered;
     bool is_forced;
+    struct order_terms terms;   /* of its order afterwards */
+    struct pool_record sources; /* its warehouses, in the order in which they are tried */
+    ARRAY_OF(struct bytes) used_counters;
     /* The largest change beyond a limit, with its sign, and the change that is allowed. */
     struct ledger_failed_line excess;
     bool in_batch;
@@ -552,7 +587,7 @@ void rules_hold(struct model *model, const struct ledger_command *command,
                 const struct order_record *old);
 /* All of model->wants? Else the result tells. What may be promised instead is in model->promises.
  */
-bool rules_all_available(struct model *model, bool to_be_sold, bool may_wait,
+bool rules_all_available(struct model *model, const struct ledger_command *command,
                          struct ledger_result *result);
 /* Beyond a setting? Then the result says so. */
 bool rules_is_ttl_too_long(const struct model *model, const struct ledger_command *command,
@@ -622,8 +657,10 @@ const struct order_line *places_other_line(const struct model *model, struct byt
 struct part places_freed(const struct model *model, struct bytes sku, uint32_t warehouse);
 /* Looking at the other order's lines, and every line up in every source, is work: it counts. */
 void places_look(struct model *model, const struct ledger_command *command);
-/* Gives each line of the command its warehouse, into model->wants. */
-void places_choose(struct model *model, const struct ledger_command *command);
+/* Gives each line of the command its warehouse, into model->wants. Returns false if it
+ * refuses the command's pool. */
+bool places_choose(struct model *model, const struct ledger_command *command,
+                   struct ledger_result *result);
 /* What the order has, and where, if the command has left that to the ledger. */
 void places_show(struct model *model, const struct ledger_command *command,
                  struct ledger_result *result);
@@ -949,6 +986,94 @@ struct withdrawn undo_plan(struct model *model, const struct imported *level);
 /* The restored observation may be a feed row whose record was removed. It gets one again. */
 void undo_restore_feed_row(struct model *model, const struct imported *level,
                            const struct imported_level *oldest);
+
+/* ---- allocation_form.c ---- */
+
+/* Returns true for the commands on quotas and pools. */
+bool allocation_has(enum ledger_command_kind kind);
+/* Returns true if the command needs ledger version 5 for one of these features. */
+bool allocation_is_used(const struct ledger_command *command);
+bool allocation_form_is_good(const struct ledger_command *command);
+/* Replaces the texts that allocation_same compares with the model's copies. */
+void allocation_keep_texts(struct model *model, struct ledger_command *command);
+bool allocation_same(const struct ledger_command *a, const struct ledger_command *b);
+
+/* ---- quotas.c; `units` is what would be available without quotas ---- */
+
+bool quotas_is_served_before(const struct model_quota *a, const struct model_quota *b);
+int64_t quotas_share(const struct model *model, const struct model_quota *quota, int64_t units);
+/* Returns the units that an order of the channel can take. The channel may be empty. */
+int64_t quotas_available(const struct model *model, const struct stock *stock, struct bytes channel,
+                         int64_t units);
+/* Returns the largest line that a cap allows an order with model->terms, which has `held` units
+ * already. Returns INT64_MAX if no cap applies. */
+int64_t quotas_cap(const struct model *model, const struct want *want, int64_t held);
+/* Sets the record's quota_count and quota_remaining. */
+void quotas_summarize(const struct model *model, const struct stock *stock,
+                      struct stock_record *record);
+void quotas_count(struct model *model, struct bytes channel, struct order_line *line,
+                  int64_t change);
+/* Writes a row if a return to another warehouse has credited a quota of the line's stock level. */
+void quotas_report_return(struct model *model, const struct order_line *line,
+                          const struct ledger_command *command);
+void quotas_judge(struct model *model, const struct ledger_command *command,
+                  struct ledger_result *result);
+void quotas_sweep(struct model *model);
+int64_t quotas_next_due_ms(const struct model *model);
+
+/* ---- terms.c ---- */
+
+/* A command can merge three lists. */
+enum { LIMIT_LIST_CAPACITY = 3 * LIMIT_PURCHASE_LIMITS };
+
+struct limit_list {
+    struct purchase_limit items[LIMIT_LIST_CAPACITY];
+    uint32_t count;
+    bool is_complete; /* all bytes were read */
+};
+
+struct limit_list terms_read_limits(struct bytes encoded);
+bool terms_are_few_enough(const struct limit_list *list);
+/* Returns true if the list counts the SKU in the counter with that key and end time. */
+bool terms_count_in(const struct limit_list *list, struct bytes sku,
+                    const struct purchase_limit *counter);
+/* These two set model->terms: to those of the command's order, or to those that the command gives
+ * it. The second returns false if it refuses the command. */
+void terms_keep(struct model *model, const struct ledger_command *command);
+bool terms_resolve(struct model *model, const struct ledger_command *command,
+                   struct ledger_result *result);
+bool terms_change(const struct model *model, const struct order_record *order);
+/* Refuses the command if the units of its existing order exceed a limit that it adds. */
+bool terms_refuse_old_units(struct model *model, const struct ledger_command *command,
+                            struct ledger_result *result);
+/* Adds the lines of model->wants that exceed a limit to the failed lines. */
+void terms_check_limits(struct model *model, const struct ledger_command *command,
+                        struct ledger_result *result);
+/* Reduces model->wants to what a partial order is granted, and clears the failed lines. Returns
+ * false if the order is not partial, or if nothing would be left. */
+bool terms_reduce(struct model *model, const struct ledger_command *command);
+/* Gives the command's existing order model->terms. */
+void terms_apply(struct model *model, const struct ledger_command *command);
+/* Counts a change of the units that the line holds or has bought. Call it before the line's row. */
+void terms_count(struct model *model, const struct order_record *order, struct order_line *line,
+                 int64_t change);
+void terms_purge_counter(struct model *model, struct bytes id);
+
+/* ---- pools.c ---- */
+
+bool pools_is_position(struct bytes text);
+/* Returns false if the list is malformed. */
+bool pools_read_warehouses(struct bytes list, struct pool_record *pool);
+void pools_judge(struct model *model, const struct ledger_command *command,
+                 struct ledger_result *result);
+/* Sets model->sources. */
+enum ledger_verdict pools_find_sources(struct model *model, const struct ledger_command *command);
+
+/* ---- compare_allocation.c ---- */
+
+bool compare_allocation(const struct model *model, struct ledger *ledger, struct error *error);
+/* Checks that used units and counters equal the sums over all orders, including purged ones. */
+bool allocation_check_sums(const struct model *model, struct error *error);
 
 /* ---- users.c ---- */
 

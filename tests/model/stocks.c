@@ -105,6 +105,7 @@ struct ledger_command stocks_note(struct model *model, const struct ledger_comma
     noted.grants.encoded = state_text(model, command->grants.encoded);
     noted.limits.encoded = state_text(model, command->limits.encoded);
     noted.token_hash = state_text(model, command->token_hash);
+    allocation_keep_texts(model, &noted);
     return noted;
 }
 
@@ -166,8 +167,8 @@ static bool is_sold(const struct stock *stock)
     return stock != NULL && !state_stock_now(stock)->retired;
 }
 
-enum ledger_verdict stocks_judge_hold(const struct model *model, const struct want *want,
-                                      struct part own, int64_t *available)
+static enum ledger_verdict judge_without_cap(const struct model *model, const struct want *want,
+                                             struct part own, int64_t *available)
 {
     const struct stock *stock = state_stock(model, want->sku, want->warehouse);
     const struct warehouse *warehouse = stocks_warehouse(model, want->warehouse);
@@ -184,9 +185,17 @@ enum ledger_verdict stocks_judge_hold(const struct model *model, const struct wa
     if (warehouse != NULL && !warehouse->record.enabled) {
         return LEDGER_WAREHOUSE_DISABLED;
     }
-    int64_t most = free_of(state_stock_now(stock), own);
-    *available = most > own.held ? most : own.held;
+    int64_t more = greater(free_of(state_stock_now(stock), own) - own.held, 0);
+    *available += quotas_available(model, stock, model->terms.channel, more);
     return want->quantity > *available ? LEDGER_INSUFFICIENT_STOCK : LEDGER_OK;
+}
+
+enum ledger_verdict stocks_judge_hold(const struct model *model, const struct want *want,
+                                      struct part own, int64_t *available)
+{
+    enum ledger_verdict reason = judge_without_cap(model, want, own, available);
+    *available = lesser(*available, quotas_cap(model, want, own.held));
+    return reason == LEDGER_OK && want->quantity > *available ? LEDGER_INSUFFICIENT_STOCK : reason;
 }
 
 static enum ledger_verdict judge_source(const struct model *model,
@@ -200,7 +209,8 @@ static enum ledger_verdict judge_source(const struct model *model,
         return LEDGER_SKU_NOT_FOUND;
     }
     const struct stock_record *now = state_stock_now(stock);
-    *available = !is_unsellable                              ? free_of(now, (struct part){0})
+    int64_t public_units = greater(free_of(now, (struct part){0}) - now->quota_remaining, 0);
+    *available = !is_unsellable                              ? public_units
                  : command->from_condition == LEDGER_DAMAGED ? now->damaged
                                                              : now->inspection;
     bool has_left = !is_unsellable && observations_saw_leave(model, command, line->sku,
@@ -301,6 +311,8 @@ static void put_warehouse(struct model *model, const struct ledger_command *comm
     wanted.address = command->has_address ? state_text(model, command->address) : wanted.address;
     wanted.contact = command->has_contact ? state_text(model, command->contact) : wanted.contact;
     wanted.kind = command->has_kind ? state_text(model, command->warehouse_kind) : wanted.kind;
+    wanted.position =
+        command->has_position ? state_text(model, command->position) : wanted.position;
     wanted.enabled = command->has_enabled ? command->enabled : wanted.enabled;
     const struct warehouse_record *now = &warehouse->record;
     if (wanted.enabled != (is_new || now->enabled)) {
@@ -308,7 +320,7 @@ static void put_warehouse(struct model *model, const struct ledger_command *comm
     }
     if (is_new || wanted.enabled != now->enabled || !bytes_equal(wanted.name, now->name) ||
         !bytes_equal(wanted.address, now->address) || !bytes_equal(wanted.contact, now->contact) ||
-        !bytes_equal(wanted.kind, now->kind)) {
+        !bytes_equal(wanted.kind, now->kind) || !bytes_equal(wanted.position, now->position)) {
         wanted.updated_ms = model->time_ms;
         wanted.last_index = model->last_index;
         warehouse->record = wanted;
@@ -331,6 +343,10 @@ static void set_policy(struct model *model, const struct ledger_command *command
     }
     struct stock_record wanted = *state_stock_now(stock);
     struct stock_record before = wanted;
+    if (command->has_backorder_limit && command->backorder_limit > 0 && before.quota_count > 0) {
+        result->verdict = LEDGER_LIMIT_EXCEEDED;
+        return;
+    }
     if (command->kind == LEDGER_RETIRE_SKU) {
         wanted.retired = true;
     }

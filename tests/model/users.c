@@ -27,6 +27,9 @@ static bool good_grants(const struct ledger_grants *grants)
         good = (int)each[i].role >= 1 && (int)each[i].role <= 6 &&
                (everywhere || (int)each[i].role < 4 || (int)each[i].role == 6) &&
                each[i].sku_prefix.len <= 255 && bytes_is_text(each[i].sku_prefix);
+        bool sells = each[i].role == LEDGER_ROLE_SELL || each[i].role == LEDGER_ROLE_RECORD;
+        good = good && (each[i].channel.len == 0 ||
+                        (sells && each[i].channel.len <= 64 && bytes_is_text(each[i].channel)));
     }
     return good;
 }
