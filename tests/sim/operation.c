@@ -7,6 +7,7 @@
  */
 #include "operation.h"
 
+#include "flash_sale.h"
 #include "moves.h"
 #include "shelf.h"
 
@@ -382,7 +383,10 @@ static void encode(struct operation *operation, struct request *request)
                      bytes_of(data->data + begin, data->len - begin));
         lines += ledger_command_weight(&command);
     }
-    operation->shelf_stat = shelf_stat(&request->commands[0]);
+    operation->shelf_stat = flash_sale_stat(&request->commands[0]);
+    if (operation->shelf_stat == STAT_COUNT) {
+        operation->shelf_stat = shelf_stat(&request->commands[0]);
+    }
     if (request->commands[0].kind == LEDGER_RAISE_VERSION) {
         operation->raises_to = request->commands[0].version;
     }

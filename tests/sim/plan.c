@@ -554,6 +554,10 @@ void plan_bend(struct plan *plan, struct random *random, enum climate climate)
     case CLIMATE_SHELF:
         plan->has_erp = true;
         break;
+    case CLIMATE_FLASH_SALE:
+        plan->has_erp = true;
+        plan->has_flash_sale = true;
+        break;
     case CLIMATE_HELD_UP:
         bend_to_held_up(plan, random);
         break;

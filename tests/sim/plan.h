@@ -69,6 +69,7 @@ static inline const char *fault_name(uint64_t fault)
     X(UPGRADES, "upgrades")                                                                        \
     X(LOW_DISKS, "low-disks")                                                                      \
     X(REPLACEMENTS, "replacements")                                                                \
+    X(FLASH_SALE, "flash-sale")                                                                    \
     X(SHELF, "shelf")                                                                              \
     X(DAMAGE, "damage")                                                                            \
     X(LOST_TAILS, "lost-tails")                                                                    \
@@ -150,6 +151,7 @@ struct plan {
     unsigned order_count; /* that are about at any time */
     int64_t longest_ttl_ms;
     unsigned request_weights[REQUEST_KINDS];
+    bool has_flash_sale;     /* requests use the additions of flash_sale.h */
     bool has_erp;            /* requests use the additions of shelf.h */
     unsigned stale_permille; /* of reads */
     unsigned floor_permille; /* reads that name the index that they must show */

@@ -63,6 +63,7 @@ LOW_DISKS = ("--climate", "low-disks")
 REPLACEMENTS = ("--climate", "replacements")
 HELD_UP = ("--climate", "held-up")
 DAMAGE = ("--climate", "damage")
+FLASH_SALE = ("--climate", "flash-sale")
 LOST_TAILS = ("--climate", "lost-tails")
 
 CAUGHT = {
@@ -173,6 +174,8 @@ CAUGHT = {
     "extend-forgotten": Planted(("model",), 20),
     "late-attempt-counts": Planted(("model",), 20),
     "sold-and-replaced": Planted(("model",), 80, first=3),
+    "quota-always-borrows": Planted(("model",), 40, FLASH_SALE, first=920001),
+    "purchase-not-counted": Planted(("model",), 20, FLASH_SALE, first=920001),
     "raise-unasked": Planted(("version",), 10, UPGRADES),
     "raise-uninvited": Planted(("version",), 20, UPGRADES),
     "unknown-version-applied": Planted(("version",), 20, UPGRADES),

@@ -10,6 +10,7 @@
 #include <stdio.h>
 
 #include "base/limits.h"
+#include "flash_sale.h"
 #include "moves.h"
 #include "shelf.h"
 
@@ -339,6 +340,9 @@ static void draw_command(struct request *request, size_t place, enum request_kin
     } else {
         draw_order_command(request, place, kind, random, plan, origin->total);
     }
+    if (plan->has_flash_sale) {
+        flash_sale_rewrite(request, place, random, origin);
+    }
     if (plan->has_erp) {
         shelf_rewrite(request, place, random, origin);
     }
@@ -354,6 +358,9 @@ static void draw_command(struct request *request, size_t place, enum request_kin
     }
     if (plan->has_erp) {
         shelf_add_options(command, random, origin);
+    }
+    if (plan->has_flash_sale) {
+        flash_sale_add_options(request, place, random, origin);
     }
 }
 

@@ -41,6 +41,12 @@
     X(HELD_RETURNS, "returns confirmed again", false)                                              \
     X(IMPORTED_POLICIES, "policies with import_id", false)                                         \
     X(ITEMS, "items with a barcode", false)                                                        \
+    X(QUOTAS, "quotas without an end", false)                                                      \
+    X(SCHEDULED_QUOTAS, "quotas with an end", false)                                               \
+    X(CHANNEL_ORDERS, "orders with a channel", false)                                              \
+    X(LIMITED_ORDERS, "orders with a purchase limit", false)                                       \
+    X(PARTIAL_ORDERS, "orders with fill", false)                                                   \
+    X(POOL_ORDERS, "orders through a pool", false)                                                 \
     X(NOT_EXECUTED, "surely not executed", true)                                                   \
     X(UNKNOWN, "outcomes unknown", true)                                                           \
     X(RETRIES, "retries under the same identity", true)                                            \
@@ -181,6 +187,12 @@
     X("shelf", HELD_RETURNS)                                                                       \
     X("shelf", IMPORTED_POLICIES)                                                                  \
     X("shelf", ITEMS)                                                                              \
+    X("flash-sale", QUOTAS)                                                                        \
+    X("flash-sale", SCHEDULED_QUOTAS)                                                              \
+    X("flash-sale", CHANNEL_ORDERS)                                                                \
+    X("flash-sale", LIMITED_ORDERS)                                                                \
+    X("flash-sale", PARTIAL_ORDERS)                                                                \
+    X("flash-sale", POOL_ORDERS)                                                                   \
     X("damage", DAMAGED_MAJORITIES)                                                                \
     X("damage", HALTED_STARTS)                                                                     \
     X("damage", ABSTENTIONS)                                                                       \
