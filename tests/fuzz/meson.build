@@ -89,6 +89,12 @@ if has_fuzzer and not sanitized
       'libraries': ['-lprotobuf-c', '-lisal', '-lm'],
       'seeds': [declare_dependency(include_directories: '../../node', sources: node_method_list), rpc_json_dep, ledger_dep, proto_dep],
     },
+    'record': {
+      'sources': ledger_sources + base_parsers,
+      'generated': [],
+      'libraries': ['-lisal', '-lm'],
+      'seeds': ledger_dep,
+    },
     'stored': {
       'sources': files('../../storage/snapshot/backup.c', '../../storage/snapshot/checkpoint.c', '../../storage/log/log_batch.c', '../../storage/directory/manifest.c') + base_parsers,
       'generated': [],
@@ -159,5 +165,5 @@ elif not sanitized
 endif
 
 # clang-tidy takes its flags from the compilation database, which has no entries for custom targets.
-static_library('linted_fuzzers', 'archive_fuzz.c', 'xlsx_fuzz.c', dependencies: [archive_dep, cluster_dep], include_directories: '../../archive',
+static_library('linted_fuzzers', 'archive_fuzz.c', 'record_fuzz.c', 'xlsx_fuzz.c', dependencies: [archive_dep, cluster_dep, ledger_dep], include_directories: '../../archive',
   build_by_default: false)

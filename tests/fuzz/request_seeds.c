@@ -58,6 +58,12 @@ static void add_reads(struct buffer *out)
         {&holdfast__v1__list_waiting_adjustments_request__descriptor, "{\"pageSize\":1}"},
         {&holdfast__v1__get_warehouse_request__descriptor, "{\"warehouse\":1}"},
         {&holdfast__v1__list_warehouses_request__descriptor, "{}"},
+        {&holdfast__v1__list_quotas_request__descriptor, "{\"sku\":\"A\",\"channel\":\"app\"}"},
+        {&holdfast__v1__list_pools_request__descriptor, "{\"pageSize\":1}"},
+        {&holdfast__v1__sum_stock_request__descriptor, "{\"skus\":[\"A\"],\"pool\":\"eu\"}"},
+        {&holdfast__v1__check_stock_request__descriptor,
+         "{\"lines\":[{\"sku\":\"A\",\"quantity\":1}],\"channel\":\"app\",\"pool\":\"eu\",\"near\":"
+         "\"1,2\"}"},
         {&holdfast__v1__get_transfer_request__descriptor, "{\"transferId\":\"t\"}"},
         {&holdfast__v1__list_transfers_request__descriptor, "{}"},
         {&holdfast__v1__get_count_request__descriptor, "{\"countId\":\"c\"}"},
@@ -111,6 +117,37 @@ static void add_others(struct buffer *out)
 }
 
 #define LINE(sku, quantity) "\"lines\":[{\"sku\":\"" sku "\",\"quantity\":" quantity "}]"
+
+static void write_flash_sale(void)
+{
+    static const char *const steps[][2] = {
+        {"change_settings", "{\"unusualUnits\":2,\"unusualPercent\":10,\"requestId\":\"1\"}"},
+        {"set_stock", "{\"sku\":\"A\",\"onHand\":10,\"metadata\":\"{}\",\"requestId\":\"2\"}"},
+        {"put_warehouse", "{\"warehouse\":1,\"position\":\"52.52,13.405\",\"requestId\":\"3\"}"},
+        {"put_pool", "{\"pool\":\"eu\",\"warehouses\":[2,1],\"requestId\":\"4\"}"},
+        {"put_quota",
+         "{\"sku\":\"A\",\"channel\":\"app\",\"quantity\":4,\"priority\":1,\"borrow\":true,"
+         "\"endsAt\":\"2025-12-24T00:00:00Z\",\"requestId\":\"5\"}"},
+        {"put_quota", "{\"sku\":\"A\",\"channel\":\"web\",\"quantity\":3,\"cap\":true,"
+                      "\"startsAt\":\"2025-12-23T14:26:47Z\",\"requestId\":\"6\"}"},
+        {"reserve",
+         "{\"orderId\":\"o1\",\"channel\":\"app\",\"fill\":\"FILL_UNITS\",\"pool\":\"eu\","
+         "\"near\":\"51,4\",\"requestId\":\"7\",\"purchaseLimits\":[{\"key\":\"ann\","
+         "\"maximum\":2,\"until\":\"2025-12-25T00:00:00Z\"}]," LINE("A", "3") "}"},
+        {"deduct_now", "{\"orderId\":\"o2\",\"replaces\":\"o1\"," LINE("A", "2") "}"},
+        {"return_order", "{\"orderId\":\"o2\",\"destination\":2,\"requestId\":\"8\"}"},
+        {"adjust_stock", "{\"sku\":\"A\",\"change\":-3,\"reason\":\"LOST\",\"requestId\":\"9\"}"},
+    };
+    struct buffer sale = {0};
+    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+        add_command(&sale, steps[i][0], steps[i][1]);
+    }
+    add_reads(&sale);
+    add_command(&sale, "remove_quota", "{\"sku\":\"A\",\"channel\":\"web\",\"requestId\":\"10\"}");
+    add_command(&sale, "remove_pool", "{\"pool\":\"eu\",\"requestId\":\"11\"}");
+    write_seed(buffer_bytes(&sale));
+    buffer_free(&sale);
+}
 
 void write_seeds(void)
 {
@@ -171,4 +208,5 @@ void write_seeds(void)
                       "{\"deduct\":{\"orderId\":\"o\"}}],\"atomic\":true,\"requestId\":\"20\"}");
     write_seed(buffer_bytes(&life));
     buffer_free(&life);
+    write_flash_sale();
 }
