@@ -56,6 +56,13 @@ static const struct fixture_case cases[] = {
      "set A@3 4 => OK 4/0 v1\n"
      "set B 1 => OK 1/0 v1\n"
      "reserve o A=10 B=1 sources=1,2,3 split-lines fill=lines => OK ACTIVE placed B=1\n"},
+    {"a divided line that is dropped uses none of a limit",
+     "set A@1 2 => OK 2/0 v1\n"
+     "set A@2 3 => OK 3/0 v1\n"
+     "set B 6 => OK 6/0 v1\n"
+     "reserve o A=6 B=6 sources=1,2 split-lines fill=lines limit=a:7:1d => OK ACTIVE placed B=6\n"
+     "release o => OK RELEASED existed\n"
+     "reserve p A=5 B=4 sources=1,2 split-lines fill=lines limit=b:4:1d => OK ACTIVE placed B=4\n"},
     {"fill excludes backorders, edits, force, past times and atomic batches, and needs a request "
      "id",
      "set A 10 => OK 10/0 v1\n"
