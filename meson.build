@@ -69,6 +69,7 @@ generated = []
 subdir('support/base')
 subdir('support/tls')
 subdir('support/daemon')
+subdir('support/libcurl')
 subdir('proto')
 subdir('ledger')
 subdir('storage')

@@ -1,6 +1,5 @@
 # The archive's format and destinations. `holdfast archive` writes it, and `holdfastd --restore` reads it.
-# libcurl is loaded only when a bucket is used (curl_library.h), so the build needs just its headers.
-archive_libraries = [base_dep, state_check_dep, lz4, expat, openssl, threads, dependency('dl')]
+archive_libraries = [base_dep, state_check_dep, lz4, expat, openssl, threads, libcurl_dep]
 archive_lib = static_library('archive',
   'ages.c',
   'base.c',
@@ -8,7 +7,6 @@ archive_lib = static_library('archive',
   'catalog.c',
   'choose.c',
   'choose_time.c',
-  'curl_library.c',
   'directory.c',
   'divergence.c',
   'log.c',
@@ -21,5 +19,5 @@ archive_lib = static_library('archive',
   'store.c',
   'verify.c',
   include_directories: 'include',
-  dependencies: [archive_libraries, dependency('libcurl', version: '>=7.88').partial_dependency(compile_args: true, includes: true)])
+  dependencies: archive_libraries)
 archive_dep = declare_dependency(link_with: archive_lib, include_directories: 'include', dependencies: archive_libraries)

@@ -10,7 +10,7 @@
 #include <time.h>
 
 #include "backend.h"
-#include "curl_library.h"
+#include "libcurl/library.h"
 #include "s3_config.h"
 #include "s3_xml.h"
 

@@ -1,9 +1,9 @@
 /*
- * curl_library.h - loads libcurl on first use. libcurl depends on about thirty other libraries.
+ * library.h - loads libcurl on first use. libcurl depends on about thirty other libraries.
  * Linking it would slow down the start of every `holdfast` command, and map them into every node.
  */
-#ifndef ARCHIVE_CURL_LIBRARY_H
-#define ARCHIVE_CURL_LIBRARY_H
+#ifndef LIBCURL_LIBRARY_H
+#define LIBCURL_LIBRARY_H
 
 #include <curl/curl.h>
 

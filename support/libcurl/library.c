@@ -1,5 +1,5 @@
-/* curl_library.c - loads libcurl with dlopen. The library is never unloaded. */
-#include "curl_library.h"
+/* library.c - loads libcurl with dlopen. The library is never unloaded. */
+#include "libcurl/library.h"
 
 #include <dlfcn.h>
 #include <pthread.h>
@@ -40,12 +40,13 @@ static void load(void)
                  load_symbol(handle, "curl_slist_append", (void *)&library.list_append) &&
                  load_symbol(handle, "curl_slist_free_all", (void *)&library.list_free);
     if (!found) {
-        error_refuse(&failure, ERROR_ARGUMENT,
-                     "cannot load libcurl, which is needed for buckets (%s): install libcurl4",
-                     dlerror());
+        error_refuse(
+            &failure, ERROR_ARGUMENT,
+            "cannot load libcurl, which is needed for HTTP requests (%s): install libcurl4",
+            dlerror());
     } else if (version_info(CURLVERSION_FIRST)->version_num < MIN_VERSION) {
         error_refuse(&failure, ERROR_ARGUMENT,
-                     "libcurl %s is too old for buckets: install " MIN_VERSION_TEXT " or later",
+                     "libcurl %s is too old: install " MIN_VERSION_TEXT " or later",
                      version_info(CURLVERSION_FIRST)->version);
     } else if (global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
         error_set(&failure, "cannot initialize libcurl");
