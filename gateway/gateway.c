@@ -26,15 +26,13 @@
 #include "daemon/process_metrics.h"
 #include "daemon/server_certificate.h"
 #include "gateway_tls.h"
+#include "health/circuit_breaker.h"
 #include "jobs.h"
 #include "json_needs.h"
 #include "methods.h"
 #include "rpc/call_times.h"
 #include "services.h"
 #include "traces.h"
-
-/* The SKU that the health probe reads. It does not have to exist. */
-#define PROBE_SKU "holdfast-gateway"
 
 enum cluster_state { CLUSTER_UNKNOWN, CLUSTER_REACHABLE, CLUSTER_UNREACHABLE };
 enum gateway_state { GATEWAY_RUNNING, GATEWAY_DRAINING, GATEWAY_CLOSING, GATEWAY_CLOSED };
@@ -58,8 +56,10 @@ struct gateway {
     uv_async_t probed;
     bool is_probing;
     _Atomic bool is_reachable;
+    _Atomic hf_verdict probe_verdict;
     struct error probe_error;        /* why the probe failed; set before `probed` is signaled */
     enum cluster_state logged_state; /* the state that was last logged */
+    struct circuit_breaker breaker;
     /* Shutdown */
     enum gateway_state state;
     bool server_closed;
@@ -81,6 +81,9 @@ static void on_authenticated(void *context, struct rpc_call *call, hf_client *cl
 static void on_call(void *context, struct rpc_call *call, struct bytes message)
 {
     struct gateway *gateway = context;
+    if (!circuit_breaker_admit(&gateway->breaker, call)) {
+        return;
+    }
     if (gateway->authenticator != NULL) {
         authenticator_dispatch(gateway->authenticator, call, message);
     } else {
@@ -119,6 +122,7 @@ static void on_probe_result(void *user, hf_stock_list *list)
 {
     struct gateway *gateway = user;
     gateway->is_reachable = list->verdict == HF_OK;
+    gateway->probe_verdict = list->verdict;
     error_set(&gateway->probe_error, "%s", list->message);
     hf_free(list);
     uv_async_send(&gateway->probed);
@@ -150,6 +154,7 @@ static void on_probed(uv_async_t *probed)
     if (gateway->state == GATEWAY_RUNNING) {
         set_serving(gateway, gateway->is_reachable);
         log_cluster_state(gateway);
+        circuit_breaker_update(&gateway->breaker, gateway->probe_verdict, uv_now(gateway->loop));
     }
 }
 
@@ -224,6 +229,7 @@ static void make_metrics(void *context, struct buffer *out)
     process_write_metrics(&text, gateway->started_ms);
     metric_gauge(&text, "holdfast_gateway_cluster_answers",
                  "1 if the cluster is responding to this gateway.", gateway->is_reachable);
+    circuit_breaker_write_metrics(&gateway->breaker, &text);
     call_times_write_metrics(gateway->call_times, NULL, &text);
     tracer_write_metrics(gateway->tracer, &text);
     rpc_server_write_metrics(gateway->server, &text);
@@ -290,7 +296,7 @@ static void finish_stop_if_idle(void *context)
         gateway->pending_closes++;
         authenticator_close(gateway->authenticator, on_part_closed, gateway);
     }
-    /* The only request that can still be in flight is a health probe. */
+    /* Only probes can still be in flight. */
     hf_client_close(gateway->client);
     uv_close((uv_handle_t *)&gateway->timer, on_handle_closed);
     uv_close((uv_handle_t *)&gateway->probed, on_handle_closed);
@@ -459,6 +465,8 @@ struct gateway *gateway_start(uv_loop_t *loop, const struct gateway_options *opt
         const struct authenticator_config authenticator = authenticator_config_of(gateway, options);
         gateway->authenticator = authenticator_open(&authenticator);
     }
+    gateway->breaker.client = gateway->client;
+    gateway->breaker.open_after_ms = options->fail_fast_after_ms;
     gateway->tracer = tracer_open(loop, "holdfast-gateway", options->address);
     gateway_apply_options(gateway, options);
     jobs_open(&gateway->jobs, &(struct jobs_owner){.loop = loop,

@@ -30,6 +30,7 @@ gateway_proto_dep = declare_dependency(link_with: gateway_proto_lib, sources: ga
 gateway_lib = static_library('gateway',
   'cluster_token.c', 'authenticator.c', 'event_time.c', 'gateway.c', 'jobs.c', 'json_needs.c', 'message_strings.c', 'methods.c', 'options.c', 'gateway_tls.c', 'refusals.c', 'reload.c', 'services.c',
   'shop_history.c', 'shop_lines.c', 'shop_orders.c', 'shop_stocks.c', 'shop_values.c', 'traces.c', 'caller_cache.c',
+  'health/circuit_breaker.c', 'health/outage.c',
   'services/goods_service.c',
   'services/inventory_changes.c', 'services/inventory_history.c', 'services/inventory_orders.c', 'services/inventory_service.c',
   'services/inventory_stocks.c', 'services/inventory_warehouses.c',

@@ -13,6 +13,9 @@
 #include "daemon/log_options.h"
 #include "daemon/trace_options.h"
 
+#define SECOND_MS UINT64_C(1000)
+#define MINUTE_MS (60 * SECOND_MS)
+
 enum option_name {
     OPTION_ADDRESS,
     OPTION_TLS,
@@ -25,6 +28,7 @@ enum option_name {
     OPTION_AUDIT_LOG,
     OPTION_ENDPOINTS,
     OPTION_LEADER_HINTS,
+    OPTION_FAIL_FAST_AFTER,
     OPTION_TLS_CA,
     OPTION_TLS_CERT,
     OPTION_TLS_KEY,
@@ -103,6 +107,17 @@ static const struct option_row rows[OPTION_COUNT] = {
          .default_text = "on",
          .help =
              "follow a node's hint to the leader's address. With off, connect only to --endpoints"},
+    [OPTION_FAIL_FAST_AFTER] =
+        {.name = "fail-fast-after",
+         .value = "TIME",
+         .kind = OPTION_MS,
+         .or_zero = true,
+         .low = 2 * SECOND_MS,
+         .high = 60 * MINUTE_MS,
+         .initial = 15 * SECOND_MS,
+         .default_text = "15s",
+         .help = "refuse calls immediately once the cluster has been unreachable for this long. "
+                 "Keep it above five election timeouts. With 0, calls always wait"},
     [OPTION_TLS_CA] = {.name = "tls-ca",
                        .value = "FILE",
                        .kind = OPTION_PATH,
@@ -212,6 +227,17 @@ static bool parse_choice(const struct raw_options *raw_options, int option, cons
     return *is_first || strcmp(text, second) == 0 ||
            error_set(error, "%s: invalid value '%s'. Use %s or %s", raw_options->where[option],
                      text, first, second);
+}
+
+/* Parses a numeric option. Uses its default if it is not set. */
+static bool parse_number(struct raw_options *raw_options, int option, uint64_t *number,
+                         struct error *error)
+{
+    char initial[32];
+    option_print_number(&rows[option], rows[option].initial, initial, sizeof initial);
+    raw_options_set_default(raw_options, option, initial, "default");
+    return option_number(&rows[option], raw_options->value[option], number, error) ||
+           error_wrap(error, "%s", raw_options->where[option]);
 }
 
 static bool parse_access(struct gateway_options *options, const struct raw_options *raw_options,
@@ -386,6 +412,7 @@ static bool parse_all(struct gateway_options *options, struct raw_options *raw_o
            parse_cluster_credentials(options, raw_options, error) &&
            parse_choice(raw_options, OPTION_LEADER_HINTS, "on", "off", &options->leader_hints,
                         error) &&
+           parse_number(raw_options, OPTION_FAIL_FAST_AFTER, &options->fail_fast_after_ms, error) &&
            parse_queue_options(&options->queues, raw_options, error);
 }
 

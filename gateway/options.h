@@ -28,8 +28,9 @@ struct gateway_options {
     char *tls_cert;               /* client certificate to present to the nodes, or NULL */
     char *tls_key;
     bool leader_hints;
-    char *token_file; /* file with the gateway's own access token, or NULL */
-    char *host_names; /* comma-separated host names to accept in HTTP requests */
+    uint64_t fail_fast_after_ms; /* 0 if calls always wait for the cluster */
+    char *token_file;            /* file with the gateway's own access token, or NULL */
+    char *host_names;            /* comma-separated host names to accept in HTTP requests */
     enum log_level log_level;
     char *log_file; /* NULL for stderr */
     char *trace_to; /* NULL if tracing is off */

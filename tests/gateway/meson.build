@@ -26,6 +26,7 @@ gateway_gate = ['broker_options', 'goods_service', 'inventory_service', 'json_ca
 foreach each : [
     ['broker_options', 10],
     ['door', 120],
+    ['fail_fast', 180],
     ['go_client', 120],
     ['goods_service', 30],
     ['inventory_service', 30],

@@ -1,0 +1,42 @@
+/*
+ * circuit_breaker.h - refuses calls immediately during a long outage of the cluster, so that they
+ * do not each wait for their deadline (--fail-fast-after).
+ *
+ * The breaker opens once the health probes have failed for long enough, and closes at the first
+ * response. A health probe has a short timeout, so it also fails if the cluster is only slow. While
+ * health probes fail, the breaker therefore sends its own probe, with the timeout of a call.
+ *
+ * The breaker applies only to RPC calls. Broker events are not refused: they wait for the cluster.
+ *
+ * Threads: event loop only.
+ */
+#ifndef GATEWAY_HEALTH_CIRCUIT_BREAKER_H
+#define GATEWAY_HEALTH_CIRCUIT_BREAKER_H
+
+#include "base/metrics_text.h"
+#include "health/outage.h"
+#include "rpc/server.h"
+
+/* The SKU that probes read. It does not have to exist. */
+#define PROBE_SKU "holdfast-gateway"
+
+/* Set the first two members and zero the others. It must outlive `client`. */
+struct circuit_breaker {
+    hf_client *client;
+    uint64_t open_after_ms; /* 0: the breaker never opens */
+    struct outage outage;
+    bool is_open;
+    uint64_t refused_calls;
+    /* The breaker's own probe, which ends on libholdfast's thread */
+    _Atomic bool is_probing;
+    _Atomic bool has_response;
+};
+
+/* Opens or closes the breaker after a health probe. */
+void circuit_breaker_update(struct circuit_breaker *breaker, hf_verdict verdict, uint64_t now_ms);
+/* Returns true if the call may proceed. Otherwise fails the call with UNAVAILABLE. */
+bool circuit_breaker_admit(struct circuit_breaker *breaker, struct rpc_call *call);
+void circuit_breaker_write_metrics(const struct circuit_breaker *breaker,
+                                   struct metrics_text *text);
+
+#endif
