@@ -5,7 +5,7 @@
  *
  * gateway_stop goes through these steps:
  * 1. Drain the calls in progress, then close the server.
- * 2. Wait until no job is left and the broker threads have exited.
+ * 2. Wait until no job is left and the threads of the broker and the expiry check have exited.
  * 3. Close the client and the event-loop handles, then call `stopped`.
  */
 #include "gateway.h"
@@ -25,6 +25,7 @@
 #include "daemon/log_file.h"
 #include "daemon/process_metrics.h"
 #include "daemon/server_certificate.h"
+#include "expiry/checker.h"
 #include "gateway_tls.h"
 #include "health/circuit_breaker.h"
 #include "jobs.h"
@@ -48,6 +49,8 @@ struct gateway {
     struct authenticator *authenticator; /* NULL if access control is off */
     struct jobs jobs;
     struct queues *queues; /* NULL if there is no broker, or its threads have exited */
+    struct order_service *order_service;   /* NULL if holds are not checked */
+    struct expiry_checker *expiry_checker; /* NULL likewise, or if its threads have exited */
     struct job_method *methods;
     struct call_times *call_times;
     struct tracer *tracer;
@@ -237,6 +240,9 @@ static void make_metrics(void *context, struct buffer *out)
     if (gateway->queues != NULL) {
         queues_write_metrics(gateway->queues, &text);
     }
+    if (gateway->expiry_checker != NULL) {
+        expiry_checker_write_metrics(gateway->expiry_checker, &text);
+    }
     metrics_text_end(&text);
 }
 
@@ -253,6 +259,7 @@ static void free_gateway(struct gateway *gateway)
     if (gateway->tracer != NULL) {
         tracer_free(gateway->tracer);
     }
+    order_service_free(gateway->order_service);
     tls_context_free(gateway->tls);
     free(gateway->methods);
     free(gateway);
@@ -285,7 +292,7 @@ static void finish_stop_if_idle(void *context)
 {
     struct gateway *gateway = context;
     if (gateway->state != GATEWAY_CLOSING || !gateway->server_closed || gateway->jobs.count > 0 ||
-        gateway->queues != NULL ||
+        gateway->queues != NULL || gateway->expiry_checker != NULL ||
         (gateway->authenticator != NULL && !authenticator_is_idle(gateway->authenticator))) {
         return;
     }
@@ -315,6 +322,13 @@ static void on_queues_stopped(void *context)
 {
     struct gateway *gateway = context;
     gateway->queues = NULL;
+    finish_stop_if_idle(gateway);
+}
+
+static void on_expiry_checker_stopped(void *context)
+{
+    struct gateway *gateway = context;
+    gateway->expiry_checker = NULL;
     finish_stop_if_idle(gateway);
 }
 
@@ -349,6 +363,9 @@ void gateway_stop(struct gateway *gateway, void (*stopped)(void *context), void 
     gateway->state = GATEWAY_DRAINING;
     if (gateway->queues != NULL) {
         queues_stop(gateway->queues);
+    }
+    if (gateway->expiry_checker != NULL) {
+        expiry_checker_stop(gateway->expiry_checker);
     }
     uv_timer_start(&gateway->timer, on_drain_timeout, GATEWAY_DRAIN_MS, 0);
     rpc_server_drain(gateway->server, on_drained, gateway);
@@ -413,6 +430,29 @@ static struct authenticator_config authenticator_config_of(struct gateway *gatew
     };
 }
 
+/* Leaves *service NULL if holds are not checked. */
+static bool open_order_service(const struct gateway_options *options,
+                               struct order_service **service, struct error *error)
+{
+    if (options->expiry.url == NULL) {
+        return true;
+    }
+    *service = order_service_open(&options->expiry, error);
+    return *service != NULL;
+}
+
+static void start_expiry_checker(struct gateway *gateway, const struct gateway_options *options)
+{
+    gateway->expiry_checker = expiry_checker_start(&(struct expiry_checker_config){
+        .loop = gateway->loop,
+        .options = &options->expiry,
+        .service = gateway->order_service,
+        .client = gateway->client,
+        .stopped = on_expiry_checker_stopped,
+        .context = gateway,
+    });
+}
+
 bool gateway_check(const struct gateway_options *options, struct error *error)
 {
     struct tls_context *tls = NULL;
@@ -420,7 +460,10 @@ bool gateway_check(const struct gateway_options *options, struct error *error)
     hf_client_close(client);
     bool tls_ok = client != NULL && gateway_tls_open(options, &tls, error);
     tls_context_free(tls);
-    return tls_ok && authenticator_check(options->client_tokens, options->audit_log, error) &&
+    struct order_service *service = NULL;
+    bool service_ok = tls_ok && open_order_service(options, &service, error);
+    order_service_free(service);
+    return service_ok && authenticator_check(options->client_tokens, options->audit_log, error) &&
            listening_check(options->address, error) &&
            (options->log_file == NULL || log_file_check(options->log_file, error));
 }
@@ -449,6 +492,7 @@ struct gateway *gateway_start(uv_loop_t *loop, const struct gateway_options *opt
     gateway->loop = loop;
     gateway->started_ms = wall_ms();
     if (gateway_tls_open(options, &gateway->tls, error) &&
+        open_order_service(options, &gateway->order_service, error) &&
         authenticator_check(options->client_tokens, options->audit_log, error)) {
         gateway->client = cluster_client_open(options, error);
     }
@@ -490,6 +534,9 @@ struct gateway *gateway_start(uv_loop_t *loop, const struct gateway_options *opt
     if (options->queues.broker != NULL) {
         gateway->queues =
             queues_start(loop, &options->queues, gateway->client, on_queues_stopped, gateway);
+    }
+    if (gateway->order_service != NULL) {
+        start_expiry_checker(gateway, options);
     }
     return gateway;
 }

@@ -16,6 +16,7 @@
 #include "daemon/option_report.h"
 #include "daemon/process.h"
 #include "daemon/service_manager.h"
+#include "expiry/checker.h"
 #include "gateway.h"
 
 struct daemon {
@@ -124,7 +125,8 @@ int main(int argc, char **argv)
     }
     signal(SIGPIPE, SIG_IGN);
     setenv("UV_THREADPOOL_SIZE", GATEWAY_THREADS, 0);
-    process_allow_descriptors(LIMIT_CONNECTIONS + GATEWAY_OWN_DESCRIPTORS);
+    process_allow_descriptors(LIMIT_CONNECTIONS + GATEWAY_OWN_DESCRIPTORS +
+                              options.expiry.concurrency * EXPIRY_DESCRIPTORS_PER_THREAD);
     run(&options, argc, argv);
     log_file_flush();
     gateway_options_free(&options);

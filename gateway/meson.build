@@ -30,6 +30,7 @@ gateway_proto_dep = declare_dependency(link_with: gateway_proto_lib, sources: ga
 gateway_lib = static_library('gateway',
   'cluster_token.c', 'authenticator.c', 'event_time.c', 'gateway.c', 'jobs.c', 'json_needs.c', 'message_strings.c', 'methods.c', 'options.c', 'gateway_tls.c', 'refusals.c', 'reload.c', 'services.c',
   'shop_history.c', 'shop_lines.c', 'shop_orders.c', 'shop_stocks.c', 'shop_values.c', 'traces.c', 'caller_cache.c',
+  'expiry/check.c', 'expiry/checker.c', 'expiry/messages.c', 'expiry/order_service.c', 'expiry/schedule.c',
   'health/circuit_breaker.c', 'health/outage.c',
   'services/goods_service.c',
   'services/inventory_changes.c', 'services/inventory_history.c', 'services/inventory_orders.c', 'services/inventory_service.c',
@@ -41,7 +42,7 @@ gateway_lib = static_library('gateway',
   'queue/rocketmq/rocketmq.c', 'queue/rocketmq/rocketmq_group.c', 'queue/rocketmq/rocketmq_link.c', 'queue/rocketmq/rocketmq_message.c', 'queue/rocketmq/rocketmq_publish.c', 'queue/rocketmq/rocketmq_route.c',
   'queue/rocketmq/rocketmq_topics.c',
   include_directories: '.',
-  dependencies: [base_dep, daemon_dep, trace_dep, client_dep, rpc_server_dep, rpc_json_dep, gateway_proto_dep, tls_dep, tls_token_dep, uv, jansson, rabbitmq, rdkafka, zlib, openssl])
+  dependencies: [base_dep, daemon_dep, libcurl_dep, trace_dep, client_dep, rpc_server_dep, rpc_json_dep, gateway_proto_dep, tls_dep, tls_token_dep, uv, jansson, rabbitmq, rdkafka, zlib, openssl])
 gateway_dep = declare_dependency(link_with: gateway_lib, include_directories: '.',
   dependencies: [base_dep, daemon_dep, trace_dep, client_dep, rpc_server_dep, gateway_proto_dep, tls_dep, tls_token_dep, uv, jansson, rabbitmq, rdkafka, zlib, openssl, threads])
 gateway_main = files('main.c')

@@ -12,9 +12,13 @@
 #include "daemon/host_names.h"
 #include "daemon/log_options.h"
 #include "daemon/trace_options.h"
+#include "expiry/order_service.h"
 
 #define SECOND_MS UINT64_C(1000)
 #define MINUTE_MS (60 * SECOND_MS)
+/* The ledger counts an order's automatic extensions by their request ids (expiry/check.c). Together
+ * they must therefore fit into the lowest value of the setting request_retention. */
+#define MAX_AUTOMATIC_EXTENSION_MS (120 * MINUTE_MS)
 
 enum option_name {
     OPTION_ADDRESS,
@@ -42,6 +46,15 @@ enum option_name {
     OPTION_EVENTS_FROM,
     OPTION_PUBLISH_TO,
     OPTION_PUBLISH_FORMAT,
+    OPTION_EXPIRY_URL,
+    OPTION_EXPIRY_CA,
+    OPTION_EXPIRY_TOKEN_FILE,
+    OPTION_EXPIRY_PREFIX,
+    OPTION_EXPIRY_AHEAD,
+    OPTION_EXPIRY_TIMEOUT,
+    OPTION_EXPIRY_EXTENSION,
+    OPTION_EXPIRY_EXTENSIONS,
+    OPTION_EXPIRY_CONCURRENCY,
     OPTION_LOG_LEVEL,
     OPTION_LOG_FILE,
     OPTION_TRACE_TO,
@@ -184,6 +197,66 @@ static const struct option_row rows[OPTION_COUNT] = {
                                .value = "FORMAT",
                                .default_text = "json",
                                .help = "format of published messages: json or cloudevents"},
+    [OPTION_EXPIRY_URL] = {.name = "expiry-check-url",
+                           .value = "URL",
+                           .default_text = "none",
+                           .help = "before a hold expires, ask the order service at this URL "
+                                   "whether to confirm, deduct, extend or release it"},
+    [OPTION_EXPIRY_CA] = {.name = "expiry-check-ca",
+                          .value = "FILE",
+                          .kind = OPTION_PATH,
+                          .default_text = "the system trust store",
+                          .help =
+                              "CA for verifying the order service's certificate, with https://"},
+    [OPTION_EXPIRY_TOKEN_FILE] =
+        {.name = "expiry-check-token-file",
+         .value = "FILE",
+         .kind = OPTION_PATH,
+         .help = "file with a bearer token for the order service. Reloaded when it changes"},
+    [OPTION_EXPIRY_PREFIX] = {.name = "expiry-check-prefix",
+                              .value = "TEXT",
+                              .default_text = "all orders",
+                              .help = "check only the orders whose id begins with this text"},
+    [OPTION_EXPIRY_AHEAD] = {.name = "expiry-check-ahead",
+                             .value = "TIME",
+                             .kind = OPTION_MS,
+                             .low = 10 * SECOND_MS,
+                             .high = 30 * MINUTE_MS,
+                             .initial = MINUTE_MS,
+                             .default_text = "1m",
+                             .help = "ask up to this long before a hold expires"},
+    [OPTION_EXPIRY_TIMEOUT] = {.name = "expiry-check-timeout",
+                               .value = "TIME",
+                               .kind = OPTION_MS,
+                               .low = 100,
+                               .high = MINUTE_MS,
+                               .initial = 5 * SECOND_MS,
+                               .default_text = "5s",
+                               .help = "maximum wait for the order service's answer"},
+    [OPTION_EXPIRY_EXTENSION] = {.name = "expiry-check-extend-by",
+                                 .value = "TIME",
+                                 .kind = OPTION_MS,
+                                 .low = 20 * SECOND_MS,
+                                 .high = MAX_AUTOMATIC_EXTENSION_MS,
+                                 .initial = 5 * MINUTE_MS,
+                                 .default_text = "5m",
+                                 .help = "TTL of an extension, unless the answer has one"},
+    [OPTION_EXPIRY_EXTENSIONS] =
+        {.name = "expiry-check-extensions",
+         .value = "N",
+         .kind = OPTION_NUMBER,
+         .or_zero = true,
+         .low = 1,
+         .high = 10,
+         .initial = 3,
+         .help = "how many times one order is extended for lack of a valid answer"},
+    [OPTION_EXPIRY_CONCURRENCY] = {.name = "expiry-check-concurrency",
+                                   .value = "N",
+                                   .kind = OPTION_NUMBER,
+                                   .low = 1,
+                                   .high = 256,
+                                   .initial = 16,
+                                   .help = "maximum number of questions in flight"},
     [OPTION_LOG_LEVEL] = LOG_LEVEL_OPTION_ROW,
     [OPTION_LOG_FILE] = LOG_FILE_OPTION_ROW,
     [OPTION_TRACE_TO] = TRACE_TO_OPTION_ROW,
@@ -395,6 +468,53 @@ static bool parse_queue_options(struct queue_options *queues, struct raw_options
            event_rows_read(&queues->events, raw_options->value[OPTION_EVENTS], error);
 }
 
+static bool check_expiry_url(const struct expiry_options *expiry,
+                             const struct raw_options *raw_options, struct error *error)
+{
+    if (!order_service_check_url(expiry->url, error)) {
+        return error_wrap(error, "%s", raw_options->where[OPTION_EXPIRY_URL]);
+    }
+    return expiry->ca == NULL || order_service_url_has_tls(expiry->url) ||
+           error_set(error, "%s requires --expiry-check-url https://...",
+                     raw_options->where[OPTION_EXPIRY_CA]);
+}
+
+static bool check_extensions(const struct expiry_options *expiry, struct error *error)
+{
+    if (expiry->extension_ms < 2 * expiry->ahead_ms) {
+        return error_set(error, "an extended hold would be due again too soon. Set "
+                                "--expiry-check-extend-by to at least twice --expiry-check-ahead");
+    }
+    return expiry->extensions * expiry->extension_ms <= MAX_AUTOMATIC_EXTENSION_MS ||
+           error_set(error, "the automatic extensions add up to more than 2 hours. Lower "
+                            "--expiry-check-extensions or --expiry-check-extend-by");
+}
+
+static bool parse_expiry_options(struct expiry_options *expiry, struct raw_options *raw_options,
+                                 struct error *error)
+{
+    expiry->url = raw_options_copy(raw_options, OPTION_EXPIRY_URL);
+    if (expiry->url == NULL) {
+        for (int option = OPTION_EXPIRY_CA; option <= OPTION_EXPIRY_CONCURRENCY; option++) {
+            if (raw_options->value[option] != NULL) {
+                return error_set(error, "%s requires --expiry-check-url",
+                                 raw_options->where[option]);
+            }
+        }
+        return true;
+    }
+    expiry->ca = raw_options_copy(raw_options, OPTION_EXPIRY_CA);
+    expiry->token_file = raw_options_copy(raw_options, OPTION_EXPIRY_TOKEN_FILE);
+    expiry->prefix = raw_options_copy(raw_options, OPTION_EXPIRY_PREFIX);
+    return check_expiry_url(expiry, raw_options, error) &&
+           parse_number(raw_options, OPTION_EXPIRY_AHEAD, &expiry->ahead_ms, error) &&
+           parse_number(raw_options, OPTION_EXPIRY_TIMEOUT, &expiry->timeout_ms, error) &&
+           parse_number(raw_options, OPTION_EXPIRY_EXTENSION, &expiry->extension_ms, error) &&
+           parse_number(raw_options, OPTION_EXPIRY_EXTENSIONS, &expiry->extensions, error) &&
+           parse_number(raw_options, OPTION_EXPIRY_CONCURRENCY, &expiry->concurrency, error) &&
+           check_extensions(expiry, error);
+}
+
 static bool parse_all(struct gateway_options *options, struct raw_options *raw_options,
                       struct error *error)
 {
@@ -413,6 +533,7 @@ static bool parse_all(struct gateway_options *options, struct raw_options *raw_o
            parse_choice(raw_options, OPTION_LEADER_HINTS, "on", "off", &options->leader_hints,
                         error) &&
            parse_number(raw_options, OPTION_FAIL_FAST_AFTER, &options->fail_fast_after_ms, error) &&
+           parse_expiry_options(&options->expiry, raw_options, error) &&
            parse_queue_options(&options->queues, raw_options, error);
 }
 
@@ -452,6 +573,10 @@ void gateway_options_free(struct gateway_options *options)
     free(options->queues.events_queue);
     free(options->queues.dead_letter_queue);
     free(options->queues.position_queue);
+    free(options->expiry.url);
+    free(options->expiry.ca);
+    free(options->expiry.token_file);
+    free(options->expiry.prefix);
     event_rows_free(&options->queues.events);
     *options = (struct gateway_options){0};
 }

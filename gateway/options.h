@@ -4,6 +4,7 @@
 
 #include "daemon/log.h"
 #include "daemon/option_sources.h"
+#include "expiry/options.h"
 #include "queue/queues.h"
 
 /* TLS mode for incoming connections. */
@@ -36,6 +37,7 @@ struct gateway_options {
     char *trace_to; /* NULL if tracing is off */
     double trace_sample;
     struct queue_options queues;
+    struct expiry_options expiry;
     struct option_warnings warnings;
     struct raw_options raw_options; /* the raw value and the source of each option */
 };

@@ -52,7 +52,7 @@ gateway:
   tlsSecret: "" # tls.crt and tls.key. Setting it makes the gateway require TLS from its clients.
   options: {} # of holdfast-gateway(8)
   envSecret: "" # environment variables, such as HOLDFAST_GATEWAY_BROKER_URL
-  filesSecret: "" # mounted at /etc/holdfast/files, for options such as events
+  filesSecret: "" # mounted at /etc/holdfast/files, for options such as events and expiry-check-token-file
   resources:
     requests: {cpu: 250m, memory: 128Mi}
     limits: {memory: 1Gi}

@@ -19,13 +19,15 @@ list_calls = executable('list-calls', 'list_calls.c', dependencies: [gateway_dep
 # These install and start a real broker. They run only in the full suite, one at a time.
 real_brokers = ['kafka', 'queues', 'rabbitmq4', 'rocketmq']
 # The gate runs these. All others are in the suite 'full'.
-gateway_gate = ['broker_options', 'goods_service', 'inventory_service', 'json_calls', 'product_service', 'shelf_service', 'stock_service',
+gateway_gate = ['broker_options', 'expiry_check', 'goods_service', 'inventory_service', 'json_calls', 'product_service', 'shelf_service', 'stock_service',
   'warehouse_events']
 
 # name, seconds
 foreach each : [
     ['broker_options', 10],
     ['door', 120],
+    ['expiry_check', 180],
+    ['expiry_faults', 240],
     ['fail_fast', 180],
     ['go_client', 120],
     ['goods_service', 30],
@@ -56,7 +58,7 @@ foreach each : [
       + (each[0] in real_brokers ? ['servers'] : []) + (each[0] in gateway_gate ? [] : ['full']),
     is_parallel: each[0] not in real_brokers,
     env: each[0] in gateway_gate ? gate_environment : integration_environment,
-    depends: [gateway, list_calls, holdfastd, holdfast, integration_stubs, gateway_stubs],
+    depends: [gateway, list_calls, clock_offset, holdfastd, holdfast, integration_stubs, gateway_stubs],
     timeout: each[1])
 endforeach
 

@@ -148,7 +148,7 @@ class Events(QueueCase):
         wait_until(lambda: expected.items() <= figures().items(), lambda: f"{figures()} should have {expected}")
         self.assertEqual(figures()['holdfast_call_duration_seconds_count{method="inventory.InventoryService/InvDetail",status="OK"}'], 1)
         manual = (harness.SOURCES / "docs" / "reference" / "metrics.md").read_text()
-        self.assertEqual(set(re.findall(r"holdfast_gateway_[a-z_]+", manual)), {re.sub("{.*", "", name) for name in figures() if "_gateway_" in name})
+        self.assertEqual(set(re.findall(r"holdfast_gateway_(?!expiry_)[a-z_]+", manual)), {re.sub("{.*", "", name) for name in figures() if "_gateway_" in name})
 
     def test_a_cancellation_may_overtake(self):
         product = self.new_stock(10)

@@ -1,0 +1,234 @@
+/*
+ * check.c - implements check.h.
+ *
+ * An answer applies to the order as it was in the question. The order is therefore read again
+ * before each command, and the answer is discarded if anything differs. If the hold is still due, a
+ * later scan asks again.
+ *
+ * The ledger counts the automatic extensions, so the limit holds across restarts and gateways.
+ * Extension number N of an order has a fixed request id, and is sent as an atomic batch because the
+ * ledger stores the result of every batch. A replayed result means that this number is used up.
+ */
+#include "expiry/check.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <time.h>
+
+#include "base/hash.h"
+#include "daemon/log.h"
+#include "expiry/messages.h"
+
+#define REASON "EXPIRY_CHECK" /* in the history */
+
+static const hf_call_options call_options = {.timeout_ms = EXPIRY_LEDGER_TIMEOUT_MS};
+
+/* The command and the outcome for each action. */
+static const struct {
+    hf_command_kind kind;
+    enum expiry_outcome outcome;
+} actions[EXPIRY_ACTION_COUNT] = {
+    [EXPIRY_CONFIRM] = {HF_CONFIRM, OUTCOME_CONFIRMED},
+    [EXPIRY_DEDUCT] = {HF_DEDUCT, OUTCOME_DEDUCTED},
+    [EXPIRY_EXTEND] = {HF_EXTEND, OUTCOME_EXTENDED},
+    [EXPIRY_RELEASE] = {HF_RELEASE, OUTCOME_RELEASED},
+};
+
+struct check {
+    const struct expiry_worker *worker;
+    const hf_order *order; /* as in the question */
+    struct error problem;  /* why no answer was applied */
+};
+
+int64_t expiry_now_ms(void)
+{
+    struct timespec now = {0};
+    (void)clock_gettime(CLOCK_REALTIME, &now); /* cannot fail */
+    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+static bool is_temporary(hf_verdict verdict)
+{
+    return verdict == HF_UNREACHABLE || verdict == HF_OUTCOME_UNKNOWN || verdict == HF_OVERLOADED;
+}
+
+/* ---- reading the order ---- */
+
+static bool is_same_hold(const hf_order *a, const hf_order *b)
+{
+    bool is_same = a->state == b->state && a->created_at_ms == b->created_at_ms &&
+                   a->expires_at_ms == b->expires_at_ms && a->line_count == b->line_count;
+    for (size_t i = 0; is_same && i < a->line_count; i++) {
+        is_same = strcmp(a->lines[i].sku, b->lines[i].sku) == 0 &&
+                  a->lines[i].warehouse == b->lines[i].warehouse &&
+                  a->lines[i].reserved == b->lines[i].reserved &&
+                  a->lines[i].open == b->lines[i].open;
+    }
+    return is_same;
+}
+
+/* Returns the outcome of a check that cannot continue with the order that it has just read. */
+static enum expiry_outcome outcome_of_read(const hf_order *order)
+{
+    if (is_temporary(order->verdict)) {
+        return OUTCOME_INTERRUPTED;
+    }
+    bool has_expired = order->verdict == HF_OK && order->state == HF_STATE_EXPIRED;
+    return has_expired ? OUTCOME_MISSED : OUTCOME_CHANGED;
+}
+
+/* Returns true if the order is still as in the question. Otherwise sets *outcome. */
+static bool verify_unchanged(const struct check *check, enum expiry_outcome *outcome)
+{
+    hf_order *now = NULL;
+    hf_verdict verdict =
+        hf_get_order(check->worker->client, check->order->order_id, &call_options, &now);
+    bool is_unchanged = verdict == HF_OK && is_same_hold(check->order, now);
+    if (!is_unchanged) {
+        *outcome = outcome_of_read(now);
+    }
+    hf_free(now);
+    return is_unchanged;
+}
+
+/* ---- automatic extensions ---- */
+
+/* Sends automatic extension `number`. The caller frees the results. */
+static hf_results *send_extension(const struct check *check, uint64_t number)
+{
+    const hf_order *order = check->order;
+    char created[32];
+    char request_id[80];
+    /* The creation time distinguishes orders that reuse an id. */
+    snprintf(created, sizeof created, "%" PRId64, order->created_at_ms);
+    struct hash128 hash =
+        hash128_of_pair(bytes_of_string(order->order_id), bytes_of_string(created));
+    snprintf(request_id, sizeof request_id, "expiry-check-%016" PRIx64 "%016" PRIx64 "-%" PRIu64,
+             hash.high, hash.low, number);
+
+    hf_request request = HF_REQUEST(HF_EXTEND);
+    request.command.order_id = order->order_id;
+    request.command.ttl_ms = (int64_t)check->worker->options->extension_ms;
+    hf_results *results = NULL;
+    hf_verdict verdict = hf_execute_atomic(check->worker->client, &request, 1, request_id,
+                                           HF_UNDATED, &call_options, &results);
+    (void)verdict; /* it is also in the results */
+    return results;
+}
+
+/* Extends the hold with the lowest number that is not used up. Another gateway may have used a
+ * number for this very expiry. It has then changed the order, so the next number stays unused. */
+static enum expiry_outcome extend_automatically(struct check *check)
+{
+    enum expiry_outcome outcome = OUTCOME_GIVEN_UP;
+    uint64_t limit = check->worker->options->extensions;
+    for (uint64_t number = 1; verify_unchanged(check, &outcome) && number <= limit; number++) {
+        hf_results *results = send_extension(check, number);
+        hf_verdict verdict = results->verdict;
+        bool is_used_up = verdict == HF_IDEMPOTENCY_MISMATCH || results->items[0].replayed;
+        hf_free(results);
+        if (is_temporary(verdict)) {
+            return OUTCOME_INTERRUPTED;
+        }
+        if (!is_used_up && verdict == HF_OK) {
+            return OUTCOME_AUTO_EXTENDED;
+        }
+        if (!is_used_up) {
+            error_wrap(&check->problem, "Extend was refused with %s", hf_verdict_name(verdict));
+            return verify_unchanged(check, &outcome) ? OUTCOME_GIVEN_UP : outcome;
+        }
+    }
+    return outcome;
+}
+
+/* ---- the question and its answer ---- */
+
+static bool ask(struct check *check, struct expiry_answer *answer)
+{
+    const struct expiry_worker *worker = check->worker;
+    int64_t timeout_ms = expiry_time_to_ask_ms(worker->schedule, check->order, expiry_now_ms());
+    if (timeout_ms <= 0) {
+        return error_set(&check->problem, "no time was left to ask the order service");
+    }
+    if (timeout_ms > (int64_t)worker->options->timeout_ms) {
+        timeout_ms = (int64_t)worker->options->timeout_ms;
+    }
+    struct buffer question = {0};
+    struct buffer body = {0};
+    expiry_question_write(&question, check->order);
+    bool ok =
+        order_service_ask(worker->connection, buffer_bytes(&question), timeout_ms, &body,
+                          &check->problem) &&
+        expiry_answer_parse(buffer_bytes(&body), check->order->order_id, answer, &check->problem);
+    buffer_free(&question);
+    buffer_free(&body);
+    return ok;
+}
+
+/* A hold is extended well past its window. Otherwise it would be due again immediately. */
+static int64_t extension_ttl_ms(const struct expiry_options *options, int64_t requested_ms)
+{
+    int64_t shortest_ms = 2 * (int64_t)options->ahead_ms;
+    if (requested_ms == 0) {
+        return (int64_t)options->extension_ms;
+    }
+    return requested_ms > shortest_ms ? requested_ms : shortest_ms;
+}
+
+static enum expiry_outcome apply(struct check *check, const struct expiry_answer *answer)
+{
+    enum expiry_outcome outcome = OUTCOME_LEFT_TO_EXPIRE;
+    if (answer->action == EXPIRY_EXPIRE || !verify_unchanged(check, &outcome)) {
+        return outcome;
+    }
+    hf_command command = {
+        .kind = actions[answer->action].kind, .order_id = check->order->order_id, .reason = REASON};
+    if (answer->action == EXPIRY_EXTEND) {
+        command.ttl_ms = extension_ttl_ms(check->worker->options, answer->ttl_ms);
+    }
+    hf_result *result = NULL;
+    hf_verdict verdict = hf_call(check->worker->client, &command, &call_options, &result);
+    error_set(&check->problem, "the answer's action was refused with %s: %s",
+              hf_verdict_name(verdict), result->message);
+    hf_free(result);
+    if (verdict == HF_OK) {
+        return actions[answer->action].outcome;
+    }
+    return is_temporary(verdict) ? OUTCOME_INTERRUPTED : extend_automatically(check);
+}
+
+static enum expiry_outcome check_due_hold(struct check *check)
+{
+    struct expiry_answer answer = {0};
+    if (ask(check, &answer)) {
+        return apply(check, &answer);
+    }
+    /* A question that the gateway itself has cancelled must not use up an extension. */
+    return order_service_is_cancelled(check->worker->service) ? OUTCOME_INTERRUPTED
+                                                              : extend_automatically(check);
+}
+
+static void log_outcome(const char *order_id, enum expiry_outcome outcome, const char *reason)
+{
+    static const char *const warnings[OUTCOME_COUNT] = {
+        [OUTCOME_AUTO_EXTENDED] = "extended the hold automatically",
+        [OUTCOME_GIVEN_UP] = "the hold will expire, because it cannot be extended again",
+        [OUTCOME_MISSED] = "the hold expired before its check had finished",
+    };
+    if (warnings[outcome] != NULL) {
+        log_warning("expiry_check", LOG_TEXT("message", warnings[outcome]),
+                    LOG_TEXT("order", order_id), LOG_TEXT("reason", reason));
+    }
+}
+
+enum expiry_outcome expiry_check(const struct expiry_worker *worker, const char *order_id)
+{
+    hf_order *order = NULL;
+    hf_verdict verdict = hf_get_order(worker->client, order_id, &call_options, &order);
+    struct check check = {.worker = worker, .order = order};
+    bool is_due = verdict == HF_OK && expiry_is_due(worker->schedule, order, expiry_now_ms());
+    enum expiry_outcome outcome = is_due ? check_due_hold(&check) : outcome_of_read(order);
+    log_outcome(order_id, outcome, check.problem.text);
+    hf_free(order);
+    return outcome;
+}

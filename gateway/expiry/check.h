@@ -1,0 +1,45 @@
+/* check.h - checks one hold: asks the order service, and does what the answer says. */
+#ifndef GATEWAY_EXPIRY_CHECK_H
+#define GATEWAY_EXPIRY_CHECK_H
+
+#include <holdfast/holdfast.h>
+
+#include "expiry/order_service.h"
+#include "expiry/schedule.h"
+
+/* Timeout of each call to the cluster. It covers a failover. */
+#define EXPIRY_LEDGER_TIMEOUT_MS 5000
+
+enum expiry_outcome {
+    /* The answer was applied. */
+    OUTCOME_CONFIRMED,
+    OUTCOME_DEDUCTED,
+    OUTCOME_EXTENDED,
+    OUTCOME_RELEASED,
+    OUTCOME_LEFT_TO_EXPIRE,
+    /* There was no valid answer, or the ledger refused its action. */
+    OUTCOME_AUTO_EXTENDED,
+    OUTCOME_GIVEN_UP, /* no automatic extension is possible */
+    /* The check did not finish. */
+    OUTCOME_CHANGED,     /* the order was changed meanwhile */
+    OUTCOME_MISSED,      /* the hold expired meanwhile */
+    OUTCOME_INTERRUPTED, /* the cluster did not respond, or the gateway is stopping */
+    OUTCOME_COUNT
+};
+
+/* What a thread needs to check holds. */
+struct expiry_worker {
+    const struct expiry_options *options;
+    const struct expiry_schedule *schedule;
+    hf_client *client;
+    const struct order_service *service;
+    struct order_service_connection *connection;
+};
+
+/* Returns the wall clock as Unix time. Expiry times are compared with it. */
+int64_t expiry_now_ms(void);
+
+/* Checks the hold, and blocks meanwhile. Logs a warning if the outcome needs attention. */
+enum expiry_outcome expiry_check(const struct expiry_worker *worker, const char *order_id);
+
+#endif

@@ -1,0 +1,30 @@
+/* messages.h - the JSON question to the order service, and its answer. */
+#ifndef GATEWAY_EXPIRY_MESSAGES_H
+#define GATEWAY_EXPIRY_MESSAGES_H
+
+#include <holdfast/holdfast.h>
+
+#include "base/bytes.h"
+#include "base/error.h"
+
+enum expiry_action {
+    EXPIRY_CONFIRM,
+    EXPIRY_DEDUCT,
+    EXPIRY_EXTEND,
+    EXPIRY_RELEASE,
+    EXPIRY_EXPIRE, /* leave the hold alone */
+    EXPIRY_ACTION_COUNT
+};
+
+struct expiry_answer {
+    enum expiry_action action;
+    int64_t ttl_ms; /* with EXPIRY_EXTEND; 0 if the answer has none */
+};
+
+/* Appends the question about this order. */
+void expiry_question_write(struct buffer *out, const hf_order *order);
+/* Parses the answer about `order_id`. Returns false and sets `error` if it is invalid. */
+bool expiry_answer_parse(struct bytes body, const char *order_id, struct expiry_answer *answer,
+                         struct error *error);
+
+#endif
