@@ -259,6 +259,18 @@ groups:
           summary: "{{ $labels.instance }} is rejecting calls because it is overloaded"
           description: "The load exceeds the node's capacity, or its disk is nearly full. Clients back off and retry."
 
+      # Only statuses that a server causes. Refused commands, invalid requests and overload do not count.
+      - alert: HoldfastErrorRate
+        expr: >-
+          (sum by (job) (rate(holdfast_call_duration_seconds_count{
+          status=~"UNAVAILABLE|UNKNOWN|INTERNAL|DEADLINE_EXCEEDED|DATA_LOSS"}[5m])) > 0.05)
+          / sum by (job) (rate(holdfast_call_duration_seconds_count[5m])) > 0.05
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the calls to {{ $labels.job }} fail"
+          description: "The dashboard shows the statuses and instances. Run holdfast cluster status, and read the logs."
+
       - alert: HoldfastSlow
         expr: >-
           histogram_quantile(0.99, sum by (job, le) (rate(
@@ -330,6 +342,16 @@ groups:
           description: >-
             The events were not applied, so stock levels may differ from what their sender expects. They are in the
             queue holdfast.unreadable, each with the reason.
+
+      - alert: HoldfastExpiryChecksFail
+        expr: >-
+          sum by (job) (rate(holdfast_gateway_expiry_checks_total{outcome=~"auto_extended|given_up|missed"}[5m])) > 0
+          or min by (job) (holdfast_gateway_expiry_scan_failing) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "holds are about to expire without an answer from the order service"
+          description: "Paid orders may lose their stock. The log events expiry_check and expiry_scan have the cause."
 
       # ---- backups and the archive ----
       - alert: HoldfastArchiverDown

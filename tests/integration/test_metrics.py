@@ -196,6 +196,7 @@ class Alerts(harness.TestCase):
     def look_at_the_dashboard(self, page):
         """Every figure that it shows is there, and Prometheus understands what is asked. Of gateways the manual tells, which their tests see to."""
         there = families(page) | set(METRIC.findall(manual_section("reference/metrics.md", "Gateway metrics")))
+        there |= set(METRIC.findall(manual_section("reference/metrics.md", "Archiver metrics")))
         dashboard = json.loads((MONITORING / "dashboard.json").read_text())
         asked = [target["expr"] for panel in dashboard["panels"] for target in panel.get("targets", [])]
         self.assertGreater(len(asked), 20)

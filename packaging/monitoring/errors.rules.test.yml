@@ -1,0 +1,41 @@
+# promtool test rules errors.rules.test.yml: the alerts on failed calls and failed expiry checks.
+rule_files:
+  - holdfast.rules.yml
+
+evaluation_interval: 1m
+
+tests:
+  - name: only a lasting share of server errors counts
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_call_duration_seconds_count{job="six-percent", status="OK"}', values: "0+940x30"}
+      - {series: 'holdfast_call_duration_seconds_count{job="six-percent", status="UNAVAILABLE"}', values: "0+60x30"}
+      - {series: 'holdfast_call_duration_seconds_count{job="four-percent", status="OK"}', values: "0+960x30"}
+      - {series: 'holdfast_call_duration_seconds_count{job="four-percent", status="UNKNOWN"}', values: "0+40x30"}
+      - {series: 'holdfast_call_duration_seconds_count{job="client-errors", status="OK"}', values: "0+100x30"}
+      - {series: 'holdfast_call_duration_seconds_count{job="client-errors", status="NOT_FOUND"}', values: "0+900x30"}
+      - {series: 'holdfast_call_duration_seconds_count{job="nearly-idle", status="OK"}', values: "0+1x30"}
+      - {series: 'holdfast_call_duration_seconds_count{job="nearly-idle", status="UNAVAILABLE"}', values: "0+1x30"}
+      - {series: 'holdfast_call_duration_seconds_count{job="failover", status="OK"}', values: "0+100x30"}
+      - {series: 'holdfast_call_duration_seconds_count{job="failover", status="UNAVAILABLE"}', values: "0x26 5000x3"}
+    promql_expr_test:
+      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing"})'
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="HoldfastErrorRate", job="six-percent"}', value: 1}
+
+  - name: expiry checks fail if answers keep missing, or if no gateway can list the holds
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_gateway_expiry_checks_total{job="silent", outcome="auto_extended"}', values: "0+2x30"}
+      - {series: 'holdfast_gateway_expiry_checks_total{job="answers", outcome="released"}', values: "0+50x30"}
+      - {series: 'holdfast_gateway_expiry_checks_total{job="once", outcome="auto_extended"}', values: "0x26 1x3"}
+      - {series: 'holdfast_gateway_expiry_scan_failing{job="one-scans", instance="a"}', values: "1x30"}
+      - {series: 'holdfast_gateway_expiry_scan_failing{job="one-scans", instance="b"}', values: "0x30"}
+      - {series: 'holdfast_gateway_expiry_scan_failing{job="none-scans", instance="a"}', values: "1x30"}
+    promql_expr_test:
+      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing"})'
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="HoldfastExpiryChecksFail", job="silent"}', value: 1}
+          - {labels: '{alertname="HoldfastExpiryChecksFail", job="none-scans"}', value: 1}
