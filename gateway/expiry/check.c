@@ -221,13 +221,19 @@ static void log_outcome(const char *order_id, enum expiry_outcome outcome, const
     }
 }
 
-enum expiry_outcome expiry_check(const struct expiry_worker *worker, const char *order_id)
+enum expiry_outcome expiry_check(const struct expiry_worker *worker, const char *order_id,
+                                 int64_t expires_at_ms)
 {
     hf_order *order = NULL;
     hf_verdict verdict = hf_get_order(worker->client, order_id, &call_options, &order);
     struct check check = {.worker = worker, .order = order};
-    bool is_due = verdict == HF_OK && expiry_is_due(worker->schedule, order, expiry_now_ms());
-    enum expiry_outcome outcome = is_due ? check_due_hold(&check) : outcome_of_read(order);
+    enum expiry_outcome outcome = outcome_of_read(order);
+    if (verdict == HF_OK && order->state == HF_STATE_ACTIVE &&
+        order->expires_at_ms == expires_at_ms) {
+        outcome = check_due_hold(&check);
+    } else if (outcome == OUTCOME_CHANGED) {
+        outcome = OUTCOME_SKIPPED;
+    }
     log_outcome(order_id, outcome, check.problem.text);
     hf_free(order);
     return outcome;

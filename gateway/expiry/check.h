@@ -24,6 +24,8 @@ enum expiry_outcome {
     OUTCOME_CHANGED,     /* the order was changed meanwhile */
     OUTCOME_MISSED,      /* the hold expired meanwhile */
     OUTCOME_INTERRUPTED, /* the cluster did not respond, or the gateway is stopping */
+    /* No check began, because the order had changed since it was listed. This is not counted. */
+    OUTCOME_SKIPPED,
     OUTCOME_COUNT
 };
 
@@ -39,7 +41,9 @@ struct expiry_worker {
 /* Returns the wall clock as Unix time. Expiry times are compared with it. */
 int64_t expiry_now_ms(void);
 
-/* Checks the hold, and blocks meanwhile. Logs a warning if the outcome needs attention. */
-enum expiry_outcome expiry_check(const struct expiry_worker *worker, const char *order_id);
+/* Checks the hold if it still has this expiry, and blocks meanwhile. Logs a warning if the outcome
+ * needs attention. */
+enum expiry_outcome expiry_check(const struct expiry_worker *worker, const char *order_id,
+                                 int64_t expires_at_ms);
 
 #endif

@@ -19,7 +19,7 @@
 #define MAX_CHECKED 200000
 #define IN_PROGRESS 0
 
-static const char *const outcome_names[OUTCOME_COUNT] = {
+static const char *const outcome_names[OUTCOME_SKIPPED] = {
     [OUTCOME_CONFIRMED] = "confirmed",
     [OUTCOME_DEDUCTED] = "deducted",
     [OUTCOME_EXTENDED] = "extended",
@@ -143,7 +143,7 @@ static void run_worker(void *context)
     };
     struct due_hold hold;
     while (take_hold(checker, &hold)) {
-        finish_hold(checker, &hold, expiry_check(&worker, hold.order_id));
+        finish_hold(checker, &hold, expiry_check(&worker, hold.order_id, hold.expires_at_ms));
     }
     order_service_connection_free(worker.connection);
 }
@@ -305,7 +305,7 @@ void expiry_checker_write_metrics(struct expiry_checker *checker, struct metrics
                  checker->has_scan_failed);
     metric_begin(text, METRIC_COUNTER, "holdfast_gateway_expiry_checks_total",
                  "Checks of holds that were about to expire, by outcome.");
-    for (size_t i = 0; i < OUTCOME_COUNT; i++) {
+    for (size_t i = 0; i < OUTCOME_SKIPPED; i++) {
         metric_label(text, "outcome", outcome_names[i]);
         metric_number(text, checker->outcomes[i]);
     }
