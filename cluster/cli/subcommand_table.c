@@ -51,6 +51,7 @@
     X(NULL, count_post) \
     X(NULL, count_cancel) \
     X(NULL, count_list) \
+    X(NULL, count_due) \
     X("Warehouses and transfers", warehouse_put) \
     X(NULL, warehouse_list) \
     X(NULL, transfer_ship) \

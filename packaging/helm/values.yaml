@@ -71,6 +71,19 @@ archive:
     requests: {cpu: 100m, memory: 128Mi}
     limits: {memory: 2Gi}
 
+# A CronJob that opens the cycle counts that are due.
+counts:
+  enabled: false
+  schedule: "0 5 * * *"
+  tokenSecret: "" # key `token`: of a user with the role stock. Required with access control.
+  extraArgs: [] # of holdfast count due, such as [--limit, 50]
+  filesSecret: "" # mounted at /etc/holdfast/files, for --costs
+  applyThresholds: false # also set the low-stock thresholds that the reorder report suggests
+  reorderArgs: [] # such as [--lead-time, 14d]
+  resources:
+    requests: {cpu: 100m, memory: 128Mi}
+    limits: {memory: 1Gi}
+
 # While this is enabled, no node runs, and a Job restores the first node's volume. It uses the claim and the
 # bucket's Secrets from `archive`, and refuses to begin while node pods exist.
 restore:

@@ -48,7 +48,7 @@ crowd = executable('crowd', 'crowd.c', dependencies: [rpc_dep, uv])
 gate_programs = [
   'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
   'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'released_data', 'stored_data',
-  'cli_recording', 'feed_rules', 'misplaced_secrets', 'revocation', 'scopes',
+  'cli_count_due', 'cli_recording', 'feed_rules', 'misplaced_secrets', 'revocation', 'scopes',
 ]
 # Of these it runs some cases, as the test NAME_short.
 gate_cases = {
@@ -140,6 +140,7 @@ foreach each : [
     ['cli_recording', 90, 1],
     ['cli_warehouses', 60, 1],
     ['cli_conditions', 60, 1],
+    ['cli_count_due', 120, 1],
     ['cli_items', 60, 1],
     ['cli_reports', 120, 1],
     ['cli_users', 60, 1],

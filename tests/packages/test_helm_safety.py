@@ -34,6 +34,30 @@ class Rendering(harness.TestCase):
         self.assertEqual(chart.render("holdfast", earlier), chart.render("holdfast", current))
         self.assertEqual(chart.hook("holdfast", earlier)["spec"], chart.hook("holdfast", current)["spec"])
 
+    def test_the_counts_run_on_a_schedule_except_during_a_restore(self) -> None:
+        key = ("CronJob", "holdfast-counts")
+        counts = {"enabled": True, "tokenSecret": "counts-token", "extraArgs": ["--limit", 1]}
+        self.assertEqual(chart.render("holdfast", {"counts": None}), chart.render("holdfast", {}))
+        self.assertNotIn(key, chart.render("holdfast", RESTORING | {"counts": counts}))
+        with self.assertRaisesRegex(ValueError, "counts.tokenSecret"):
+            chart.render("holdfast", SECURED | {"counts": {"enabled": True}})
+
+        cluster = self.open_cluster(1)
+        steps = "stock set a 9\nstock set b 9\norder sell 1 a=1 b=1\n"
+        self.assertEqual(harness.holdfast("batch", "-", input=steps, endpoints=cluster.endpoints).returncode, 0)
+        for applies, names in ((False, ["counts"]), (True, ["counts", "thresholds"])):
+            job = chart.render("holdfast", SECURED | {"counts": counts | {"applyThresholds": applies}})[key]
+            pod = job["spec"]["jobTemplate"]["spec"]["template"]["spec"]
+            self.assertEqual([container["name"] for container in pod["containers"]], names)
+            self.assertEqual(
+                {each["secret"]["secretName"] for each in pod["volumes"]}, {"holdfast-tls", "counts-token"}
+            )
+            for container in pod["containers"]:
+                run = harness.holdfast(*container["command"][1:], endpoints=cluster.endpoints)
+                self.assertEqual(run.returncode, 0, run.stderr)
+        listed = harness.holdfast("count", "list", "-o", "json", endpoints=cluster.endpoints).stdout
+        self.assertIn("cycle-", listed)
+
     def test_trial_restores_can_have_a_volume(self) -> None:
         claim = {"persistentVolumeClaim": {"claimName": "trials"}}
         for given, source in (({}, {"emptyDir": {}}), (None, {"emptyDir": {}}), (claim, claim)):

@@ -150,6 +150,8 @@ class Release(harness.TestCase):
             (unit,) = (name for name in names if name.endswith("/holdfastd.service"))
             self.assertIn(b"ExecStart=/usr/bin/holdfastd ", archive.extractfile(unit).read())
         self.assertIn("./usr/bin/holdfastd", names)
+        counts = {pathlib.Path(name).name for name in names if "counts" in name}
+        self.assertEqual(counts, {"holdfast-counts.service", "holdfast-counts.timer", "counts.env"})
         self.assertIn("./usr/share/doc/holdfastd/THIRD-PARTY-NOTICES.gz", names)
 
     def test_the_container_files_are_complete(self):

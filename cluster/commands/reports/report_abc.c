@@ -4,12 +4,13 @@
  */
 #include <stdlib.h>
 
+#include "abc_by_value.h"
 #include "cli/change.h"
 #include "files/id_table.h"
 #include "output/readable.h"
 #include "report_pages.h"
 
-static const char *const classes[] = {"A", "B", "C", NULL};
+static struct abc_costs costs = ABC_COSTS_DEFAULTS;
 static int chosen_class;
 static bool has_class;
 static const char *count_id;
@@ -51,7 +52,7 @@ static void open_count(struct cli *cli)
     /* A count without lines would cover the whole warehouse. */
     if (skus_to_count.count == 0) {
         cli_fail(cli, EXIT_CODE_REFUSED, "class %s has no SKU to count; no count was opened",
-                 classes[chosen_class]);
+                 abc_class_names[chosen_class]);
         return;
     }
     if (skus_to_count.count > LIMIT_LINES) {
@@ -76,14 +77,14 @@ static void open_count(struct cli *cli)
 
 static bool check(struct cli *cli)
 {
-    report_options.request.abc_class = has_class ? classes[chosen_class] : NULL;
+    report_options.request.abc_class = has_class ? abc_class_names[chosen_class] : NULL;
     if (count_id != NULL && report_options.request.warehouse == 0) {
         return cli_usage_error(cli, "--open-count requires --warehouse");
     }
     return report_check_period(cli);
 }
 
-static void run(struct cli *cli)
+static bool show_by_units(struct cli *cli)
 {
     /* The characters '>', '?' and '~' in the headings are layout flags; see table.h. */
     static const struct report_column columns[] = {
@@ -95,7 +96,21 @@ static void run(struct cli *cli)
                                      .explain = explain,
                                      .take = count_id != NULL ? collect_sku : NULL,
                                      .needs_all_rows = count_id != NULL};
-    if (report_show(cli, &view) && count_id != NULL) {
+    return report_show(cli, &view);
+}
+
+static bool show_by_value(struct cli *cli)
+{
+    bool ok = abc_costs_read(&costs, cli) &&
+              abc_by_value_show(cli, &costs, count_id != NULL ? &skus_to_count : NULL);
+    abc_costs_free(&costs);
+    return ok;
+}
+
+static void run(struct cli *cli)
+{
+    bool is_shown = costs.path != NULL ? show_by_value(cli) : show_by_units(cli);
+    if (is_shown && count_id != NULL) {
         open_count(cli);
     }
     id_table_free(&skus_to_count);
@@ -107,15 +122,17 @@ const struct subcommand report_abc_subcommand = {
     .operands = "[FILE]",
     .summary = "Classify SKUs by their net units sold. The default period is the last 30 days.",
     .details = "Class A has the SKUs that make the first 80 % of the units sold, B the next 15 %, "
-               "and C the rest. SKUs with equal sales share the higher class.\n\n" REPORT_FILE_HELP,
-    .examples = "holdfast report abc --since 365d\n"
+               "and C the rest. SKUs with equal sales share the higher class. With --costs, the "
+               "units are weighted by their unit cost.\n\n" REPORT_FILE_HELP,
+    .examples = "holdfast report abc --since 365d --costs costs.csv\n"
                 "holdfast report abc --warehouse 1 --class A --open-count week-12\n",
     .options = OPTIONS(REPORT_OPTIONS, REPORT_BY_OPTION,
-                       CHOICE_OPTION("class", &chosen_class, "CLASS", classes,
+                       CHOICE_OPTION("class", &chosen_class, "CLASS", abc_class_names,
                                      "Only the SKUs of this class", .given = &has_class),
                        ID_OPTION("open-count", &count_id, "COUNT",
                                  "Open a count of the listed SKUs in --warehouse",
-                                 .requires = "class", .excludes = "totals")),
+                                 .requires = "class", .excludes = "totals"),
+                       ABC_COSTS_OPTIONS(costs)),
     .timeout_ms = REPORT_TIMEOUT_MS,
     .check = check,
     .reads = true,

@@ -29,9 +29,7 @@ bool report_check_basis(struct cli *cli, const hf_v1_get_report_response *page)
                     "the node is too old for --by occurred; upgrade it, or omit the option");
 }
 
-/* Returns the maximum number of rows to write, or UINT64_MAX for all rows. `--limit 0` means all
- * rows. */
-static uint64_t wanted_rows(const struct report_output *output, const struct report_view *view)
+uint64_t report_wanted_rows(const struct report_output *output, bool needs_all_rows)
 {
     if (report_options.totals_only) {
         return 0;
@@ -39,7 +37,17 @@ static uint64_t wanted_rows(const struct report_output *output, const struct rep
     if (report_options.has_limit) {
         return report_options.limit > 0 ? (uint64_t)report_options.limit : UINT64_MAX;
     }
-    return output->table != NULL && !view->needs_all_rows ? TABLE_ROWS : UINT64_MAX;
+    return output->table != NULL && !needs_all_rows ? TABLE_ROWS : UINT64_MAX;
+}
+
+void report_explain_limit(uint64_t shown, uint64_t rows)
+{
+    char first[READABLE_BYTES];
+    char second[READABLE_BYTES];
+    if (shown < rows && !report_options.totals_only) {
+        printf("Showing %s of %s rows; --limit 0 shows all.\n",
+               readable_number((int64_t)shown, first), readable_number((int64_t)rows, second));
+    }
 }
 
 static void write_row(struct report_output *output, const struct report_view *view,
@@ -67,11 +75,7 @@ static void write_footer(struct report_output *output, const struct report_view 
         printf("\nPeriod: %s to %s%s\n", readable_local_time(page->since_ms, first),
                readable_time(page->until_ms, second),
                page->by_occurred ? ", by time of occurrence" : "");
-        if (shown < page->row_count && !report_options.totals_only) {
-            printf("Showing %s of %s rows; --limit 0 shows all.\n",
-                   readable_number((int64_t)shown, first),
-                   readable_number((int64_t)page->row_count, second));
-        }
+        report_explain_limit(shown, page->row_count);
         if (view->explain != NULL) {
             view->explain(page);
         }
@@ -92,7 +96,7 @@ static void write_pages(struct report_output *output, void *context)
     struct cli *cli = output->cli;
     hf_v1_get_report_request *query = &report_options.request;
     struct pages pages = pages_of(cli, output->out);
-    uint64_t wanted = wanted_rows(output, view);
+    uint64_t wanted = report_wanted_rows(output, view->needs_all_rows);
     uint64_t shown = 0;
     query->kind = view->kind;
     while (pages_next(&pages)) {

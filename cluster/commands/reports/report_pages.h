@@ -62,6 +62,11 @@ bool report_check_period(struct cli *cli);
 /* Checks that the node has honored `--by occurred`, which an older node ignores. Returns false
  * after reporting an error. */
 bool report_check_basis(struct cli *cli, const hf_v1_get_report_response *page);
+/* Returns the maximum number of rows to write, or UINT64_MAX for all rows. See report_view for
+ * `needs_all_rows`. */
+uint64_t report_wanted_rows(const struct report_output *output, bool needs_all_rows);
+/* Prints a line below a table if it shows fewer than all rows. */
+void report_explain_limit(uint64_t shown, uint64_t rows);
 /* Fetches and writes the report. Returns false after reporting an error, or if the output was
  * closed before all rows were written. */
 bool report_show(struct cli *cli, const struct report_view *view);

@@ -1,0 +1,31 @@
+/*
+ * recent_counts.h - what the counts that the ledger still keeps say about each stock level.
+ *
+ * A stock level's own counted_at is not enough to plan counts, because a feed sets it too.
+ */
+#ifndef CLUSTER_RECENT_COUNTS_H
+#define CLUSTER_RECENT_COUNTS_H
+
+#include "cli/cli.h"
+#include "files/id_table.h"
+
+struct counted_level {
+    int64_t counted_at_ms; /* of the newest posted line; 0 if there is none */
+    bool is_in_open_count; /* it has a line that is not posted yet */
+};
+
+/* Initialize it to zero. */
+struct recent_counts {
+    struct id_table ids;
+    struct id_table keys; /* see stock_keys.h */
+    struct buffer levels; /* a struct counted_level for each key */
+};
+
+/* Reads the counts of a warehouse, or of all if it is 0. Returns false after reporting an error. */
+bool recent_counts_read(struct recent_counts *counts, struct cli *cli, uint32_t warehouse);
+struct counted_level recent_counts_of(const struct recent_counts *counts, const char *sku,
+                                      uint32_t warehouse);
+bool recent_counts_have_id(const struct recent_counts *counts, const char *count_id);
+void recent_counts_free(struct recent_counts *counts);
+
+#endif

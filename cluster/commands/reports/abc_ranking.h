@@ -1,0 +1,58 @@
+/*
+ * abc_ranking.h - all SKUs of an ABC report, in memory. The node classifies them by units sold. The
+ * ledger holds no prices, so a classification by value is computed here, from a file of unit costs.
+ */
+#ifndef CLUSTER_ABC_RANKING_H
+#define CLUSTER_ABC_RANKING_H
+
+#include "commands/import/table_input.h"
+#include "unit_costs.h"
+
+enum abc_class { ABC_A, ABC_B, ABC_C, ABC_CLASSES };
+/* The names of the classes, followed by NULL. */
+extern const char *const abc_class_names[];
+
+/* The source of unit costs. Initialize it with ABC_COSTS_DEFAULTS. */
+struct abc_costs {
+    const char *path; /* NULL to classify by units */
+    struct table_input input;
+    struct unit_costs costs;
+};
+
+#define ABC_COSTS_DEFAULTS {.input = TABLE_INPUT_DEFAULTS}
+#define ABC_COSTS_OPTIONS(source)                                                                  \
+    TEXT_OPTION("costs", &(source).path, "COSTS", 4096,                                            \
+                "Classify by the value of the units sold, with this file of unit costs"),          \
+        TABLE_INPUT_OPTIONS((source).input)
+
+/* Reads the file, if there is one. Returns false after reporting an error. */
+bool abc_costs_read(struct abc_costs *source, struct cli *cli);
+void abc_costs_free(struct abc_costs *source);
+
+struct abc_sku {
+    char *sku;
+    char *name;
+    enum abc_class abc_class;
+    int64_t net_sold;
+    int64_t on_hand;
+    bool has_stock_level; /* one that is not retired */
+    bool has_cost;
+    money value; /* net_sold times the unit cost; 0 without a cost or without net sales */
+};
+
+/* Initialize it to zero. */
+struct abc_ranking {
+    struct abc_sku *skus; /* the highest rank first */
+    size_t count;
+    size_t capacity;
+    money value; /* of all SKUs */
+};
+
+/* Fetches and classifies the SKUs that the period, warehouse and SKU prefix of `query` select.
+ * Prints a note if the history is incomplete, or if SKUs with sales have no cost. Returns false
+ * after reporting an error. */
+bool abc_ranking_read(struct abc_ranking *ranking, struct cli *cli, hf_v1_get_report_request query,
+                      const struct abc_costs *source);
+void abc_ranking_free(struct abc_ranking *ranking);
+
+#endif
