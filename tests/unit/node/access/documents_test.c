@@ -368,7 +368,7 @@ enum { LARGE = 1600 };
 /* Creates the stock levels L0, L1 and so on in warehouse 1, and returns a line for each. */
 static const struct ledger_line *large_lines(void)
 {
-    static char skus[LARGE][8];
+    static char skus[LARGE][16];
     static struct ledger_line lines[LARGE];
     for (int i = 0; i < LARGE; i++) {
         snprintf(skus[i], sizeof skus[i], "L%d", i);
