@@ -125,6 +125,33 @@ bool warehouse_names_are_unused(void)
     return registered.is_read && registered.count == 0;
 }
 
+/* Returns true if the names can be read. Reports an error if the cluster does not answer. */
+static bool may_read_names(struct cli *cli)
+{
+    static bool is_refused;
+    if (registered.is_read) {
+        return true;
+    }
+    if (is_refused || cli->exit_code != EXIT_CODE_DONE || !cli_connect(cli)) {
+        return false;
+    }
+    hf_warehouse_list *page;
+    hf_verdict verdict =
+        CLI_CALL(cli, hf_list_warehouses(cli->client, 1, "", &cli->reading.options, &page));
+    is_refused = verdict == HF_DENIED || verdict == HF_UNSUPPORTED;
+    if (verdict < 0 && !is_refused) {
+        cli_fail_call(cli, verdict, page->message, NULL);
+    }
+    hf_free(page);
+    return verdict == HF_OK;
+}
+
+bool warehouse_name_is_registered(struct cli *cli, const char *text, uint32_t *warehouse)
+{
+    struct error ignored;
+    return may_read_names(cli) && warehouse_find_name(cli, text, warehouse, &ignored);
+}
+
 static bool resolve_name(struct cli *cli, const char *what, const char *name, uint32_t *warehouse)
 {
     /* A line of a batch has no connection of its own, and uses the batch's. */

@@ -26,6 +26,10 @@ bool warehouse_name_matches_other(const char *name, uint32_t warehouse);
 /* Returns true if the list of warehouses has been read, and no warehouse has a name. */
 bool warehouse_names_are_unused(void);
 
+/* Like warehouse_find_name, for a text that need not be a name. A user who may not list the
+ * warehouses finds none. Reports an error only if the cluster does not answer. */
+bool warehouse_name_is_registered(struct cli *cli, const char *text, uint32_t *warehouse);
+
 /* Sets request.sources from the value of --sources, such as "2,Berlin". */
 bool resolve_sources(struct cli *cli);
 

@@ -40,6 +40,7 @@ bool cell_is_name(struct bytes cell, const char *name)
 struct parts {
     bool negative;
     struct bytes whole;
+    uint8_t point; /* '.' or ','; 0 without a fraction */
     struct bytes fraction;
     struct bytes exponent;
     bool exponent_negative;
@@ -81,6 +82,7 @@ static bool split_number(struct bytes text, struct parts *parts)
     *parts = (struct parts){.negative = take_sign(&text)};
     parts->whole = take_digits(&text);
     if (skip_prefix(&text, ".") || skip_prefix(&text, ",")) {
+        parts->point = text.data[-1];
         parts->fraction = take_digits(&text);
         if (parts->fraction.len == 0) {
             return false;
@@ -231,7 +233,52 @@ static bool refuse_uncalculated(struct error *error)
                             "spreadsheet program and save it");
 }
 
+static bool refuse_ambiguous(const struct parts *parts, struct error *error)
+{
+    const char *whole = (const char *)parts->whole.data;
+    const char *fraction = (const char *)parts->fraction.data;
+    int len = (int)parts->whole.len;
+    return error_refuse(error, ERROR_PRECONDITION, "is ambiguous (%.*s%.3s or %.*s.%.3s)", len,
+                        whole, fraction, len, whole, fraction);
+}
+
+static enum decimal_mark mark_of(uint8_t point)
+{
+    return point == '.' ? DECIMAL_POINT : DECIMAL_COMMA;
+}
+
+enum notation cell_notation(struct bytes cell)
+{
+    char plain[PLAIN_BYTES];
+    struct parts parts;
+    if (!normalize_number(cell, plain)) {
+        return NOTATION_OTHER;
+    }
+    size_t grouped_len = strlen(plain);
+    char first_separator = plain[strspn(plain, "+-0123456789")];
+    ungroup(plain);
+    if (!split_number(bytes_of_string(plain), &parts) || parts.exponent.len > 0) {
+        return NOTATION_OTHER;
+    }
+    if (strlen(plain) < grouped_len && first_separator != '_') {
+        return first_separator == '.' ? NOTATION_POINT_GROUPS : NOTATION_COMMA_GROUPS;
+    }
+    if (is_ambiguous(&parts)) {
+        return NOTATION_OTHER;
+    }
+    if (parts.fraction.len != 3) {
+        return NOTATION_FEW_DECIMALS;
+    }
+    return parts.point == '.' ? NOTATION_POINT_DECIMALS : NOTATION_COMMA_DECIMALS;
+}
+
 bool cell_number(struct bytes cell, int64_t min, int64_t max, int64_t *number, struct error *error)
+{
+    return cell_number_with(cell, DECIMAL_UNKNOWN, min, max, number, error);
+}
+
+bool cell_number_with(struct bytes cell, enum decimal_mark mark, int64_t min, int64_t max,
+                      int64_t *number, struct error *error)
 {
     char plain[PLAIN_BYTES];
     if (bytes_equal(cell, BYTES_LITERAL(CELL_UNCALCULATED))) {
@@ -247,13 +294,12 @@ bool cell_number(struct bytes cell, int64_t min, int64_t max, int64_t *number, s
     if (!split_number(cell, &parts)) {
         return error_set(error, "is not a whole number");
     }
-    if (is_ambiguous(&parts)) {
-        const char *whole = (const char *)parts.whole.data;
-        const char *fraction = (const char *)parts.fraction.data;
-        int len = (int)parts.whole.len;
-        return error_set(error,
-                         "is ambiguous (%.*s%.3s or %.*s.%.3s); write it without a separator", len,
-                         whole, fraction, len, whole, fraction);
+    if (is_ambiguous(&parts) && mark == DECIMAL_UNKNOWN) {
+        return refuse_ambiguous(&parts, error);
+    }
+    if (is_ambiguous(&parts) && mark != mark_of(parts.point)) { /* it separates thousands */
+        moved = parts.fraction;
+        parts.fraction.len = 0;
     }
     if (parts.exponent.len > 0 && !apply_exponent(&parts, &moved, error)) {
         return false;
@@ -321,28 +367,34 @@ static bool is_marked_as_text(struct bytes cell)
            (skip_prefix(&cell, "=\"") && cell.len > 0 && cell.data[cell.len - 1] == '"');
 }
 
+bool cell_check_formula(struct bytes cell, struct error *error)
+{
+    if (is_spreadsheet_error(cell)) {
+        return error_set(error, "is a spreadsheet formula error");
+    }
+    return !bytes_equal(cell, BYTES_LITERAL(CELL_UNCALCULATED)) || refuse_uncalculated(error);
+}
+
 bool cell_id(struct bytes cell, bool exact, struct error *error)
 {
     if (cell.len > LIMIT_ID_BYTES) {
         return error_set(error, "is %zu bytes long; the maximum is %d", cell.len, LIMIT_ID_BYTES);
     }
     if (!bytes_is_utf8(cell)) {
-        return error_set(error, "is not valid UTF-8; save the file as UTF-8, or specify its "
-                                "encoding, such as --encoding cp1252");
+        return error_set(error, "is not valid UTF-8");
     }
     if (!exact && is_rewritten_number(cell)) {
-        return error_set(error, "looks like an id that was converted to a number; save the column "
-                                "as text, or use --exact-ids to accept it");
+        return error_refuse(error, ERROR_PRECONDITION,
+                            "looks like an id that was converted to a number; save the column "
+                            "as text, or use --exact-ids to accept it");
     }
-    if (!exact && is_spreadsheet_error(cell)) {
-        return error_set(error, "is a spreadsheet formula error");
-    }
-    if (!exact && bytes_equal(cell, BYTES_LITERAL(CELL_UNCALCULATED))) {
-        return refuse_uncalculated(error);
+    if (!exact && !cell_check_formula(cell, error)) {
+        return false;
     }
     if (!exact && is_marked_as_text(cell)) {
-        return error_set(error, "contains a spreadsheet's marks for text; remove them, or use "
-                                "--exact-ids to keep them");
+        return error_refuse(error, ERROR_PRECONDITION,
+                            "contains a spreadsheet's marks for text; remove them, or use "
+                            "--exact-ids to keep them");
     }
     if (!exact && bytes_equal(cell, BYTES_LITERAL("\\N"))) {
         return error_set(error, "is a database NULL marker");
@@ -352,7 +404,7 @@ bool cell_id(struct bytes cell, bool exact, struct error *error)
 
 bool cell_is_set(struct bytes cell)
 {
-    static const char *const unset[] = {"no", "n", "false", "f", "none", "null"};
+    static const char *const unset[] = {"no", "n", "false", "f", "none", "null", "否"};
     for (size_t i = 0; i < sizeof unset / sizeof *unset; i++) {
         if (cell_is_name(cell, unset[i])) {
             return false;
@@ -372,6 +424,39 @@ bool cell_is_total(struct bytes cell)
     static const char *const names[] = {"total", "totals", "grand_total", "subtotal", "sum"};
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         if (cell_is_name(cell, names[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool cell_is_total_label(struct bytes cell)
+{
+    static const char *const labels[] = {
+        "合计",   "总计",          "小计",        "共计",           "汇总",          "总数",
+        "总合计", "合計",          "總計",        "総計",           "小計",          "합계",
+        "summe",  "gesamt",        "gesamtsumme", "gesamtergebnis", "zwischensumme", "totale",
+        "totaal", "total_general", "total_geral", "Итого",          "ИТОГО",         "Всего"};
+    static const char *const colons[] = {":", "："};
+    for (size_t i = 0; i < sizeof colons / sizeof *colons; i++) {
+        size_t len = strlen(colons[i]);
+        if (cell.len > len && memcmp(cell.data + cell.len - len, colons[i], len) == 0) {
+            cell.len -= len;
+        }
+    }
+    for (size_t i = 0; i < sizeof labels / sizeof *labels; i++) {
+        if (cell_is_name(cell, labels[i])) {
+            return true;
+        }
+    }
+    return cell_is_total(cell);
+}
+
+bool cell_is_null(struct bytes cell)
+{
+    static const char *const markers[] = {"NULL", "null", "(null)", "\\N", "NaN", "nan", "None"};
+    for (size_t i = 0; i < sizeof markers / sizeof *markers; i++) {
+        if (bytes_equal(cell, bytes_of_string(markers[i]))) {
             return true;
         }
     }

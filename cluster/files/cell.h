@@ -5,7 +5,8 @@
  * a spreadsheet program has altered it and lost information.
  *
  * An error message is the end of a sentence, such as "is not a whole number". The caller prepends
- * the line, the column and the value.
+ * the line, the column and the value. The error has the kind ERROR_PRECONDITION if the value would
+ * be accepted with more information, such as the decimal mark or that ids are exact.
  */
 #ifndef CLUSTER_CELL_H
 #define CLUSTER_CELL_H
@@ -27,6 +28,24 @@ enum decimal_mark { DECIMAL_UNKNOWN, DECIMAL_POINT, DECIMAL_COMMA };
  * 1.000, which may mean one or a thousand. Also rejects 1.2E+05, which may have lost digits. */
 bool cell_number(struct bytes cell, int64_t min, int64_t max, int64_t *number, struct error *error);
 
+/* Like cell_number, but a known `mark` decides what 1,000 and 1.000 mean. */
+bool cell_number_with(struct bytes cell, enum decimal_mark mark, int64_t min, int64_t max,
+                      int64_t *number, struct error *error);
+
+/* What a cell reveals about the notation of the numbers in its column. */
+enum notation {
+    NOTATION_OTHER,          /* nothing: it is not a number, or is ambiguous */
+    NOTATION_FEW_DECIMALS,   /* 12 or 12.5: the column does not always have three decimals */
+    NOTATION_POINT_DECIMALS, /* 1250.000 or 0.000 */
+    NOTATION_COMMA_DECIMALS, /* 1250,000 */
+    NOTATION_POINT_GROUPS,   /* 1.234.567 or 1.200,00 */
+    NOTATION_COMMA_GROUPS,   /* 1,234,567 or 1,200.00 */
+};
+enum notation cell_notation(struct bytes cell);
+
+/* Fails if the cell is what remains of a formula without a result, such as #N/A. */
+bool cell_check_formula(struct bytes cell, struct error *error);
+
 /* Validates a SKU or another id, which must be at most LIMIT_ID_BYTES bytes of UTF-8. Unless
  * `exact` is true, also rejects ids that a program has evidently treated as a number or a
  * formula, such as 536366.0, 5.36E+05, #NAME?, '00417 and ="00417". */
@@ -43,6 +62,13 @@ bool cell_is_set(struct bytes cell);
 /* Returns true for a label such as "Total" or "Sum", which is more likely a summary row than an
  * id. */
 bool cell_is_total(struct bytes cell);
+
+/* Like cell_is_total, but also for other languages, and with a trailing colon. Exports do not guard
+ * these further labels. */
+bool cell_is_total_label(struct bytes cell);
+
+/* Returns true for a text that databases and scripts write for a missing value, such as NULL. */
+bool cell_is_null(struct bytes cell);
 
 /* A guard is an apostrophe that an export puts in front of a text in CSV. A text needs a guard if a
  * spreadsheet program would treat the text as a formula (=1+1, -A, @A), or if an import would alter

@@ -207,7 +207,7 @@ static const char *take_date(const char *text, struct tm *tm, bool *is_ambiguous
         return take_number(skip_blanks(at), 4, &tm->tm_year);
     }
     at = take_number(text, 4, &tm->tm_year);
-    if (at == NULL || (*at != '-' && *at != '/')) {
+    if (at == NULL || (*at != '-' && *at != '/' && *at != '.')) {
         return take_date_with_year_last(text, tm, is_ambiguous);
     }
     char separator = *at;
@@ -263,6 +263,42 @@ static bool parse_calendar(const char *text, struct time_readings *out, bool *is
     return true;
 }
 
+/* The size of a buffer that fits a text and a suffix such as " PM". */
+#define PLAIN_BYTES (TEXT_BYTES + 4)
+
+/* Rewrites a time such as 2026年12月26日 下午8时15分 as "2026-12-26  8:15 PM". Any other text is
+ * copied unchanged. */
+static void translate_chinese(const char *text, char plain[PLAIN_BYTES])
+{
+    static const struct word {
+        const char *chinese;
+        char separator;     /* takes the word's place if a number may follow */
+        const char *suffix; /* goes to the end of the text; may be NULL */
+    } words[] = {{"年", '-', NULL}, {"月", '-', NULL},    {"日", ' ', NULL},    {"时", ':', NULL},
+                 {"時", ':', NULL}, {"点", ':', NULL},    {"：", ':', NULL},    {"分", ':', NULL},
+                 {"秒", ' ', NULL}, {"上午", ' ', " AM"}, {"下午", ' ', " PM"}, {NULL, 0, NULL}};
+    const char *suffix = "";
+    size_t len = 0;
+    while (*text != '\0') {
+        const struct word *word = words;
+        while (word->chinese != NULL && strncmp(text, word->chinese, strlen(word->chinese)) != 0) {
+            word++;
+        }
+        if (word->chinese == NULL) {
+            plain[len++] = *text++;
+            continue;
+        }
+        text += strlen(word->chinese);
+        if (word->separator == ' ' || isdigit((unsigned char)*text)) {
+            plain[len++] = word->separator;
+        }
+        if (word->suffix != NULL) {
+            suffix = word->suffix;
+        }
+    }
+    snprintf(plain + len, PLAIN_BYTES - len, "%s", suffix);
+}
+
 bool cell_time_readings(struct bytes cell, struct time_readings *out, struct error *error)
 {
     char text[TEXT_BYTES];
@@ -277,11 +313,19 @@ bool cell_time_readings(struct bytes cell, struct time_readings *out, struct err
         return true;
     }
     bool is_ambiguous = false;
-    if (!parse_calendar(text, out, &is_ambiguous)) {
+    char plain[PLAIN_BYTES];
+    if (text[digits] == '\0' && (digits == 12 || digits == 14)) {
+        snprintf(plain, sizeof plain, "%.4s-%.2s-%.2s %.2s:%.2s%s%.2s", text, text + 4, text + 6,
+                 text + 8, text + 10, digits == 14 ? ":" : "", text + 12);
+    } else {
+        translate_chinese(text, plain);
+    }
+    if (!parse_calendar(plain, out, &is_ambiguous)) {
         return refuse(error);
     }
-    return !is_ambiguous || error_set(error, "is ambiguous (day or month first); write the year "
-                                             "first, such as 2026-11-20 07:35");
+    return !is_ambiguous || error_refuse(error, ERROR_PRECONDITION,
+                                         "is ambiguous (day or month first); write the year "
+                                         "first, such as 2026-11-20 07:35");
 }
 
 /* Formats the UTC offset at an instant, such as "+02:00". */

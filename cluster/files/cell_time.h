@@ -9,6 +9,7 @@
  * Parses a timestamp such as 2026-11-20 07:35.
  * - The date may also be written 2026/11/20, 20.11.2026, 20 Nov 2026, "Nov 20, 2026", 20/11/2026 or
  *   11/20/2026. A T may replace the space after the date.
+ * - Chinese dates and times are accepted, as are 2026.11.20 and the digits of 20261120073500.
  * - Seconds, a fraction, AM or PM, and a zone (Z or +01:00) are optional. A time without a zone is
  *   local time.
  * - A 10-digit number is Unix time in seconds, and a 13-digit number is Unix time in milliseconds.

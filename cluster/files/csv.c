@@ -90,12 +90,7 @@ static int peek_byte(struct csv_reader *csv, struct error *error)
     return byte;
 }
 
-static bool fail_at(const struct csv_reader *csv, struct error *error, const char *what)
-{
-    return error_set(error, "line %" PRIu64 ": %s", csv->line, what);
-}
-
-/* Like fail_at, but also quotes the part of the field that has been read. */
+/* Sets an error that quotes the part of the field that has been read. */
 static bool fail_in_field(const struct csv_reader *csv, struct error *error, const char *what,
                           const char *advice)
 {
@@ -111,8 +106,10 @@ static bool add_byte(struct csv_reader *csv, int byte, struct error *error)
         return fail_in_field(csv, error, "NUL byte after", "this is not a text file");
     }
     if (csv->record_len == LIMIT_CSV_RECORD_BYTES) {
-        return fail_at(csv, error,
-                       "the record is longer than 64 KiB; check for an unterminated quote");
+        return error_refuse(error, ERROR_ARGUMENT,
+                            "line %" PRIu64
+                            ": the record is longer than 64 KiB; check for an unterminated quote",
+                            csv->line);
     }
     csv->record[csv->record_len++] = (uint8_t)byte;
     return true;
@@ -121,8 +118,9 @@ static bool add_byte(struct csv_reader *csv, int byte, struct error *error)
 static bool end_field(struct csv_reader *csv, struct error *error)
 {
     if (csv->field_count == CSV_FIELDS) {
-        return error_set(error, "line %" PRIu64 ": too many fields; the limit is %d", csv->line,
-                         CSV_FIELDS);
+        return error_refuse(error, ERROR_ARGUMENT,
+                            "line %" PRIu64 ": too many fields; the limit is %d", csv->line,
+                            CSV_FIELDS);
     }
     csv->field[csv->field_count++] =
         bytes_of(csv->record + csv->field_start, csv->record_len - csv->field_start);
@@ -151,12 +149,59 @@ static bool on_quoted(struct csv_reader *csv, int byte, enum field_state *state,
         return add_byte(csv, '"', error);
     }
     *state = FIELD_AFTER_QUOTE;
+    csv->blanks_after_quote = 0;
     return true;
 }
 
 static bool is_blank(int byte)
 {
     return byte == ' ' || byte == '\t';
+}
+
+/* Returns true if the quotes around the current field can only be part of its text, as in `"Tall"
+ * jug`. Marketplaces write tab-separated files without quoting. A field that has swallowed a tab, a
+ * line break or a doubled quote cannot be restored. */
+static bool has_literal_quotes(const struct csv_reader *csv)
+{
+    for (size_t i = csv->field_start; i < csv->record_len; i++) {
+        if (strchr("\t\r\n\"", csv->record[i]) != NULL) {
+            return false;
+        }
+    }
+    return csv->separator == '\t';
+}
+
+/* Puts the quotes and the spaces after them back into the current field. */
+static bool restore_quotes(struct csv_reader *csv, struct error *error)
+{
+    size_t len = csv->record_len - csv->field_start;
+    bool good = true;
+    for (size_t i = 0; good && i < 2 + csv->blanks_after_quote; i++) {
+        good = add_byte(csv, i < 2 ? '"' : ' ', error);
+    }
+    if (good) {
+        uint8_t *field = csv->record + csv->field_start;
+        memmove(field + 1, field, len);
+        field[0] = '"';
+    }
+    return good;
+}
+
+static bool on_text_after_quote(struct csv_reader *csv, int byte, enum field_state *state,
+                                struct error *error)
+{
+    if (is_blank(byte)) {
+        csv->blanks_after_quote++;
+        return true;
+    }
+    if (has_literal_quotes(csv)) {
+        *state = FIELD_PLAIN;
+        return restore_quotes(csv, error) && add_byte(csv, byte, error);
+    }
+    fail_in_field(csv, error, "unexpected text after the quoted value",
+                  "double any quote inside a quoted value");
+    error->kind = ERROR_PRECONDITION;
+    return false;
 }
 
 /* Handles a byte outside quotes that ends neither the field nor the record. */
@@ -168,8 +213,7 @@ static bool on_text(struct csv_reader *csv, int byte, enum field_state *state, s
         return true;
     }
     if (*state == FIELD_AFTER_QUOTE) {
-        return is_blank(byte) || fail_in_field(csv, error, "unexpected text after the quoted value",
-                                               "double any quote inside a quoted value");
+        return on_text_after_quote(csv, byte, state, error);
     }
     if (!is_blank(byte)) {
         *state = FIELD_PLAIN;
@@ -242,7 +286,8 @@ static bool read_record(struct csv_reader *csv, int byte, struct error *error)
             return false;
         }
         if (byte == END_OF_FILE && state == FIELD_QUOTED) {
-            return fail_at(csv, error, "unterminated quote in this record");
+            return error_refuse(error, ERROR_PRECONDITION,
+                                "line %" PRIu64 ": unterminated quote in this record", csv->line);
         }
         if (byte == '\\' && csv->has_escapes && state != FIELD_AFTER_QUOTE) {
             if (!on_escape(csv, &state, error)) {

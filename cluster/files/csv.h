@@ -4,7 +4,8 @@
  * Lines end in LF, CRLF or CR, and empty lines are skipped. A quoted field may contain separators,
  * line breaks and doubled quotes. Spaces around its quotes are ignored. A quote inside an unquoted
  * field, such as an inch mark, is ordinary text. Text after a closing quote, a NUL byte and an
- * unterminated quote are errors, and are reported with their line number.
+ * unterminated quote are errors, and are reported with their line number. Only in tab-separated
+ * text, a field such as `"Tall" jug` is read as it stands.
  *
  * Limits: a record has at most LIMIT_CSV_RECORD_BYTES bytes and CSV_FIELDS fields. The whole input
  * has at most LIMIT_CSV_BYTES bytes and CSV_LINES lines.
@@ -46,11 +47,13 @@ struct csv_reader {
     uint8_t *record; /* the unquoted text of the fields, concatenated */
     size_t record_len;
     size_t field_start;
+    size_t blanks_after_quote;
 };
 
 void csv_open(struct csv_reader *csv, text_source source, void *user, char separator);
 /* Reads the next record. After CSV_FAILED, the error begins with "line N: " if the input is
- * malformed. */
+ * malformed. Its kind is ERROR_PRECONDITION if the quotes are at fault, and ERROR_ARGUMENT if the
+ * record exceeds a limit. */
 enum csv_outcome csv_read(struct csv_reader *csv, struct error *error);
 void csv_close(struct csv_reader *csv);
 

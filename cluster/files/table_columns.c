@@ -12,6 +12,7 @@
 
 #include <assert.h>
 #include <ctype.h>
+#include <fnmatch.h>
 
 #define SHOWN_NAME_BYTES 60
 
@@ -46,6 +47,16 @@ bool column_is_named(struct bytes name, const char *wanted)
     return names_match(name, bytes_of_string(wanted));
 }
 
+bool column_matches(struct bytes name, const char *const *patterns)
+{
+    char key[COLUMN_KEY_BYTES];
+    column_key(name, key);
+    while (*patterns != NULL && fnmatch(*patterns, key, 0) != 0) {
+        patterns++;
+    }
+    return *patterns != NULL;
+}
+
 /* ---- --map and --ignore ---- */
 
 /* Takes the next item from a comma-separated list. Returns false at the end of the list. */
@@ -74,6 +85,25 @@ bool column_is_ignored(const struct column_choices *choices, struct bytes name)
     struct bytes item;
     for (const char *list = choices->ignore; next_item(&list, &item);) {
         if (names_match(name, item)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool column_list_has(const char *list, struct bytes text)
+{
+    struct bytes item;
+    while (next_item(&list, &item)) {
+        item = bytes_trim(item);
+        size_t matched = 0;
+        bool is_equal = item.len > 0;
+        for (size_t i = 0; is_equal && i < text.len; i++) {
+            if (text.data[i] != ',') {
+                is_equal = matched < item.len && item.data[matched++] == text.data[i];
+            }
+        }
+        if (is_equal && matched == item.len) {
             return true;
         }
     }
@@ -117,6 +147,16 @@ static bool has_column(const struct table_layout *layout, struct bytes name)
         column++;
     }
     return column->name != NULL;
+}
+
+size_t layout_column(const struct table_layout *layout, const char *name)
+{
+    for (size_t i = 0; name != NULL && layout->columns[i].name != NULL; i++) {
+        if (strcmp(layout->columns[i].name, name) == 0) {
+            return i;
+        }
+    }
+    return TABLE_NO_CELL;
 }
 
 static bool has_mapped_columns(const struct table_layout *layout,
@@ -188,6 +228,9 @@ struct search {
 static void record_position(struct column_places *places, size_t index,
                             const struct table_column *column, const char *name, size_t cell)
 {
+    if (places->at[index] != TABLE_NO_CELL && column->is_auxiliary) {
+        return;
+    }
     if (places->at[index] != TABLE_NO_CELL) {
         places->duplicate_column = column->name;
         places->duplicate_cells[0] = places->at[index];
@@ -263,7 +306,7 @@ struct column_places columns_find(const struct table_column *columns,
         }
         size_t cell = places->at[i];
         if (cell != TABLE_NO_CELL) {
-            places->named++;
+            places->named += columns[i].is_auxiliary ? 0 : 1;
         } else if (is_mapped || !columns[i].optional) {
             places->lacking++;
         }
@@ -350,6 +393,9 @@ struct layout_match layouts_match(const struct table_layout *const *layouts,
         }
         struct layout_match next = {.layout = *layouts,
                                     .places = columns_find((*layouts)->columns, choices, names)};
+        if (next.places.lacking > 0 && (*layouts)->is_fallback && (*layouts)->marks == NULL) {
+            continue; /* nothing suggests that the file was meant to have this layout */
+        }
         if (next.places.lacking == 0 && best.places.lacking == 0) {
             keep_better_match(&best, &next);
         } else if (next.places.lacking < best.places.lacking) {
@@ -390,4 +436,34 @@ bool layout_match_check(const struct layout_match *match, struct column_names na
                      "%s=\"%.*s\"",
                      duplicate_column, duplicate_column, a_len, a_text, duplicate_column, b_len,
                      b_text);
+}
+
+void layout_match_offer(const struct layout_match *match, struct column_names names,
+                        const struct column_choices *choices, struct remedies *remedies)
+{
+    const struct column_places *places = &match->places;
+    if (places->lacking == SIZE_MAX) { /* no layout was a candidate */
+        return;
+    }
+    if (places->lacking > 0) {
+        const struct table_column *columns = match->layout->columns;
+        for (size_t i = 0; columns[i].name != NULL; i++) {
+            struct bytes heading;
+            if (places->at[i] == TABLE_NO_CELL && !columns[i].optional &&
+                !column_is_mapped(choices, columns[i].name, &heading)) {
+                remedies_add_blank(remedies, "map", bytes_of_string(columns[i].name),
+                                   REMEDY_NEEDS_COLUMN);
+            }
+        }
+    } else if (match->rival != NULL) {
+        remedies_add_item(remedies, "ignore", NULL, names.each[match->rival_cell]);
+        remedies_add_item(remedies, "ignore", NULL, names.each[match->own_cell]);
+    } else if (places->duplicate_column != NULL) {
+        struct bytes first = names.each[places->duplicate_cells[0]];
+        struct bytes second = names.each[places->duplicate_cells[1]];
+        if (!names_match(first, second)) {
+            remedies_add_item(remedies, "map", places->duplicate_column, first);
+            remedies_add_item(remedies, "map", places->duplicate_column, second);
+        }
+    }
 }

@@ -10,6 +10,7 @@
 
 #include "base/bytes.h"
 #include "base/error.h"
+#include "remedies.h"
 
 #define TABLE_FILE_COLUMNS_MAX 24
 #define TABLE_NO_CELL          SIZE_MAX
@@ -26,6 +27,9 @@ struct table_column {
     const char *const *also;   /* aliases, tried if `name` is absent; two matches are ambiguous */
     const char *const *ranked; /* further aliases, tried last; the first match is used */
     bool is_list;              /* true if the value in a JSON object may be an array */
+    /* True for an optional column that must not get in the way of the others. The first matching
+     * cell is used, a nested JSON value counts as empty, and it has no say in the layout. */
+    bool is_auxiliary;
 };
 
 /* A supported file format, described by its set of columns. */
@@ -45,6 +49,9 @@ static inline bool layout_is_platform(const struct table_layout *layout)
 {
     return layout->marks != NULL && !layout->is_own;
 }
+
+/* Returns the index of the layout's column with this name, or TABLE_NO_CELL. `name` may be NULL. */
+size_t layout_column(const struct table_layout *layout, const char *name);
 
 /* The values of --map and --ignore. Each is NULL if the option was not given. */
 struct column_choices {
@@ -73,7 +80,12 @@ struct column_places {
  * punctuation are removed, and '#' becomes "no". */
 const char *column_key(struct bytes name, char key[COLUMN_KEY_BYTES]);
 bool column_is_named(struct bytes name, const char *wanted);
+/* Returns true if the name's key matches one of the NULL-terminated fnmatch patterns. */
+bool column_matches(struct bytes name, const char *const *patterns);
 bool column_is_ignored(const struct column_choices *choices, struct bytes name);
+/* Returns true if the text, without its commas, is an item of the comma-separated list. `list` may
+ * be NULL. */
+bool column_list_has(const char *list, struct bytes text);
 /* Returns true if --map has an entry for `column`, and sets *heading to the column's name in the
  * file. */
 bool column_is_mapped(const struct column_choices *choices, const char *column,
@@ -100,5 +112,8 @@ struct layout_match layouts_match(const struct table_layout *const *layouts,
  * The error tells the user how to choose. */
 bool layout_match_check(const struct layout_match *match, struct column_names names,
                         struct error *error);
+/* Adds the options that would complete a match, or resolve its ambiguity. */
+void layout_match_offer(const struct layout_match *match, struct column_names names,
+                        const struct column_choices *choices, struct remedies *remedies);
 
 #endif

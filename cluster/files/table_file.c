@@ -20,10 +20,13 @@
 #include <strings.h>
 
 #include "base/limits.h"
-#include "cell.h"
+#include "cell_time.h"
+#include "decimal_marks.h"
+#include "encoding_hint.h"
 #include "input_file.h"
 #include "json_lines.h"
 #include "xlsx.h"
+#include "xlsx_format.h"
 
 /* The size of the first block of text, which must contain the header. The block is large enough for
  * the longest allowed line. */
@@ -49,6 +52,10 @@ struct table_file {
     size_t name_count;
     struct buffer name_text;
     uint64_t name_changes;
+    bool is_export;
+    enum decimal_mark decimal_marks[CSV_FIELDS]; /* by position, as the first block shows them */
+    struct buffer
+        *shown_ids; /* in a workbook, one for each column: its id with its number format */
 
     struct input_file *input; /* NULL if the caller supplied the source */
     text_source source;
@@ -120,10 +127,30 @@ static struct bytes head_of(const struct table_file *file)
     return bytes_of(file->head, file->head_len);
 }
 
+/* Returns the first block without a line that may be cut off. */
+static struct bytes complete_lines(const struct table_file *file)
+{
+    struct bytes head = head_of(file);
+    while (file->head_len == HEAD_BYTES && head.len > 0 && head.data[head.len - 1] != '\n' &&
+           head.data[head.len - 1] != '\r') {
+        head.len--;
+    }
+    return head;
+}
+
+/* Returns advice for a text of the file that is not UTF-8, and offers its options. */
+static const char *advise_encoding(const struct table_file *file, struct bytes text)
+{
+    bool fits_gbk = encoding_fits_gbk(text) && encoding_fits_gbk(complete_lines(file));
+    return encoding_advice(fits_gbk, file->form->offered);
+}
+
 static void store_names(struct table_file *file, const struct bytes *names, size_t count)
 {
     buffer_clear(&file->name_text);
+    file->is_export = false;
     for (size_t i = 0; i < count; i++) {
+        file->is_export = file->is_export || column_is_named(names[i], "log_index");
         buffer_append_bytes(&file->name_text, bytes_trim(names[i]));
     }
     buffer_append(&file->name_text, "", 1);
@@ -135,6 +162,32 @@ static void store_names(struct table_file *file, const struct bytes *names, size
     file->name_count = count;
 }
 
+static void publish_names(const struct table_file *file)
+{
+    for (size_t i = 0; file->form->headings != NULL && i < file->name_count; i++) {
+        if (file->names[i].len > 0) {
+            id_table_add(file->form->headings, file->names[i]);
+        }
+    }
+}
+
+/* Offers the options for a header that does not fit. If its names are not UTF-8, the encoding is
+ * the likely cause, and replaces the error. Returns false. */
+static bool refuse_header(const struct table_file *file, struct error *error)
+{
+    for (size_t i = 0; i < file->name_count; i++) {
+        if (!bytes_is_utf8(file->names[i])) {
+            return error_set(error, "line %" PRIu64 ": the header is not valid UTF-8; %s",
+                             file->header.line, advise_encoding(file, file->names[i]));
+        }
+    }
+    if (file->name_count > 0) {
+        layout_match_offer(&file->header.match, table_file_names(file), &file->form->choices,
+                           file->form->offered);
+    }
+    return false;
+}
+
 static bool begin_json(struct table_file *file, const struct table_layout *const *layouts,
                        struct error *error)
 {
@@ -144,12 +197,16 @@ static bool begin_json(struct table_file *file, const struct table_layout *const
         return error_set(error, "--columns cannot be used with JSON lines");
     }
     json_lines_open(json, bytes_source, &head);
-    if (json_lines_read(json, error) != JSON_LINE ||
-        !table_header_of_object((struct column_names){json->names, json->count}, json->text,
-                                layouts, &file->form->choices, &file->header, error)) {
+    if (json_lines_read(json, error) != JSON_LINE) {
         return error_wrap(error, "line %" PRIu64, json->line);
     }
     store_names(file, json->names, json->count);
+    publish_names(file);
+    if (!table_header_of_object(table_file_names(file), json->text, layouts, &file->form->choices,
+                                &file->header, error)) {
+        error_wrap(error, "line %" PRIu64, json->line);
+        return refuse_header(file, error);
+    }
     json_lines_close(json);
     json_lines_open(json, read_text, file);
     return true;
@@ -182,38 +239,64 @@ static bool read_names(struct table_file *file, struct error *error)
     return is_read;
 }
 
+/* Opens a reader for the text from the header on. */
+static void open_records(const struct table_file *file, struct csv_reader *csv, text_source source,
+                         void *user)
+{
+    const struct table_header *header = &file->header;
+    bool is_text = file->workbook == NULL;
+    /* A header that begins with a quote shows that this file uses quotes after all. */
+    bool is_unquoted_export = header->match.layout->is_unquoted && header->separator == '\t' &&
+                              file->head[header->offset] != '"';
+    csv_open(csv, source, user, header->separator);
+    csv->next_line = header->line;
+    csv->has_escapes = is_text && file->form->columns != NULL;
+    csv->counts_records = !is_text;
+    csv->is_unquoted = is_text && (file->form->unquoted || is_unquoted_export);
+}
+
+static void find_decimal_marks(struct table_file *file)
+{
+    struct bytes text = complete_lines(file);
+    if (text.len > file->header.offset) {
+        text = bytes_of(text.data + file->header.offset, text.len - file->header.offset);
+        open_records(file, &file->csv, bytes_source, &text);
+        decimal_marks_find(&file->csv, file->decimal_marks);
+        csv_close(&file->csv);
+    }
+}
+
 static bool begin_csv(struct table_file *file, const struct table_layout *const *layouts,
                       struct error *error)
 {
-    struct csv_reader *csv = &file->csv;
-    const struct table_header *header = &file->header;
-    if (!find_header(file, layouts, error) || !read_names(file, error)) {
-        return false;
+    struct error ignored;
+    bool is_found = find_header(file, layouts, error);
+    bool has_names = file->header.line > 0 && read_names(file, is_found ? error : &ignored);
+    publish_names(file);
+    if (!is_found || !has_names) {
+        return refuse_header(file, error);
     }
-    file->head_at = header->offset;
-    csv_open(csv, read_text, file, header->separator);
-    csv->next_line = header->line;
-    csv->has_escapes = file->form->columns != NULL && file->workbook == NULL;
-    csv->counts_records = file->workbook != NULL;
-    /* A header that begins with a quote shows that this file uses quotes after all. */
-    csv->is_unquoted = header->match.layout->is_unquoted && header->separator == '\t' &&
-                       file->head[header->offset] != '"';
+    find_decimal_marks(file);
+    file->head_at = file->header.offset;
+    open_records(file, &file->csv, read_text, file);
     /* Skip the header line. With --columns, the file has none. */
-    return file->form->columns != NULL || csv_read(csv, error) == CSV_RECORD;
+    return file->form->columns != NULL || csv_read(&file->csv, error) == CSV_RECORD;
 }
 
 /* ---- workbooks ---- */
 
-static bool select_sheet(struct table_file *file, size_t sheet, struct error *error)
+static bool select_sheet(struct table_file *file, size_t sheet, enum xlsx_reading reading,
+                         struct error *error)
 {
     file->sheet = sheet;
-    return xlsx_select(file->workbook, sheet, error) && fill_head(file, error);
+    return xlsx_select(file->workbook, sheet, reading, error) && fill_head(file, error);
 }
 
 static void append_sheet(struct buffer *list, const struct table_file *file, size_t sheet)
 {
     buffer_printf(list, "%s\"%s\"", list->len > 0 ? ", " : "",
                   xlsx_sheet_name(file->workbook, sheet));
+    remedies_add(file->form->offered, "sheet", xlsx_sheet_name(file->workbook, sheet));
 }
 
 static bool select_named_sheet(struct table_file *file, struct error *error)
@@ -222,7 +305,8 @@ static bool select_named_sheet(struct table_file *file, struct error *error)
     for (size_t i = 0; i < xlsx_sheet_count(file->workbook); i++) {
         if (strcasecmp(xlsx_sheet_name(file->workbook, i), file->form->sheet) == 0) {
             buffer_free(&list);
-            return select_sheet(file, i, error);
+            remedies_free(file->form->offered);
+            return select_sheet(file, i, XLSX_READ_ALL, error);
         }
         append_sheet(&list, file, i);
     }
@@ -232,31 +316,45 @@ static bool select_named_sheet(struct table_file *file, struct error *error)
     return false;
 }
 
-/* Selects the only visible sheet whose header fits. If none fits, selects the closest one. Fails if
- * several fit. */
+/* Returns how far the selected sheet is from a table: 0 if its header fits, 1 if it fits only a
+ * fallback, and more for each missing column. */
+static size_t distance_of_sheet(struct table_file *file, const struct table_layout *const *layouts)
+{
+    struct error ignored;
+    const struct layout_match *match = &file->header.match;
+    find_header(file, layouts, &ignored);
+    if (file->head_len == 0 || file->header.line == 0 || match->places.lacking == SIZE_MAX) {
+        return SIZE_MAX;
+    }
+    if (match->places.lacking > 0) {
+        return 1 + match->places.lacking;
+    }
+    return match->layout->is_fallback ? 1 : 0;
+}
+
+/* Selects the visible sheet whose header fits best. Fails if several fit equally. */
 static bool select_fitting_sheet(struct table_file *file, const struct table_layout *const *layouts,
                                  struct error *error)
 {
     struct buffer list = {0};
     size_t fitting = 0;
     size_t best = 0;
-    size_t min_lacking = SIZE_MAX;
+    size_t min_distance = SIZE_MAX;
     bool good = true;
     for (size_t i = 0; good && i < xlsx_sheet_count(file->workbook); i++) {
-        struct error ignored;
         if (xlsx_sheet_is_hidden(file->workbook, i)) {
             continue;
         }
-        good = select_sheet(file, i, error);
-        find_header(file, layouts, &ignored);
-        size_t lacking = file->head_len > 0 && file->header.line > 0
-                             ? file->header.match.places.lacking
-                             : SIZE_MAX;
-        if (lacking < min_lacking) {
+        good = select_sheet(file, i, XLSX_READ_GLANCE, error);
+        size_t distance = distance_of_sheet(file, layouts);
+        if (distance < min_distance) {
             best = i;
-            min_lacking = lacking;
+            min_distance = distance;
+            fitting = 0;
+            buffer_clear(&list);
+            remedies_free(file->form->offered);
         }
-        if (lacking == 0) {
+        if (distance == min_distance && distance <= 1) {
             fitting++;
             append_sheet(&list, file, i);
         }
@@ -264,9 +362,11 @@ static bool select_fitting_sheet(struct table_file *file, const struct table_lay
     if (good && fitting > 1) {
         good = error_set(error, "several sheets contain a table; choose one with --sheet: %.*s",
                          (int)list.len, (const char *)list.data);
+    } else {
+        remedies_free(file->form->offered);
     }
     buffer_free(&list);
-    return good && select_sheet(file, best, error);
+    return good && select_sheet(file, best, XLSX_READ_ALL, error);
 }
 
 /* ---- opening ---- */
@@ -304,6 +404,7 @@ static bool detect_format_and_begin(struct table_file *file,
         if (file->workbook == NULL) {
             return false;
         }
+        file->shown_ids = memory_zalloc(TABLE_FILE_COLUMNS_MAX * sizeof *file->shown_ids);
         bool is_selected = file->form->sheet != NULL ? select_named_sheet(file, error)
                                                      : select_fitting_sheet(file, layouts, error);
         return is_selected && begin_csv(file, layouts, error);
@@ -410,6 +511,10 @@ void table_file_close(struct table_file *file)
         text_reader_close(file->text);
         input_file_close(file->input);
         xlsx_close(file->workbook);
+        for (size_t i = 0; file->shown_ids != NULL && i < TABLE_FILE_COLUMNS_MAX; i++) {
+            buffer_free(&file->shown_ids[i]);
+        }
+        free(file->shown_ids);
         buffer_free(&file->name_text);
         free(file->head);
         free(file);
@@ -424,6 +529,21 @@ const struct table_layout *table_file_layout(const struct table_file *file)
 const char *table_file_sheet(const struct table_file *file)
 {
     return file->workbook != NULL ? xlsx_sheet_name(file->workbook, file->sheet) : NULL;
+}
+
+bool table_file_is_export(const struct table_file *file)
+{
+    return file->is_export;
+}
+
+bool table_file_is_json(const struct table_file *file)
+{
+    return file->is_json;
+}
+
+struct remedies *table_file_remedies(const struct table_file *file)
+{
+    return file->form->offered;
 }
 
 const char *table_file_column_name(const struct table_file *file, size_t column)
@@ -565,8 +685,10 @@ static bool check_quotes(const struct table_file *file, struct error *error)
             lines_are_rows(file)) {
             error_set(error,
                       "the quote that opens cell %zu is not closed on this line, and would hide "
-                      "the following rows; remove it, or quote the value and double the quote",
+                      "the following rows; use --unquoted if the file's quotes are ordinary text, "
+                      "or quote the value and double the quote",
                       i + 1);
+            remedies_add(file->form->offered, "unquoted", NULL);
             return fail_at(file, csv->line, error);
         }
     }
@@ -600,7 +722,7 @@ static bool check_members(const struct table_file *file, struct error *error)
     for (size_t i = 0; file->columns[i].name != NULL; i++) {
         size_t place = table_file_position(file, i);
         if (place != TABLE_NO_CELL && file->json.values[place].is_nested &&
-            !file->columns[i].is_list) {
+            !file->columns[i].is_list && !file->columns[i].is_auxiliary) {
             return table_file_refuse(file, i, error,
                                      "is an object or array; expected a single value");
         }
@@ -644,18 +766,27 @@ static enum table_outcome next_object(struct table_file *file, struct error *err
 
 enum table_outcome table_file_next(struct table_file *file, struct error *error)
 {
+    remedies_free(file->form->offered);
     if (file->is_json) {
         return next_object(file, error);
     }
     enum csv_outcome outcome;
     while ((outcome = csv_read(&file->csv, error)) == CSV_RECORD) {
         size_t used = used_cells(&file->csv);
+        if (file->workbook != NULL) {
+            xlsx_enter_row(file->workbook, file->csv.line);
+        }
         if (used > 0) {
             return check_row(file, used, error) ? TABLE_FILE_ROW : TABLE_FILE_BAD_ROW;
         }
     }
     if (outcome == CSV_END) {
         return TABLE_FILE_END;
+    }
+    if (error->kind == ERROR_PRECONDITION) {
+        struct error why = *error;
+        error_set(error, "%s; or use --unquoted if the file's quotes are ordinary text", why.text);
+        remedies_add(file->form->offered, "unquoted", NULL);
     }
     fail(file, error);
     return TABLE_FILE_FAILED;
@@ -675,7 +806,19 @@ static struct bytes raw_cell_at(const struct table_file *file, size_t position)
 
 static struct bytes raw_cell(const struct table_file *file, size_t column)
 {
-    return raw_cell_at(file, table_file_position(file, column));
+    size_t position = table_file_position(file, column);
+    bool is_nested =
+        file->is_json && position < file->json.count && file->json.values[position].is_nested;
+    return is_nested ? bytes_of(NULL, 0) : raw_cell_at(file, position);
+}
+
+/* Describes a cell of a workbook. In any other file, all cells are text. */
+static struct xlsx_cell workbook_cell(const struct table_file *file, size_t column)
+{
+    size_t position = table_file_position(file, column);
+    return file->workbook != NULL && position != TABLE_NO_CELL
+               ? xlsx_cell_at(file->workbook, position)
+               : (struct xlsx_cell){.type = XLSX_TEXT};
 }
 
 struct bytes table_file_text(const struct table_file *file, size_t column)
@@ -703,6 +846,11 @@ bool table_file_refuse(const struct table_file *file, size_t column, struct erro
     error_set(error, "%s \"%.*s\" %s", file->columns[column].name,
               bytes_shown_len(value, SHOWN_VALUE_BYTES), (const char *)value.data, why.text);
     return fail_at(file, table_file_line(file), error);
+}
+
+bool table_file_add_line(const struct table_file *file, uint64_t line, struct error *error)
+{
+    return fail_at(file, line, error);
 }
 
 bool table_file_add_location(const struct table_file *file, struct error *error)
@@ -733,6 +881,23 @@ static bool strip_guard(const struct table_file *file, struct bytes *id)
     return guarded;
 }
 
+bool table_file_lacks_id(const struct table_file *file, size_t column)
+{
+    struct bytes cell = raw_cell(file, column);
+    if (file->form->exact_ids || file->is_export) {
+        return cell.len == 0;
+    }
+    cell = bytes_trim(cell);
+    return cell.len == 0 || (!file->is_json && cell_is_null(cell));
+}
+
+bool table_file_check_encoding(const struct table_file *file, size_t column, struct error *error)
+{
+    struct bytes cell = raw_cell(file, column);
+    return bytes_is_utf8(cell) || table_file_refuse(file, column, error, "is not valid UTF-8; %s",
+                                                    advise_encoding(file, cell));
+}
+
 struct bytes table_file_free_text(const struct table_file *file, size_t column)
 {
     struct bytes cell = raw_cell(file, column);
@@ -749,38 +914,101 @@ static bool has_ambiguous_backslash(const struct table_file *file, struct bytes 
            id.len > 1 && memmem(id.data, id.len, "\\\\", 2) != NULL;
 }
 
+/* Refuses an id that --exact-ids would accept. */
+static bool refuse_inexact(const struct table_file *file, size_t column, struct error *error,
+                           const char *why)
+{
+    remedies_add(file->form->offered, "exact-ids", NULL);
+    return table_file_refuse(file, column, error, "%s", why);
+}
+
+/* Replaces a number in a workbook with the id that its format shows. Returns false if that is
+ * unclear. */
+static bool apply_format(const struct table_file *file, size_t column, struct bytes *id)
+{
+    struct xlsx_cell cell = workbook_cell(file, column);
+    if (cell.format == NULL) {
+        return true;
+    }
+    struct buffer *shown = &file->shown_ids[column];
+    buffer_clear(shown);
+    enum xlsx_id_form form = xlsx_format_id(cell.format, cell.number, shown);
+    if (form == XLSX_ID_SHOWN) {
+        *id = bytes_trim(buffer_bytes(shown));
+    }
+    return form != XLSX_ID_UNCLEAR;
+}
+
+/* Trims an id, and refuses it if a program may have altered it. */
+static bool check_inexact_id(const struct table_file *file, size_t column, struct bytes *id,
+                             struct error *error)
+{
+    struct bytes trimmed = bytes_trim(*id);
+    if (file->is_json && trimmed.len < id->len) {
+        return refuse_inexact(
+            file, column, error,
+            "has leading or trailing spaces; remove them, or use --exact-ids to keep them");
+    }
+    *id = trimmed;
+    if (has_ambiguous_backslash(file, *id)) {
+        return refuse_inexact(file, column, error,
+                              "may contain an escaped backslash; export with mysql --raw, or "
+                              "use --exact-ids to keep both backslashes");
+    }
+    if (workbook_cell(file, column).type == XLSX_DATE) {
+        return refuse_inexact(file, column, error,
+                              "looks like an id that was converted to a date; format the column "
+                              "as text and enter it again, or use --exact-ids to accept it");
+    }
+    if (layout_is_platform(table_file_layout(file)) && cell_is_marked_digits(*id)) {
+        *id = bytes_of(id->data + 1, id->len - 1); /* the platform added ' to keep leading zeros */
+    }
+    return true;
+}
+
 bool table_file_id(const struct table_file *file, size_t column, struct bytes *id,
                    struct error *error)
 {
     struct error why;
     *id = raw_cell(file, column);
-    bool exact = strip_guard(file, id) || file->form->exact_ids;
-    struct bytes trimmed = bytes_trim(*id);
-    if (file->is_json && !exact && trimmed.len > 0 && trimmed.len < id->len) {
-        return table_file_refuse(
-            file, column, error,
-            "has leading or trailing spaces; remove them, or use --exact-ids to keep them");
-    }
-    if (!exact) {
-        *id = trimmed;
-    }
-    if (id->len == 0) {
+    /* An export in JSON has no guards, because no spreadsheet program edits it. */
+    bool exact =
+        strip_guard(file, id) || file->form->exact_ids || (file->is_json && file->is_export);
+    if (table_file_lacks_id(file, column) || (!exact && bytes_trim(*id).len == 0)) {
         return refuse_empty(file, column, error);
     }
-    if (!exact && has_ambiguous_backslash(file, *id)) {
-        return table_file_refuse(file, column, error,
-                                 "may contain an escaped backslash; export with mysql --raw, or "
-                                 "use --exact-ids to keep both backslashes");
+    if (!table_file_check_encoding(file, column, error)) {
+        return false;
     }
-    if (!exact && file->workbook != NULL && xlsx_is_date(*id)) {
-        return table_file_refuse(file, column, error,
-                                 "looks like an id that was converted to a date; format the column "
-                                 "as text and enter it again, or use --exact-ids to accept it");
+    if (!apply_format(file, column, id) && !exact) {
+        return refuse_inexact(file, column, error,
+                              "is shown differently in the workbook; format the column as text and "
+                              "enter it again, or use --exact-ids to accept the stored number");
     }
-    if (!exact && layout_is_platform(table_file_layout(file)) && cell_is_marked_digits(*id)) {
-        *id = bytes_of(id->data + 1, id->len - 1); /* the platform added ' to keep leading zeros */
+    if (!exact && !check_inexact_id(file, column, id, error)) {
+        return false;
     }
-    return cell_id(*id, exact, &why) || table_file_refuse(file, column, error, "%s", why.text);
+    if (cell_id(*id, exact, &why)) {
+        return true;
+    }
+    return why.kind == ERROR_PRECONDITION ? refuse_inexact(file, column, error, why.text)
+                                          : table_file_refuse(file, column, error, "%s", why.text);
+}
+
+enum decimal_mark table_file_decimal_mark(const struct table_file *file, size_t column)
+{
+    size_t position = table_file_position(file, column);
+    bool is_stored_number = workbook_cell(file, column).type == XLSX_NUMBER;
+    if (file->is_json && position < file->json.count) {
+        is_stored_number = !file->json.values[position].is_string;
+    }
+    if (is_stored_number) {
+        return DECIMAL_POINT;
+    }
+    if (file->form->decimal_mark != DECIMAL_UNKNOWN || position == TABLE_NO_CELL) {
+        return (enum decimal_mark)file->form->decimal_mark;
+    }
+    return file->decimal_marks[position];
 }
 
 bool table_file_number(const struct table_file *file, size_t column, int64_t min, int64_t max,
@@ -791,6 +1019,48 @@ bool table_file_number(const struct table_file *file, size_t column, int64_t min
     if (cell.len == 0) {
         return refuse_empty(file, column, error);
     }
-    return cell_number(cell, min, max, number, &why) ||
-           table_file_refuse(file, column, error, "%s", why.text);
+    if (cell_number_with(cell, table_file_decimal_mark(file, column), min, max, number, &why)) {
+        return true;
+    }
+    if (why.kind != ERROR_PRECONDITION) {
+        return table_file_refuse(file, column, error, "%s", why.text);
+    }
+    remedies_add(file->form->offered, "decimal", "point");
+    remedies_add(file->form->offered, "decimal", "comma");
+    return table_file_refuse(
+        file, column, error,
+        "%s; name the file's decimal mark with --decimal point or --decimal comma", why.text);
+}
+
+bool table_file_is_repeated(const struct table_file *file, size_t column)
+{
+    return workbook_cell(file, column).is_repeated;
+}
+
+bool table_file_quantity(const struct table_file *file, size_t column, int64_t min, int64_t max,
+                         int64_t *number, struct error *error)
+{
+    if (table_file_is_repeated(file, column)) {
+        remedies_add(file->form->offered, "skip-empty", NULL);
+        return table_file_refuse(file, column, error,
+                                 "is merged with the row above; give each row its own quantity, or "
+                                 "use --skip-empty to read it only for the first row");
+    }
+    return table_file_number(file, column, min, max, number, error);
+}
+
+bool table_file_time(const struct table_file *file, size_t column, int64_t *time_ms,
+                     struct error *error)
+{
+    struct error why;
+    if (cell_time(table_file_text(file, column), time_ms, &why)) {
+        return true;
+    }
+    if (why.kind != ERROR_PRECONDITION) {
+        return table_file_refuse(file, column, error, "%s", why.text);
+    }
+    remedies_add(file->form->offered, "dates", "day-first");
+    remedies_add(file->form->offered, "dates", "month-first");
+    return table_file_refuse(file, column, error,
+                             "%s, or use --dates day-first or --dates month-first", why.text);
 }

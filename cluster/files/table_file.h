@@ -29,6 +29,7 @@
 #ifndef CLUSTER_TABLE_FILE_H
 #define CLUSTER_TABLE_FILE_H
 
+#include "cell.h"
 #include "id_table.h"
 #include "remedies.h"
 #include "table_header.h"
@@ -52,19 +53,17 @@ struct table_form {
     struct id_table *headings; /* receives the names in the header, or in the line closest to one */
 };
 
-/* Option table rows for --encoding and --exact-ids, which apply to every input file. */
+/* The options that apply to every input file. They need cli/arguments.h. */
 #define FORM_OPTION_TABLE(form)                                                                    \
-    {.kind = OPTION_TEXT,                                                                          \
-     .name = "encoding",                                                                           \
-     .target = &(form).encoding,                                                                   \
-     .value_name = "NAME",                                                                         \
-     .max = 64,                                                                                    \
-     .help = "Encoding of a file that is not UTF-8 or UTF-16, such as cp1252"},                    \
-        {.kind = OPTION_FLAG,                                                                      \
-         .name = "exact-ids",                                                                      \
-         .target = &(form).exact_ids,                                                              \
-         .help =                                                                                   \
-             "Read ids exactly as written, including surrounding spaces and values like 536366.0"}
+    TEXT_OPTION("encoding", &(form).encoding, "NAME", 64,                                          \
+                "Encoding of a file that is not UTF-8 or UTF-16, such as gbk or cp1252"),          \
+        CHOICE_OPTION("decimal", &(form).decimal_mark, "MARK",                                     \
+                      COLUMN_NAMES("detect", "point", "comma"),                                    \
+                      "Decimal mark in numbers such as 1.200"),                                    \
+        FLAG_OPTION("unquoted", &(form).unquoted, "Read quotes in the file as ordinary text"),     \
+        FLAG_OPTION(                                                                               \
+            "exact-ids", &(form).exact_ids,                                                        \
+            "Read ids exactly as written, including surrounding spaces and values like 536366.0")
 
 enum table_outcome {
     TABLE_FILE_ROW,
@@ -96,6 +95,11 @@ struct table_file *table_file_open_any_source(text_source source, void *user, co
 const struct table_layout *table_file_layout(const struct table_file *file);
 /* Returns the name of the sheet being read, or NULL if the file is not a workbook. */
 const char *table_file_sheet(const struct table_file *file);
+/* Returns true if `holdfast export` wrote the file, which shows in a column named log_index. */
+bool table_file_is_export(const struct table_file *file);
+bool table_file_is_json(const struct table_file *file);
+/* Returns the form's `offered`, for the options that continue after the caller's own errors. */
+struct remedies *table_file_remedies(const struct table_file *file);
 enum table_outcome table_file_next(struct table_file *file, struct error *error);
 void table_file_close(struct table_file *file); /* accepts NULL */
 
@@ -131,12 +135,26 @@ struct bytes table_file_text(const struct table_file *file, size_t column);
 /* Returns a cell that holds free text. A JSON value is returned unchanged, and a guarded cell (see
  * cell.h) loses only its guard. Any other cell is trimmed. */
 struct bytes table_file_free_text(const struct table_file *file, size_t column);
-/* Reads a SKU or another id (see cell_id). An empty cell is an error. */
+/* Fails if the cell is not UTF-8, and suggests an encoding. */
+bool table_file_check_encoding(const struct table_file *file, size_t column, struct error *error);
+/* Returns true if the cell is empty or, unless ids are exact, has a marker such as NULL. */
+bool table_file_lacks_id(const struct table_file *file, size_t column);
+/* Reads a SKU or another id (see cell_id). It is an error if the cell lacks one. */
 bool table_file_id(const struct table_file *file, size_t column, struct bytes *id,
                    struct error *error);
 /* Reads an integer (see cell_number). An empty cell is an error. */
 bool table_file_number(const struct table_file *file, size_t column, int64_t min, int64_t max,
                        int64_t *number, struct error *error);
+/* Returns true if the cell is a merged cell that begins in a row above. */
+bool table_file_is_repeated(const struct table_file *file, size_t column);
+/* Like table_file_number, but refuses a repeated cell, whose units would count twice. */
+bool table_file_quantity(const struct table_file *file, size_t column, int64_t min, int64_t max,
+                         int64_t *number, struct error *error);
+/* Returns the decimal mark that applies to the cell. */
+enum decimal_mark table_file_decimal_mark(const struct table_file *file, size_t column);
+/* Reads a timestamp (see cell_time). */
+bool table_file_time(const struct table_file *file, size_t column, int64_t *time_ms,
+                     struct error *error);
 /* Sets an error about a value that the caller rejects. The formatted text follows a prefix such as
  * `FILE: line 5: sku "MUG"`. Returns false. */
 bool table_file_refuse(const struct table_file *file, size_t column, struct error *error,
@@ -144,5 +162,7 @@ bool table_file_refuse(const struct table_file *file, size_t column, struct erro
 /* Prefixes an existing error with the file name and the current line, as in "FILE: line 5: ".
  * Returns false. */
 bool table_file_add_location(const struct table_file *file, struct error *error);
+/* Like table_file_add_location, for an earlier line. */
+bool table_file_add_line(const struct table_file *file, uint64_t line, struct error *error);
 
 #endif

@@ -20,6 +20,7 @@ struct trial {
     struct table_header header;
     struct bytes text;
     bool is_ambiguous; /* if true, `why` explains how to resolve the ambiguity */
+    bool is_too_large; /* if true, `why` names the limit that the line exceeds */
     struct error why;
 };
 
@@ -33,15 +34,17 @@ static size_t line_len(struct bytes text)
 }
 
 /* Tries the first record of `text` as the header. */
-static struct trial try_record(struct bytes text, char separator,
+static struct trial try_record(struct bytes text, uint64_t line, char separator,
                                const struct table_layout *const *layouts,
                                const struct column_choices *choices)
 {
-    struct trial trial = {.header.separator = separator,
+    struct trial trial = {.header = {.line = line, .separator = separator},
                           .text = bytes_of(text.data, line_len(text))};
     struct csv_reader csv;
     csv_open(&csv, bytes_source, &text, separator);
+    csv.next_line = line;
     bool is_record = csv_read(&csv, &trial.why) == CSV_RECORD;
+    trial.is_too_large = !is_record && trial.why.kind == ERROR_ARGUMENT;
     struct column_names names = {csv.field, is_record ? csv.field_count : 0};
     trial.header.match = layouts_match(layouts, choices, names);
     trial.is_ambiguous = !layout_match_check(&trial.header.match, names, &trial.why);
@@ -58,7 +61,14 @@ static bool is_better_match(const struct trial *trial, const struct trial *best)
 {
     const struct column_places *a = &trial->header.match.places;
     const struct column_places *b = &best->header.match.places;
-    return a->lacking != b->lacking ? a->lacking < b->lacking : a->named > b->named;
+    if (a->lacking != b->lacking) {
+        return a->lacking < b->lacking;
+    }
+    if (a->named > 0 || b->named > 0) {
+        return a->named > b->named;
+    }
+    /* Neither has a known name. The header is probably the first of the widest lines. */
+    return !best->is_too_large && (trial->is_too_large || trial->header.width > best->header.width);
 }
 
 /* Returns the first line that fits, or else the line that comes closest. header.line is 0 if the
@@ -73,8 +83,7 @@ static struct trial find_best(struct bytes text, const struct table_layout *cons
         size_t len = line_len(left);
         bool is_blank = bytes_trim(bytes_of(left.data, len)).len == 0;
         for (size_t i = 0; !is_blank && i < sizeof separators; i++) {
-            struct trial trial = try_record(left, separators[i], layouts, choices);
-            trial.header.line = line;
+            struct trial trial = try_record(left, line, separators[i], layouts, choices);
             trial.header.offset = offset;
             if (best.header.line == 0 || is_better_match(&trial, &best)) {
                 best = trial;
@@ -150,6 +159,9 @@ bool table_header_find(struct bytes text, const struct table_layout *const *layo
     if (best.header.line == 0) {
         return error_set(error, "the file is empty");
     }
+    if (best.is_too_large) {
+        return error_set(error, "%s", best.why.text);
+    }
     return check_trial(&best, choices, false, error) ||
            error_wrap(error, "line %" PRIu64, best.header.line);
 }
@@ -189,8 +201,7 @@ bool table_header_make(const char *names, struct bytes text,
                        const struct column_choices *choices, struct table_header *header,
                        struct error *error)
 {
-    struct trial trial = try_record(bytes_of_string(names), ',', layouts, choices);
-    trial.header.line = 1;
+    struct trial trial = try_record(bytes_of_string(names), 1, ',', layouts, choices);
     trial.header.separator = separator_for(text, trial.header.width);
     *header = trial.header;
     if (!check_trial(&trial, choices, false, error)) {

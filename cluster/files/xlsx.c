@@ -1,26 +1,24 @@
 /*
- * xlsx.c - see xlsx.h. xl/workbook.xml lists the sheets, and its relationships give the paths of
+ * xlsx.c - see xlsx.h. The main part lists the sheets, and its relationships give the paths of
  * the sheets, the shared strings and the styles.
  */
 #include "xlsx.h"
 
 #include <assert.h>
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "xlsx_cells.h"
 
-#define WORKBOOK      "xl/workbook.xml"
-#define RELATIONSHIPS "xl/_rels/workbook.xml.rels"
-#define SHEETS_MAX    256
-#define NAME_BYTES    256
-#define BLOCK_BYTES   (64u << 10)
+#define USUAL_WORKBOOK_PATH "xl/workbook.xml"
+#define SHEETS_MAX          256
+#define NAME_BYTES          256
+#define BLOCK_BYTES         (64u << 10)
 
 struct worksheet {
     char name[NAME_BYTES];
     char relationship[NAME_BYTES];
-    char path[NAME_BYTES];
+    char path[XLSX_PATH_BYTES];
     bool is_hidden;
 };
 
@@ -29,8 +27,9 @@ struct xlsx {
     struct xlsx_archive *archive;
     struct worksheet sheets[SHEETS_MAX];
     size_t sheet_count;
-    char strings_path[NAME_BYTES]; /* "" if the workbook has no such part */
-    char styles_path[NAME_BYTES];
+    char workbook_path[XLSX_PATH_BYTES];
+    char strings_path[XLSX_PATH_BYTES]; /* "" if the workbook has no such part */
+    char styles_path[XLSX_PATH_BYTES];
     struct xlsx_cells cells;
     struct xlsx_part *part; /* the selected sheet */
     bool is_done;
@@ -51,7 +50,8 @@ static bool start_in_workbook(void *user, const char *name, const char **attribu
     if (strcmp(name, "workbookPr") == 0 && is_true(xml_attribute(attributes, "date1904"))) {
         xlsx->cells.counts_from_1904 = true;
     } else if (strcmp(name, "calcPr") == 0) {
-        xlsx->cells.is_uncalculated = is_true(xml_attribute(attributes, "fullCalcOnLoad"));
+        xlsx->cells.is_uncalculated = is_true(xml_attribute(attributes, "fullCalcOnLoad")) ||
+                                      strcmp(xml_attribute(attributes, "calcMode"), "manual") == 0;
     } else if (strcmp(name, "sheet") == 0) {
         if (xlsx->sheet_count == SHEETS_MAX) {
             return error_set(error, "the workbook exceeds the limit of %d sheets", SHEETS_MAX);
@@ -65,34 +65,31 @@ static bool start_in_workbook(void *user, const char *name, const char **attribu
     return true;
 }
 
-static void copy_path(char path[NAME_BYTES], const char *target)
+static bool start_in_package(void *user, const char *name, const char **attributes,
+                             struct error *error)
 {
-    if (*target == '/') {
-        snprintf(path, NAME_BYTES, "%s", target + 1);
-    } else {
-        snprintf(path, NAME_BYTES, "xl/%s", target);
+    struct xlsx *xlsx = user;
+    (void)error;
+    if (xlsx_is_relationship(name, attributes, "officeDocument")) {
+        xlsx_target_path("", attributes, xlsx->workbook_path);
     }
+    return true;
 }
 
 static bool start_relationship(void *user, const char *name, const char **attributes,
                                struct error *error)
 {
     struct xlsx *xlsx = user;
-    const char *target = xml_attribute(attributes, "Target");
-    const char *type = strrchr(xml_attribute(attributes, "Type"), '/');
     const char *id = xml_attribute(attributes, "Id");
     (void)error;
-    if (strcmp(name, "Relationship") != 0 || type == NULL) {
-        return true;
+    if (xlsx_is_relationship(name, attributes, "sharedStrings")) {
+        xlsx_target_path(xlsx->workbook_path, attributes, xlsx->strings_path);
+    } else if (xlsx_is_relationship(name, attributes, "styles")) {
+        xlsx_target_path(xlsx->workbook_path, attributes, xlsx->styles_path);
     }
-    if (strcmp(type, "/sharedStrings") == 0) {
-        copy_path(xlsx->strings_path, target);
-    } else if (strcmp(type, "/styles") == 0) {
-        copy_path(xlsx->styles_path, target);
-    }
-    for (size_t i = 0; i < xlsx->sheet_count; i++) {
+    for (size_t i = 0; strcmp(name, "Relationship") == 0 && i < xlsx->sheet_count; i++) {
         if (strcmp(xlsx->sheets[i].relationship, id) == 0) {
-            copy_path(xlsx->sheets[i].path, target);
+            xlsx_target_path(xlsx->workbook_path, attributes, xlsx->sheets[i].path);
         }
     }
     return true;
@@ -114,31 +111,42 @@ static bool read_all(struct buffer *data, text_source source, void *user, struct
     return len == 0;
 }
 
-/* Parses a part if it exists. Some programs list a shared strings part without storing it. */
-static bool parse_optional(struct xlsx *xlsx, const char *path, const struct xml_handlers *handlers,
-                           struct error *error)
+/* Finds the main part, and reads its list of sheets. */
+static bool read_sheet_list(struct xlsx *xlsx, struct error *error)
 {
-    return *path == '\0' || !xlsx_archive_has(xlsx->archive, path) ||
-           xlsx_part_parse(xlsx->archive, path, handlers, &xlsx->cells, error);
+    static const struct xml_handlers package = {.start = start_in_package};
+    static const struct xml_handlers workbook = {.start = start_in_workbook};
+    char path[XLSX_PATH_BYTES];
+    snprintf(xlsx->workbook_path, sizeof xlsx->workbook_path, USUAL_WORKBOOK_PATH);
+    xlsx_relationships_path("", path);
+    if (!xlsx_part_parse_optional(xlsx->archive, path, &package, xlsx, error)) {
+        return false;
+    }
+    /* The main part of an .xlsb workbook is not XML. */
+    if (strstr(xlsx->workbook_path, ".bin") == NULL &&
+        !xlsx_part_parse_optional(xlsx->archive, xlsx->workbook_path, &workbook, xlsx, error)) {
+        return false;
+    }
+    return xlsx->sheet_count > 0 ||
+           error_set(error, "the file is a zip archive, but not an .xlsx workbook with sheets; "
+                            "unpack it, or save the sheet as CSV or .xlsx");
 }
 
 static bool load(struct xlsx *xlsx, struct error *error)
 {
-    static const struct xml_handlers workbook = {.start = start_in_workbook};
     static const struct xml_handlers relationships = {.start = start_relationship};
+    char path[XLSX_PATH_BYTES];
     xlsx->archive = xlsx_archive_open(buffer_bytes(&xlsx->data), error);
-    if (xlsx->archive == NULL) {
+    if (xlsx->archive == NULL || !read_sheet_list(xlsx, error)) {
         return false;
     }
-    if (!xlsx_archive_has(xlsx->archive, WORKBOOK)) {
-        return error_set(error, "the file is a zip archive, but not an .xlsx workbook; unpack it, "
-                                "or save the sheet as CSV or .xlsx");
-    }
-    return xlsx_part_parse(xlsx->archive, WORKBOOK, &workbook, xlsx, error) &&
-           (xlsx->sheet_count > 0 || error_set(error, "the workbook has no sheets")) &&
-           xlsx_part_parse(xlsx->archive, RELATIONSHIPS, &relationships, xlsx, error) &&
-           parse_optional(xlsx, xlsx->styles_path, &xlsx_style_handlers, error) &&
-           parse_optional(xlsx, xlsx->strings_path, &xlsx_string_handlers, error);
+    xlsx_relationships_path(xlsx->workbook_path, path);
+    /* Some programs list a shared strings part without storing it. */
+    return xlsx_part_parse(xlsx->archive, path, &relationships, xlsx, error) &&
+           xlsx_part_parse_optional(xlsx->archive, xlsx->styles_path, &xlsx_style_handlers,
+                                    &xlsx->cells, error) &&
+           xlsx_part_parse_optional(xlsx->archive, xlsx->strings_path, &xlsx_string_handlers,
+                                    &xlsx->cells, error);
 }
 
 struct xlsx *xlsx_open(text_source source, void *user, struct error *error)
@@ -181,13 +189,18 @@ bool xlsx_sheet_is_hidden(const struct xlsx *xlsx, size_t sheet)
     return xlsx->sheets[sheet].is_hidden;
 }
 
-bool xlsx_select(struct xlsx *xlsx, size_t sheet, struct error *error)
+bool xlsx_select(struct xlsx *xlsx, size_t sheet, enum xlsx_reading reading, struct error *error)
 {
     assert(sheet < xlsx->sheet_count);
     xlsx_part_close(xlsx->part);
+    xlsx->part = NULL;
     xlsx_cells_rewind(&xlsx->cells);
     xlsx->is_done = false;
     xlsx->csv_offset = 0;
+    if (reading == XLSX_READ_ALL &&
+        !xlsx_ranges_read(&xlsx->cells.ranges, xlsx->archive, xlsx->sheets[sheet].path, error)) {
+        return false;
+    }
     xlsx->part = xlsx_part_open(xlsx->archive, xlsx->sheets[sheet].path, &xlsx_sheet_handlers,
                                 &xlsx->cells, error);
     return xlsx->part != NULL;
@@ -214,12 +227,12 @@ long xlsx_read(void *user, void *into, size_t size, struct error *error)
     return (long)len;
 }
 
-bool xlsx_is_date(struct bytes cell)
+void xlsx_enter_row(struct xlsx *xlsx, uint64_t row)
 {
-    static const char form[] = "0000-00-00 00:00:00";
-    bool matches = cell.len == strlen("0000-00-00") || cell.len == strlen(form);
-    for (size_t i = 0; matches && i < cell.len; i++) {
-        matches = form[i] == '0' ? isdigit(cell.data[i]) != 0 : cell.data[i] == (uint8_t)form[i];
-    }
-    return matches;
+    xlsx_cells_enter_row(&xlsx->cells, row);
+}
+
+struct xlsx_cell xlsx_cell_at(const struct xlsx *xlsx, size_t position)
+{
+    return xlsx_cells_describe(&xlsx->cells, position + 1);
 }

@@ -14,8 +14,7 @@
 
 #include "base/limits.h"
 #include "cell.h"
-#include "csv.h"
-#include "xlsx.h"
+#include "xlsx_format.h"
 
 #define ROWS_MAX    (1u << 20) /* the standard's limit for one sheet */
 #define FORMATS_MAX 4096
@@ -35,6 +34,16 @@ enum { STYLE_GENERAL = 0, STYLE_DATE = -1, STYLE_DATE_TIME = -2 };
 struct number_format {
     unsigned long id;
     int8_t style;
+    size_t code_at; /* the offset of its code in cells.codes, or NO_CODE */
+};
+#define NO_CODE SIZE_MAX
+/* The id of the built-in format 0.00. */
+#define TWO_DECIMALS_ID 2
+
+struct described_cell {
+    uint64_t row;
+    size_t column;
+    struct xlsx_cell description;
 };
 
 static bool equals(const char *name, const char *wanted)
@@ -168,14 +177,8 @@ static int8_t style_of_code(const char *code)
     return style;
 }
 
-static int8_t style_of_format(const struct xlsx_cells *cells, unsigned long id)
+static int8_t built_in_style(unsigned long id)
 {
-    const struct number_format *formats = (const void *)cells->formats.data;
-    for (size_t i = 0; i < cells->formats.len / sizeof *formats; i++) {
-        if (formats[i].id == id) {
-            return formats[i].style;
-        }
-    }
     /* The built-in formats of ECMA-376. The ids 18 to 22 and 45 to 47 include a time, and 14 to 17
      * are dates. The ids 27 to 36 and 50 to 58 are East Asian dates. */
     if ((id >= 18 && id <= 22) || (id >= 45 && id <= 47)) {
@@ -185,20 +188,57 @@ static int8_t style_of_format(const struct xlsx_cells *cells, unsigned long id)
     return is_date ? STYLE_DATE : STYLE_GENERAL;
 }
 
+static struct number_format find_format(const struct xlsx_cells *cells, unsigned long id)
+{
+    const struct number_format *formats = (const void *)cells->formats.data;
+    for (size_t i = 0; i < cells->formats.len / sizeof *formats; i++) {
+        if (formats[i].id == id) {
+            return formats[i];
+        }
+    }
+    return (struct number_format){id, built_in_style(id), NO_CODE};
+}
+
+static void add_format(struct xlsx_cells *cells, unsigned long id, const char *code)
+{
+    struct number_format format = {id, style_of_code(code), NO_CODE};
+    if (strlen(code) <= XLSX_CODE_BYTES) {
+        format.code_at = cells->codes.len;
+        buffer_append(&cells->codes, code, strlen(code) + 1);
+    }
+    buffer_append(&cells->formats, &format, sizeof format);
+}
+
+/* Sets the style and the format code of the current cell. */
+static void select_style(struct xlsx_cells *cells, unsigned long index)
+{
+    const struct number_format *styles = (const void *)cells->styles.data;
+    cells->style = STYLE_GENERAL;
+    cells->format = NULL;
+    if (index >= cells->styles.len / sizeof *styles) {
+        return;
+    }
+    cells->style = styles[index].style;
+    if (styles[index].code_at != NO_CODE) {
+        cells->format = (const char *)cells->codes.data + styles[index].code_at;
+    } else if (styles[index].id == TWO_DECIMALS_ID) {
+        cells->format = "0.00";
+    }
+}
+
 static bool start_style(void *user, const char *name, const char **attributes, struct error *error)
 {
     struct xlsx_cells *cells = user;
     unsigned long id = strtoul(xml_attribute(attributes, "numFmtId"), NULL, 10);
     if (equals(name, "numFmt")) {
-        struct number_format format = {id, style_of_code(xml_attribute(attributes, "formatCode"))};
-        buffer_append(&cells->formats, &format, sizeof format);
+        add_format(cells, id, xml_attribute(attributes, "formatCode"));
     } else if (equals(name, "xf") && cells->in_styles) {
-        int8_t style = style_of_format(cells, id);
-        buffer_append(&cells->styles, &style, 1);
+        struct number_format format = find_format(cells, id);
+        buffer_append(&cells->styles, &format, sizeof format);
     }
     cells->in_styles = cells->in_styles || equals(name, "cellXfs");
     return (cells->formats.len <= FORMATS_MAX * sizeof(struct number_format) &&
-            cells->styles.len <= STYLES_MAX) ||
+            cells->styles.len <= STYLES_MAX * sizeof(struct number_format)) ||
            error_set(error, "the workbook exceeds the limit of %d number formats or %u styles",
                      FORMATS_MAX, STYLES_MAX);
 }
@@ -227,7 +267,7 @@ static void append_date(struct xlsx_cells *cells, double days)
     buffer_append(&cells->csv, text, has_time ? len : strlen("2026-11-20"));
 }
 
-static void append_number(struct xlsx_cells *cells, const char *text)
+static void append_number(struct xlsx_cells *cells, const char *text, struct xlsx_cell *description)
 {
     char *rest;
     double value = strtod(text, &rest);
@@ -235,11 +275,109 @@ static void append_number(struct xlsx_cells *cells, const char *text)
         append_quoted(&cells->csv, bytes_of_string(text));
     } else if (cells->style < 0 && value >= 0 && value < DAYS_MAX) {
         append_date(cells, value);
+        description->type = XLSX_DATE;
     } else {
         /* A number with 16 or more digits is printed with an exponent. The table reader then
          * rejects it, because it has lost digits. */
         int width = cells->style > 0 && value == floor(value) ? cells->style : 0;
         buffer_printf(&cells->csv, "%0*.15G", width, value);
+        *description =
+            (struct xlsx_cell){.type = XLSX_NUMBER, .number = value, .format = cells->format};
+    }
+}
+
+/* ---- descriptions ---- */
+
+static void describe(struct xlsx_cells *cells, size_t column, struct xlsx_cell description)
+{
+    if (description.type != XLSX_TEXT || description.is_repeated) {
+        const struct described_cell cell = {cells->row, column, description};
+        buffer_append(&cells->described, &cell, sizeof cell);
+    }
+}
+
+void xlsx_cells_enter_row(struct xlsx_cells *cells, uint64_t row)
+{
+    struct described_cell *each = (void *)cells->described.data;
+    size_t count = cells->described.len / sizeof *each;
+    size_t first = cells->first_described;
+    while (first < count && each[first].row < row) {
+        first++;
+    }
+    if (first > count / 2) {
+        cells->described.len = (count - first) * sizeof *each;
+        memmove(each, each + first, cells->described.len);
+        first = 0;
+    }
+    cells->first_described = first;
+    cells->entered_row = row;
+}
+
+struct xlsx_cell xlsx_cells_describe(const struct xlsx_cells *cells, size_t column)
+{
+    const struct described_cell *each = (const void *)cells->described.data;
+    size_t count = cells->described.len / sizeof *each;
+    for (size_t i = cells->first_described; i < count && each[i].row == cells->entered_row; i++) {
+        if (each[i].column == column) {
+            return each[i].description;
+        }
+    }
+    return (struct xlsx_cell){.type = XLSX_TEXT};
+}
+
+/* ---- merged cells ---- */
+
+static void move_to_column(struct xlsx_cells *cells, size_t column)
+{
+    for (; cells->written_column < column; cells->written_column++) {
+        buffer_append(&cells->csv, ",", 1);
+    }
+    cells->filled_column = column;
+}
+
+/* Takes up the merged cells that begin in or above the current row. */
+static void begin_merged(struct xlsx_cells *cells)
+{
+    const struct xlsx_range *ranges = (const void *)cells->ranges.merged.data;
+    size_t count = cells->ranges.merged.len / sizeof *ranges;
+    while (cells->next_range < count && ranges[cells->next_range].top <= cells->row) {
+        const struct xlsx_range *range = &ranges[cells->next_range++];
+        if (range->left > CSV_FIELDS) {
+            continue;
+        }
+        struct merged_cell *merged = &cells->merged[range->left - 1];
+        buffer_free(&merged->field);
+        *merged = (struct merged_cell){.top = range->top, .bottom = range->bottom};
+        if (range->left > cells->merged_columns) {
+            cells->merged_columns = range->left;
+        }
+    }
+}
+
+/* Writes the values that reach from above into the empty cells before the column `end`. */
+static void repeat_merged(struct xlsx_cells *cells, size_t end)
+{
+    for (size_t column = cells->filled_column + 1; column < end && column <= cells->merged_columns;
+         column++) {
+        struct merged_cell *merged = &cells->merged[column - 1];
+        if (merged->bottom < cells->row) {
+            buffer_free(&merged->field);
+        } else if (merged->field.len > 0) {
+            move_to_column(cells, column);
+            buffer_append_bytes(&cells->csv, buffer_bytes(&merged->field));
+            describe(cells, column, merged->description);
+        }
+    }
+}
+
+/* Keeps the current cell's value, which begins at `offset` in the CSV, if the cell is merged. */
+static void keep_merged(struct xlsx_cells *cells, size_t offset, struct xlsx_cell description)
+{
+    struct merged_cell *merged = &cells->merged[cells->column - 1];
+    if (merged->top == cells->row) {
+        buffer_append(&merged->field, cells->csv.data + offset, cells->csv.len - offset);
+        merged->description = description;
+        merged->description.is_repeated = true;
     }
 }
 
@@ -264,6 +402,8 @@ static bool start_row(struct xlsx_cells *cells, const char *address, struct erro
     cells->row_bytes = 0;
     cells->column = 0;
     cells->written_column = 1;
+    cells->filled_column = 0;
+    begin_merged(cells);
     return true;
 }
 
@@ -272,11 +412,7 @@ static bool start_cell(struct xlsx_cells *cells, const char **attributes, struct
     const char *address = xml_attribute(attributes, "r");
     const char *type = xml_attribute(attributes, "t");
     unsigned long style = strtoul(xml_attribute(attributes, "s"), NULL, 10);
-    size_t column = 0;
-    /* An address such as AB12 begins with up to three letters: A is column 1, and AA is 27. */
-    for (size_t i = 0; i < 3 && address[i] >= 'A' && address[i] <= 'Z'; i++) {
-        column = column * 26 + (size_t)(address[i] - 'A') + 1;
-    }
+    size_t column = xlsx_take_column(&address);
     if (column == 0) {
         column = cells->column + 1; /* a cell without an address follows the previous one */
     }
@@ -289,13 +425,14 @@ static bool start_cell(struct xlsx_cells *cells, const char **attributes, struct
     } else {
         cells->type = (char)(*type != '\0' ? *type : 'n');
     }
-    cells->style = (int8_t)(style < cells->styles.len ? cells->styles.data[style] : 0);
+    select_style(cells, style);
     cells->has_formula = false;
     buffer_clear(&cells->text);
     return true;
 }
 
-static bool append_value(struct xlsx_cells *cells, const char *text, struct error *error)
+static bool append_value(struct xlsx_cells *cells, const char *text, struct xlsx_cell *description,
+                         struct error *error)
 {
     struct bytes value = bytes_of_string(text);
     /* A formula has no result if its value is missing, or is a 0 that is only a placeholder. */
@@ -303,38 +440,63 @@ static bool append_value(struct xlsx_cells *cells, const char *text, struct erro
         (*text == '\0' || (cells->is_uncalculated && equals(text, "0")))) {
         buffer_printf(&cells->csv, CELL_UNCALCULATED);
     } else if (cells->type == 'n') {
-        append_number(cells, text);
+        append_number(cells, text, description);
     } else if (cells->type == 'b') {
         buffer_printf(&cells->csv, "%s", equals(text, "0") ? "FALSE" : "TRUE");
     } else if (cells->type == 's' && !find_string(cells, text, &value)) {
         return refuse_cell(cells, error, "a cell's text is missing; save the workbook again");
     } else {
         append_quoted(&cells->csv, value);
+        description->type = cells->type == 'd' ? XLSX_DATE : XLSX_TEXT;
     }
     return true;
 }
 
+/* Adds the CSV from `offset` on to the size of the row. */
+static bool check_row_size(struct xlsx_cells *cells, size_t offset, struct error *error)
+{
+    cells->row_bytes += cells->csv.len - offset;
+    return cells->row_bytes <= LIMIT_CSV_RECORD_BYTES ||
+           refuse_cell(cells, error, "the row exceeds the limit of 64 KiB");
+}
+
 static bool end_cell(struct xlsx_cells *cells, struct error *error)
 {
+    struct xlsx_cell description = {.type = XLSX_TEXT};
     size_t before = cells->csv.len;
-    if (cells->text.len == 0 && !cells->has_formula) {
+    if ((cells->text.len == 0 && !cells->has_formula) ||
+        xlsx_ranges_is_total(&cells->ranges, cells->row, cells->column)) {
         return true;
+    }
+    if (cells->row == 0 || cells->column <= cells->filled_column) {
+        return refuse_cell(cells, error, "the cells are out of order; save the workbook again");
     }
     if (cells->column > CSV_FIELDS) {
         return error_set(error, "line %" PRIu64 ": too many fields; the limit is %d", cells->row,
                          CSV_FIELDS);
     }
-    for (; cells->written_column < cells->column; cells->written_column++) {
-        buffer_append(&cells->csv, ",", 1);
-    }
+    repeat_merged(cells, cells->column);
+    move_to_column(cells, cells->column);
+    size_t offset = cells->csv.len;
     buffer_append(&cells->text, "", 1);
-    if (!append_value(cells, (const char *)cells->text.data, error)) {
+    if (!append_value(cells, (const char *)cells->text.data, &description, error)) {
         return false;
     }
     buffer_clear(&cells->text);
-    cells->row_bytes += cells->csv.len - before;
-    return cells->row_bytes <= LIMIT_CSV_RECORD_BYTES ||
-           refuse_cell(cells, error, "the row exceeds the limit of 64 KiB");
+    describe(cells, cells->column, description);
+    keep_merged(cells, offset, description);
+    return check_row_size(cells, before, error);
+}
+
+static bool end_row(struct xlsx_cells *cells, struct error *error)
+{
+    size_t before = cells->csv.len;
+    if (cells->filled_column > 0) { /* a row with nothing of its own only makes a cell taller */
+        repeat_merged(cells, CSV_FIELDS + 1);
+    }
+    bool fits = check_row_size(cells, before, error);
+    buffer_append(&cells->csv, "\n", 1);
+    return fits;
 }
 
 static bool start_in_sheet(void *user, const char *name, const char **attributes,
@@ -354,7 +516,7 @@ static bool end_in_sheet(void *user, const char *name, struct error *error)
     struct xlsx_cells *cells = user;
     track_text(cells, name, false);
     if (equals(name, "row")) {
-        buffer_append(&cells->csv, "\n", 1);
+        return end_row(cells, error);
     }
     return !equals(name, "c") || end_cell(cells, error);
 }
@@ -366,12 +528,25 @@ void xlsx_cells_rewind(struct xlsx_cells *cells)
     buffer_clear(&cells->csv);
     buffer_clear(&cells->text);
     cells->row = 0;
+    cells->filled_column = 0;
     cells->in_text = false;
     cells->in_phonetics = false;
+    xlsx_ranges_free(&cells->ranges);
+    cells->next_range = 0;
+    for (; cells->merged_columns > 0; cells->merged_columns--) {
+        struct merged_cell *merged = &cells->merged[cells->merged_columns - 1];
+        buffer_free(&merged->field);
+        *merged = (struct merged_cell){.top = 0};
+    }
+    buffer_clear(&cells->described);
+    cells->first_described = 0;
 }
 
 void xlsx_cells_free(struct xlsx_cells *cells)
 {
+    xlsx_cells_rewind(cells);
+    buffer_free(&cells->described);
+    buffer_free(&cells->codes);
     buffer_free(&cells->csv);
     buffer_free(&cells->strings);
     buffer_free(&cells->string_ends);

@@ -5,19 +5,32 @@
 #ifndef CLUSTER_XLSX_CELLS_H
 #define CLUSTER_XLSX_CELLS_H
 
-#include "xlsx_part.h"
+#include "csv.h"
+#include "xlsx.h"
+#include "xlsx_ranges.h"
+
+/* A cell that is merged over several rows. */
+struct merged_cell {
+    uint64_t top;
+    uint64_t bottom;
+    struct buffer field; /* its value as CSV; empty if it has none */
+    struct xlsx_cell description;
+};
 
 struct xlsx_cells {
     bool counts_from_1904; /* true if the workbook uses the 1904 date system */
-    /* True if the program that wrote the workbook stored 0 in place of each formula's result. */
+    /* True if the program that wrote the workbook may have stored 0 in place of each formula's
+     * result. */
     bool is_uncalculated;
-    struct buffer csv; /* the output, which the caller consumes and clears */
+    struct buffer csv;         /* the output, which the caller consumes and clears */
+    struct xlsx_ranges ranges; /* of the sheet; the caller may fill it after xlsx_cells_rewind */
 
     /* private */
     struct buffer strings;     /* the shared strings, concatenated */
     struct buffer string_ends; /* one uint32_t per string: its end offset in `strings` */
     struct buffer formats;     /* the workbook's custom number formats */
-    struct buffer styles;      /* one int8_t per cell style: how it formats a number */
+    struct buffer codes;       /* their codes, each with a NUL */
+    struct buffer styles;      /* the number format of each cell style */
     bool in_styles;
     bool in_phonetics;
     bool in_text;
@@ -30,7 +43,15 @@ struct xlsx_cells {
      * other type, such as 'i' for an inline string, holds its own text. */
     char type;
     int8_t style;
+    const char *format;
     bool has_formula;
+    size_t filled_column; /* the last column of the row that has its value in `csv`; 0 if none */
+    size_t next_range;    /* the first of ranges.merged that has not begun */
+    struct merged_cell merged[CSV_FIELDS]; /* the latest one of each column */
+    size_t merged_columns;                 /* the last column that has had one */
+    struct buffer described; /* the cells that are not plain text, in the order of the sheet */
+    size_t first_described;  /* the first of them in or after `entered_row` */
+    uint64_t entered_row;
 };
 
 extern const struct xml_handlers xlsx_string_handlers;
@@ -39,6 +60,9 @@ extern const struct xml_handlers xlsx_sheet_handlers;
 
 /* Resets the state. Call this before parsing each sheet. */
 void xlsx_cells_rewind(struct xlsx_cells *cells);
+/* See xlsx_enter_row and xlsx_cell_at. Columns are counted from 1. */
+void xlsx_cells_enter_row(struct xlsx_cells *cells, uint64_t row);
+struct xlsx_cell xlsx_cells_describe(const struct xlsx_cells *cells, size_t column);
 void xlsx_cells_free(struct xlsx_cells *cells);
 
 #endif

@@ -6,6 +6,7 @@
 
 #include <expat.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <zip.h>
 
@@ -232,4 +233,58 @@ bool xlsx_part_parse(struct xlsx_archive *archive, const char *path,
     }
     xlsx_part_close(part);
     return good;
+}
+
+bool xlsx_part_parse_optional(struct xlsx_archive *archive, const char *path,
+                              const struct xml_handlers *handlers, void *user, struct error *error)
+{
+    return *path == '\0' || !xlsx_archive_has(archive, path) ||
+           xlsx_part_parse(archive, path, handlers, user, error);
+}
+
+bool xlsx_part_preview(struct xlsx_archive *archive, const char *path,
+                       const struct xml_handlers *handlers, void *user, struct error *error)
+{
+    uint64_t expanded = archive->expanded;
+    bool good = xlsx_part_parse(archive, path, handlers, user, error);
+    archive->expanded = expanded;
+    return good;
+}
+
+/* ---- relationships ---- */
+
+/* Returns the length of the folder, with its slash, in the first `len` bytes of a path. */
+static int folder_len(const char *path, int len)
+{
+    while (len > 0 && path[len - 1] != '/') {
+        len--;
+    }
+    return len;
+}
+
+void xlsx_relationships_path(const char *source, char path[XLSX_PATH_BYTES])
+{
+    int folder = folder_len(source, (int)strlen(source));
+    snprintf(path, XLSX_PATH_BYTES, "%.*s_rels/%s.rels", folder, source, source + folder);
+}
+
+bool xlsx_is_relationship(const char *name, const char **attributes, const char *type)
+{
+    const char *slash = strrchr(xml_attribute(attributes, "Type"), '/');
+    return strcmp(name, "Relationship") == 0 && slash != NULL && strcmp(slash + 1, type) == 0;
+}
+
+void xlsx_target_path(const char *source, const char **attributes, char path[XLSX_PATH_BYTES])
+{
+    const char *target = xml_attribute(attributes, "Target");
+    int folder = folder_len(source, (int)strlen(source));
+    if (*target == '/') {
+        folder = 0;
+        target++;
+    }
+    while (folder > 0 && strncmp(target, "../", strlen("../")) == 0) {
+        folder = folder_len(source, folder - 1);
+        target += strlen("../");
+    }
+    snprintf(path, XLSX_PATH_BYTES, "%.*s%s", folder, source, target);
 }

@@ -41,5 +41,23 @@ void xlsx_part_close(struct xlsx_part *part); /* accepts NULL */
 /* Opens, parses and closes a part. */
 bool xlsx_part_parse(struct xlsx_archive *archive, const char *path,
                      const struct xml_handlers *handlers, void *user, struct error *error);
+/* Like xlsx_part_parse, but succeeds if `path` is empty or the archive has no such part. */
+bool xlsx_part_parse_optional(struct xlsx_archive *archive, const char *path,
+                              const struct xml_handlers *handlers, void *user, struct error *error);
+/* Like xlsx_part_parse, for a part that is read again later. Only the later reading uses up the
+ * limit of expansion. */
+bool xlsx_part_preview(struct xlsx_archive *archive, const char *path,
+                       const struct xml_handlers *handlers, void *user, struct error *error);
+
+/* ---- relationships, through which one part names others ---- */
+
+#define XLSX_PATH_BYTES 256
+
+/* Sets `path` to the part that lists the relationships of `source`. "" is the archive itself. */
+void xlsx_relationships_path(const char *source, char path[XLSX_PATH_BYTES]);
+/* Returns true if the element is a relationship whose type ends with `type`, such as "styles". */
+bool xlsx_is_relationship(const char *name, const char **attributes, const char *type);
+/* Sets `path` to the target of a relationship of `source`. */
+void xlsx_target_path(const char *source, const char **attributes, char path[XLSX_PATH_BYTES]);
 
 #endif

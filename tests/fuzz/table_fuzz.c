@@ -42,6 +42,10 @@ static void look_at(const struct error *error)
 
 static bool read_row(const struct table_file *file, struct row *row, struct error *error)
 {
+    int64_t time_ms;
+    if (!table_file_time(file, 2, &time_ms, error)) {
+        look_at(error);
+    }
     row->remark = table_file_free_text(file, 2);
     return table_file_id(file, 0, &row->sku, error) &&
            table_file_number(file, 1, 0, LIMIT_QUANTITY, &row->on_hand, error);
@@ -60,7 +64,7 @@ static char *string_of(struct bytes text)
 
 static struct bytes write_file(const struct row *row, bool as_json)
 {
-    static const char *const names[] = {"sku", "on_hand", "remark", NULL};
+    static const char *const names[] = {"sku", "on_hand", "remark", "log_index", NULL};
     char *text;
     size_t len;
     FILE *out = open_memstream(&text, &len);
@@ -71,6 +75,7 @@ static struct bytes write_file(const struct row *row, bool as_json)
     sheet_text(&sheet, sku);
     sheet_int(&sheet, row->on_hand);
     sheet_text(&sheet, remark);
+    sheet_int(&sheet, 1);
     sheet_end(&sheet);
     fclose(out);
     free(sku);
@@ -80,7 +85,7 @@ static struct bytes write_file(const struct row *row, bool as_json)
 
 static void go_round(const struct row *row, bool as_json)
 {
-    const struct table_form form = {.exact_ids = as_json, .guarded_ids = !as_json};
+    const struct table_form form = {.guarded_ids = true};
     struct bytes text = write_file(row, as_json);
     struct bytes left = text;
     struct error error = {.text = "another row"};
@@ -133,7 +138,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (size < 2) {
         return -1;
     }
-    const struct table_form form = {.exact_ids = (data[0] & 1) != 0,
+    struct remedies offered = {0};
+    struct id_table headings = {0};
+    const struct table_form form = {.offered = &offered, .headings = &headings, .unquoted = (data[0] & 16) != 0, .decimal_mark = (data[0] >> 5) % 3, .exact_ids = (data[0] & 1) != 0,
                                     .guarded_ids = (data[0] & 2) != 0,
                                     .encoding = (data[0] & 4) != 0 ? "CP1252" : NULL,
                                     .columns = (data[0] & 8) != 0 ? "sku,on_hand,remark" : NULL};
@@ -147,5 +154,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         take_rows(file);
     }
     table_file_close(file);
+    remedies_free(&offered);
+    id_table_free(&headings);
     return 0;
 }

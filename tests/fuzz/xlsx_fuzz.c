@@ -14,9 +14,9 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static const char *const paths[] = {"xl/workbook.xml", "xl/_rels/workbook.xml.rels",
-                                    "xl/styles.xml",   "xl/strings.xml",
-                                    "xl/1.xml",        "xl/2.xml"};
+static const char *const paths[] = {
+    "xl/workbook.xml", "xl/_rels/workbook.xml.rels", "xl/styles.xml", "xl/strings.xml", "xl/1.xml",
+    "xl/2.xml",        "xl/_rels/1.xml.rels",        "xl/table.xml",  "_rels/.rels"};
 
 static const struct table_column columns[] = {{.name = "sku"}, {.name = "on_hand"}, {.name = NULL}};
 
@@ -92,7 +92,7 @@ static void read_rows(struct table_file *file)
         }
         line = table_file_line(file);
         if (outcome == TABLE_FILE_BAD_ROW || !table_file_id(file, 0, &sku, &error) ||
-            !table_file_number(file, 1, 0, LIMIT_QUANTITY, &on_hand, &error)) {
+            !table_file_quantity(file, 1, 0, LIMIT_QUANTITY, &on_hand, &error)) {
             check_message(&error);
         }
     }

@@ -8,12 +8,20 @@ import struct
 import subprocess
 import time
 import zipfile
+from collections.abc import Sequence
 
 import harness
 from harness import HOLDFAST, seconds
 from import_case import REFUSED, USAGE, ImportCase
 from workbooks import DAY, PADDED, TIME, number, row, workbook
 
+# For each kind of table with two columns: its header, and the command that takes the file's path.
+READERS = (
+    (b"sku,on_hand\n", ("import",)),
+    (b"sku,name\n", ("import",)),
+    (b"sku,counted\n", ("count", "submit", "c", "--counted-at", "now", "--file")),
+    (b"sku,cost\n", ("report", "value", "--costs")),
+)
 BASE = "sku,warehouse,on_hand\nMUG,1,50\nPOT,1,30\nMUG,2,9\n"
 
 
@@ -111,6 +119,10 @@ class Layouts(ImportCase):
         self.load(holds, "--map", "status=state")
         self.assertEqual(self.levels("reserved")["MUG"], 1)
         self.assert_stops(f"order,sku,quantity,Valid Until\no3,MUG,1,{utc(600)}\n", '--map until="Valid Until"')
+
+    def test_too_many_unknown_locations(self) -> None:
+        rows = "".join(f"MUG,Shop {each},1\n" for each in range(1002))
+        self.assertIn(",...", self.assert_stops("sku,warehouse,qty\n" + rows, "the limit of 1000 unknown locations"))
 
     def test_a_history_export(self) -> None:
         self.holdfast("stock", "set", "MUG", 1000)
@@ -263,7 +275,7 @@ class Platforms(ImportCase):
     def test_magento(self) -> None:
         sources = "source_code,sku,status,quantity\nnorth,MUG,1,12.0000\nsouth,MUG,0,7.0000\n"
         messages = self.assert_stops(sources, '--location "north=NUMBER,south=NUMBER"')
-        self.assertIn('line 3: the file has a second location, "south"', messages)
+        self.assertIn('the file has a second location, "south"', messages)
         self.assertIn("as warehouse; if quantity excludes reserved units", messages)
         self.assertIn(
             "line 3: units with status 0",
@@ -353,13 +365,13 @@ class Workbooks(ImportCase):
 class Limits(harness.TestCase):
     """No cluster is needed to refuse these files."""
 
-    def assert_refused(self, content: bytes, message: str) -> str:
-        """Imports the file with 300 MB of address space, except under sanitizers, which reserve terabytes."""
+    def assert_refused(self, content: bytes, message: str, command: Sequence[str] = ("import",)) -> str:
+        """Reads the file with 300 MB of address space, except under sanitizers, which reserve terabytes."""
         path = harness.WORK.new("limits") / "file"
         path.write_bytes(content)
         cap = [] if harness.SANITIZED else ["prlimit", "--as=307200000", "--"]
         run = subprocess.run(
-            [*cap, HOLDFAST, "import", path], capture_output=True, text=True, timeout=seconds(30), check=False
+            [*cap, HOLDFAST, *command, path], capture_output=True, text=True, timeout=seconds(30), check=False
         )
         self.assertEqual(run.returncode, USAGE, run.stderr)
         self.assertIn(message, run.stderr)
@@ -377,7 +389,15 @@ class Limits(harness.TestCase):
 
         def test_rows_that_do_not_fit_in_memory(self) -> None:
             rows = b"".join(b"%0250d,1\n" % each for each in range(400_000))
-            self.assert_refused(gzip.compress(b"sku,on_hand\n" + rows, 1), "exceed the limit of 97 MiB of memory")
+            for header, command in READERS:
+                content = gzip.compress(header + rows, 1)
+                self.assert_refused(content, "exceed the limit of 97 MiB of memory", command)
+
+    def test_wide_and_long_lines(self) -> None:
+        for header, command in READERS:
+            self.assert_refused(header + b"A,1" + b"," * 1024, "line 2: too many fields; the limit is 1024", command)
+            self.assert_refused(header + b"A," + b"1" * 70_000, "line 2: the record is longer than 64 KiB", command)
+            self.assert_refused(b"x" * 70_000 + b"," + header, "line 1: the record is longer than 64 KiB", command)
 
     def test_a_long_json_line(self) -> None:
         self.assert_refused(
@@ -399,6 +419,12 @@ class Limits(harness.TestCase):
             workbook({"S": row(*['<c t="s"><v>0</v></c>'] * 900)}, ["<t>" + "x" * 60_000 + "</t>"]),
             "exceeds the limit of 64 KiB",
         )
+
+    def test_sheets_styles_and_merged_ranges(self) -> None:
+        self.assert_refused(workbook({str(each): "" for each in range(257)}), "the limit of 256 sheets")
+        self.assert_refused(workbook({"S": ""}, formats=["0"] * 4097), "the limit of 4096 number formats")
+        wide = row("sku", "on_hand") + row("A", 1, "x" * 40_000) + row("B", "y" * 40_000)
+        self.assert_refused(workbook({"S": wide}, merged=["C2:C3"]), "line 3: the row exceeds the limit of 64 KiB")
 
     def test_faults_are_printed_before_the_input_ends(self) -> None:
         process = harness.spawn([HOLDFAST, "import", "-"], stdin=subprocess.PIPE, stderr=subprocess.PIPE, bufsize=0)

@@ -3,15 +3,11 @@
 import io
 import zipfile
 from collections.abc import Sequence
-from xml.sax.saxutils import escape
+from xml.sax.saxutils import escape, quoteattr
 
 RELATIONSHIP = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
-# Cell styles 1 to 3.
-STYLES = (
-    '<styleSheet><numFmts><numFmt numFmtId="164" formatCode="00000"/><numFmt numFmtId="165" formatCode="dd\\.mm\\.yyyy hh:mm"/></numFmts>'
-    '<cellStyleXfs><xf numFmtId="14"/></cellStyleXfs>'
-    '<cellXfs><xf numFmtId="0"/><xf numFmtId="164"/><xf numFmtId="165"/><xf numFmtId="14"/></cellXfs></styleSheet>'
-)
+# The number format of each cell style: a code, or the id of a built-in format.
+FORMATS: tuple[str | int, ...] = (0, "00000", "dd\\.mm\\.yyyy hh:mm", 14)
 PADDED, TIME, DAY = 1, 2, 3
 
 
@@ -34,28 +30,67 @@ def row(*cells: str | int, at: int | None = None) -> str:
     return f"<row{address}>{''.join(parts)}</row>"
 
 
-def workbook(sheets: dict[str, str], strings: Sequence[str] = (), settings: str = "", prolog: str = "") -> bytes:
-    """A workbook with these rows in each sheet. A sheet whose name begins with a dot is hidden."""
+def relationships(*targets: tuple[str, str, str]) -> str:
+    """A part that lists an id, a kind and a path for each target."""
+    related = (f'<Relationship Id="{name}" Type="{RELATIONSHIP}/{kind}" Target="{path}"/>' for name, kind, path in targets)
+    return f"<Relationships>{''.join(related)}</Relationships>"
+
+
+def styles(formats: Sequence[str | int]) -> str:
+    """The part with a cell style for each number format."""
+    ids = [each if isinstance(each, int) else 164 + i for i, each in enumerate(formats)]
+    codes = (
+        f'<numFmt numFmtId="{ids[i]}" formatCode={quoteattr(each)}/>'
+        for i, each in enumerate(formats)
+        if isinstance(each, str)
+    )
+    cells = (f'<xf numFmtId="{each}"/>' for each in ids)
+    return (
+        f'<styleSheet><numFmts>{"".join(codes)}</numFmts><cellStyleXfs><xf numFmtId="14"/></cellStyleXfs>'
+        f"<cellXfs>{''.join(cells)}</cellXfs></styleSheet>"
+    )
+
+
+def workbook(
+    sheets: dict[str, str],
+    strings: Sequence[str] = (),
+    settings: str = "",
+    prolog: str = "",
+    *,
+    formats: Sequence[str | int] = FORMATS,
+    merged: Sequence[str] = (),
+    table: str = "",
+    folder: str = "xl",
+) -> bytes:
+    """A workbook with these rows in each sheet. A sheet whose name begins with a dot is hidden.
+
+    Each sheet has the `merged` ranges. `table` has the attributes of a table in the first sheet.
+    """
     listed = "".join(
         f'<sheet name="{name}" state="{"hidden" if name[0] == "." else "visible"}" r:id="s{i}"/>'
         for i, name in enumerate(sheets)
     )
     targets = [(f"s{i}", "worksheet", f"worksheets/{i}.xml") for i in range(len(sheets))]
-    targets += [("t", "sharedStrings", "/xl/sharedStrings.xml"), ("y", "styles", "styles.xml")]
-    related = "".join(
-        f'<Relationship Id="{name}" Type="{RELATIONSHIP}/{kind}" Target="{path}"/>' for name, kind, path in targets
-    )
+    targets += [("t", "sharedStrings", f"/{folder}/sharedStrings.xml"), ("y", "styles", "styles.xml")]
+    ranges = "".join(f'<x:mergeCell ref="{each}"/>' for each in merged)
+    parts = {
+        "workbook.xml": f'<workbook xmlns:r="{RELATIONSHIP}">{settings}<sheets>{listed}</sheets></workbook>',
+        "_rels/workbook.xml.rels": relationships(*targets),
+        "styles.xml": styles(formats),
+        "sharedStrings.xml": f"<sst>{''.join(f'<si>{text}</si>' for text in strings)}</sst>",
+    }
+    for i, rows in enumerate(sheets.values()):
+        parts[f"worksheets/{i}.xml"] = (
+            f'{prolog}<x:worksheet xmlns:x="x"><x:sheetData>{rows}</x:sheetData>'
+            f"<x:mergeCells>{ranges}</x:mergeCells></x:worksheet>"
+        )
+    if table:
+        parts["worksheets/_rels/0.xml.rels"] = relationships(("a", "table", "../tables/1.xml"))
+        parts["tables/1.xml"] = f"<table {table}/>"
     out = io.BytesIO()
     with zipfile.ZipFile(out, "w", zipfile.ZIP_DEFLATED) as archive:
-        archive.writestr(
-            "xl/workbook.xml", f'<workbook xmlns:r="{RELATIONSHIP}">{settings}<sheets>{listed}</sheets></workbook>'
-        )
-        archive.writestr("xl/_rels/workbook.xml.rels", f"<Relationships>{related}</Relationships>")
-        archive.writestr("xl/styles.xml", STYLES)
-        archive.writestr("xl/sharedStrings.xml", f"<sst>{''.join(f'<si>{text}</si>' for text in strings)}</sst>")
-        for i, rows in enumerate(sheets.values()):
-            archive.writestr(
-                f"xl/worksheets/{i}.xml",
-                f'{prolog}<x:worksheet xmlns:x="x"><x:sheetData>{rows}</x:sheetData></x:worksheet>',
-            )
+        if folder != "xl":
+            archive.writestr("_rels/.rels", relationships(("w", "officeDocument", f"{folder}/workbook.xml")))
+        for path, text in parts.items():
+            archive.writestr(f"{folder}/{path}", text)
     return out.getvalue()

@@ -5,8 +5,6 @@
 #include <stdlib.h>
 
 #include "commands/import/shop_columns.h"
-#include "files/cell.h"
-#include "files/cell_time.h"
 
 enum column { COLUMN_SKU, COLUMN_COUNTED, COLUMN_COUNTED_AT, COLUMN_WAREHOUSE };
 
@@ -15,14 +13,28 @@ static const struct table_column columns[] = {
     [COLUMN_SKU] = {.name = "sku", .also = COLUMN_NAMES(SKU_NAMES), SHOP_COLUMN(RARE_SKU_NAMES)},
     [COLUMN_COUNTED] = {.name = "counted",
                         .also = COLUMN_NAMES("quantity", "qty", "count", "counted_quantity",
-                                             "counted_qty")},
+                                             "counted_qty", "count_qty", "count_quantity")},
     [COLUMN_COUNTED_AT] = {.name = "counted_at", .optional = true, .also = COLUMN_NAMES("time")},
     [COLUMN_WAREHOUSE] = SHOP_WAREHOUSE,
     {.name = NULL},
 };
 static const struct table_layout layout = {
     .name = "a count", .columns = columns, .kind = FILE_COUNT};
-const struct table_layout *const count_layouts[] = {&layout, NULL};
+
+static const struct table_column chinese_columns[] = {
+    [COLUMN_SKU] = CHINESE_SKU,
+    [COLUMN_COUNTED] = {.name = "counted",
+                        .also = COLUMN_NAMES("实盘数量", "实盘数", "实盘", "盘点数量", "盘点数",
+                                             "实际数量", "實盤數量", "盤點數量"),
+                        SHOP_COLUMN("数量", "數量", "quantity", "qty")},
+    [COLUMN_COUNTED_AT] = {.name = "counted_at", .optional = true, SHOP_COLUMN("盘点时间")},
+    [COLUMN_WAREHOUSE] = CHINESE_WAREHOUSE,
+    {.name = NULL},
+};
+static const struct table_layout chinese_layout = {
+    .name = "a count", .columns = chinese_columns, .kind = FILE_COUNT};
+
+const struct table_layout *const count_layouts[] = {&layout, &chinese_layout, NULL};
 
 struct reader {
     struct count_list *list;
@@ -32,7 +44,6 @@ struct reader {
 static bool take_moment(const struct reader *reader, const struct table_file *file,
                         int64_t *moment_ms, struct error *error)
 {
-    struct error why;
     struct bytes cell = table_file_text(file, COLUMN_COUNTED_AT);
     *moment_ms = reader->import->as_of_ms;
     if (cell.len == 0) {
@@ -41,8 +52,7 @@ static bool take_moment(const struct reader *reader, const struct table_file *fi
                    file, COLUMN_SKU, error,
                    "has no count time; use --counted-at TIME or add a counted_at column");
     }
-    return cell_time(cell, moment_ms, &why) ||
-           table_file_refuse(file, COLUMN_COUNTED_AT, error, "%s", why.text);
+    return table_file_time(file, COLUMN_COUNTED_AT, moment_ms, error);
 }
 
 static bool take_row(void *user, const struct table_file *file, struct error *error)
@@ -52,15 +62,10 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
     struct count_row row = {.line = table_file_line(file)};
     struct bytes sku;
     if (!table_file_id(file, COLUMN_SKU, &sku, error) ||
-        !table_file_number(file, COLUMN_COUNTED, 0, LIMIT_QUANTITY, &row.counted, error) ||
+        !table_file_quantity(file, COLUMN_COUNTED, 0, LIMIT_QUANTITY, &row.counted, error) ||
         !locations_read(reader->import->locations, file, COLUMN_WAREHOUSE, &row.warehouse, error) ||
         !take_moment(reader, file, &row.counted_at_ms, error)) {
         return false;
-    }
-    if (cell_is_total(table_file_text(file, COLUMN_SKU)) && !reader->import->form->exact_ids) {
-        return table_file_refuse(
-            file, COLUMN_SKU, error,
-            "looks like a total row; remove it, or use --exact-ids if it is a SKU");
     }
     row.sku = id_table_add(&list->skus, sku);
     /* SKUs are numbered in the order of `rows`, so this SKU already has a row. Merge into it. */

@@ -73,8 +73,9 @@ bool held_units_read(struct held_units *held, const struct import *import, const
 int64_t held_units_mark_listed(struct held_units *held, struct bytes sku, uint32_t warehouse)
 {
     struct held_stock *stock = find_or_add(held, sku, warehouse);
+    bool is_first_row = !stock->is_listed;
     stock->is_listed = true;
-    return stock->units;
+    return is_first_row ? stock->units : 0;
 }
 
 void held_units_check(const struct held_units *held, struct line_errors *line_errors)

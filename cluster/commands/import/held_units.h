@@ -28,7 +28,7 @@ struct held_units {
  * to `line_errors` and returns false, with nothing left to free. */
 bool held_units_read(struct held_units *held, const struct import *import, const char *path,
                      struct line_errors *line_errors);
-/* Returns the held units of a stock level, or 0 if it has none, and marks the level as listed. */
+/* Marks a stock level as listed, and returns its held units. Returns 0 if it was listed before. */
 int64_t held_units_mark_listed(struct held_units *held, struct bytes sku, uint32_t warehouse);
 /* Adds an error for each stock level that has held units but was never passed to
  * held_units_mark_listed. */

@@ -54,10 +54,7 @@ struct hold_expiry {
 static bool take_time(const struct table_file *file, enum hold_column column, int64_t *time_ms,
                       struct error *error)
 {
-    struct error why;
-    struct bytes cell = table_file_text(file, column);
-    return cell.len == 0 || cell_time(cell, time_ms, &why) ||
-           table_file_refuse(file, column, error, "%s", why.text);
+    return table_file_text(file, column).len == 0 || table_file_time(file, column, time_ms, error);
 }
 
 static bool check_expiry(const struct reader *reader, const struct table_file *file,
@@ -199,9 +196,10 @@ static bool take_line(struct reader *reader, const struct order_fields *order_fi
     struct bytes sku;
     int64_t backordered = 0;
     if (!table_file_id(file, first + LINE_SKU, &sku, error) ||
-        !table_file_number(file, first + LINE_QUANTITY, 1, LIMIT_QUANTITY, &row.quantity, error) ||
-        !locations_read(reader->import->locations, file, first + LINE_WAREHOUSE, &row.warehouse,
-                        error) ||
+        !table_file_quantity(file, first + LINE_QUANTITY, 1, LIMIT_QUANTITY, &row.quantity,
+                             error) ||
+        !locations_read_level(reader->import->locations, file, first + LINE_WAREHOUSE,
+                              &row.warehouse, error) ||
         !take_optional(file, first + LINE_BACKORDERED, row.quantity, &backordered, error)) {
         return false;
     }
@@ -370,7 +368,8 @@ bool hold_list_read(struct hold_list *list, const struct import *import, struct 
     struct reader reader = {.list = list, .import = import};
     *list = (struct hold_list){.row_count = 0};
     report_layout(import, file);
-    if (import_read_rows(import, file, take_row, &reader, line_errors) && list->row_count > 0) {
+    const struct row_reader rows = {.user = &reader, .take = take_row, .left_out = &list->left_out};
+    if (import_read_rows_with(import, file, &rows, line_errors) && list->row_count > 0) {
         qsort_r(reader.rows, list->row_count, sizeof *reader.rows, compare_rows, list);
         list->lines = memory_alloc(list->row_count * sizeof *list->lines);
         list->exported = hold_table_is_export(file)

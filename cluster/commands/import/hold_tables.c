@@ -87,13 +87,31 @@ const struct table_column hold_line_columns[] = {
     {.name = NULL},
 };
 
+static const struct table_column chinese_columns[] = {
+    [HOLD_ORDER] = {.name = "order", SHOP_COLUMN("订单号", "订单编号", "訂單編號", "order_id")},
+    [HOLD_SINCE] = {.name = "since", .optional = true, SHOP_COLUMN("锁定时间", "下单时间")},
+    [HOLD_UNTIL] = {.name = "until", .optional = true, SHOP_COLUMN("过期时间", "到期时间")},
+    [HOLD_TTL] = {.name = "ttl", .optional = true},
+    [HOLD_STATUS] = {.name = "status", .optional = true, SHOP_COLUMN("订单状态", "状态")},
+    [HOLD_DELETED] = SHOP_DELETED,
+    [HOLD_CHANGE] = {.name = "operation_type", .optional = true, SHOP_COLUMN("操作类型")},
+    [HOLD_LINE + LINE_SKU] = CHINESE_SKU,
+    [HOLD_LINE + LINE_QUANTITY] = {.name = "quantity",
+                                   .also = COLUMN_NAMES("数量", "购买数量", "商品数量", "锁定数量",
+                                                        "數量", "qty")},
+    [HOLD_LINE + LINE_WAREHOUSE] = CHINESE_WAREHOUSE,
+    [HOLD_LINE + LINE_BACKORDERED] = {.name = "backordered", .optional = true},
+    {.name = NULL},
+};
+
 #define HOLDS(its_columns)                                                                         \
     &(const struct table_layout)                                                                   \
     {                                                                                              \
         .name = "open holds", .columns = (its_columns), .kind = FILE_HOLDS                         \
     }
-const struct table_layout *const hold_layouts[] = {HOLDS(our_columns), HOLDS(reservation_columns),
-                                                   HOLDS(order_columns), &export_layout, NULL};
+const struct table_layout *const hold_layouts[] = {HOLDS(our_columns),   HOLDS(reservation_columns),
+                                                   HOLDS(order_columns), HOLDS(chinese_columns),
+                                                   &export_layout,       NULL};
 
 bool hold_table_has_lists(const struct table_file *file)
 {
@@ -113,7 +131,9 @@ static const struct status {
     {"paid", false},     {"completed", false}, {"cancelled", false}, {"canceled", false},
     {"released", false}, {"returned", false},  {"unlocked", false},  {"expired", false},
     {"shipped", false},  {"fulfilled", false}, {"delivered", false}, {"refunded", false},
-    {"closed", false},
+    {"closed", false},   {"待付款", true},     {"待支付", true},     {"已锁定", true},
+    {"已取消", false},   {"已付款", false},    {"已支付", false},    {"已发货", false},
+    {"已完成", false},   {"已关闭", false},    {"已退款", false},
 };
 
 static const struct status *find_status(struct bytes word)

@@ -57,11 +57,35 @@ static inline const char *import_zeroing_option(const struct import *import)
  *
  * `take` either accepts the row, or returns false with an error that names the file and the line.
  * Reading stops at an error of the kind ERROR_BROKEN, when a limit is exceeded, or when an unread
- * column would change the result (unread_columns.h).
+ * column would change the result (unread_columns.h). The guards of total_rows.h and column_survey.h
+ * and the options that skip rows apply to every layout that has the columns they need.
  */
 typedef bool (*row_taker)(void *user, const struct table_file *file, struct error *error);
 bool import_read_rows(const struct import *import, struct table_file *file, row_taker take,
                       void *user, struct line_errors *line_errors);
+
+/* For a reader that keeps track of skipped rows. */
+struct row_reader {
+    void *user;
+    row_taker take;
+    row_taker skip;     /* called instead of `take` for a row that an option skips; may be NULL */
+    uint64_t *left_out; /* counts those rows; `take` adds the rows that it skips itself */
+};
+bool import_read_rows_with(const struct import *import, struct table_file *file,
+                           const struct row_reader *reader, struct line_errors *line_errors);
+
+#define NOTED_LINES 5
+
+/* The rows that one note or warning applies to. Must be zero-initialized. */
+struct noted_rows {
+    uint64_t count;
+    uint64_t lines[NOTED_LINES]; /* the line numbers of the first few */
+};
+void noted_rows_add(struct noted_rows *rows, const struct table_file *file);
+/* Prints "FILE: lines 3, 4: " and `what`, unless there are no rows. */
+void noted_rows_report(const struct noted_rows *rows, const struct import *import,
+                       const char *what);
+
 /* Adds a message to `line_errors` with the prefix "FILE: line 5: ", or "FILE: " if `line` is 0. */
 void import_add_error(const struct import *import, struct line_errors *line_errors, uint64_t line,
                       const char *format, ...) __attribute__((format(printf, 4, 5)));

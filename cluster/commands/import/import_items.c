@@ -26,6 +26,7 @@ struct items_import {
     struct buffer to_send;             /* the uint32_t indexes of the rows to send */
     uint64_t counts[ITEM_COMPARISONS]; /* the number of rows that were not refused */
     struct line_errors refused;
+    bool is_optional; /* true if a lack of permission is not an error */
 };
 
 /* ---- comparing ---- */
@@ -65,6 +66,9 @@ static bool compare_all(struct items_import *run)
             .size = sizeof all, .page_size = LIMIT_PAGE_ROWS, .page_token = pages.token};
         hf_v1_search_items_response *page;
         hf_verdict verdict = CLI_CALL(cli, hf_v1_search_items(cli->client, &all, NULL, &page));
+        if (verdict == HF_DENIED && run->is_optional) {
+            pages.cli = NULL; /* keeps pages_accept from reporting it */
+        }
         is_read = pages_accept(&pages, verdict, page);
         for (size_t i = 0; is_read && i < page->count; i++) {
             compare_item(run, page->items[i]);
@@ -127,6 +131,7 @@ static bool send_differences(struct items_import *run)
     const struct sending sending = {.cli = import->cli,
                                     .count = run->to_send.len / sizeof(uint32_t),
                                     .what = "items",
+                                    .is_optional = run->is_optional,
                                     .user = run,
                                     .make = make,
                                     .handle_result = handle_result};
@@ -184,11 +189,12 @@ static void report_stock_items(const struct items_import *run)
     const struct import *import = run->import;
     char count[READABLE_BYTES];
     uint64_t set = run->counts[ITEM_NEW] + changed_items(run);
+    uint64_t left = run->list->skus.count - set - run->counts[ITEM_SAME];
     line_errors_print(import->cli, &run->refused);
-    if (run->refused.count > 0) {
-        cli_note(import->cli, "warning: the name or barcode of %s %s is not imported",
-                 readable_number((int64_t)run->refused.count, count),
-                 readable_plural(run->refused.count, "SKU", "SKUs"));
+    if (left > 0) {
+        cli_note(import->cli, "warning: the name or barcode of %s %s is not imported%s",
+                 readable_number((int64_t)left, count), readable_plural(left, "SKU", "SKUs"),
+                 left > run->refused.count ? ", because this user lacks the permission" : "");
     }
     if (set > 0) {
         cli_note(import->cli, "the name or barcode of %s %s %s set",
@@ -200,7 +206,7 @@ static void report_stock_items(const struct items_import *run)
 void import_stock_items(const struct import *import, const struct item_list *list)
 {
     struct cli *cli = import->cli;
-    struct items_import run = {.import = import, .list = list};
+    struct items_import run = {.import = import, .list = list, .is_optional = true};
     struct ledger_rules rules = {0};
     if (list->skus.count == 0) {
         return;
@@ -213,12 +219,11 @@ void import_stock_items(const struct import *import, const struct item_list *lis
                  ITEMS_VERSION);
         return;
     }
-    enum exit_code before = cli->exit_code;
-    if (compare_all(&run) && send_differences(&run)) {
+    if (compare_all(&run)) {
+        send_differences(&run);
+    }
+    if (cli->exit_code == EXIT_CODE_DONE) { /* no call has failed */
         report_stock_items(&run);
-    } else if (cli->exit_code == exit_code_of(HF_DENIED)) {
-        cli->exit_code = before;
-        cli_note(cli, "warning: the stock is imported without names and barcodes");
     }
     free_run(&run);
 }

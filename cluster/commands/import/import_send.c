@@ -216,7 +216,8 @@ bool sending_run(const struct sending *sending)
     completion_destroy(&run.completion);
     buffer_free(&run.requeued);
     free(slots);
-    if (!run.failed || (sending->is_probe && run.failure_verdict == HF_DENIED)) {
+    bool may_be_denied = sending->is_probe || sending->is_optional;
+    if (!run.failed || (may_be_denied && run.failure_verdict == HF_DENIED)) {
         return true;
     }
     if (run.failure_verdict == HF_IMPORT_UNDONE) {

@@ -39,6 +39,7 @@ struct sending {
      * time so old that the ledger will not execute it. The result is therefore either a replay or
      * HF_REQUEST_EXPIRED. If the user lacks permission, probing ends without an error. */
     bool is_probe;
+    bool is_optional; /* if true, sending ends without an error if the user lacks permission */
     void *user;
     /* Builds the item's command, except for the request id, and returns the hash from which the id
      * is derived. The command's strings and lines must stay valid until sending_run returns. */

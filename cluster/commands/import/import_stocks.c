@@ -587,6 +587,7 @@ void import_stocks(const struct import *import, struct table_file *file)
         (import->dry_run ? stock_list_look_up(&run.list, import->cli, NULL, predict_batch, &run)
                          : send_rows(&run))) {
         print_summary(&run, (double)(clock_now_ns() - start_ns) / 1e9);
+        import_stock_items(import, &run.list.items);
     }
     line_errors_print(import->cli, &run.changes);
     warn_of_removed_marks(import, run.removed_marks,

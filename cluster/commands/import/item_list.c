@@ -18,7 +18,27 @@ static const struct table_layout export_layout = {.name = "a list of items",
                                                   .kind = FILE_ITEMS,
                                                   .is_own = true,
                                                   .marks = COLUMN_NAMES("item_name", "log_index")};
-const struct table_layout *const item_layouts[] = {&export_layout, NULL};
+
+/* Any other table with a SKU and a name or a barcode, unless it fits another kind of file. */
+#define PLAIN_LIST(name_column, barcode_column)                                                    \
+    {                                                                                              \
+        .name = "a list of items", .kind = FILE_ITEMS, .is_fallback = true,                        \
+        .columns = (const struct table_column[])                                                   \
+        {                                                                                          \
+            {.name = "sku", .also = COLUMN_NAMES(CHINESE_SKU_NAMES), SHOP_COLUMN(RARE_SKU_NAMES)}, \
+                name_column, barcode_column,                                                       \
+            {                                                                                      \
+                .name = NULL                                                                       \
+            }                                                                                      \
+        }                                                                                          \
+    }
+static const struct table_layout names_layout =
+    PLAIN_LIST(ITEM_NAME(.optional = false), ITEM_BARCODE(.optional = true));
+static const struct table_layout barcodes_layout =
+    PLAIN_LIST(ITEM_NAME(.optional = true), ITEM_BARCODE(.optional = false));
+
+const struct table_layout *const item_layouts[] = {&export_layout, &names_layout, &barcodes_layout,
+                                                   NULL};
 
 /* ---- cells ---- */
 
@@ -33,11 +53,18 @@ static bool take_name(const struct table_file *file, size_t column, char **name,
                       struct error *error)
 {
     struct bytes cell = table_file_free_text(file, column);
-    if (cell.len == 0 || *name != NULL) {
+    struct error why;
+    if (table_file_lacks_id(file, column) || cell.len == 0 || *name != NULL) {
         return true;
     }
     if (cell.len > LIMIT_TEXT_BYTES) {
         return table_file_refuse(file, column, error, "is longer than %d bytes", LIMIT_TEXT_BYTES);
+    }
+    if (!table_file_check_encoding(file, column, error)) {
+        return false;
+    }
+    if (!table_file_is_export(file) && !cell_check_formula(cell, &why)) {
+        return table_file_refuse(file, column, error, "%s", why.text);
     }
     *name = copy_text(cell);
     return true;
@@ -48,7 +75,7 @@ static bool take_barcode(const struct table_file *file, size_t column, char **ba
                          struct error *error)
 {
     struct bytes cell;
-    if (table_file_free_text(file, column).len == 0 || *barcode != NULL) {
+    if (table_file_lacks_id(file, column) || *barcode != NULL) {
         return true;
     }
     if (!table_file_id(file, column, &cell, error)) {
@@ -74,8 +101,7 @@ static struct item_row *find_or_add(struct item_list *list, struct bytes sku, ui
 bool item_list_take(struct item_list *list, struct bytes sku, const struct table_file *file,
                     size_t first, struct error *error)
 {
-    if (table_file_free_text(file, first).len == 0 &&
-        table_file_free_text(file, first + 1).len == 0) {
+    if (table_file_lacks_id(file, first) && table_file_lacks_id(file, first + 1)) {
         return true;
     }
     struct item_row *row = find_or_add(list, sku, table_file_line(file));

@@ -9,10 +9,14 @@
 #include <strings.h>
 
 #include "cli/warehouse_names.h"
-#include "files/cell.h"
+#include "files/encoding_hint.h"
 
 #define SHOWN_NAME_BYTES 60
 #define REPORTED_NAMES   20
+/* Reading stops after this many unknown names. */
+#define UNKNOWN_NAMES_MAX 1000
+/* The part of a message that may list unknown names. */
+#define LISTED_NAMES_BYTES 1000
 
 /* Parses the next "NAME=N" in the list and advances *list. A name may contain commas. Returns false
  * at the end of the list, or if the entry is invalid. */
@@ -30,11 +34,32 @@ static bool next_mapping(const char **list, struct bytes *name, uint32_t *wareho
     return name->len > 0 && number >= 1 && number <= UINT32_MAX && (*end == ',' || *end == '\0');
 }
 
+static bool takes_row_above(const struct locations *locations)
+{
+    return locations->for_empty != NULL && strcmp(locations->for_empty, "above") == 0;
+}
+
+/* Returns the number in --empty-warehouse, or 0 if there is none. */
+static uint32_t number_for_empty(const struct locations *locations)
+{
+    struct error ignored;
+    int64_t number = 0;
+    bool is_number =
+        locations->for_empty != NULL &&
+        cell_number(bytes_of_string(locations->for_empty), 1, UINT32_MAX, &number, &ignored);
+    return is_number ? (uint32_t)number : 0;
+}
+
 bool locations_check_options(const struct locations *locations, struct error *error)
 {
     const char *given = locations->given;
     struct bytes name;
     uint32_t warehouse;
+    if (locations->for_empty != NULL && !takes_row_above(locations) &&
+        number_for_empty(locations) == 0) {
+        return error_set(error,
+                         "--empty-warehouse: expected a warehouse number, or the word above");
+    }
     while (given != NULL && *given != '\0') {
         if (!next_mapping(&given, &name, &warehouse)) {
             return error_set(error, "--location: expected names and warehouse numbers, such as "
@@ -69,16 +94,16 @@ static enum match find_mapping(const char *given, struct bytes wanted, uint32_t 
     return match;
 }
 
-/* Sets the error for an unresolved name. The advice precedes `why`, which may be a long list of
- * warehouses and get truncated. */
-static bool refuse(const struct table_file *file, const char *name, const char *why,
-                   struct error *error)
+/* Records a name that matches no warehouse, and returns its placeholder. Placeholders differ, so
+ * that the rows of two such locations are not taken for duplicates. */
+static uint32_t add_unknown(struct locations *locations, const struct table_file *file,
+                            const char *name, const char *why)
 {
-    int len = bytes_shown_len(bytes_of_string(name), SHOWN_NAME_BYTES);
-    error_refuse(error, ERROR_BROKEN,
-                 "cannot match \"%.*s\" to a warehouse without --location \"%.*s=NUMBER\": %s", len,
-                 name, len, name, why);
-    return table_file_add_location(file, error);
+    if (locations->unknown.count == 0) {
+        error_set(&locations->why_unknown, "%s", why);
+        locations->unknown_line = table_file_line(file);
+    }
+    return UINT32_MAX - id_table_add(&locations->unknown, bytes_of_string(name));
 }
 
 /* Parses a location name as a warehouse number. In a shop platform's export, even numeric locations
@@ -92,41 +117,33 @@ static bool parse_warehouse_number(const char *name, uint32_t *warehouse)
     return parsed;
 }
 
-static bool refuse_second_location(const struct table_file *file, const char *first,
-                                   const char *second, struct error *error)
+/* Withdraws the assumption that the first location is warehouse 1. */
+static void withdraw_first(struct locations *locations, const struct table_file *file,
+                           const char *second)
 {
-    int first_len = bytes_shown_len(bytes_of_string(first), SHOWN_NAME_BYTES);
-    int second_len = bytes_shown_len(bytes_of_string(second), SHOWN_NAME_BYTES);
-    error_refuse(error, ERROR_BROKEN,
-                 "the file has a second location, \"%.*s\", so the first cannot be assumed to be "
-                 "warehouse 1; use --location \"%.*s=NUMBER,%.*s=NUMBER\", or register their names "
-                 "with: holdfast warehouse put NUMBER --name NAME",
-                 second_len, second, first_len, first, second_len, second);
-    return table_file_add_location(file, error);
+    struct error why;
+    error_set(&why,
+              "the file has a second location, \"%.*s\", so the first cannot be assumed to be "
+              "warehouse 1; register their names with: holdfast warehouse put NUMBER --name NAME",
+              bytes_shown_len(bytes_of_string(second), SHOWN_NAME_BYTES), second);
+    add_unknown(locations, file, id_table_text(&locations->seen, 0), why.text);
+    locations->assumed_first = false;
 }
 
 /* Resolves a name that has not occurred before. Tries --location, then the registered names, then
  * the name as a number, and finally the rule for a single location (see locations_find). */
 static bool resolve(struct locations *locations, const struct table_file *file, const char *name,
-                    uint32_t *warehouse, struct error *error)
+                    uint32_t *warehouse, struct error *why)
 {
-    struct error why;
     uint32_t registered = 0;
-    if (locations->assumed_first) {
-        return refuse_second_location(file, id_table_text(&locations->seen, 0), name, error);
-    }
     enum match match = find_mapping(locations->given, bytes_of_string(name), warehouse);
     if (match == MATCH_EXACT) {
         return true;
     }
-    bool is_registered = warehouse_find_name(locations->cli, name, &registered, &why);
-    if (locations->cli->exit_code != EXIT_CODE_DONE) {
-        return refuse(file, name, why.text, error);
-    }
+    bool is_registered = warehouse_find_name(locations->cli, name, &registered, why);
     if (match != MATCH_NONE) {
         return (match == MATCH_OTHER_CASE && !warehouse_name_matches_other(name, *warehouse)) ||
-               refuse(file, name, "names that differ only in case refer to different warehouses",
-                      error);
+               error_set(why, "names that differ only in case refer to different warehouses");
     }
     *warehouse = registered;
     if (is_registered || parse_warehouse_number(name, warehouse)) {
@@ -137,12 +154,13 @@ static bool resolve(struct locations *locations, const struct table_file *file, 
                                locations->seen.count == 1 && locations->given == NULL &&
                                (warehouse_names_are_unused() || strcmp(name, "default") == 0) &&
                                !warehouse_name_matches_other(name, 1);
-    return locations->assumed_first || refuse(file, name, why.text, error);
+    return locations->assumed_first;
 }
 
 bool locations_find(struct locations *locations, const struct table_file *file, struct bytes name,
                     uint32_t *warehouse, struct error *error)
 {
+    struct error why;
     uint32_t previous_count = locations->seen.count;
     uint32_t number = id_table_add(&locations->seen, name);
     if (number < previous_count) {
@@ -150,11 +168,30 @@ bool locations_find(struct locations *locations, const struct table_file *file, 
                sizeof *warehouse);
         return true;
     }
-    *warehouse = 0;
-    bool found =
-        resolve(locations, file, id_table_text(&locations->seen, number), warehouse, error);
+    const char *text = id_table_text(&locations->seen, number);
+    if (locations->assumed_first) {
+        withdraw_first(locations, file, text);
+    }
+    if (!resolve(locations, file, text, warehouse, &why)) {
+        if (!bytes_is_utf8(name)) {
+            error_set(&why, "the name is not valid UTF-8; %s",
+                      encoding_advice(encoding_fits_gbk(name), NULL));
+        }
+        *warehouse = add_unknown(locations, file, text, why.text);
+    }
     buffer_append(&locations->warehouses, warehouse, sizeof *warehouse);
-    return found;
+    if (locations->cli->exit_code != EXIT_CODE_DONE) {
+        error_refuse(error, ERROR_BROKEN, "cannot read the names of the warehouses");
+        return table_file_add_location(file, error);
+    }
+    if (locations->unknown.count > UNKNOWN_NAMES_MAX) {
+        error_refuse(error, ERROR_BROKEN,
+                     "the file exceeds the limit of %d unknown locations; check that the right "
+                     "column is read as the warehouse",
+                     UNKNOWN_NAMES_MAX);
+        return table_file_add_location(file, error);
+    }
+    return true;
 }
 
 bool locations_read(struct locations *locations, const struct table_file *file, size_t column,
@@ -163,14 +200,114 @@ bool locations_read(struct locations *locations, const struct table_file *file, 
     struct bytes cell = table_file_text(file, column);
     struct error ignored;
     int64_t number = 0;
-    bool is_name = cell.len > 0 && (layout_is_platform(table_file_layout(file)) ||
-                                    find_mapping(locations->given, cell, warehouse) != MATCH_NONE ||
-                                    !cell_number(cell, INT64_MIN, INT64_MAX, &number, &ignored));
+    if (cell.len == 0 && takes_row_above(locations) && locations->above.len > 0) {
+        return locations_find(locations, file, buffer_bytes(&locations->above), warehouse, error);
+    }
+    if (cell.len == 0) {
+        *warehouse = number_for_empty(locations);
+        return true;
+    }
+    bool is_name = layout_is_platform(table_file_layout(file)) ||
+                   find_mapping(locations->given, cell, warehouse) != MATCH_NONE ||
+                   !cell_number(cell, INT64_MIN, INT64_MAX, &number, &ignored);
     if (is_name) {
         return locations_find(locations, file, cell, warehouse, error);
     }
     *warehouse = (uint32_t)number;
-    return cell.len == 0 || table_file_number(file, column, 0, UINT32_MAX, &number, error);
+    return table_file_number(file, column, 0, UINT32_MAX, &number, error);
+}
+
+bool locations_read_level(struct locations *locations, const struct table_file *file, size_t column,
+                          uint32_t *warehouse, struct error *error)
+{
+    if (!locations_read(locations, file, column, warehouse, error)) {
+        return false;
+    }
+    /* JSON has no merged cells, and omitting a member is its usual way to select the default. */
+    bool is_empty = *warehouse == 0 && table_file_text(file, column).len == 0;
+    if (is_empty && locations->empty_line == 0 && !table_file_is_json(file)) {
+        locations->empty_line = table_file_line(file);
+    }
+    locations->has_other_warehouse = locations->has_other_warehouse || *warehouse > 1;
+    return true;
+}
+
+void locations_enter_row(struct locations *locations, const struct table_file *file, size_t column)
+{
+    struct bytes cell = table_file_text(file, column);
+    if (cell.len > 0 && takes_row_above(locations)) {
+        buffer_clear(&locations->above);
+        buffer_append_bytes(&locations->above, cell);
+    }
+}
+
+static void report_unknown(const struct locations *locations, struct remedies *remedies,
+                           struct buffer *text)
+{
+    uint32_t count = locations->unknown.count;
+    uint32_t listed = 0;
+    buffer_printf(text, "cannot match %" PRIu32 " %s without --location \"", count,
+                  count == 1 ? "location to a warehouse" : "locations to warehouses");
+    size_t end = text->len + LISTED_NAMES_BYTES;
+    for (uint32_t i = 0; i < count; i++) {
+        struct bytes name = bytes_of_string(id_table_text(&locations->unknown, i));
+        if (bytes_is_utf8(name)) {
+            remedies_add_blank(remedies, "location", name, REMEDY_NEEDS_WAREHOUSE);
+        } else {
+            encoding_advice(encoding_fits_gbk(name), remedies);
+        }
+        if (text->len < end) {
+            buffer_printf(text, "%s%.*s=NUMBER", listed > 0 ? "," : "",
+                          bytes_shown_len(name, LIMIT_TEXT_BYTES), (const char *)name.data);
+            listed++;
+        }
+    }
+    buffer_printf(text, "%s\": %s", listed < count ? ",..." : "", locations->why_unknown.text);
+}
+
+static void report_empty(const struct locations *locations, struct remedies *remedies,
+                         struct buffer *text)
+{
+    bool offers_above = !takes_row_above(locations);
+    if (offers_above) {
+        remedies_add(remedies, "empty-warehouse", "above");
+    }
+    remedies_add_blank(remedies, "empty-warehouse", bytes_of(NULL, 0), REMEDY_NEEDS_WAREHOUSE);
+    buffer_printf(text,
+                  "the warehouse is empty, although other rows name one; fill it in, or use "
+                  "--empty-warehouse NUMBER%s",
+                  offers_above ? ", or --empty-warehouse above if the cells were merged" : "");
+}
+
+void locations_end_file(struct locations *locations, const struct table_file *file,
+                        const char *name, struct line_errors *line_errors)
+{
+    struct remedies *remedies = table_file_remedies(file);
+    struct buffer text = {0};
+    if (locations->unknown.count > 0) {
+        buffer_printf(&text, "%s: line %" PRIu64 ": ", name, locations->unknown_line);
+        report_unknown(locations, remedies, &text);
+        buffer_append(&text, "", 1);
+        line_errors_add_with(line_errors, locations->unknown_line, (const char *)text.data,
+                             remedies);
+    }
+    if (locations->empty_line != 0 && locations->has_other_warehouse) {
+        buffer_clear(&text);
+        buffer_printf(&text, "%s: line %" PRIu64 ": ", name, locations->empty_line);
+        report_empty(locations, remedies, &text);
+        buffer_append(&text, "", 1);
+        line_errors_add_with(line_errors, locations->empty_line, (const char *)text.data, remedies);
+    }
+    buffer_free(&text);
+    buffer_free(&locations->above);
+    locations->empty_line = 0;
+    locations->has_other_warehouse = false;
+}
+
+bool locations_is_name(const struct locations *locations, const char *text, uint32_t *warehouse)
+{
+    return find_mapping(locations->given, bytes_of_string(text), warehouse) != MATCH_NONE ||
+           warehouse_name_is_registered(locations->cli, text, warehouse);
 }
 
 void locations_report(const struct locations *locations)
@@ -196,4 +333,6 @@ void locations_free(struct locations *locations)
 {
     id_table_free(&locations->seen);
     buffer_free(&locations->warehouses);
+    id_table_free(&locations->unknown);
+    buffer_free(&locations->above);
 }

@@ -7,9 +7,11 @@
 
 #include "cli/cli.h"
 #include "files/id_table.h"
+#include "files/line_errors.h"
 #include "files/table_file.h"
 
-/* Initialize `cli` and `given`, and zero the other members. Free it with locations_free. */
+/* Initialize `cli`, `given` and `for_empty`, and zero the other members. Free it with
+ * locations_free. */
 struct locations {
     struct cli *cli;
     const char *given;     /* the value of --location, such as "North=1,South=2"; or NULL */
@@ -19,12 +21,20 @@ struct locations {
     struct id_table seen;
     struct buffer warehouses; /* a uint32_t for each name in `seen` */
     bool assumed_first;       /* true if the first name was assumed to be warehouse 1 */
+    struct id_table unknown;  /* the names that match no warehouse */
+    struct error why_unknown; /* the reason for the first of them */
+    uint64_t unknown_line;
+    /* The rest is about the file that is being read. */
+    struct buffer above;      /* the latest warehouse cell that was not empty */
+    uint64_t empty_line;      /* the first line with an empty warehouse cell, or 0 */
+    bool has_other_warehouse; /* true if some row is for a warehouse other than 1 */
 };
 
 bool locations_check_options(const struct locations *locations, struct error *error);
 
 /*
- * Resolves a location name from the file's current row. An unknown name gives an error of the kind
+ * Resolves a location name from the file's current row. An unknown name gets a placeholder, so that
+ * reading can go on, and locations_end_file reports all such names at once. An error has the kind
  * ERROR_BROKEN, which stops the reading.
  *
  * A shop platform's export names its location even if it has only one. A single location in such a
@@ -32,9 +42,23 @@ bool locations_check_options(const struct locations *locations, struct error *er
  */
 bool locations_find(struct locations *locations, const struct table_file *file, struct bytes name,
                     uint32_t *warehouse, struct error *error);
-/* Resolves the name or number in a column of the current row. An empty cell gives warehouse 0. */
+/* Resolves the name or number in a column of the current row. Without --empty-warehouse, an empty
+ * cell gives warehouse 0. */
 bool locations_read(struct locations *locations, const struct table_file *file, size_t column,
                     uint32_t *warehouse, struct error *error);
+/* Like locations_read, for a row that goes to warehouse 1 if its cell is empty. That is a mistake
+ * if other rows name other warehouses, which locations_end_file then reports. */
+bool locations_read_level(struct locations *locations, const struct table_file *file, size_t column,
+                          uint32_t *warehouse, struct error *error);
+
+/* Call this for every row, even a skipped one, because it may name the warehouse of those below. */
+void locations_enter_row(struct locations *locations, const struct table_file *file, size_t column);
+/* Adds the errors about unknown names and empty cells. `name` is the name of the file. */
+void locations_end_file(struct locations *locations, const struct table_file *file,
+                        const char *name, struct line_errors *line_errors);
+
+/* Returns true if the text is a name in --location or of a registered warehouse. */
+bool locations_is_name(const struct locations *locations, const char *text, uint32_t *warehouse);
 
 /* Prints the warehouse that each name was resolved to, if the file had any names. */
 void locations_report(const struct locations *locations);

@@ -1,6 +1,7 @@
 /*
  * read_rows.c - the code that all kinds of import share. It reports how the file is read, loops
- * over the rows within the row and memory limits, and formats error messages.
+ * over the rows within the row and memory limits, applies the guards and the options that skip
+ * rows, and formats error messages.
  */
 #include <inttypes.h>
 #include <malloc.h>
@@ -10,8 +11,10 @@
 #include <sys/resource.h>
 
 #include "base/limits.h"
+#include "column_survey.h"
 #include "import.h"
 #include "output/readable.h"
+#include "total_rows.h"
 
 /* Reading stops after this many invalid lines. */
 #define ERRORS_MAX 1000
@@ -78,6 +81,34 @@ void import_report_columns(const struct import *import, const struct table_file 
     report_names(import, file, false);
 }
 
+void noted_rows_add(struct noted_rows *rows, const struct table_file *file)
+{
+    uint64_t line = table_file_line(file);
+    if (rows->count < NOTED_LINES) {
+        rows->lines[rows->count] = line;
+    }
+    rows->count++;
+}
+
+void noted_rows_report(const struct noted_rows *rows, const struct import *import, const char *what)
+{
+    char count[READABLE_BYTES];
+    struct buffer lines = {0};
+    for (size_t i = 0; i < rows->count && i < NOTED_LINES; i++) {
+        buffer_printf(&lines, "%s%" PRIu64, i > 0 ? ", " : "", rows->lines[i]);
+    }
+    if (rows->count > NOTED_LINES) {
+        buffer_printf(&lines, " and %s more",
+                      readable_number((int64_t)(rows->count - NOTED_LINES), count));
+    }
+    if (rows->count > 0) {
+        cli_note(import->cli, "%s: %s %.*s: %s", import->name,
+                 readable_plural(rows->count, "line", "lines"), (int)lines.len,
+                 (const char *)lines.data, what);
+    }
+    buffer_free(&lines);
+}
+
 /* ---- memory ---- */
 
 static uint64_t container_memory_bytes(void)
@@ -131,25 +162,160 @@ static bool check_limits(const struct table_file *file, uint32_t rows, uint64_t 
 
 /* ---- rows ---- */
 
-bool import_read_rows(const struct import *import, struct table_file *file, row_taker take,
-                      void *user, struct line_errors *line_errors)
+struct reading_state {
+    const struct import *import;
+    const struct table_file *file;
+    const struct row_reader *reader;
+    /* Each of these is TABLE_NO_CELL if the layout has no such column. */
+    size_t sku_column;
+    size_t quantity_column;
+    size_t warehouse_column;
+    bool may_have_totals;
+    struct unread_columns unread;
+    struct total_rows totals;
+    struct column_survey *survey;
+    struct noted_rows named;
+    struct noted_rows without_sku;
+    struct noted_rows without_quantity;
+};
+
+static size_t quantity_column_of(const struct table_layout *layout)
 {
-    struct unread_columns unread = {.is_started = false};
+    static const char *const names[] = {"on_hand", "available", "counted", "quantity"};
+    size_t column = TABLE_NO_CELL;
+    for (size_t i = 0; column == TABLE_NO_CELL && i < sizeof names / sizeof *names; i++) {
+        column = layout_column(layout, names[i]);
+    }
+    return column;
+}
+
+static void begin_reading(struct reading_state *state)
+{
+    const struct table_form *form = state->import->form;
+    const struct table_layout *layout = table_file_layout(state->file);
+    state->sku_column =
+        layout->kind != FILE_WAREHOUSES ? layout_column(layout, "sku") : TABLE_NO_CELL;
+    state->quantity_column = quantity_column_of(layout);
+    state->warehouse_column = layout_column(layout, "warehouse");
+    state->may_have_totals =
+        (layout->kind == FILE_STOCK || layout->kind == FILE_COUNT) && !form->exact_ids;
+    state->totals = (struct total_rows){.sku_column = state->sku_column,
+                                        .quantity_column = state->quantity_column};
+    state->survey = column_survey_begin(state->file, &form->choices, state->quantity_column);
+}
+
+static bool lacks_sku(const struct reading_state *state)
+{
+    return state->sku_column != TABLE_NO_CELL &&
+           table_file_lacks_id(state->file, state->sku_column);
+}
+
+/* A stock list may have its quantities in several columns, so its reader checks them itself. */
+static bool lacks_quantity(const struct reading_state *state)
+{
+    size_t column = state->quantity_column;
+    return column != TABLE_NO_CELL && table_file_layout(state->file)->kind != FILE_STOCK &&
+           (table_file_text(state->file, column).len == 0 ||
+            table_file_is_repeated(state->file, column));
+}
+
+/* Returns the note for a row that an option skips, or NULL. */
+static struct noted_rows *reason_to_skip(struct reading_state *state)
+{
+    const struct import *import = state->import;
+    if (import->skip_rows != NULL && state->sku_column != TABLE_NO_CELL &&
+        column_list_has(import->skip_rows, table_file_text(state->file, state->sku_column))) {
+        return &state->named;
+    }
+    if (import->skip_no_sku && lacks_sku(state)) {
+        return &state->without_sku;
+    }
+    return import->skip_empty && lacks_quantity(state) ? &state->without_quantity : NULL;
+}
+
+/* Extends the error for a row by the option that would skip the row, if there is one. */
+static void offer_to_skip(const struct reading_state *state, struct error *error)
+{
+    const char *option = NULL;
+    if (lacks_sku(state)) {
+        option = "skip-no-sku";
+    } else if (lacks_quantity(state) &&
+               table_file_text(state->file, state->quantity_column).len == 0) {
+        option = "skip-empty";
+    }
+    if (option != NULL && error->kind != ERROR_BROKEN) {
+        struct error first = *error;
+        error_set(error, "%s; to skip such rows, use --%s", first.text, option);
+        remedies_add(table_file_remedies(state->file), option, NULL);
+    }
+}
+
+/* Gives an error the kind that stops the reading. Returns false. */
+static bool stop_reading(struct error *error)
+{
+    error->kind = ERROR_BROKEN;
+    return false;
+}
+
+static bool take_row(struct reading_state *state, struct error *error)
+{
+    const struct table_file *file = state->file;
+    const struct row_reader *reader = state->reader;
+    uint64_t left_out = *reader->left_out;
+    if (!unread_columns_check(&state->unread, file, &state->import->form->choices, error)) {
+        return stop_reading(error);
+    }
+    if (!reader->take(reader->user, file, error)) {
+        offer_to_skip(state, error);
+        return false;
+    }
+    if (*reader->left_out > left_out) {
+        return true;
+    }
+    if (state->may_have_totals && !total_rows_check_label(&state->totals, file, error)) {
+        return false;
+    }
+    /* Only a file that people lay out has totals. */
+    if (state->may_have_totals && table_file_layout(file)->marks == NULL &&
+        !table_file_is_export(file) && !table_file_is_json(file)) {
+        total_rows_add(&state->totals, file);
+    }
+    return column_survey_add(state->survey, error) || stop_reading(error);
+}
+
+static bool read_row(struct reading_state *state, struct error *error)
+{
+    const struct row_reader *reader = state->reader;
+    if (state->warehouse_column != TABLE_NO_CELL) {
+        locations_enter_row(state->import->locations, state->file, state->warehouse_column);
+    }
+    struct noted_rows *reason = reason_to_skip(state);
+    if (reason == NULL) {
+        return take_row(state, error);
+    }
+    noted_rows_add(reason, state->file);
+    total_rows_end_section(&state->totals);
+    (*reader->left_out)++;
+    return reader->skip == NULL || reader->skip(reader->user, state->file, error);
+}
+
+/* Returns false if reading stopped before the end of the file. */
+static bool read_all_rows(struct reading_state *state, struct table_file *file,
+                          struct line_errors *line_errors)
+{
+    const struct import *import = state->import;
     uint64_t budget = memory_budget();
     struct error error;
     uint32_t rows = 0;
     bool stop = false;
-    line_errors->printer = import->cli;
     while (!stop) {
         enum table_outcome outcome = table_file_next(file, &error);
         if (outcome == TABLE_FILE_END) {
             break;
         }
         rows++;
-        bool is_row = outcome == TABLE_FILE_ROW;
-        stop = outcome == TABLE_FILE_FAILED || !check_limits(file, rows, budget, &error) ||
-               (is_row && !unread_columns_check(&unread, file, &import->form->choices, &error));
-        if (!stop && is_row && take(user, file, &error)) {
+        stop = outcome == TABLE_FILE_FAILED || !check_limits(file, rows, budget, &error);
+        if (!stop && outcome == TABLE_FILE_ROW && read_row(state, &error)) {
             continue;
         }
         if (import->cli->exit_code != EXIT_CODE_DONE) {
@@ -160,15 +326,62 @@ bool import_read_rows(const struct import *import, struct table_file *file, row_
         stop = stop || error.kind == ERROR_BROKEN || is_last_error;
         /* Only the first LINE_ERRORS_SHOWN errors are printed, but an error that is itself the
          * reason for stopping must always be shown. */
-        if (stop && line_errors->count >= LINE_ERRORS_SHOWN &&
-            line_errors->count + 1 < ERRORS_MAX) {
+        if (stop && line_errors->count >= LINE_ERRORS_SHOWN && !is_last_error) {
             cli_note(import->cli, "%s", error.text);
         }
         line_errors_add_with(line_errors, table_file_line(file), error.text, import->form->offered);
     }
-    line_errors->is_partial = stop;
-    unread_columns_free(&unread);
+    return !stop;
+}
+
+/* Applies the guards that need to have seen all rows. */
+static void check_whole_file(const struct reading_state *state, struct line_errors *line_errors)
+{
+    const struct import *import = state->import;
+    struct error error;
+    uint64_t line;
+    total_rows_report(&state->totals, state->file, line_errors);
+    if (line_errors->count > 0) {
+        return;
+    }
+    if (!column_survey_check(state->survey, import->locations, &line, &error)) {
+        line_errors_add_with(line_errors, line, error.text, import->form->offered);
+    } else if (import->cli->exit_code != EXIT_CODE_DONE) {
+        line_errors->printer = NULL; /* the failed call has been reported */
+        import_add_error(import, line_errors, 0, "cannot read the names of the warehouses");
+    }
+}
+
+bool import_read_rows_with(const struct import *import, struct table_file *file,
+                           const struct row_reader *reader, struct line_errors *line_errors)
+{
+    struct reading_state state = {.import = import, .file = file, .reader = reader};
+    begin_reading(&state);
+    line_errors->printer = import->cli;
+    line_errors->is_partial = !read_all_rows(&state, file, line_errors);
+    remedies_free(import->form->offered);
+    locations_end_file(import->locations, file, import->name, line_errors);
+    if (!line_errors->is_partial) {
+        check_whole_file(&state, line_errors);
+    }
+    if (line_errors->count == 0) {
+        noted_rows_report(&state.named, import, "skipped, because of --skip-rows");
+        noted_rows_report(&state.without_sku, import, "skipped, because the row has no SKU");
+        noted_rows_report(&state.without_quantity, import,
+                          "skipped, because the row has no quantity");
+    }
+    unread_columns_free(&state.unread);
+    total_rows_free(&state.totals);
+    column_survey_free(state.survey);
     return line_errors->count == 0;
+}
+
+bool import_read_rows(const struct import *import, struct table_file *file, row_taker take,
+                      void *user, struct line_errors *line_errors)
+{
+    uint64_t left_out = 0;
+    const struct row_reader reader = {.user = user, .take = take, .left_out = &left_out};
+    return import_read_rows_with(import, file, &reader, line_errors);
 }
 
 /* ---- messages ---- */

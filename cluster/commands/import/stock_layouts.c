@@ -34,6 +34,8 @@
         [STOCK_DELETED] = SHOP_DELETED,                                                            \
         [STOCK_AS_OF] = PLAIN("as_of"),                                                            \
         [STOCK_SHORTFALL] = PLAIN("shortfall"),                                                    \
+        [STOCK_ITEM_NAME] = ITEM_NAME(.optional = true, .is_auxiliary = true),                     \
+        [STOCK_BARCODE] = ITEM_BARCODE(.optional = true, .is_auxiliary = true),                    \
         {.name = NULL}}
 #define THREE_COLUMNS(...) COLUMNS(__VA_ARGS__, NONE, NONE, NONE, NONE, NONE)
 /* clang-format on */
@@ -89,6 +91,28 @@ static const struct stock_layout shop_available = {
                           HELD("reserved_stock", "reserved_quantity", "locked_stock", "lock_stocks",
                                "reserved", "reserved_qty", "committed", "allocated"),
                           NONE, NONE, NONE)}};
+
+/* ---- Chinese headings ---- */
+
+static const struct stock_layout chinese_total = {
+    .table = {.name = "a stock list",
+              .columns = THREE_COLUMNS(
+                  CHINESE_SKU,
+                  {.name = "on_hand",
+                   .also = COLUMN_NAMES("库存数量", "库存数", "库存量", "库存", "现存量",
+                                        "现有库存", "当前库存", "实际库存", "总库存", "在库数量",
+                                        "结存数量", "期末数量", "数量", "庫存數量", "庫存", "數量",
+                                        "quantity", "qty", "stock")},
+                  CHINESE_WAREHOUSE)}};
+
+static const struct stock_layout chinese_available = {
+    .table = {.name = "a stock list",
+              .columns = COLUMNS(
+                  CHINESE_SKU,
+                  REQUIRED("available", "可用库存", "可用数量", "可用量", "可售库存", "可售数量"),
+                  CHINESE_WAREHOUSE, NONE,
+                  HELD("锁定库存", "锁定数量", "占用库存", "占用数量", "预留数量", "预占库存"),
+                  NONE, NONE, NONE)}};
 
 /* ---- Shopify ---- */
 
@@ -295,28 +319,29 @@ static const struct stock_layout amazon_fba = {
               .columns = THREE_COLUMNS(SKU, PLAIN("available"), NONE)},
     .is_location = is_amazon_location};
 
+/* ---- eBay ---- */
+
+static const struct stock_layout ebay_listings = {
+    .table = {.name = "an eBay listings report",
+              .marks = COLUMN_NAMES("custom label (sku)"),
+              .columns =
+                  THREE_COLUMNS(REQUIRED("sku", "custom label (sku)"),
+                                REQUIRED("available", "available quantity"), SHOP_WAREHOUSE)}};
+
 /* ---- all layouts ---- */
 
 const struct table_layout *const stock_layouts[] = {
-    &our_stock_list.table,
-    &our_history.table,
-    &shop_total.table,
-    &shop_available.table,
-    &shopify_states.table,
-    &shopify_older_states.table,
-    &shopify_available.table,
-    &shopify_locations.table,
-    &shopify_products.table,
-    &shopify_older_products.table,
-    &magento_sources.table,
-    &magento_products.table,
-    &woocommerce.table,
-    &square.table,
-    &amazon_fulfilled.table,
-    &amazon_fba.table,
-    &amazon_listings.table,
-    &amazon_inventory.table,
-    NULL,
+    &our_stock_list.table,    &our_history.table,
+    &shop_total.table,        &shop_available.table,
+    &chinese_total.table,     &chinese_available.table,
+    &shopify_states.table,    &shopify_older_states.table,
+    &shopify_available.table, &shopify_locations.table,
+    &shopify_products.table,  &shopify_older_products.table,
+    &magento_sources.table,   &magento_products.table,
+    &woocommerce.table,       &square.table,
+    &amazon_fulfilled.table,  &amazon_fba.table,
+    &amazon_listings.table,   &amazon_inventory.table,
+    &ebay_listings.table,     NULL,
 };
 
 _Static_assert(FILE_STOCK == 0, "the layouts above leave their kind at 0");

@@ -27,6 +27,8 @@ enum stock_column {
     STOCK_DELETED,
     STOCK_AS_OF,
     STOCK_SHORTFALL,
+    STOCK_ITEM_NAME,
+    STOCK_BARCODE,
 };
 
 /* A column that has the quantities of one location. */

@@ -5,7 +5,8 @@
  * available quantity, from another column or from the --held file. A row gives one stock level, or
  * one for each location column. Rows that are skipped or adjusted are reported at the end.
  *
- * The file is refused for an invalid cell, or for a stock level that occurs twice.
+ * The file is refused for an invalid cell, or for a stock level that occurs twice without
+ * --sum-duplicates. An invalid name or barcode is only left out.
  */
 #include "stock_list.h"
 
@@ -14,8 +15,6 @@
 
 #include "base/limits.h"
 #include "commands/import/rules/predict_level.h"
-#include "files/cell.h"
-#include "files/cell_time.h"
 #include "held_units.h"
 #include "output/readable.h"
 #include "stock_layouts.h"
@@ -24,14 +23,6 @@
 static const char *const on_hand_names[] = {
     "on_hand",     "total_quantity",   "total_stock", "on hand (current)", "quantity_on_hand",
     "qty_on_hand", "on_hand_quantity", "on_hand_qty", "stock_on_hand",     NULL};
-
-#define NOTED_LINES 5
-
-/* The rows that one note or warning applies to. */
-struct noted_rows {
-    uint64_t count;
-    uint64_t lines[NOTED_LINES]; /* the line numbers of the first few */
-};
 
 /* The state that is needed while the file is read. */
 struct reader {
@@ -52,36 +43,10 @@ struct reader {
     struct noted_rows without_sku;
     struct noted_rows negative;
     struct noted_rows warned[2];
+    struct noted_rows summed;
+    struct noted_rows with_invalid_item;
+    struct error first_item_error;
 };
-
-static void note_row(struct noted_rows *rows, const struct table_file *file)
-{
-    uint64_t line = table_file_line(file);
-    if (rows->count < NOTED_LINES) {
-        rows->lines[rows->count] = line;
-    }
-    rows->count++;
-}
-
-static void report_rows(const struct reader *reader, const struct noted_rows *rows,
-                        const char *what)
-{
-    char count[READABLE_BYTES];
-    struct buffer lines = {0};
-    for (size_t i = 0; i < rows->count && i < NOTED_LINES; i++) {
-        buffer_printf(&lines, "%s%" PRIu64, i > 0 ? ", " : "", rows->lines[i]);
-    }
-    if (rows->count > NOTED_LINES) {
-        buffer_printf(&lines, " and %s more",
-                      readable_number((int64_t)(rows->count - NOTED_LINES), count));
-    }
-    if (rows->count > 0) {
-        cli_note(reader->import->cli, "%s: %s %.*s: %s", reader->import->name,
-                 readable_plural(rows->count, "line", "lines"), (int)lines.len,
-                 (const char *)lines.data, what);
-    }
-    buffer_free(&lines);
-}
 
 /* ---- one stock level ---- */
 
@@ -150,7 +115,7 @@ static bool take_on_hand(struct reader *reader, struct bytes sku, uint32_t wareh
     const struct table_file *file = reader->file;
     enum stock_column column = quantity_column(file);
     int64_t held = 0;
-    if (!table_file_number(file, column, -LIMIT_QUANTITY, LIMIT_QUANTITY, on_hand, error) ||
+    if (!table_file_quantity(file, column, -LIMIT_QUANTITY, LIMIT_QUANTITY, on_hand, error) ||
         (reader->adds_held && !take_optional(file, STOCK_HELD, LIMIT_QUANTITY, &held, error))) {
         return false;
     }
@@ -162,10 +127,11 @@ static bool take_on_hand(struct reader *reader, struct bytes sku, uint32_t wareh
         return true;
     }
     if (*on_hand < 0 && (reader->is_platform_export || reader->import->negative_as_zero)) {
-        note_row(&reader->negative, file);
+        noted_rows_add(&reader->negative, file);
         *on_hand = 0;
     }
     if (*on_hand < 0 && held == 0) {
+        remedies_add(table_file_remedies(file), "negative-as-zero", NULL);
         return table_file_refuse(
             file, column, error,
             "is negative; correct it, or use --negative-as-zero to import "
@@ -241,7 +207,6 @@ static bool take_as_of(const struct reader *reader, int64_t *as_of_ms, struct er
 {
     const struct table_file *file = reader->file;
     struct bytes cell = table_file_text(file, STOCK_AS_OF);
-    struct error why;
     *as_of_ms = reader->import->as_of_ms;
     if (cell.len == 0) {
         return *as_of_ms != 0 || !reader->list->is_feed ||
@@ -252,8 +217,8 @@ static bool take_as_of(const struct reader *reader, int64_t *as_of_ms, struct er
         return table_file_refuse(file, STOCK_AS_OF, error,
                                  "makes this a feed, but the first object has none; use --as-of");
     }
-    if (!cell_time(cell, as_of_ms, &why)) {
-        return table_file_refuse(file, STOCK_AS_OF, error, "%s", why.text);
+    if (!table_file_time(file, STOCK_AS_OF, as_of_ms, error)) {
+        return false;
     }
     return (*as_of_ms > 0 && *as_of_ms <= reader->import->now_ms + IMPORT_AHEAD_MS) ||
            table_file_refuse(file, STOCK_AS_OF, error,
@@ -275,21 +240,82 @@ void stock_list_add(struct stock_list *list, struct bytes sku, uint32_t warehous
     append_row(list, stock_keys_add(&list->keys, sku, warehouse), row);
 }
 
+static bool refuse_duplicate(const struct reader *reader, uint64_t first_line, struct error *error)
+{
+    const struct table_file *file = reader->file;
+    bool may_map = layout_column(&reader->layout->table, "warehouse") != TABLE_NO_CELL &&
+                   table_file_position(file, STOCK_WAREHOUSE) == TABLE_NO_CELL;
+    remedies_add(table_file_remedies(file), "sum-duplicates", NULL);
+    if (may_map) {
+        remedies_add_blank(table_file_remedies(file), "map", BYTES_LITERAL("warehouse"),
+                           REMEDY_NEEDS_COLUMN);
+    }
+    return table_file_refuse(
+        file, STOCK_SKU, error,
+        "is a duplicate of line %" PRIu64 "; keep only one row, or use --sum-duplicates if the "
+        "rows are for different lots or shelves%s",
+        first_line, may_map ? ", or --map warehouse=COLUMN if for different warehouses" : "");
+}
+
+/* Merges a value that is not summed. A negative value is not stated. Returns false if both rows
+ * state one, and they differ. */
+static bool merge_value(int64_t *merged, int64_t value)
+{
+    if (*merged < 0) {
+        *merged = value;
+    }
+    return value < 0 || value == *merged;
+}
+
+static void add_marks(int64_t *sum, int64_t units)
+{
+    if (units != MARK_NOT_STATED) {
+        *sum = *sum == MARK_NOT_STATED ? units : *sum + units;
+    }
+}
+
+static bool add_to_row(struct reader *reader, struct stock_row *sum, const struct stock_row *row,
+                       struct error *error)
+{
+    if (!merge_value(&sum->version, row->version) ||
+        !merge_value(&sum->policy.low_stock_threshold, row->policy.low_stock_threshold) ||
+        !merge_value(&sum->policy.safety_stock, row->policy.safety_stock) ||
+        !merge_value(&sum->policy.backorder_limit, row->policy.backorder_limit) ||
+        sum->as_of_ms != row->as_of_ms || sum->retired != row->retired ||
+        sum->exported_shortfall != 0 || row->exported_shortfall != 0) {
+        return table_file_refuse(reader->file, STOCK_SKU, error,
+                                 "cannot be added to line %" PRIu64
+                                 ", because their time, version, "
+                                 "policy, retirement or shortfall differs; make them agree",
+                                 sum->line);
+    }
+    if (llabs(sum->on_hand + row->on_hand) > LIMIT_QUANTITY ||
+        sum->damaged + row->damaged > LIMIT_QUANTITY ||
+        sum->inspection + row->inspection > LIMIT_QUANTITY) {
+        return table_file_refuse(reader->file, STOCK_SKU, error,
+                                 "exceeds the maximum quantity when added to line %" PRIu64,
+                                 sum->line);
+    }
+    sum->on_hand += row->on_hand;
+    add_marks(&sum->damaged, row->damaged);
+    add_marks(&sum->inspection, row->inspection);
+    noted_rows_add(&reader->summed, reader->file);
+    return true;
+}
+
 static bool add_level(struct reader *reader, struct bytes sku, uint32_t warehouse,
                       const struct stock_row *row, struct error *error)
 {
     struct stock_list *list = reader->list;
     uint32_t previous_count = list->keys.count;
     uint32_t number = stock_keys_add(&list->keys, sku, warehouse);
-    if (number < previous_count) {
-        return table_file_refuse(
-            reader->file, STOCK_SKU, error,
-            "is a duplicate of line %" PRIu64
-            "; keep only one row. If the rows are for different warehouses, "
-            "use --map warehouse=COLUMN; if for different shelves, add them up",
-            list->rows[number].line);
+    if (number == previous_count) {
+        append_row(list, number, row);
+    } else if (!reader->import->sum_duplicates) {
+        return refuse_duplicate(reader, list->rows[number].line, error);
+    } else if (!add_to_row(reader, &list->rows[number], row, error)) {
+        return false;
     }
-    append_row(list, number, row);
     struct hash128 hash = hash_of_row(row, bytes_of_string(id_table_text(&list->keys, number)));
     list->content =
         hash128_add(list->content, reader->import->marks ? hash_with_marks(row, hash) : hash);
@@ -303,7 +329,20 @@ static bool take_warehouse(const struct reader *reader, const struct location_co
     if (location != NULL) {
         return locations_find(locations, reader->file, location->name, warehouse, error);
     }
-    return locations_read(locations, reader->file, STOCK_WAREHOUSE, warehouse, error);
+    return locations_read_level(locations, reader->file, STOCK_WAREHOUSE, warehouse, error);
+}
+
+static void take_item(struct reader *reader, struct bytes sku)
+{
+    struct error error;
+    if (item_list_take(&reader->list->items, sku, reader->file, STOCK_ITEM_NAME, &error)) {
+        return;
+    }
+    if (reader->with_invalid_item.count == 0) {
+        reader->first_item_error = error;
+    }
+    noted_rows_add(&reader->with_invalid_item, reader->file);
+    remedies_free(table_file_remedies(reader->file));
 }
 
 /* Reads one stock level from the current row. `location` is NULL unless the file has a column per
@@ -328,11 +367,7 @@ static bool take_level(struct reader *reader, const struct location_column *loca
                        error)) {
         return false;
     }
-    if (cell_is_total(table_file_text(file, STOCK_SKU)) && !reader->import->form->exact_ids) {
-        return table_file_refuse(
-            file, STOCK_SKU, error,
-            "looks like a total row; remove it, or use --exact-ids if it is a SKU");
-    }
+    take_item(reader, sku);
     return add_level(reader, sku, warehouse, &row, error);
 }
 
@@ -373,7 +408,8 @@ static bool remember_skipped(struct reader *reader, struct error *error)
         !table_file_id(reader->file, STOCK_SKU, &sku, &ignored)) {
         return true;
     }
-    if (!take_warehouse(reader, NULL, &warehouse, error)) {
+    if (!locations_read(reader->import->locations, reader->file, STOCK_WAREHOUSE, &warehouse,
+                        error)) {
         return false;
     }
     stock_keys_add(&reader->list->skipped, sku, warehouse);
@@ -382,7 +418,7 @@ static bool remember_skipped(struct reader *reader, struct error *error)
 
 static bool skip_row(struct reader *reader, struct noted_rows *reason, struct error *error)
 {
-    note_row(reason, reader->file);
+    noted_rows_add(reason, reader->file);
     reader->list->left_out++;
     return remember_skipped(reader, error);
 }
@@ -422,21 +458,36 @@ static void remember_sku(struct reader *reader)
     }
 }
 
+/* A row_taker for the rows that an option skips. */
+static bool take_skipped_row(void *user, const struct table_file *file, struct error *error)
+{
+    struct reader *reader = user;
+    (void)file;
+    if (import_zeroing_option(reader->import) != NULL) {
+        remember_sku(reader);
+    }
+    return remember_skipped(reader, error);
+}
+
 static bool take_row(void *user, const struct table_file *file, struct error *error)
 {
     struct reader *reader = user;
-    bool has_sku = table_file_text(file, STOCK_SKU).len > 0;
+    bool has_sku = !table_file_lacks_id(file, STOCK_SKU);
     if (import_zeroing_option(reader->import) != NULL) {
         remember_sku(reader);
     }
     if (cell_is_set(table_file_text(file, STOCK_DELETED))) {
         return skip_row(reader, &reader->deleted, error);
     }
+    if (reader->import->skip_empty && table_file_is_repeated(file, quantity_column(file))) {
+        return skip_row(reader, &reader->without_quantity, error);
+    }
     if (!has_any_quantity(reader)) {
         if (reader->is_platform_export || reader->import->skip_empty) {
             return skip_row(reader, &reader->without_quantity, error);
         }
         if (has_sku) {
+            remedies_add(table_file_remedies(file), "skip-empty", NULL);
             return table_file_refuse(
                 file, STOCK_SKU, error,
                 "has no quantity; fill it in, or use --skip-empty to leave out such rows");
@@ -449,7 +500,7 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
         const struct stock_warning *warning = &reader->layout->warnings[i];
         if (warning->applies != NULL && !(warning->unless_marks && reader->import->marks) &&
             warning->applies(file)) {
-            note_row(&reader->warned[i], file);
+            noted_rows_add(&reader->warned[i], file);
         }
     }
     return reader->location_count > 0 ? take_locations(reader, error)
@@ -532,6 +583,8 @@ static void choose_columns(struct reader *reader)
     if (reader->list->is_feed) {
         choose_mark_columns(reader);
         table_file_move(reader->file, STOCK_RETIRED, TABLE_NO_CELL);
+        table_file_move(reader->file, STOCK_ITEM_NAME, TABLE_NO_CELL);
+        table_file_move(reader->file, STOCK_BARCODE, TABLE_NO_CELL);
     }
     if (reader->list->is_feed || has_foreign_version(reader)) {
         table_file_move(reader->file, STOCK_VERSION, TABLE_NO_CELL);
@@ -600,6 +653,16 @@ static void report_layout(const struct reader *reader)
     buffer_free(&text);
 }
 
+/* Returns true if a feed's quantities leave units out, and nothing says which. Held units would
+ * then be subtracted twice. */
+static bool has_unexplained_available(const struct reader *reader)
+{
+    const struct import *import = reader->import;
+    return reader->list->is_feed &&
+           layout_column(&reader->layout->table, "available") == STOCK_QUANTITY &&
+           !reader->adds_held && import->held == NULL && !import->net.is_stated;
+}
+
 static bool check_header(const struct reader *reader, struct line_errors *line_errors)
 {
     const struct import *import = reader->import;
@@ -608,6 +671,8 @@ static bool check_header(const struct reader *reader, struct line_errors *line_e
     if (reader->layout->refusal != NULL) {
         import_add_error(import, line_errors, line, "%s", reader->layout->refusal);
     } else if (table_file_position(file, STOCK_QUANTITY) == TABLE_NO_CELL) {
+        remedies_add_blank(table_file_remedies(file), "map", BYTES_LITERAL("on_hand"),
+                           REMEDY_NEEDS_COLUMN);
         import_add_error(import, line_errors, line,
                          "this looks like %s, but it has no quantities; use --map on_hand=COLUMN",
                          reader->layout->table.name);
@@ -619,6 +684,13 @@ static bool check_header(const struct reader *reader, struct line_errors *line_e
         import_add_error(import, line_errors, line,
                          "--marks needs a column damaged or inspection; name one with --map "
                          "damaged=COLUMN or --map inspection=COLUMN");
+    } else if (has_unexplained_available(reader)) {
+        remedies_add(table_file_remedies(file), "net-of", "confirmed");
+        remedies_add(table_file_remedies(file), "net-of", "none");
+        import_add_error(import, line_errors, line,
+                         "the feed has only available quantities, but sets the quantity on hand, "
+                         "which includes held units; add them with --held FILE, or name what the "
+                         "sender has subtracted, such as --net-of confirmed, or use --net-of none");
     } else if (import->net.confirmed && (reader->adds_held || import->held != NULL)) {
         import_add_error(import, line_errors, 0,
                          "--net-of confirmed would add held units twice; omit it, or %s",
@@ -637,13 +709,21 @@ static bool check_header(const struct reader *reader, struct line_errors *line_e
 static void report(const struct reader *reader)
 {
     locations_report(reader->import->locations);
-    report_rows(reader, &reader->deleted, "skipped, because the row is marked as deleted");
-    report_rows(reader, &reader->without_quantity,
-                "skipped, because the row has no stock quantity");
-    report_rows(reader, &reader->without_sku, "skipped, because the row has no SKU");
-    report_rows(reader, &reader->negative, "a negative quantity is imported as 0");
+    noted_rows_report(&reader->deleted, reader->import,
+                      "skipped, because the row is marked as deleted");
+    noted_rows_report(&reader->without_quantity, reader->import,
+                      "skipped, because the row has no stock quantity");
+    noted_rows_report(&reader->without_sku, reader->import, "skipped, because the row has no SKU");
+    noted_rows_report(&reader->negative, reader->import, "a negative quantity is imported as 0");
+    noted_rows_report(&reader->summed, reader->import,
+                      "added to an earlier row of the same stock level");
+    noted_rows_report(&reader->with_invalid_item, reader->import,
+                      "warning: an invalid name or barcode is not imported");
+    if (reader->with_invalid_item.count > 0) {
+        cli_note(reader->import->cli, "%s", reader->first_item_error.text);
+    }
     for (size_t i = 0; i < sizeof reader->warned / sizeof *reader->warned; i++) {
-        report_rows(reader, &reader->warned[i], reader->layout->warnings[i].text);
+        noted_rows_report(&reader->warned[i], reader->import, reader->layout->warnings[i].text);
     }
 }
 
@@ -665,7 +745,8 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
         (import->held == NULL || held_units_read(&held, import, import->held, line_errors))) {
         reader.held = import->held != NULL ? &held : NULL;
         report_layout(&reader);
-        import_read_rows(import, file, take_row, &reader, line_errors);
+        const struct row_reader rows = {&reader, take_row, take_skipped_row, &list->left_out};
+        import_read_rows_with(import, file, &rows, line_errors);
         if (!line_errors->is_partial) {
             held_units_check(&held, line_errors);
         }

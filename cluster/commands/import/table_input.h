@@ -56,17 +56,12 @@ struct table_input {
                     "Skip rows with one of these texts in place of a SKU, such as Total"),         \
         FLAG_OPTION("sum-duplicates", &(input).import.sum_duplicates,                              \
                     "Add up the rows of one SKU and warehouse, such as its lots or shelves"),      \
-        CHOICE_OPTION("decimal", &(input).form.decimal_mark, "MARK",                               \
-                      COLUMN_NAMES("detect", "point", "comma"),                                    \
-                      "Decimal mark in numbers such as 1.200"),                                    \
         CHOICE_OPTION("dates", &(input).date_order, "ORDER",                                       \
                       COLUMN_NAMES("unambiguous", "day-first", "month-first"),                     \
                       "Order of day and month in dates such as 01/02/2026"),                       \
         TEXT_OPTION("zone", &(input).zone, "ZONE", 64,                                             \
                     "Time zone for times without one, such as UTC, +08:00 or Asia/Shanghai "       \
                     "(default: local)"),                                                           \
-        FLAG_OPTION("unquoted", &(input).form.unquoted,                                            \
-                    "Read quotes in the file as ordinary text"),                                   \
         FORM_OPTION_TABLE((input).form)
 
 /* The further options for the rows of stock lists, feeds and holds. */

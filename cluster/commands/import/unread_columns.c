@@ -4,9 +4,7 @@
  */
 #include "unread_columns.h"
 
-#include <fnmatch.h>
-
-#include "files/cell.h"
+#include "files/encoding_hint.h"
 
 #define SHOWN_BYTES 40
 
@@ -14,16 +12,20 @@ enum {
     IN_STOCK = 1 << FILE_STOCK,
     IN_HOLDS = 1 << FILE_HOLDS,
     IN_COUNT = 1 << FILE_COUNT,
+    IN_COSTS = 1 << FILE_COSTS,
     IN_ALL = IN_STOCK | IN_HOLDS | IN_COUNT,
 };
 
 /* The condition under which a non-empty value stops the import. */
 enum trigger {
     IF_PRESENT,
-    IF_SET,           /* cell_is_set is true for the value */
-    IF_CLOSED_STATUS, /* the value is a word such as "cancelled" */
-    IF_VARYING,       /* the value differs from an earlier row's, and the file has no `column` */
-    IF_DIFFERENT,     /* the value differs from `column`, which was matched by an ambiguous name */
+    IF_SET,            /* cell_is_set is true for the value */
+    IF_CLOSED_STATUS,  /* the value is a word such as "cancelled" */
+    IF_VARYING,        /* the value differs from an earlier row's, and the file has no `column` */
+    IF_MIXED,          /* the value differs from an earlier row's */
+    IF_MIXED_CURRENCY, /* likewise, and both are currency codes */
+    IF_NOT_MAPPED,     /* the value differs from `column`, which was matched by an alias */
+    IF_DIFFERENT,      /* the value differs from `column`, which was matched by an ambiguous name */
 };
 
 static const struct rule {
@@ -38,37 +40,48 @@ static const struct rule {
                   "inventorylocation*", "warehousename", "warehousecode", "warehouseno",
                   "warehousenumber", "wh", "whse", "sourcecode", "source", "store", "storeid",
                   "storename", "storecode", "site", "siteid", "branch", "branchid", "depot",
-                  "plant", "outlet", "facility", "fulfillmentcenter*", "lager"),
+                  "plant", "outlet", "facility", "fulfillmentcenter*", "lager", "filiale",
+                  "standort", "almacen", "almacén", "bodega", "sucursal", "magazzino", "entrepot",
+                  "entrepôt", "仓库", "仓库名*", "仓库编*", "仓库id", "所在仓库", "仓别", "库房",
+                  "门店", "门店名称", "店铺", "倉庫", "Склад"),
      IN_ALL, IF_VARYING, "indicates a second location", "warehouse", true},
     {COLUMN_NAMES("orderid", "orderno", "ordernumber", "ordersn", "ordernr", "ordernum",
                   "orderref*", "ordercode", "ordername", "amazonorderid", "salesorder",
-                  "salesorder[in]*", "cartid", "reservationid"),
+                  "salesorder[in]*", "cartid", "reservationid", "订单号", "订单编号", "訂單編號"),
      IN_STOCK, IF_SET, "indicates a file of orders", "order", true},
     {COLUMN_NAMES("op", "operationtype", "changetype", "movementtype", "transactiontype",
-                  "onhandchange", "onhandbefore", "onhandafter"),
+                  "onhandchange", "onhandbefore", "onhandafter", "操作类型", "变动类型",
+                  "出入库类型", "入库单号", "出库单号"),
      IN_STOCK | IN_COUNT, IF_PRESENT, "indicates a history of changes", NULL, false},
     {COLUMN_NAMES("deleted", "isdeleted", "deleted[ao][tn]", "deletetime", "deletedtime",
                   "deleteflag", "delflag", "isdel", "isdelete", "removed", "isremoved", "archived",
                   "isarchived", "archivedat", "cancel*ed", "iscancel*ed", "cancel*edat", "void",
-                  "voided"),
+                  "voided", "是否删除", "已删除", "删除时间", "删除标[记志]"),
      IN_ALL, IF_SET, "marks the row as deleted or cancelled", "deleted_at", false},
-    {COLUMN_NAMES("*status", "state", "orderstate"), IN_HOLDS, IF_CLOSED_STATUS,
+    {COLUMN_NAMES("*status", "state", "orderstate", "*状态"), IN_HOLDS, IF_CLOSED_STATUS,
      "indicates an order that is no longer open", "status", false},
-    {COLUMN_NAMES("status", "state"), IN_STOCK | IN_COUNT, IF_CLOSED_STATUS,
+    {COLUMN_NAMES("status", "state", "状态"), IN_STOCK | IN_COUNT, IF_CLOSED_STATUS,
      "marks the row as deleted or cancelled", NULL, false},
     {COLUMN_NAMES("expir*", "validuntil", "validto", "holduntil", "helduntil", "reserveduntil",
-                  "deadline"),
+                  "deadline", "过期时间", "到期时间"),
      IN_HOLDS, IF_DIFFERENT, "may be the expiry time", "until", false},
     {COLUMN_NAMES("skucode", "*sku", "productcode", "itemcode", "itemnumber", "itemno",
-                  "articlenumber", "articleno", "partnumber", "partno"),
+                  "articlenumber", "articleno", "partnumber", "partno", "货号", "商品编码",
+                  "sku编码"),
      IN_ALL, IF_DIFFERENT, "may be the SKU", "sku", false},
+    {COLUMN_NAMES("*(sku)", "customlabel"), IN_ALL, IF_NOT_MAPPED, "may be the SKU", "sku", false},
     {COLUMN_NAMES("reference", "referenceno"), IN_STOCK | IN_COUNT, IF_DIFFERENT, "may be the SKU",
      "sku", false},
-    {COLUMN_NAMES("onhandq*", "q*onhand", "stockonhand", "newq*ty", "counted", "countedq*"),
+    {COLUMN_NAMES("onhandq*", "q*onhand", "stockonhand", "newq*ty", "counted", "countedq*",
+                  "countq*", "stockq*ty", "stocklevel", "库存数量", "实际库存", "现存量", "实盘*",
+                  "盘点数*"),
      IN_STOCK, IF_DIFFERENT, "may be the quantity on hand", "on_hand", false},
     {COLUMN_NAMES("counted[qsu]*", "[qsu]*counted", "actual", "actual[qcs]*", "physical",
-                  "physical[qcs]*", "recount*", "newq*ty"),
+                  "physical[qcs]*", "recount*", "newq*ty", "实盘*", "盘点数*", "实际数*"),
      IN_COUNT, IF_DIFFERENT, "may be the counted quantity", "counted", false},
+    {COLUMN_NAMES("currency*", "*currency", "币种", "币别", "货币", "幣別"), IN_COSTS, IF_MIXED,
+     "indicates a second currency", NULL, true},
+    {COLUMN_NAMES("*"), IN_COSTS, IF_MIXED_CURRENCY, "indicates a second currency", NULL, false},
 };
 
 struct suspect {
@@ -77,35 +90,15 @@ struct suspect {
     size_t column; /* the index of rule->column in the file's layout, or TABLE_NO_CELL */
 };
 
-static bool matches(const char *const *patterns, struct bytes name)
-{
-    char key[COLUMN_KEY_BYTES];
-    column_key(name, key);
-    while (*patterns != NULL && fnmatch(*patterns, key, 0) != 0) {
-        patterns++;
-    }
-    return *patterns != NULL;
-}
-
-static size_t column_of(const struct table_file *file, const char *name)
-{
-    const struct table_column *columns = table_file_layout(file)->columns;
-    for (size_t i = 0; name != NULL && columns[i].name != NULL; i++) {
-        if (strcmp(columns[i].name, name) == 0) {
-            return i;
-        }
-    }
-    return TABLE_NO_CELL;
-}
-
 /* Returns true if the file has the column under an unambiguous name, so that no unread column can
  * be the intended one. */
 static bool is_unambiguous(const struct table_file *file, size_t column)
 {
     const char *name = table_file_column_name(file, column);
-    return name != NULL && !matches(COLUMN_NAMES("item", "article", "productid", "goods*",
-                                                 "quantity", "qty", "stock", "count"),
-                                    bytes_of_string(name));
+    return name != NULL &&
+           !column_matches(bytes_of_string(name),
+                           COLUMN_NAMES("item", "article", "productid", "goods*", "quantity", "qty",
+                                        "stock", "instock", "count", "数量", "數量"));
 }
 
 /* Returns true if the suspect's rule applies to this file. A rule that proposes an alternative for
@@ -121,10 +114,27 @@ static bool rule_applies(const struct table_file *file, const struct suspect *su
     if (layout_is_platform(layout) && !rule->also_in_exports) {
         return false;
     }
+    if (rule->trigger == IF_NOT_MAPPED) {
+        return suspect->column != TABLE_NO_CELL &&
+               table_file_column_name(file, suspect->column) != NULL &&
+               strcmp(table_file_column_name(file, suspect->column), rule->column) != 0;
+    }
     if (rule->trigger == IF_VARYING || rule->trigger == IF_DIFFERENT) {
         return suspect->column != TABLE_NO_CELL && !is_unambiguous(file, suspect->column);
     }
     return true;
+}
+
+/* A heading in GBK is decoded first, because it would otherwise escape every rule. */
+static bool heading_matches(struct bytes heading, const char *const *patterns)
+{
+    struct buffer decoded = {0};
+    if (!bytes_is_utf8(heading) && encoding_decode_gbk(heading, &decoded)) {
+        heading = buffer_bytes(&decoded);
+    }
+    bool matches = column_matches(heading, patterns);
+    buffer_free(&decoded);
+    return matches;
 }
 
 static void find_suspects(struct unread_columns *unread, const struct table_file *file,
@@ -138,8 +148,10 @@ static void find_suspects(struct unread_columns *unread, const struct table_file
             continue;
         }
         for (const struct rule *rule = rules; rule < rules + sizeof rules / sizeof *rules; rule++) {
-            struct suspect suspect = {rule, position, column_of(file, rule->column)};
-            if (rule_applies(file, &suspect) && matches(rule->patterns, names.each[position])) {
+            struct suspect suspect = {rule, position,
+                                      layout_column(table_file_layout(file), rule->column)};
+            if (rule_applies(file, &suspect) &&
+                heading_matches(names.each[position], rule->patterns)) {
                 buffer_append(&unread->suspects, &suspect, sizeof suspect);
             }
         }
@@ -161,17 +173,28 @@ static bool is_second_value(struct unread_columns *unread, struct bytes name, st
 
 static bool is_closed_status(const struct table_file *file, struct bytes value)
 {
-    return matches(COLUMN_NAMES("cancel*", "deleted", "removed", "void*"), value) ||
+    return column_matches(value, COLUMN_NAMES("cancel*", "deleted", "removed", "void*", "已删除",
+                                              "删除", "已取消", "*作废")) ||
            (table_file_layout(file)->kind == FILE_HOLDS &&
-            matches(COLUMN_NAMES("refunded", "returned", "released", "expired", "closed",
-                                 "complete*", "shipped", "fulfilled", "delivered", "deducted",
-                                 "failed"),
-                    value));
+            column_matches(value, COLUMN_NAMES("refunded", "returned", "released", "expired",
+                                               "closed", "complete*", "shipped", "fulfilled",
+                                               "delivered", "deducted", "failed", "已发货",
+                                               "已完成", "*关闭", "已退*")));
+}
+
+static bool is_currency(struct bytes value)
+{
+    return column_matches(
+        value, COLUMN_NAMES("usd", "eur", "gbp", "jpy", "cny", "rmb", "hkd", "twd", "krw", "inr",
+                            "chf", "cad", "aud", "nzd", "sgd", "sek", "nok", "dkk", "pln", "czk",
+                            "huf", "rub", "brl", "mxn", "zar", "aed", "thb", "vnd", "idr", "myr",
+                            "$", "€", "£", "¥", "￥", "人民币", "美元", "欧元", "日元", "港币"));
 }
 
 static bool changes_result(struct unread_columns *unread, const struct table_file *file,
                            const struct suspect *suspect, struct bytes value)
 {
+    struct bytes name = table_file_names(file).each[suspect->position];
     switch (suspect->rule->trigger) {
     case IF_PRESENT:
         return true;
@@ -180,7 +203,11 @@ static bool changes_result(struct unread_columns *unread, const struct table_fil
     case IF_CLOSED_STATUS:
         return is_closed_status(file, value);
     case IF_VARYING:
-        return is_second_value(unread, table_file_names(file).each[suspect->position], value);
+    case IF_MIXED:
+        return is_second_value(unread, name, value);
+    case IF_MIXED_CURRENCY:
+        return is_currency(value) && is_second_value(unread, name, value);
+    case IF_NOT_MAPPED:
     case IF_DIFFERENT:
         return !bytes_equal(value, table_file_text(file, suspect->column));
     }
@@ -196,7 +223,13 @@ static bool refuse(const struct table_file *file, const struct suspect *suspect,
     int len = bytes_shown_len(name, SHOWN_BYTES);
     size_t chosen =
         rule->trigger == IF_DIFFERENT ? table_file_position(file, suspect->column) : TABLE_NO_CELL;
+    struct remedies *remedies = table_file_remedies(file);
     struct buffer text = {0};
+    if (!bytes_is_utf8(name)) {
+        error_set(error, "a column that is not read %s, but its name is not valid UTF-8; %s",
+                  rule->meaning, encoding_advice(encoding_fits_gbk(name), remedies));
+        return table_file_add_location(file, error);
+    }
     buffer_printf(&text, "the column \"%.*s\" is not read, but its value \"%.*s\" %s", len,
                   (const char *)name.data, bytes_shown_len(value, SHOWN_BYTES),
                   (const char *)value.data, rule->meaning);
@@ -209,11 +242,13 @@ static bool refuse(const struct table_file *file, const struct suspect *suspect,
     if (suspect->column != TABLE_NO_CELL || (rule->column != NULL && rule->kinds == IN_STOCK)) {
         buffer_printf(&text, "; read it with --map %s=\"%.*s\",", rule->column, len,
                       (const char *)name.data);
+        remedies_add_item(remedies, "map", rule->column, name);
     } else {
         buffer_printf(&text, "; remove such rows,");
     }
     error_set(error, "%.*s or use --ignore \"%.*s\"", (int)text.len, (const char *)text.data, len,
               (const char *)name.data);
+    remedies_add_item(remedies, "ignore", NULL, name);
     buffer_free(&text);
     return table_file_add_location(file, error);
 }

@@ -4,6 +4,8 @@
 #include "unit_costs.h"
 
 #include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
 
 #include "commands/import/shop_columns.h"
 
@@ -14,8 +16,12 @@ enum { COLUMN_SKU, COLUMN_COST };
 
 /* The aliases are also listed in docs/reference/file-formats.md. */
 static const struct table_column columns[] = {
-    [COLUMN_SKU] = {.name = "sku", .also = COLUMN_NAMES("variant_sku")},
-    [COLUMN_COST] = {.name = "unit_cost", .also = COLUMN_NAMES("cost", "cost_per_item")},
+    [COLUMN_SKU] = {.name = "sku",
+                    .also = COLUMN_NAMES("variant_sku", CHINESE_SKU_NAMES),
+                    SHOP_COLUMN(RARE_SKU_NAMES, "stock_code")},
+    [COLUMN_COST] = {.name = "unit_cost",
+                     .also = COLUMN_NAMES("cost", "cost_per_item"),
+                     SHOP_COLUMN("cost_price", "单位成本", "成本单价", "成本价", "成本價")},
     {.name = NULL},
 };
 static const struct table_layout plain_layout = {
@@ -35,11 +41,51 @@ static size_t count_digits(struct bytes text, size_t from)
     return end - from;
 }
 
+/* Rewrites a small cost such as 5E-05, which spreadsheets write for 0.00005. Returns any other
+ * text unchanged. */
+static struct bytes without_exponent(struct bytes text, char plain[MONEY_TEXT_BYTES])
+{
+    if (text.len >= MONEY_TEXT_BYTES || count_digits(text, 0) != 1) {
+        return text;
+    }
+    snprintf(plain, MONEY_TEXT_BYTES, "%.*s", (int)text.len, (const char *)text.data);
+    if (plain[1] == ',') {
+        plain[1] = '.';
+    }
+    char *rest;
+    double value = strtod(plain, &rest);
+    const char *exponent = plain + strspn(plain, "0123456789.");
+    if (*rest != '\0' || toupper((unsigned char)exponent[0]) != 'E' || exponent[1] != '-' ||
+        value >= 10) {
+        return text;
+    }
+    snprintf(plain, MONEY_TEXT_BYTES, "%.*f", 2 * DECIMALS, value);
+    return bytes_of_string(plain);
+}
+
+/* Checks a cost such as "1,234" or "1.234", whose separator may also mark thousands. A point is
+ * decimal unless the file's decimal mark is the comma. */
+static bool check_separator(const struct table_file *file, uint8_t separator, struct error *error)
+{
+    enum decimal_mark mark = table_file_decimal_mark(file, COLUMN_COST);
+    if ((separator == ',') == (mark == DECIMAL_COMMA)) {
+        return true;
+    }
+    if (mark != DECIMAL_UNKNOWN) {
+        return table_file_refuse(file, COLUMN_COST, error, "has a thousands separator; remove it");
+    }
+    remedies_add(table_file_remedies(file), "decimal", "comma");
+    return table_file_refuse(file, COLUMN_COST, error,
+                             "may have a decimal comma or a thousands separator; use --decimal "
+                             "comma, or write it without the comma");
+}
+
 /* Parses a cost such as "12", "12.5" or "12,5". Rounds it to DECIMALS places, because spreadsheets
  * may store more. */
 static bool read_cost(const struct table_file *file, uint64_t *cost, struct error *error)
 {
-    struct bytes text = table_file_text(file, COLUMN_COST);
+    char plain[MONEY_TEXT_BYTES];
+    struct bytes text = without_exponent(table_file_text(file, COLUMN_COST), plain);
     size_t whole = count_digits(text, 0);
     bool has_separator = whole < text.len && (text.data[whole] == '.' || text.data[whole] == ',');
     size_t decimals = has_separator ? count_digits(text, whole + 1) : 0;
@@ -49,12 +95,10 @@ static bool read_cost(const struct table_file *file, uint64_t *cost, struct erro
                                  "is not a cost; write it like 1234.50, without a sign, a "
                                  "currency or thousands separators");
     }
-    /* In "1,234", the comma could be a decimal comma or a thousands separator. In "0,234" and
-     * "1234,567", it can only be a decimal comma. */
-    if (decimals == 3 && text.data[whole] == ',' && whole <= 3 && text.data[0] != '0') {
-        return table_file_refuse(file, COLUMN_COST, error,
-                                 "may have a decimal comma or a thousands separator; write it "
-                                 "with a decimal point, or without the comma");
+    /* In "0,234" and "1234,567", the separator cannot mark thousands. */
+    if (decimals == 3 && whole >= 1 && whole <= 3 && text.data[0] != '0' &&
+        !check_separator(file, text.data[whole], error)) {
+        return false;
     }
     *cost = 0;
     for (size_t i = 0; i < whole; i++) {
@@ -74,13 +118,23 @@ static uint64_t cost_at(const struct unit_costs *costs, uint32_t number)
     return ((const uint64_t *)(const void *)costs->costs.data)[number];
 }
 
+struct reader {
+    struct unit_costs *costs;
+    struct noted_rows without_sku;
+};
+
 static bool take_row(void *user, const struct table_file *file, struct error *error)
 {
-    struct unit_costs *costs = user;
+    struct reader *reader = user;
+    struct unit_costs *costs = reader->costs;
     struct bytes sku;
     uint64_t cost = 0;
     uint32_t number;
     if (table_file_text(file, COLUMN_COST).len == 0) {
+        return true;
+    }
+    if (layout_is_platform(table_file_layout(file)) && table_file_lacks_id(file, COLUMN_SKU)) {
+        noted_rows_add(&reader->without_sku, file);
         return true;
     }
     if (!table_file_id(file, COLUMN_SKU, &sku, error) || !read_cost(file, &cost, error)) {
@@ -99,12 +153,14 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
 bool unit_costs_read(struct unit_costs *costs, const struct import *import, struct table_file *file,
                      struct line_errors *line_errors)
 {
+    struct reader reader = {.costs = costs};
     *costs = (struct unit_costs){0};
-    import_report_columns(import, file, NULL);
-    if (!import_read_rows(import, file, take_row, costs, line_errors)) {
+    import_report_columns(import, file, "a cost applies to all warehouses");
+    if (!import_read_rows(import, file, take_row, &reader, line_errors)) {
         unit_costs_free(costs);
         return false;
     }
+    noted_rows_report(&reader.without_sku, import, "skipped, because the row has no SKU");
     return true;
 }
 

@@ -5,7 +5,7 @@
 
 #include "cli/moment.h"
 
-const char *const net_of_words[] = {"confirmed", "backordered", "unsellable", NULL};
+const char *const net_of_words[] = {"confirmed", "backordered", "unsellable", "none", NULL};
 
 static bool take_word(struct bytes word, struct net_figure *figure)
 {
@@ -17,7 +17,7 @@ static bool take_word(struct bytes word, struct net_figure *figure)
         figure->backordered = true;
     } else if (bytes_equal(word, BYTES_LITERAL("unsellable"))) {
         figure->unsellable = true;
-    } else {
+    } else if (!bytes_equal(word, BYTES_LITERAL("none"))) {
         return false;
     }
     return true;
@@ -25,12 +25,12 @@ static bool take_word(struct bytes word, struct net_figure *figure)
 
 bool net_figure_parse(struct cli *cli, const struct net_options *options, struct net_figure *out)
 {
-    *out = (struct net_figure){0};
+    *out = (struct net_figure){.is_stated = options->net_of != NULL};
     for (const char *at = options->net_of; at != NULL;) {
         size_t len = strcspn(at, ",");
         if (!take_word(bytes_of(at, len), out)) {
             return cli_usage_error(cli, "--net-of must be confirmed, backordered or unsellable, or "
-                                        "several of them separated by commas");
+                                        "several of them separated by commas, or none");
         }
         at = at[len] == ',' ? at + len + 1 : NULL;
     }

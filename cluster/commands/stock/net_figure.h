@@ -21,13 +21,14 @@ extern const char *const net_of_words[];
 #define NET_FIGURE_OPTIONS(options)                                                                \
     TEXT_OPTION("net-of", &(options).net_of, "UNITS", 64,                                          \
                 "Units that the sender has subtracted, separated by commas: confirmed, "           \
-                "backordered (confirmed orders and their backorders) or unsellable",               \
+                "backordered (confirmed orders and their backorders) or unsellable; or none",      \
                 .choices = net_of_words),                                                          \
         TEXT_OPTION("orders-until", &(options).orders_until, "TIME", LIMIT_TEXT_BYTES,             \
                     "With --net-of confirmed or backordered: the sender knew only the orders "     \
                     "confirmed by this time (default: the time of the quantity)")
 
 struct net_figure {
+    bool is_stated; /* true if --net-of was given, even as "none" */
     bool confirmed; /* also set by `backordered` */
     bool backordered;
     bool unsellable;

@@ -68,7 +68,7 @@ static void stock_lists_in_many_forms(void **state)
 {
     (void)state;
     static const char *const same[] = {
-        "SKU;Qty;Warehouse\r\nMUG;6;\r\nCUP;2;3\r\n",
+        "SKU;Qty;Warehouse\r\nMUG;6;1\r\nCUP;2;3\r\n",
         "Stock of December\n\nwarehouse,item,In stock,price\n1,MUG,6.0,\"1,99\"\n3,CUP,2,\n",
         "{\"sku\":\"MUG\",\"on_hand\":6}\n\n{\"warehouse\":3,\"on_hand\":2,\"sku\":\"CUP\"}",
         "{\"Stock Code\":\"MUG\",\"quantity\":\"6\",\"warehouse\":null,\"tags\":[1]}\r\n"

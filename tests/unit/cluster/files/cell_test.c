@@ -134,7 +134,7 @@ static void ids(void **state)
         assert_true(cell_id(bytes_of_string(changed[i]), true, &error));
     }
     assert_false(cell_id(BYTES_LITERAL("caf\xe9"), true, &error));
-    assert_non_null(strstr(error.text, "--encoding cp1252"));
+    assert_non_null(strstr(error.text, "is not valid UTF-8"));
 }
 
 static void guards(void **state)
@@ -188,6 +188,7 @@ static void times(void **state)
         {"1795160100125", 1795160100125},
         {"2024-02-29 00:00 UTC", 1709164800000},
         {"2026/11/20 07:35Z", 1795160100000},
+        {"2026.11.20 07:35Z", 1795160100000},
         {"20.11.2026 07:35:00Z", 1795160100000},
         {"2026-11-20 7:35Z", 1795160100000},
         {"1.7.2026 2:00", 1782864000000},
@@ -205,8 +206,8 @@ static void times(void **state)
         "",
         "2026-11-20",
         "20.11.26 07:35",
-        "2026-11/20 07:35",
-        "2026.11.20 07:35",
+        "2026.11-20 07:35",
+        "2026.11-20 07:35",
         "13/20/2026 7:35",
         "20 No 2026 7:35",
         "2026-11-20 :35",

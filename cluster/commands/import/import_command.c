@@ -1,6 +1,6 @@
 /*
- * import.c - `holdfast import`: loads stock levels, open holds, warehouses, transfers or items from
- * a file.
+ * import_command.c - `holdfast import`: loads stock levels, open holds, warehouses, transfers or
+ * items from a file.
  *
  * The header determines the kind of file. All rows are validated before any are sent.
  *
@@ -113,10 +113,11 @@ const struct subcommand import_subcommand = {
         "The file is CSV, JSON lines or .xlsx (see Files in holdfast(1)). Its columns determine "
         "what "
         "is imported. The command first prints how it reads the file. It stops if the header is "
-        "ambiguous, or if a column that it does not read would change the result; then use --map "
-        "or --ignore.\n\n"
+        "ambiguous, if a column that it does not read would change the result, or if a row looks "
+        "like a total. Each message names the option that continues.\n\n"
         "A file of stock levels needs the columns sku and on_hand. Optional columns are "
         "warehouse, low_stock_threshold, safety_stock and backorder_limit (see stock policy). "
+        "Names and barcodes in the columns name and barcode are imported too. "
         "Each row creates a stock level. An existing stock level is reported if it differs, "
         "and is changed only with --overwrite. If the file has a version column, as exports "
         "do, --overwrite skips stock levels that have changed since, so no sales are lost.\n\n"
@@ -132,16 +133,19 @@ const struct subcommand import_subcommand = {
         "the latest applies. Expired holds are skipped and reported. A hold without an expiry "
         "time or duration lasts for --ttl, from its start time if it has one, otherwise from "
         "now.\n\n"
-        "Exports of Shopify, Magento, WooCommerce, Square and Amazon are recognized, as are common "
-        "column names of shop databases. Locations are matched to warehouses by name. If a "
+        "Exports of Shopify, Magento, WooCommerce, Square, Amazon and eBay are recognized, as are "
+        "common "
+        "column names of shop databases, and Chinese ones. Locations are matched to warehouses by "
+        "name. If a "
         "stock list has only available quantities, use --held to add the units of open holds. "
         "Holds that another system marks as confirmed (sold), cancelled or deleted are skipped. "
         "Confirmed orders in a Holdfast export are imported, and stay confirmed.\n\n"
         "A file of warehouses needs the columns warehouse (a number) and enabled. Optional "
         "columns are name, address, contact and kind. An existing warehouse is reported if it "
         "differs, and is changed only with --overwrite.\n\n"
-        "Items and open transfers are read in the form that export items and export transfers "
-        "write.\n\n"
+        "A file of items needs the column sku, and name or barcode. An empty cell keeps the "
+        "current "
+        "value. Open transfers are read in the form that export transfers writes.\n\n"
         "The whole file is validated before anything changes. To resume an interrupted import, "
         "run it again. Repeating a completed import changes nothing, even if orders have "
         "changed the stock since. With --overwrite, the same file is applied again after 24 "
@@ -156,7 +160,7 @@ const struct subcommand import_subcommand = {
         FLAG_OPTION("dry-run", &input.import.dry_run,
                     "Show what would be done without changing anything"),
         FLAG_OPTION("overwrite", &input.import.overwrite,
-                    "Overwrite existing stock levels or warehouses"),
+                    "Overwrite existing stock levels, warehouses or items"),
         IMPORT_ROW_OPTIONS(input),
         FLAG_OPTION("complete", &input.import.complete,
                     "Set stock levels that are not in the feed to 0, in the feed's warehouses, and "

@@ -1,0 +1,303 @@
+/* column_survey.c - see column_survey.h. The rules are also listed in
+ * docs/reference/file-formats.md. */
+#include "column_survey.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+#include "base/hash.h"
+#include "files/cell_time.h"
+#include "files/encoding_hint.h"
+#include "unread_columns.h"
+
+#define SHOWN_BYTES 40
+/* The number of distinct texts of a column that are compared with the names of the warehouses. */
+#define SAMPLE_TEXTS 32
+/* The number of distinct SKUs, or order lines, whose later rows are compared with their first. */
+#define SAMPLE_KEYS 4096
+/* A larger number is taken for a barcode, an id or a date. */
+#define LIKELY_QUANTITY_MAX 9999999
+
+/* The names of columns that need no question. An omission here only causes a needless stop. */
+static const char *const details[] = {
+    "id",     "*id",     "no",       "nr",          "line*",  "row*",    "pos*",     "seq*",
+    "*lot*",  "*batch*", "*serial*", "*shelf*",     "bin*",   "aisle*",  "rack*",    "slot*",
+    "zone",   "*note*",  "comment*", "remark*",     "*edby",  "user*",   "counter",  "*time*",
+    "*date*", "*edat",   "expir*",   "*price*",     "*cost*", "*value*", "*weight*", "*grams",
+    "*size*", "*year*",  "version",  "description", "序号",   "行号",    "*批*",     "*库位*",
+    "*货位*", "*货架*",  "*备注*",   "*人",         "*时间*", "*日期*",  "*价*",     "*金额*",
+    "*重量*", "*规格*",  NULL};
+/* The names of quantities that are evidently not the one to read. Digits indicate a period. */
+static const char *const other_quantities[] = {
+    "*avail*", "*reserv*", "*commit*",  "*alloc*",      "*sellable*", "*expect*", "book*",
+    "system*", "*onhand*", "*stock",    "*diff*",       "varian*",    "min*",     "max*",
+    "*order*", "*pack*",   "incoming*", "*[0-9][0-9]*", "*可用*",     "*可售*",   "*锁定*",
+    "*账面*",  "*系统*",   "*差异*",    "库存*",        NULL};
+
+struct surveyed {
+    size_t position;
+    uint32_t heading; /* its number in survey.headings */
+    bool is_detail;
+    uint64_t first_line; /* of a cell that is filled */
+    uint64_t filled;
+    uint64_t numeric;   /* the cells that begin with a digit, unless they are too large a number */
+    uint64_t whole;     /* the cells that could be a quantity */
+    uint64_t equal;     /* the cells that equal the row's quantity, if that is above 1 */
+    uint64_t different; /* the cells that could be a quantity, but are not the row's */
+    struct id_table texts;
+};
+
+struct column_survey {
+    const struct table_file *file;
+    struct id_table headings;
+    size_t quantity_column;
+    size_t sku_column;
+    size_t order_column;
+    bool lacks_warehouse; /* true if the layout has that column, but the file does not */
+    struct surveyed columns[SURVEY_COLUMNS];
+    size_t count;
+    uint64_t rows_above_one; /* the rows whose quantity is more than a flag could be */
+    struct id_table keys;
+    struct buffer first_rows; /* for each key, a uint64_t for each column: the hash of its cell */
+};
+
+struct column_survey *column_survey_begin(const struct table_file *file,
+                                          const struct column_choices *choices,
+                                          size_t quantity_column)
+{
+    const struct table_layout *layout = table_file_layout(file);
+    struct column_names names = table_file_names(file);
+    size_t warehouse_column = layout_column(layout, "warehouse");
+    struct column_survey *survey = memory_zalloc(sizeof *survey);
+    survey->file = file;
+    survey->quantity_column = quantity_column;
+    survey->sku_column = layout_column(layout, "sku");
+    survey->order_column = layout_column(layout, "order");
+    survey->lacks_warehouse = warehouse_column != TABLE_NO_CELL &&
+                              table_file_position(file, warehouse_column) == TABLE_NO_CELL;
+    /* The columns of a known export are known. */
+    for (size_t i = 0; layout->marks == NULL && i < names.count && survey->count < SURVEY_COLUMNS;
+         i++) {
+        if (names.each[i].len > 0 && !table_file_is_read(file, i) &&
+            !column_is_ignored(choices, names.each[i])) {
+            survey->columns[survey->count++] =
+                (struct surveyed){.position = i,
+                                  .heading = id_table_add(&survey->headings, names.each[i]),
+                                  .is_detail = column_matches(names.each[i], details)};
+        }
+    }
+    return survey;
+}
+
+void column_survey_free(struct column_survey *survey)
+{
+    for (size_t i = 0; i < survey->count; i++) {
+        id_table_free(&survey->columns[i].texts);
+    }
+    id_table_free(&survey->headings);
+    id_table_free(&survey->keys);
+    buffer_free(&survey->first_rows);
+    free(survey);
+}
+
+/* ---- errors ---- */
+
+static struct bytes heading_of(const struct column_survey *survey, const struct surveyed *column)
+{
+    return bytes_of_string(id_table_text(&survey->headings, column->heading));
+}
+
+/* `target` is the column that the user could map it to. */
+static bool refuse(const struct column_survey *survey, const struct surveyed *column,
+                   const char *meaning, const char *target, struct error *error)
+{
+    struct bytes name = heading_of(survey, column);
+    struct remedies *remedies = table_file_remedies(survey->file);
+    int len = bytes_shown_len(name, SHOWN_BYTES);
+    const char *text = (const char *)name.data;
+    if (!bytes_is_utf8(name)) {
+        return error_set(error, "a column that is not read %s, but its name is not valid UTF-8; %s",
+                         meaning, encoding_advice(encoding_fits_gbk(name), remedies));
+    }
+    remedies_add_item(remedies, "map", target, name);
+    remedies_add_item(remedies, "ignore", NULL, name);
+    return error_set(error,
+                     "the column \"%.*s\" is not read, but %s; read it with --map %s=\"%.*s\", or "
+                     "use --ignore \"%.*s\"",
+                     len, text, meaning, target, len, text, len, text);
+}
+
+/* ---- rows ---- */
+
+static bool has_letter(struct bytes text)
+{
+    for (size_t i = 0; i < text.len; i++) {
+        if (text.data[i] >= 0x80 || isalpha(text.data[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_cell(const struct column_survey *survey, struct surveyed *column, int64_t quantity)
+{
+    struct bytes cell = table_file_text_at(survey->file, column->position);
+    struct error ignored;
+    int64_t number = 0;
+    if (cell.len == 0) {
+        return;
+    }
+    if (column->filled++ == 0) {
+        column->first_line = table_file_line(survey->file);
+    }
+    if (survey->lacks_warehouse && column->texts.count < SAMPLE_TEXTS &&
+        cell.len <= LIMIT_TEXT_BYTES && has_letter(cell)) {
+        id_table_add(&column->texts, cell);
+    }
+    if (column->is_detail || !(isdigit(cell.data[0]) || cell.data[0] == '-')) {
+        return;
+    }
+    bool is_whole = cell_number(cell, INT64_MIN, INT64_MAX, &number, &ignored);
+    if (number > LIKELY_QUANTITY_MAX) {
+        return;
+    }
+    column->numeric++;
+    column->whole += is_whole ? 1 : 0;
+    column->equal += is_whole && number == quantity && quantity > 1 ? 1 : 0;
+    column->different += is_whole && number != quantity ? 1 : 0;
+}
+
+/* Returns true if the cell could stand for a warehouse. A time could not. */
+static bool could_be_location(struct bytes cell)
+{
+    struct error ignored;
+    struct time_readings time;
+    return cell.len > 0 && !cell_time_readings(cell, &time, &ignored);
+}
+
+/* Compares the current row with the first row that has the same SKU and order, or remembers it. */
+static bool check_repetition(struct column_survey *survey, struct error *error)
+{
+    const struct table_file *file = survey->file;
+    struct buffer key = {0};
+    uint32_t number = 0;
+    if (survey->order_column != TABLE_NO_CELL) {
+        buffer_append_bytes(&key, table_file_text(file, survey->order_column));
+    }
+    buffer_append(&key, "\t", 1);
+    buffer_append_bytes(&key, table_file_text(file, survey->sku_column));
+    bool is_repeated = id_table_find(&survey->keys, buffer_bytes(&key), &number);
+    bool is_sampled = !is_repeated && survey->keys.count < SAMPLE_KEYS;
+    if (is_sampled) {
+        id_table_add(&survey->keys, buffer_bytes(&key));
+    }
+    buffer_free(&key);
+    const uint64_t *first_rows = (const void *)survey->first_rows.data;
+    for (size_t i = 0; (is_repeated || is_sampled) && i < survey->count; i++) {
+        const struct surveyed *column = &survey->columns[i];
+        struct bytes cell = table_file_text_at(file, column->position);
+        uint64_t hash = hash128_of(cell).low;
+        if (is_sampled) {
+            buffer_append(&survey->first_rows, &hash, sizeof hash);
+        } else if (!column->is_detail && hash != first_rows[number * survey->count + i] &&
+                   could_be_location(cell)) {
+            refuse(survey, column, "separates rows with the same SKU, which would be added up",
+                   "warehouse", error);
+            return table_file_add_location(file, error);
+        }
+    }
+    return true;
+}
+
+bool column_survey_add(struct column_survey *survey, struct error *error)
+{
+    const struct table_file *file = survey->file;
+    struct error ignored;
+    int64_t quantity = 0;
+    if (survey->count == 0 || table_file_name_changes(file) > 0) {
+        return true;
+    }
+    if (survey->quantity_column != TABLE_NO_CELL &&
+        cell_number(table_file_text(file, survey->quantity_column), 0, INT64_MAX, &quantity,
+                    &ignored)) {
+        survey->rows_above_one += quantity > 1 ? 1 : 0;
+    }
+    for (size_t i = 0; i < survey->count; i++) {
+        add_cell(survey, &survey->columns[i], quantity);
+    }
+    return !survey->lacks_warehouse || survey->sku_column == TABLE_NO_CELL ||
+           check_repetition(survey, error);
+}
+
+/* ---- the names of warehouses ---- */
+
+/* Returns true if at least half of the column's texts are names of warehouses, and reading them
+ * would change the result. A count has its own warehouse; any other file defaults to 1. */
+static bool holds_warehouses(const struct column_survey *survey, const struct surveyed *column,
+                             const struct locations *locations)
+{
+    uint32_t expected = table_file_layout(survey->file)->kind == FILE_COUNT ? 0 : 1;
+    uint32_t names = 0;
+    bool has_other = false;
+    for (uint32_t i = 0; i < column->texts.count; i++) {
+        uint32_t warehouse;
+        if (locations_is_name(locations, id_table_text(&column->texts, i), &warehouse)) {
+            names++;
+            expected = expected == 0 ? warehouse : expected;
+            has_other = has_other || warehouse != expected;
+        }
+    }
+    return has_other && 2 * names >= column->texts.count;
+}
+
+/* ---- other quantities ---- */
+
+/* Returns true if the quantity was found under one of these names, rather than with --map. */
+static bool has_quantity_named(const struct column_survey *survey, const char *const *patterns)
+{
+    const char *name = table_file_column_name(survey->file, survey->quantity_column);
+    return name != NULL && column_matches(bytes_of_string(name), patterns);
+}
+
+static bool could_be_quantity(const struct column_survey *survey, const struct surveyed *column)
+{
+    int kind = table_file_layout(survey->file)->kind;
+    if (kind == FILE_ITEMS) { /* the file may be a stock list whose quantity was not recognized */
+        return 2 * column->numeric > column->filled;
+    }
+    if ((kind != FILE_STOCK && kind != FILE_COUNT) || 2 * column->whole <= column->filled ||
+        column->different == 0) {
+        return false;
+    }
+    if (has_quantity_named(survey, COLUMN_NAMES("instock")) && survey->rows_above_one == 0) {
+        return true; /* the column that is read may be a flag */
+    }
+    if (!has_quantity_named(survey, COLUMN_NAMES("quantity", "qty", "stock", "数量", "數量")) ||
+        column_matches(heading_of(survey, column), other_quantities)) {
+        return false;
+    }
+    /* On a count sheet, such a name often stands for the book quantity. In a stock list, it is in
+     * doubt only beside a column that mostly agrees with it, as a recount does. */
+    return kind == FILE_COUNT ||
+           (column->equal >= 2 && 2 * column->equal >= survey->rows_above_one);
+}
+
+bool column_survey_check(const struct column_survey *survey, const struct locations *locations,
+                         uint64_t *line, struct error *error)
+{
+    bool is_count = table_file_layout(survey->file)->kind == FILE_COUNT;
+    for (size_t i = 0; i < survey->count; i++) {
+        const struct surveyed *column = &survey->columns[i];
+        *line = column->first_line;
+        if (could_be_quantity(survey, column)) {
+            refuse(survey, column, "could be the quantity", is_count ? "counted" : "on_hand",
+                   error);
+            return table_file_add_line(survey->file, *line, error);
+        }
+        if (holds_warehouses(survey, column, locations)) {
+            refuse(survey, column, "holds the names of warehouses", "warehouse", error);
+            return table_file_add_line(survey->file, *line, error);
+        }
+    }
+    return true;
+}

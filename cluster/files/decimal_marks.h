@@ -1,0 +1,15 @@
+/*
+ * decimal_marks.h - finds each column's decimal mark from its values, so that 12.000 can be read if
+ * the same column has 1250.000 (twelve) or 1.250.000 (twelve thousand).
+ */
+#ifndef CLUSTER_DECIMAL_MARKS_H
+#define CLUSTER_DECIMAL_MARKS_H
+
+#include "cell.h"
+#include "csv.h"
+
+/* Reads the records up to the end or the first error, and sets the mark of each position. A mark is
+ * DECIMAL_UNKNOWN if the values do not show it, or contradict each other. */
+void decimal_marks_find(struct csv_reader *csv, enum decimal_mark marks[CSV_FIELDS]);
+
+#endif

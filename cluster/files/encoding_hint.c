@@ -1,0 +1,57 @@
+/* encoding_hint.c - see encoding_hint.h. */
+#include "encoding_hint.h"
+
+#include "csv.h"
+
+/* A character of GBK has two bytes. In the common characters, both are at least GBK_COMMON_MIN. An
+ * accented letter of a Western text before an ASCII letter looks like one of the rare ones. */
+enum { GBK_FIRST_MIN = 0x81, GBK_SECOND_MIN = 0x40, GBK_COMMON_MIN = 0xa1, GBK_MAX = 0xfe };
+
+bool encoding_fits_gbk(struct bytes text)
+{
+    size_t common = 0;
+    size_t rare = 0;
+    size_t at = 0;
+    while (at < text.len) {
+        uint8_t first = text.data[at++];
+        if (first < 0x80) {
+            continue;
+        }
+        uint8_t second = at < text.len ? text.data[at++] : 0;
+        if (first < GBK_FIRST_MIN || first > GBK_MAX || second < GBK_SECOND_MIN ||
+            second > GBK_MAX) {
+            return false;
+        }
+        if (first >= GBK_COMMON_MIN && second >= GBK_COMMON_MIN) {
+            common++;
+        } else {
+            rare++;
+        }
+    }
+    return common >= rare;
+}
+
+const char *encoding_advice(bool fits_gbk, struct remedies *remedies)
+{
+    if (fits_gbk) {
+        remedies_add(remedies, "encoding", "gbk");
+    }
+    remedies_add(remedies, "encoding", "cp1252");
+    return fits_gbk ? "save the file as UTF-8, or specify its encoding: --encoding gbk if it is "
+                      "Chinese, which its bytes suggest, or --encoding cp1252 if it is Western"
+                    : "save the file as UTF-8, or specify its encoding, such as --encoding cp1252";
+}
+
+bool encoding_decode_gbk(struct bytes text, struct buffer *out)
+{
+    enum { BLOCK_BYTES = 256 };
+    struct error ignored;
+    struct text_reader *reader = text_reader_open(bytes_source, &text, "GBK", &ignored);
+    long len = reader != NULL ? 1 : -1;
+    while (len > 0) {
+        len = text_reader_read(reader, buffer_reserve(out, BLOCK_BYTES), BLOCK_BYTES, &ignored);
+        out->len += len > 0 ? (size_t)len : 0;
+    }
+    text_reader_close(reader);
+    return len == 0;
+}

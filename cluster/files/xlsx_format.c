@@ -1,0 +1,136 @@
+/*
+ * xlsx_format.c - see xlsx_format.h. The first section of the code is split into literal characters
+ * and placeholders, and the number's digits are then put into the placeholders.
+ */
+#include "xlsx_format.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
+
+/* Numbers from here on have lost digits. */
+#define EXACT_BELOW 1e15
+/* With decimals, a whole number below this may be an id like 2.00, which follows 1.99. A larger one
+ * is an article number in a column that was formatted by accident. */
+#define NUMBERING_BELOW 1000
+#define DECIMALS_MAX    15
+
+struct pattern {
+    struct token {
+        char character;
+        bool is_placeholder; /* '0' for a digit that is always shown, '#' for any other */
+    } tokens[XLSX_CODE_BYTES];
+    size_t count;
+    size_t point;   /* the index of the decimal point; `count` or more if there is none */
+    size_t digits;  /* the number of placeholders before the point */
+    int decimals;   /* the number of zeros after the point */
+    bool is_amount; /* true if it has thousands separators, a percent sign, an exponent or a
+                       fraction */
+    bool has_condition;
+};
+
+static void add_literal(struct pattern *pattern, char character)
+{
+    pattern->tokens[pattern->count++] = (struct token){.character = character};
+}
+
+static void add_placeholder(struct pattern *pattern, char character)
+{
+    if (pattern->count < pattern->point) {
+        pattern->digits++;
+    } else if (character == '0') {
+        pattern->decimals++;
+    }
+    pattern->tokens[pattern->count++] = (struct token){character, true};
+}
+
+/* Takes the next element of a code, and returns its length. */
+static size_t take_element(struct pattern *pattern, const char *code)
+{
+    if (*code == '"' || *code == '[') {
+        size_t len = 1 + strcspn(code + 1, *code == '"' ? "\"" : "]");
+        for (size_t i = 1; *code == '"' && i < len; i++) {
+            add_literal(pattern, code[i]);
+        }
+        pattern->has_condition |= *code == '[' && len > 1 && strchr("<>=", code[1]) != NULL;
+        return code[len] != '\0' ? len + 1 : len;
+    }
+    if (strchr("\\_*", *code) != NULL && code[1] != '\0') { /* a literal, or padding */
+        if (*code == '\\') {
+            add_literal(pattern, code[1]);
+        }
+        return 2;
+    }
+    if (strncasecmp(code, "General", strlen("General")) == 0) {
+        add_placeholder(pattern, '0');
+        return strlen("General");
+    }
+    if (strchr("0#?", *code) != NULL) {
+        add_placeholder(pattern, *code == '0' ? '0' : '#');
+    } else if (strchr(",%Ee/@", *code) != NULL) {
+        pattern->is_amount = true;
+    } else {
+        if (*code == '.' && pattern->count < pattern->point) {
+            pattern->point = pattern->count;
+        }
+        add_literal(pattern, *code);
+    }
+    return 1;
+}
+
+/* `number` has the digits of the whole part, and then a point and pattern->decimals digits. */
+static void fill(const struct pattern *pattern, const char *number, struct buffer *shown)
+{
+    size_t whole_len = strcspn(number, ".");
+    const char *whole_end = number + whole_len;
+    const char *decimal = *whole_end == '.' ? whole_end + 1 : whole_end;
+    size_t placeholders_left = pattern->digits;
+    for (size_t i = 0; i < pattern->count; i++) {
+        const struct token *token = &pattern->tokens[i];
+        if (!token->is_placeholder) {
+            buffer_append(shown, &token->character, 1);
+        } else if (i > pattern->point) {
+            if (token->character == '0') {
+                buffer_append(shown, decimal++, 1);
+            }
+        } else {
+            /* The first placeholder takes all digits that the later ones have no room for. */
+            placeholders_left--;
+            size_t digits_left = (size_t)(whole_end - number);
+            if (digits_left > placeholders_left) {
+                buffer_append(shown, number, digits_left - placeholders_left);
+                number = whole_end - placeholders_left;
+            } else if (token->character == '0') {
+                buffer_append(shown, "0", 1);
+            }
+        }
+    }
+}
+
+enum xlsx_id_form xlsx_format_id(const char *code, double value, struct buffer *shown)
+{
+    struct pattern pattern = {.point = SIZE_MAX};
+    char number[64];
+    if (strlen(code) > XLSX_CODE_BYTES || signbit(value) || value >= EXACT_BELOW) {
+        return XLSX_ID_STORED;
+    }
+    while (*code != '\0' && *code != ';') {
+        code += take_element(&pattern, code);
+    }
+    if (pattern.is_amount || pattern.decimals > DECIMALS_MAX) {
+        return XLSX_ID_STORED;
+    }
+    if (pattern.has_condition) {
+        return XLSX_ID_UNCLEAR;
+    }
+    if (pattern.point < pattern.count && value == floor(value)) {
+        return pattern.decimals > 0 && value < NUMBERING_BELOW ? XLSX_ID_UNCLEAR : XLSX_ID_STORED;
+    }
+    snprintf(number, sizeof number, "%.*f", pattern.decimals, value);
+    if (pattern.digits == 0 || fabs(strtod(number, NULL) - value) > value / EXACT_BELOW) {
+        return XLSX_ID_STORED;
+    }
+    fill(&pattern, number, shown);
+    return XLSX_ID_SHOWN;
+}

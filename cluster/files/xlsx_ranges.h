@@ -1,0 +1,35 @@
+/*
+ * xlsx_ranges.h - finds the merged cells of a sheet, and the total rows of its tables.
+ *
+ * A workbook lists both apart from the cells, and the merged cells only after them, so the sheet is
+ * parsed once for this purpose before its rows are read.
+ */
+#ifndef CLUSTER_XLSX_RANGES_H
+#define CLUSTER_XLSX_RANGES_H
+
+#include "xlsx_part.h"
+
+/* Rows and columns are counted from 1. */
+struct xlsx_range {
+    uint32_t left;
+    uint32_t top;
+    uint32_t right;
+    uint32_t bottom;
+};
+
+/* Each buffer holds struct xlsx_range. Must be zero-initialized. */
+struct xlsx_ranges {
+    struct buffer merged; /* only those of several rows, sorted by their top */
+    struct buffer totals;
+};
+
+bool xlsx_ranges_read(struct xlsx_ranges *ranges, struct xlsx_archive *archive,
+                      const char *sheet_path, struct error *error);
+bool xlsx_ranges_is_total(const struct xlsx_ranges *ranges, uint64_t row, size_t column);
+void xlsx_ranges_free(struct xlsx_ranges *ranges); /* leaves it empty */
+
+/* Consumes the letters of an address such as AB12, and returns their column: A is 1, and AA is 27.
+ * Returns 0 if there are none. */
+uint32_t xlsx_take_column(const char **address);
+
+#endif
