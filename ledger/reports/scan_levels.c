@@ -157,6 +157,7 @@ static void end_level(struct level_scan *walk, struct level_state last)
     figures->stock_levels = !stock->retired;
     figures->sold_out_levels = !stock->retired && stock_available_if_enabled(stock) == 0;
     figures->low_levels = stock_is_low(stock) && figures->sold_out_levels == 0;
+    figures->shortfall_levels = stock->observed.shortfall > 0;
     scan->visit(scan->context, &walk->current);
     if (++walk->at < walk->count) {
         begin_level(walk);

@@ -51,8 +51,18 @@ void stock_census_refresh(struct stock_census *census, struct core *core)
     census->is_running = view_read_start(&census->read, core, &busy);
 }
 
+static void write_shortfalls(const struct stock_census *census, struct metrics_text *text)
+{
+    metric_begin(text, METRIC_GAUGE, "holdfast_stock_shortfall_levels",
+                 "Stock levels with a shortfall. Counted together with holdfast_stock_levels.");
+    if (census->has_published) {
+        metric_number(text, (uint64_t)census->published.shortfall_levels);
+    }
+}
+
 void stock_census_write(const struct stock_census *census, struct metrics_text *text)
 {
+    write_shortfalls(census, text);
     const struct report_figures *published = &census->published;
     metric_begin(text, METRIC_GAUGE, "holdfast_stock_levels",
                  "Stock levels that are not retired, by state: in_stock, low or sold_out. Counted "

@@ -1,4 +1,4 @@
-# promtool test rules errors.rules.test.yml: the alerts on failed calls and failed expiry checks.
+# promtool test rules errors.rules.test.yml: the alerts on failed calls, failed expiry checks and shortfalls.
 rule_files:
   - holdfast.rules.yml
 
@@ -39,3 +39,15 @@ tests:
         exp_samples:
           - {labels: '{alertname="HoldfastExpiryChecksFail", job="silent"}', value: 1}
           - {labels: '{alertname="HoldfastExpiryChecksFail", job="none-scans"}', value: 1}
+
+  - name: a shortfall counts unless it is repaid within an hour
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_stock_shortfall_levels{job="lasting", instance="a"}', values: "2x90"}
+      - {series: 'holdfast_stock_shortfall_levels{job="lasting", instance="b"}', values: "2x90"}
+      - {series: 'holdfast_stock_shortfall_levels{job="repaid", instance="a"}', values: "1x40 0x5 1x43"}
+    promql_expr_test:
+      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing"})'
+        eval_time: 90m
+        exp_samples:
+          - {labels: '{alertname="HoldfastShortfall", job="lasting"}', value: 1}

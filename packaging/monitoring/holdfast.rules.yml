@@ -200,6 +200,15 @@ groups:
             A count or a forced SetStock reduced on_hand below the reserved quantity. List the SKUs with holdfast stock
             list --overcommitted, and their orders with holdfast order list --sku SKU.
 
+      # A delivery that is booked after its first sales causes a short one.
+      - alert: HoldfastShortfall
+        expr: max by (job) (holdfast_stock_shortfall_levels) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} stock levels have a shortfall"
+          description: "More units have left than were on the books. Book the missing deliveries, or count the stock."
+
       # What is normal differs between shops: adjust the shares in the next three alerts.
       - alert: HoldfastManySoldOut
         expr: >-

@@ -215,6 +215,20 @@ class Reports(ClusterCase):
 
 
 class Metric(harness.TestCase):
+    def test_stock_levels_with_a_shortfall_are_counted(self):
+        cluster = self.open_cluster(1)
+        steps = "stock set a 1\nstock set b 1\nstock set c 0\norder sell 1 a=3 b=1 --force\n"
+        run = harness.holdfast("batch", "-", input=steps, endpoints=cluster.endpoints)
+        self.assertEqual(run.returncode, 0, run.stderr)
+        listed = harness.holdfast("stock", "list", "-o", "json", endpoints=cluster.endpoints).stdout
+        self.assertIn('"shortfall":2', listed)
+
+        def count():
+            with urllib.request.urlopen(f"http://{cluster.endpoints}/metrics", timeout=seconds(10)) as reply:
+                return re.findall(r"(?m)^holdfast_stock_shortfall_levels (\d+)", reply.read().decode())
+
+        self.assertEqual(wait_until(count, "the stock levels are not counted", 30), ["1"])
+
     def test_stock_levels_are_counted_by_state(self):
         cluster = self.open_cluster(1)
         steps = [

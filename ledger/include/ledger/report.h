@@ -60,6 +60,7 @@ struct report_request {
     X(stock_levels)                                                                                \
     X(low_levels)                                                                                  \
     X(sold_out_levels)                                                                             \
+    X(shortfall_levels)                                                                            \
     X(safety_stock)                                                                                \
     X(low_stock_threshold)                                                                         \
     X(suggested_safety_stock)                                                                      \
