@@ -71,7 +71,7 @@ void caller_release(void *context)
     }
 }
 
-static struct bytes prefix_of(const struct caller *caller, const struct caller_grant *grant)
+struct bytes caller_grant_prefix(const struct caller *caller, const struct caller_grant *grant)
 {
     return bytes_of(caller->sku_prefixes.data + grant->prefix, grant->prefix_len);
 }
@@ -86,7 +86,7 @@ bool caller_may_touch(const struct caller *caller, enum access_need need, struct
         const struct caller_grant *grant = &caller->grants[i];
         if ((grant->needs & BIT(need)) != 0 &&
             (grant->warehouse == 0 || grant->warehouse == warehouse) &&
-            bytes_begin_with(sku, prefix_of(caller, grant))) {
+            bytes_begin_with(sku, caller_grant_prefix(caller, grant))) {
             return true;
         }
     }
@@ -99,7 +99,7 @@ bool caller_may_touch_some(const struct caller *caller, enum access_need need, s
 {
     for (size_t i = 0; i < caller->grant_count; i++) {
         const struct caller_grant *grant = &caller->grants[i];
-        struct bytes granted = prefix_of(caller, grant);
+        struct bytes granted = caller_grant_prefix(caller, grant);
         if ((grant->needs & BIT(need)) != 0 &&
             (grant->warehouse == 0 || warehouse == 0 || grant->warehouse == warehouse) &&
             (bytes_begin_with(prefix, granted) || bytes_begin_with(granted, prefix))) {
@@ -113,7 +113,8 @@ bool caller_may_touch_anywhere(const struct caller *caller, enum access_need nee
 {
     for (size_t i = 0; i < caller->grant_count; i++) {
         const struct caller_grant *grant = &caller->grants[i];
-        if ((grant->needs & BIT(need)) != 0 && bytes_begin_with(sku, prefix_of(caller, grant))) {
+        if ((grant->needs & BIT(need)) != 0 &&
+            bytes_begin_with(sku, caller_grant_prefix(caller, grant))) {
             return true;
         }
     }
@@ -126,7 +127,7 @@ bool caller_covers(const struct caller *caller, enum access_need need, const str
     for (size_t i = 0; i < other->grant_count; i++) {
         const struct caller_grant *grant = &other->grants[i];
         if ((grant->needs & BIT(other_need)) != 0 &&
-            !caller_may_touch(caller, need, prefix_of(other, grant), grant->warehouse)) {
+            !caller_may_touch(caller, need, caller_grant_prefix(other, grant), grant->warehouse)) {
             return false;
         }
     }
@@ -148,10 +149,10 @@ void caller_narrow(const struct caller *caller, enum access_need need, struct by
         }
         if (first == NULL) {
             first = grant;
-            common = prefix_of(caller, grant);
+            common = caller_grant_prefix(caller, grant);
         }
         has_one_warehouse &= grant->warehouse == first->warehouse;
-        while (!bytes_begin_with(prefix_of(caller, grant), common)) {
+        while (!bytes_begin_with(caller_grant_prefix(caller, grant), common)) {
             common.len--;
         }
     }
@@ -164,24 +165,24 @@ void caller_narrow(const struct caller *caller, enum access_need need, struct by
     }
 }
 
-static const char *role_of(const struct caller_grant *grant)
+enum access_need caller_grant_role(const struct caller_grant *grant)
 {
     static const enum access_need strongest_first[] = {NEED_ADMIN, NEED_BACKUP, NEED_STOCK,
                                                        NEED_RECORD, NEED_SELL};
     for (size_t i = 0; i < sizeof strongest_first / sizeof strongest_first[0]; i++) {
         if ((grant->needs & BIT(strongest_first[i])) != 0) {
-            return access_need_name(strongest_first[i]);
+            return strongest_first[i];
         }
     }
-    return access_need_name(NEED_READ);
+    return NEED_READ;
 }
 
 void caller_describe(const struct caller *caller, struct buffer *out)
 {
     for (size_t i = 0; i < caller->grant_count; i++) {
         const struct caller_grant *grant = &caller->grants[i];
-        struct bytes prefix = prefix_of(caller, grant);
-        buffer_printf(out, "%s%s", i > 0 ? ", " : "", role_of(grant));
+        struct bytes prefix = caller_grant_prefix(caller, grant);
+        buffer_printf(out, "%s%s", i > 0 ? ", " : "", access_need_name(caller_grant_role(grant)));
         if (prefix.len > 0) {
             buffer_printf(out, " for SKU prefix '%.*s'", bytes_shown_len(prefix, 40),
                           (const char *)prefix.data);

@@ -79,6 +79,10 @@ bool caller_covers(const struct caller *caller, enum access_need need, const str
 void caller_narrow(const struct caller *caller, enum access_need need, struct bytes *prefix,
                    uint32_t *warehouse);
 
+/* Return the role and the SKU prefix with which a grant was added. */
+enum access_need caller_grant_role(const struct caller_grant *grant);
+struct bytes caller_grant_prefix(const struct caller *caller, const struct caller_grant *grant);
+
 /* Appends a description of the grants, such as "sell for SKU prefix 'A', read". */
 void caller_describe(const struct caller *caller, struct buffer *out);
 

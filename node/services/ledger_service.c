@@ -16,6 +16,7 @@
  * state. A follower leaves that decision to the leader.
  */
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "core/time/timekeeping.h"
 #include "handlers.h"
@@ -229,8 +230,59 @@ void ledger_service_read(void *context, struct rpc_call *call, struct bytes mess
     }
 }
 
-/* Handles Identify, which replies with the caller's name. The ledger is not read, because the
- * caller was authenticated when the call was admitted. */
+/* A Grant message, and the storage of its string. */
+struct grant_reply {
+    Holdfast__V1__Grant message;
+    char sku_prefix[LIMIT_ID_BYTES + 1];
+};
+
+static void describe_grant(const struct caller *caller, const struct caller_grant *grant,
+                           struct grant_reply *out)
+{
+    static const Holdfast__V1__Grant__Role roles[NEED_COUNT] = {
+        [NEED_READ] = HOLDFAST__V1__GRANT__ROLE__READ,
+        [NEED_SELL] = HOLDFAST__V1__GRANT__ROLE__SELL,
+        [NEED_STOCK] = HOLDFAST__V1__GRANT__ROLE__STOCK,
+        [NEED_ADMIN] = HOLDFAST__V1__GRANT__ROLE__ADMIN,
+        [NEED_BACKUP] = HOLDFAST__V1__GRANT__ROLE__BACKUP,
+        [NEED_RECORD] = HOLDFAST__V1__GRANT__ROLE__RECORD,
+    };
+    struct bytes prefix = caller_grant_prefix(caller, grant);
+    if (prefix.len > 0) {
+        snprintf(out->sku_prefix, sizeof out->sku_prefix, "%.*s", (int)prefix.len,
+                 (const char *)prefix.data);
+    }
+    holdfast__v1__grant__init(&out->message);
+    out->message.role = roles[caller_grant_role(grant)];
+    out->message.sku_prefix = out->sku_prefix;
+    out->message.warehouse = grant->warehouse;
+}
+
+/* `caller` is NULL if access control is off. */
+static void reply_with_identity(struct rpc_call *call, const struct caller *caller)
+{
+    Holdfast__V1__IdentifyResponse response = HOLDFAST__V1__IDENTIFY_RESPONSE__INIT;
+    struct grant_reply *grants = NULL;
+    if (caller != NULL) {
+        response.user = (char *)(uintptr_t)caller->name;
+        response.n_grants = caller->grant_count;
+    }
+    if (response.n_grants > 0) {
+        grants = memory_zalloc(response.n_grants * sizeof *grants);
+        response.grants = (Holdfast__V1__Grant **)memory_zalloc(response.n_grants *
+                                                                sizeof(Holdfast__V1__Grant *));
+    }
+    for (size_t i = 0; i < response.n_grants; i++) {
+        describe_grant(caller, &caller->grants[i], &grants[i]);
+        response.grants[i] = &grants[i].message;
+    }
+    requests_reply(call, &response.base);
+    free((void *)response.grants);
+    free(grants);
+}
+
+/* Handles Identify, which replies with the caller's name and roles. The ledger is not read, because
+ * the caller was authenticated when the call was admitted. */
 void ledger_service_identify(void *context, struct rpc_call *call, struct bytes message)
 {
     struct requests *requests = ((struct ledger_service *)context)->requests;
@@ -247,9 +299,5 @@ void ledger_service_identify(void *context, struct rpc_call *call, struct bytes 
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
         return;
     }
-    Holdfast__V1__IdentifyResponse response = HOLDFAST__V1__IDENTIFY_RESPONSE__INIT;
-    if (caller != NULL) {
-        response.user = (char *)(uintptr_t)caller->name;
-    }
-    requests_reply(call, &response.base);
+    reply_with_identity(call, caller);
 }

@@ -227,7 +227,7 @@ type LedgerClient interface {
 	ListOrders(ctx context.Context, in *ListOrdersRequest, opts ...grpc.CallOption) (*ListOrdersResponse, error)
 	// Returns the ledger settings with their defaults and ranges.
 	GetSettings(ctx context.Context, in *GetSettingsRequest, opts ...grpc.CallOption) (*GetSettingsResponse, error)
-	// Returns the authenticated user.
+	// Returns the authenticated user and its roles.
 	Identify(ctx context.Context, in *IdentifyRequest, opts ...grpc.CallOption) (*IdentifyResponse, error)
 	// Lists users and their grants.
 	ListUsers(ctx context.Context, in *ListUsersRequest, opts ...grpc.CallOption) (*ListUsersResponse, error)
@@ -966,7 +966,7 @@ type LedgerServer interface {
 	ListOrders(context.Context, *ListOrdersRequest) (*ListOrdersResponse, error)
 	// Returns the ledger settings with their defaults and ranges.
 	GetSettings(context.Context, *GetSettingsRequest) (*GetSettingsResponse, error)
-	// Returns the authenticated user.
+	// Returns the authenticated user and its roles.
 	Identify(context.Context, *IdentifyRequest) (*IdentifyResponse, error)
 	// Lists users and their grants.
 	ListUsers(context.Context, *ListUsersRequest) (*ListUsersResponse, error)
