@@ -143,6 +143,11 @@ export function status(signal) {
   return call('Cluster/Status', {}, 3000, signal);
 }
 
+/** @param {AbortSignal} [signal] @returns {Promise<import('./messages.d.ts').IdentifyResponse>} */
+export function identify(signal) {
+  return call('Ledger/Identify', {}, READ_TIMEOUT_MS, signal);
+}
+
 /* ---- commands ---- */
 
 /** One command of the ledger, without its request id. @typedef {{method: string, request: Record<string, unknown>}} Step */
@@ -157,6 +162,7 @@ export function status(signal) {
  * @property {boolean} sent from now on each attempt says `resent`
  * @property {boolean} inDoubt an attempt may have been executed
  * @property {boolean} [isPartial] it continues work that the ledger does in parts, and earlier parts were applied
+ * @property {string} [draft] the name of the draft whose entries it carries
  * @property {Step} [rest] the UndoImport that continues an approved undo
  * @property {CommandResult['failedLines']} [warnings] of the earlier parts
  */

@@ -1,6 +1,7 @@
 // The controls that choose what a list shows. Their values are stored in the page's address.
 import { href } from "./address.js";
 import { el } from "./dom.js";
+import { ownWarehouses } from "./scope.js";
 import { warehouseName, warehouses } from "./warehouse_names.js";
 
 /** @typedef {import('./address.js').Address} Address */
@@ -21,14 +22,17 @@ export function choice({ query }, name, label, choices) {
   );
 }
 
-/** All warehouses, or one: a registered one, or the one in the address. @param {Address} address */
-export function warehouseChoice({ query }) {
-  const chosen = Number(query.get("warehouse") ?? 0);
-  const numbers = new Set([...warehouses().map(({ warehouse }) => warehouse), chosen].filter(Boolean));
+/** All warehouses, or one: a registered one, or the one in the address. A scoped user chooses one of their own. @param {Address} address @param {boolean} [isList] lists can show all of those */
+export function warehouseChoice({ query }, isList = false) {
+  const own = ownWarehouses();
+  const hasAll = own.length === 0 || (isList && own.length > 1);
+  const chosen = Number(query.get("warehouse") ?? (hasAll ? 0 : own[0]));
+  const offered = own.length > 0 ? own : warehouses().map(({ warehouse }) => warehouse);
+  const numbers = new Set([...offered, chosen].filter(Boolean));
   return el(
     "select",
     { name: "warehouse", "aria-label": "Warehouse", hidden: numbers.size === 0 },
-    el("option", { value: "" }, "All warehouses"),
+    hasAll && el("option", { value: "" }, "All warehouses"),
     [...numbers].map((value) => el("option", { value, selected: value === chosen }, warehouseName(value))),
   );
 }

@@ -54,7 +54,7 @@ function told(row) {
 }
 
 /** The id may be an order's, a transfer's or a count's. @param {HistoryRow} row */
-function pageOf(row) {
+export function pageOf(row) {
   return row.op.startsWith('TRANSFER') || row.op === 'LOST' || row.op === 'CREATE' ? 'transfer' : row.op === 'COUNT' ? 'count' : 'order';
 }
 

@@ -1,5 +1,6 @@
 // Keys. Whatever has an aria-keyshortcuts is pressed, or gets the focus, by that key: so the list of keys is made of the page itself.
 import { el } from './dom.js';
+import { unlessScanned } from './scanning/scanner.js';
 
 const OFF = 'holdfast.keys-off';
 
@@ -39,7 +40,7 @@ function onKey(event) {
   }
   const scanField = /** @type {HTMLElement | null} */ (document.querySelector('main [data-takes-keys]'));
   if (scanField?.checkVisibility() && /^[\p{L}\p{N}]$/u.test(event.key)) {
-    scanField.focus(); // a barcode scanner types wherever the focus is, and must not press shortcuts
+    scanField.focus(); // a typed SKU, or a scanner too slow to be recognized, must not press shortcuts
     return;
   }
   if (localStorage.getItem(OFF)) {
@@ -47,9 +48,11 @@ function onKey(event) {
   }
   const element = targets().find((each) => each.getAttribute('aria-keyshortcuts') === event.key);
   if (event.key === 'j' || event.key === 'k') {
-    walk(event.key === 'j' ? 1 : -1);
+    unlessScanned(() => walk(event.key === 'j' ? 1 : -1));
+  } else if (element instanceof HTMLInputElement) {
+    press(element); // at once, so that the field gets the next key
   } else if (element) {
-    press(element);
+    unlessScanned(() => document.querySelector('dialog[open]') || press(element));
   } else {
     return;
   }

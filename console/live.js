@@ -16,6 +16,9 @@ export function ledgerNow() {
 /** The feed's first report can take two seconds. */
 export async function loadStatus() {
   const status = await readStatus();
+  if (health.status === null && status.ledgerTime) {
+    health.ahead = Date.parse(status.ledgerTime) - Date.now();
+  }
   health.status ??= status;
 }
 

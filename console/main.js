@@ -31,9 +31,13 @@ import { transferPage, transfersPage } from './pages/transfers.js';
 import { warehousesPage } from './pages/warehouses.js';
 import { Refresher } from './refresher.js';
 import { expireReports } from './reports/reader.js';
+import { drafts } from './scanning/draft.js';
+import { deliver, listenToScanner, unlessScanned } from './scanning/scanner.js';
+import { reminders, showReminders } from './scanning/unsent.js';
+import { loadScope } from './scope.js';
 import { showUser } from './session.js';
 import { expireWarehouses, loadWarehouses, warehouseNumber } from './warehouse_names.js';
-import { countDown } from './words.js';
+import { countDown, counted } from './words.js';
 
 /** @typedef {import('./address.js').Address} Address */
 /** @typedef {import('./page.js').Page} Page */
@@ -63,12 +67,16 @@ const pages = {
 let page;
 /** The page's, which goes with what it is asked to show. @type {Address} */
 let here;
+/** Whether the page has read its data once. */
+let isLoaded = false;
+/** Scans that came before the page could say whether it takes them. @type {[string, number][]} */
+let earlyScans = [];
 const main = byId('main');
 const search = /** @type {HTMLInputElement} */ (byId('search').querySelector('input'));
 const trouble = el('p', { class: 'trouble bad', role: 'status', hidden: true });
 const refresher = new Refresher(
   async (signal) => {
-    await loadWarehouses(undefined, signal);
+    await Promise.all([loadWarehouses(undefined, signal), loadScope(signal)]);
     await page?.refresh(signal);
   },
   (error) => {
@@ -76,6 +84,8 @@ const refresher = new Refresher(
     const isRefusal = error instanceof CallError && !error.isPassing;
     fill(trouble, error && (isRefusal ? `Not available: ${error.message}.` : `This page may be out of date: ${error.message}. Retrying…`));
     countDown(ledgerNow());
+    isLoaded ||= error === null || isRefusal;
+    onShown();
     if (error && !(error instanceof CallError)) {
       reportError(error); // a mistake of ours: the browser's log has the place
     }
@@ -121,6 +131,11 @@ async function open() {
   places.set(place, scrollY);
   place = history.state?.place ?? Date.now();
   history.replaceState({ place }, '');
+  if (page !== undefined && earlyScans.length > 0) {
+    warn(`The previous page never loaded, so it did not count ${counted(earlyScans.length, 'scan')}: ${earlyScans.map(([code]) => code).join(', ')}.`);
+    earlyScans = [];
+  }
+  isLoaded = false;
   here = address;
   page = make(address, again);
   const opened = page;
@@ -129,7 +144,7 @@ async function open() {
     return; // somebody has gone on
   }
   document.title = `${page.title} · Holdfast`;
-  fill(main, trouble, page.node);
+  fill(main, trouble, reminders, page.node);
   countDown(ledgerNow());
   markPage(menu ?? '');
   scrollTo(0, places.get(place) ?? 0);
@@ -137,6 +152,24 @@ async function open() {
     search.value = address.query.get('q') ?? '';
     main.querySelector('h1')?.focus({ preventScroll: true });
   }
+  onShown();
+}
+
+const isReady = () => isLoaded && page?.node.isConnected;
+
+/** Does what has waited for the page and its data. `task` in the address names a button to press. */
+function onShown() {
+  showReminders();
+  if (!isReady()) {
+    return;
+  }
+  const task = here.query.get('task');
+  if (task !== null) {
+    ask(here, 'task', '');
+    const buttons = /** @type {NodeListOf<HTMLElement>} */ (main.querySelectorAll('header.page button[data-task]'));
+    [...buttons].find((button) => button.dataset.task === task && !button.hidden)?.click();
+  }
+  earlyScans.splice(0).forEach(([code, at]) => deliver(code, at));
 }
 
 /* ---- the search, on every page ---- */
@@ -150,9 +183,19 @@ function onSearch() {
   }
 }
 
-/** An exact match, perhaps from a scanner, opens its page. Otherwise the first result gets the focus. @param {Event} event */
+/** A scan that no form takes is a search. @param {string} code @param {number} at */
+function onScan(code, at) {
+  if (isReady()) {
+    search.value = code;
+    void onSearched();
+  } else {
+    earlyScans.push([code, at]);
+  }
+}
+
+/** An exact match opens its page. Otherwise the first result gets the focus. @param {Event} [event] */
 async function onSearched(event) {
-  event.preventDefault();
+  event?.preventDefault();
   const text = search.value;
   const target = await exactMatch(text).catch(() => undefined); // the search page reports the failure
   if (text !== search.value) {
@@ -161,6 +204,8 @@ async function onSearched(event) {
   if (target) {
     location.hash = target;
     search.select();
+  } else if (here.query.get('q') !== text) {
+    onSearch();
   } else if (document.activeElement === search) {
     /** @type {HTMLElement | null} */ (main.querySelector('tbody a'))?.focus();
   }
@@ -192,7 +237,7 @@ function onChanged() {
 /* ---- begin ---- */
 
 history.scrollRestoration = 'manual';
-search.addEventListener('input', onSearch);
+search.addEventListener('input', () => unlessScanned(onSearch));
 byId('search').addEventListener('submit', onSearched);
 document.querySelector('.skip')?.addEventListener('click', (event) => {
   event.preventDefault(); // its #main is no page
@@ -200,14 +245,17 @@ document.querySelector('.skip')?.addEventListener('click', (event) => {
 });
 byId('help').addEventListener('click', showKeys);
 showUser(byId('logout'));
+listenToScanner(onScan);
 listenToKeys();
 listenToMenu();
 whenChanged(onChanged);
 follow(onNews);
 setInterval(() => countDown(ledgerNow()), 1000);
-unanswered().forEach((command) => offerAgain(command));
-// Pages need the warehouses' names and the ledger version. If they cannot be read, the first refresh reports the failure.
-void Promise.allSettled([loadWarehouses(), loadStatus()]).then(() => {
+// A command with scans is also stored in its draft, which outlives the tab.
+const unconfirmed = [...drafts().flatMap((draft) => draft.read().sent.map(({ command }) => command)), ...unanswered()];
+new Map(unconfirmed.map((command) => [command.id ?? command.request.requestId, command])).forEach((command) => offerAgain(command));
+// Pages need the warehouses' names, the user's scope and the ledger version. If they cannot be read, the first refresh reports the failure.
+void Promise.allSettled([loadWarehouses(), loadScope(), loadStatus()]).then(() => {
   addEventListener('hashchange', open);
   return open();
 });

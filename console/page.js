@@ -42,6 +42,12 @@ export function action(label, key, onclick) {
   return el("button", { type: "button", "aria-keyshortcuts": key || undefined, onclick }, label);
 }
 
+/** An address with `task` set to this name presses the button. Only for buttons that open a form. @param {string} name @param {HTMLButtonElement} button */
+export function resumable(name, button) {
+  button.dataset.task = name;
+  return button;
+}
+
 /** The main action of a page. @param {string} label @param {string} key @param {() => unknown} onclick */
 export function primaryAction(label, key, onclick) {
   const button = action(label, key, onclick);

@@ -1,4 +1,4 @@
-// Checkboxes that select rows of a table for an action.
+// Checkboxes that select rows of a table for an action. Rows that the table's filter hides are never selected.
 import { el } from "./dom.js";
 import { nameText } from "./words.js";
 
@@ -8,6 +8,9 @@ export class Selection {
   #selected = new Set();
   /** @type {Row[]} */
   #listed = [];
+  /** @type {HTMLElement | undefined} */
+  #body;
+  #all = el("input", { type: "checkbox", onchange: () => this.#selectAll() });
 
   /** @param {(row: Row) => string} key @param {(count: number) => void} onChange */
   constructor(key, onChange) {
@@ -22,17 +25,38 @@ export class Selection {
       value: key,
       show: (row) => this.#checkbox(row),
     };
+    /** Belongs above the table, because a narrow screen has no row of heads. */
+    this.allBox = el("label", { class: "check select-all" }, this.#all, "Select all");
   }
 
   get rows() {
     return this.#listed.filter((row) => this.#selected.has(this.key(row)));
   }
 
-  /** Drops the rows that are no longer listed, and updates the others. @param {Row[]} rows */
-  keep(rows) {
-    this.#listed = rows;
-    this.#selected = new Set(this.rows.map(this.key));
-    this.onChange(this.#selected.size);
+  /** From now on, rows that leave this table are dropped, and the others are updated. @param {import('./table.js').Table<Row>} table */
+  follow(table) {
+    this.#body = table.body;
+    table.onRendered = () => {
+      this.#listed = table.matching;
+      this.#selected = new Set(this.rows.map(this.key));
+      this.#show();
+    };
+  }
+
+  #selectAll() {
+    this.#selected = new Set(this.#all.checked ? this.#listed.map(this.key) : []);
+    this.#show();
+  }
+
+  #show() {
+    const { size } = this.#selected;
+    for (const box of this.#body?.querySelectorAll("input") ?? []) {
+      box.checked = this.#selected.has(box.value);
+    }
+    this.#all.checked = size > 0 && size === this.#listed.length;
+    this.#all.indeterminate = size > 0 && !this.#all.checked;
+    this.#all.disabled = this.#listed.length === 0;
+    this.onChange(size);
   }
 
   /** @param {Row} row */
@@ -40,7 +64,7 @@ export class Selection {
     const key = this.key(row);
     const box = el("input", {
       type: "checkbox",
-      checked: this.#selected.has(key),
+      value: key,
       "aria-label": `Select ${nameText(row.sku)}`,
       onchange: () => {
         if (box.checked) {
@@ -48,7 +72,7 @@ export class Selection {
         } else {
           this.#selected.delete(key);
         }
-        this.onChange(this.#selected.size);
+        this.#show();
       },
     });
     return box;

@@ -56,6 +56,8 @@ export class Table {
   onArranged = () => {
     void this.show(this.rows);
   };
+  /** Called after the rows were drawn. */
+  onRendered = () => {};
   /** @type {Map<string, {line: HTMLTableRowElement, texts: Value[]}>} */
   #lines = new Map();
   /** @type {Column<Row> | null} */
@@ -100,7 +102,22 @@ export class Table {
   }
 
   get isArranged() {
-    return this.#sortedBy !== null || this.finder.value.trim() !== "";
+    return this.#sortedBy !== null || this.isFiltered;
+  }
+
+  get isFiltered() {
+    return this.finder.value.trim() !== "";
+  }
+
+  /** The rows that match the filter, including those that "Show more" would add. */
+  get matching() {
+    return this.#arrange(this.rows);
+  }
+
+  /** Those of these rows that match the filter. @param {Row[]} rows */
+  async filter(rows) {
+    await this.#loadNames(this.isArranged ? rows : []);
+    return this.#arrange(rows);
   }
 
   /** @param {Column<Row>} column */
@@ -126,12 +143,21 @@ export class Table {
   /** Cycles through ascending, descending and the original order. @param {Column<Row>} column */
   #sort(column) {
     const isSecond = this.#sortedBy === column && this.#direction === 1;
-    this.#sortedBy = this.#sortedBy === column && !isSecond ? null : column;
-    this.#direction = isSecond ? -1 : 1;
-    this.heads.forEach((head, i) =>
-      set(head, { "aria-sort": this.columns[i] === this.#sortedBy && (isSecond ? "descending" : "ascending") }),
-    );
+    this.#setOrder(this.#sortedBy === column && !isSecond ? null : column, isSecond ? -1 : 1);
     this.#rearrange();
+  }
+
+  /** Takes effect with the next show(). @param {string} head empty: the original order @param {1 | -1} direction */
+  sortBy(head, direction) {
+    this.#setOrder(this.columns.find((column) => column.head === head) ?? null, direction);
+  }
+
+  /** @param {Column<Row> | null} column @param {1 | -1} direction */
+  #setOrder(column, direction) {
+    this.#sortedBy = column;
+    this.#direction = direction;
+    const order = direction === 1 ? "ascending" : "descending";
+    this.heads.forEach((head, i) => set(head, { "aria-sort": this.columns[i] === column && order }));
   }
 
   #rearrange() {
@@ -186,9 +212,9 @@ export class Table {
     try {
       const exported = this.columns.filter((column) => column.csv !== null);
       const columns = [...exported.filter((column) => !column.csvLast), ...exported.filter((column) => column.csvLast)];
-      const all = await this.everything();
-      await this.#loadNames(this.isArranged ? all : []);
-      const rows = this.#arrange(all).map((row) => columns.map((column) => column.value(row)));
+      const rows = (await this.filter(await this.everything())).map((row) =>
+        columns.map((column) => column.value(row)),
+      );
       const heads = columns.map((column) => (column.csv ?? column.head).toLowerCase().replaceAll(" ", "_"));
       save(`${title.toLowerCase().replace(/[^\p{L}\p{N}]+/gu, "-")}.csv`, sheet(heads, rows));
     } catch (error) {
@@ -271,6 +297,7 @@ export class Table {
     this.more.hidden = rows.length === arranged.length;
     fill(this.more, `Show more (${number(arranged.length - rows.length)} left)`);
     this.saver.disabled = this.rows.length === 0;
+    this.onRendered();
   }
 
   /** Shows these rows, once the names of their SKUs are known. @param {Row[]} rows */

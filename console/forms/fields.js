@@ -7,6 +7,17 @@ import { el } from "../dom.js";
 /** Invalid input. The message is shown to the user. */
 export class Slip extends Error {}
 
+/** An answer to a Question. Afterwards the task is planned again, unless the answer `leaves` it. @typedef {{label: string, choose: () => void, leaves?: boolean}} Answer */
+
+/** The task cannot go on until the user has made a decision. */
+export class Question extends Slip {
+  /** @param {string} message @param {Answer[]} answers */
+  constructor(message, answers) {
+    super(message);
+    this.answers = answers;
+  }
+}
+
 /** @param {string} label @param {string} name @param {Attributes} [attributes] @param {Child[]} more */
 export function field(label, name, attributes = {}, ...more) {
   const input = el("input", { name, autocomplete: "off", maxlength: 255, ...attributes });
@@ -16,6 +27,11 @@ export function field(label, name, attributes = {}, ...more) {
 /** @param {string} label @param {string} name @param {Attributes} [attributes] @param {Child[]} more */
 export function quantityField(label, name, attributes = {}, ...more) {
   return field(label, name, { inputmode: "numeric", required: true, ...attributes }, ...more);
+}
+
+/** The one field of its form that a scan goes to. @param {string} [value] */
+export function barcodeField(value) {
+  return field("Barcode", "barcode", { value, placeholder: "Type or scan", "data-barcode": true });
 }
 
 /** Free text with suggestions. @param {string} label @param {string} name @param {string[]} choices @param {Attributes} [attributes] */

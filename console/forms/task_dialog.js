@@ -3,16 +3,22 @@
 // A task describes its fields and turns their values into a plan. The dialog gives the plan its request ids when it
 // shows the preview, so confirming again after a failure cannot apply it twice. Invalid input and refusals return to
 // the form. A command that gets no reply is offered again in a notification, even after a reload.
+//
+// While a dialog is open, it gets all scans. The entries of its list go with the command, and return if that is refused.
 import { href } from "../address.js";
 import { CallError, forget, newCommand, send } from "../calls.js";
 import { el, fill } from "../dom.js";
 import { ledgerNow } from "../live.js";
 import { tell, warn } from "../notices.js";
+import { Draft } from "../scanning/draft.js";
+import { offerToPage, takeScans, unlessScanned } from "../scanning/scanner.js";
+import { showReminders, unsentText } from "../scanning/unsent.js";
 import { userName } from "../session.js";
 import { noteOf, warningsOf } from "../warnings.js";
 import { counted, nameText, word } from "../words.js";
-import { field, fieldRow, Slip, textOf, wordField } from "./fields.js";
+import { checkField, field, fieldRow, Question, Slip, textOf, wordField } from "./fields.js";
 import { canForce, forceFields, Shortage } from "./force.js";
+import { doubtsAbout } from "./review.js";
 
 /** @typedef {import('../calls.js').Command} Command */
 /** @typedef {import('../calls.js').Outcome} Outcome */
@@ -27,11 +33,13 @@ import { canForce, forceFields, Shortage } from "./force.js";
  * @property {import('../calls.js').Step} [rest] continues an approved undo
  * @property {string} [basis] what the preview depends on, for a command that the ledger cannot make conditional. The
  *   task is planned again just before it is sent, and gets a new preview if this differs.
+ * @property {number} [warehouse] of lines that name none, for the check of their quantities
  * @property {string} words the label of the button: "Set to 12"
  * @property {Change[]} changes
  * @property {[string, string]} [heads] of the two values; default: Current, New
  * @property {(string | false)[]} [cautions] consequences that the changes do not show
  * @property {() => void} [onSend] called before each attempt by the user
+ * @property {(outcome: Outcome) => Outcome} [outcomeOf] picks the result that stands for independent steps
  * @property {(outcome: Outcome) => Child[]} done called on success; returns the notification
  * @property {(outcome: Outcome) => string | false} [refused] explains a refusal better than the ledger's message
  */
@@ -43,6 +51,7 @@ import { canForce, forceFields, Shortage } from "./force.js";
  * @property {Child[]} fields
  * @property {string[]} reasons suggestions
  * @property {string} [reason] the default; without one, the user must enter a reason
+ * @property {import('../scanning/scan_list.js').ScanList} [list] its lines, among the fields or on the page
  * @property {boolean} [wide]
  * @property {boolean} [canForce] after a shortage, the form offers the fields that `forcing` reads
  * @property {(data: FormData) => Promise<Plan>} plan reads the current values; throws a Slip for invalid input
@@ -54,6 +63,9 @@ const MAX_FAILED_LINES_SHOWN = 5;
 /** A node accepts 4 MiB, and 10,000 commands in a batch. */
 const MAX_REQUEST_BYTES = 4000000;
 const MAX_STEPS = 10000;
+const RESEND_SCANS_MS = 2000;
+/** These are not stored with a draft. */
+const UNSTORED_FIELDS = "[name=scan], [name=actor], .grid *, .force *, [type=checkbox]";
 
 /** Called whenever the ledger has answered a command. */
 let onChanged = () => {};
@@ -120,17 +132,40 @@ function tellPending(command) {
   warn(el("strong", {}, command.words), " is pending: ", link, ". Nothing has changed yet. Do not enter it again.");
 }
 
-/** Offers to retry a command that got no reply. @param {Command} command @param {Plan} [plan] lost in a reload */
+/** @param {Command} command @param {boolean} isApplied */
+function endSending(command, isApplied) {
+  if (command.draft !== undefined) {
+    new Draft(command.draft).endSending(command, isApplied);
+  }
+}
+
+/** @param {Plan | undefined} plan @param {Outcome} reply */
+const outcomeFor = (plan, reply) => plan?.outcomeOf?.(reply) ?? reply;
+
+/** @param {Outcome} outcome */
+const isAccepted = ({ verdict }) => verdict === "OK" || verdict === "AWAITS_APPROVAL";
+
+/** Offers to retry a command that got no reply. One with scans is retried without asking. @param {Command} command @param {Plan} [plan] lost in a reload */
 export function offerAgain(command, plan) {
   const status = el("span", {}, "This change could not be confirmed.");
   const again = el("button", { type: "button", onclick: () => retry() }, "Retry");
-  const drop = el("button", { type: "button", onclick: () => (forget(command), close()) }, "Dismiss");
+  let timer = 0;
+  const dismiss = () => {
+    clearTimeout(timer);
+    forget(command);
+    endSending(command, true); // entries that may have been applied must not be sent under another request id
+    close();
+  };
+  const drop = el("button", { type: "button", onclick: dismiss }, "Dismiss");
   const close = warn(el("strong", {}, command.words), " ", status, " ", again, " ", drop);
   const retry = async () => {
+    clearTimeout(timer);
     again.disabled = drop.disabled = true;
     try {
-      const outcome = await send(command, (error) => fill(status, `Request failed: ${error.message}. Retrying…`));
+      const reply = await send(command, (error) => fill(status, `Request failed: ${error.message}. Retrying…`));
+      const outcome = outcomeFor(plan, reply);
       const isComplete = (outcome.results ?? [outcome]).every(({ verdict }) => verdict === "OK");
+      endSending(command, isAccepted(outcome));
       close();
       if (plan && outcome.verdict === "OK") {
         finish(outcome, plan, command);
@@ -139,14 +174,22 @@ export function offerAgain(command, plan) {
       } else {
         const warnings = warningsOf(outcome);
         const notify = isComplete && warnings.length === 0 ? tell : warn;
-        notify(el("strong", {}, command.words), `: ${outcome.message}.`, ...warnings);
+        const isUnknown = outcome.verdict === "REQUEST_EXPIRED";
+        const advice = isUnknown && " It may have been applied. Check the history before you send it again.";
+        notify(el("strong", {}, command.words), `: ${outcome.message}.`, advice, ...warnings);
       }
       onChanged();
     } catch (error) {
       fill(status, error instanceof CallError ? failureText(error, command) : String(error));
       again.disabled = drop.disabled = false;
+      if (command.draft !== undefined && error instanceof CallError && error.isPassing) {
+        timer = setTimeout(retry, RESEND_SCANS_MS);
+      }
     }
   };
+  if (command.draft !== undefined) {
+    void retry();
+  }
 }
 
 /** @param {Plan} plan */
@@ -185,7 +228,7 @@ class TaskDialog {
   /** @param {Task} task */
   constructor(task) {
     this.task = task;
-    this.told = el("p", { class: "told", role: "alert" });
+    this.told = el("div", { class: "told", role: "alert" });
     const actor = field("Your name", "actor", {
       required: true,
       value: userName() || localStorage.getItem(ACTOR_KEY),
@@ -204,25 +247,124 @@ class TaskDialog {
       el(
         "footer",
         {},
-        el("button", { type: "button", onclick: () => this.dialog.close() }, "Close"),
+        el("button", { type: "button", onclick: () => this.#askToClose() }, "Close"),
         el("button", { class: "first" }, "Continue"),
       ),
     );
     this.preview = el("form", { class: "preview", hidden: true });
+    /** @type {HTMLDialogElement} */
     this.dialog = el(
       "dialog",
-      { class: task.wide && "wide", "aria-labelledby": "task-title", onclose: () => this.#end() },
+      {
+        class: task.wide && "wide",
+        "aria-labelledby": "task-title",
+        onclose: () => this.#end(),
+        oncancel: (event) => event.target === this.dialog && (event.preventDefault(), this.#askToClose()),
+      },
       el("h2", { id: "task-title" }, task.title),
       this.told,
       this.form,
       this.preview,
     );
+    /** The list, if it is among the fields. */
+    this.ownList = task.list && this.form.contains(task.list.node) ? task.list : undefined;
+    takeScans(this.dialog, (code, at) => (this.#takeScan(code, at), true));
+    this.#restoreFields();
     document.body.append(this.dialog);
     this.dialog.showModal();
+    showReminders();
   }
+
+  /* ---- scans ---- */
+
+  /** @param {string} code @param {number} at */
+  #takeScan(code, at) {
+    const barcode = /** @type {HTMLInputElement | null} */ (this.form.querySelector("[data-barcode]"));
+    if (this.ownList) {
+      const mayGoBack = !this.#isSending && !(this.#unanswered && needsRetry(this.#unanswered.command));
+      if (this.form.hidden && mayGoBack) {
+        this.#back();
+      }
+      this.ownList.scan(code, at);
+      this.#storeFields();
+    } else if (barcode?.checkVisibility()) {
+      barcode.value = code;
+    } else if (offerToPage(code, at)) {
+      this.#complain(`The scan of ${nameText(code)} was added to the list on the page behind this form.`);
+    } else {
+      this.#complain(`The scan of ${nameText(code)} was ignored, because this step takes no scans.`);
+    }
+  }
+
+  #storedFields() {
+    const fields = /** @type {NodeListOf<HTMLInputElement>} */ (
+      this.form.querySelectorAll("input[name], select[name]")
+    );
+    return [...fields].filter((input) => !input.matches(UNSTORED_FIELDS));
+  }
+
+  /** A resumed list must not go to another warehouse, or under another reference. */
+  #storeFields() {
+    const chosen = this.#storedFields().filter((input) => input.type !== "radio" || input.checked);
+    const fields = Object.fromEntries(chosen.map(({ name, value }) => [name, value]));
+    this.ownList?.draft.update((content) => (content.fields = fields));
+  }
+
+  #restoreFields() {
+    if (this.ownList === undefined) {
+      return;
+    }
+    const { fields } = this.ownList.draft.read();
+    for (const input of this.#storedFields().filter(({ name }) => Object.hasOwn(fields, name))) {
+      if (input.type === "radio" && input.value !== fields[input.name]) {
+        continue;
+      }
+      Object.assign(input, input.type === "radio" ? { checked: true } : { value: fields[input.name] });
+      input.dispatchEvent(new Event("input", { bubbles: true }));
+    }
+    const store = () => this.#storeFields();
+    for (const type of ["input", "keyup", "click"]) {
+      this.form.addEventListener(type, () => unlessScanned(store)); // the last two may have added the first line
+    }
+  }
+
+  #askToClose() {
+    const draft = this.ownList?.draft;
+    if (this.#isSending || !draft?.hasUnsent) {
+      this.dialog.close();
+      return;
+    }
+    this.#ask(
+      new Question(`Not sent yet: ${unsentText(draft)}.`, [
+        { label: "Keep for later", choose: () => {}, leaves: true },
+        { label: "Discard", choose: () => draft.discard(), leaves: true },
+      ]),
+    );
+  }
+
+  /** @param {Question} question */
+  #ask({ message, answers }) {
+    const buttons = answers.map(({ label, choose, leaves }) => {
+      const onclick = () => {
+        if (leaves) {
+          this.dialog.close();
+        }
+        choose();
+        if (!leaves) {
+          this.form.requestSubmit();
+        }
+      };
+      return el("button", { type: "button", onclick }, label);
+    });
+    fill(this.told, el("div", { class: "answers" }, el("span", {}, message), buttons));
+    buttons[0].focus();
+  }
+
+  /* ---- from the form to the ledger ---- */
 
   #end() {
     this.dialog.remove();
+    showReminders();
     if (!this.#isSending) {
       this.#leave();
     }
@@ -257,12 +399,24 @@ class TaskDialog {
     fill(this.told);
     const data = new FormData(this.form);
     try {
-      this.#showPreview(await this.task.plan(data), data);
+      await this.#preview(data);
       localStorage.setItem(ACTOR_KEY, textOf(data, "actor"));
     } catch (error) {
       this.#complainOfPlan(error);
     } finally {
       this.#isPlanning = false;
+    }
+  }
+
+  /** Plans again if scans arrive meanwhile, so that the preview has them all. @param {FormData} data */
+  async #preview(data) {
+    for (;;) {
+      const plan = await this.task.plan(data);
+      const doubts = await doubtsAbout(plan);
+      if (!this.task.list?.isAheadOfReview) {
+        this.#showPreview(plan, data, doubts);
+        return;
+      }
     }
   }
 
@@ -277,6 +431,10 @@ class TaskDialog {
     if (!(error instanceof Slip || error instanceof CallError)) {
       throw error;
     }
+    if (error instanceof Question) {
+      this.#ask(error);
+      return;
+    }
     if (error instanceof Shortage) {
       this.#offerForce();
     }
@@ -290,7 +448,7 @@ class TaskDialog {
       if (fresh.basis === plan.basis) {
         return this.dialog.open;
       }
-      this.#showPreview(fresh, data);
+      this.#showPreview(fresh, data, await doubtsAbout(fresh));
       this.#complain("Nothing was changed, because the preview was out of date. Review the new one.");
     } catch (error) {
       this.#back();
@@ -299,13 +457,15 @@ class TaskDialog {
     return false;
   }
 
-  /** @param {Plan} plan @param {FormData} data */
-  #showPreview(plan, data) {
+  /** @param {Plan} plan @param {FormData} data @param {string} doubts must be confirmed, unless it is empty */
+  #showPreview(plan, data, doubts) {
     const audit = { actor: textOf(data, "actor"), reason: textOf(data, "reason"), remark: textOf(data, "remark") };
     const steps = plan.steps.map(({ method, request }) => ({ method, request: { ...request, ...audit } }));
     const words = `${this.task.about ?? this.task.title}: ${plan.words}`;
     const command = newCommand(steps, plan.independent ?? false, words, ledgerNow());
     command.rest = plan.rest && { method: plan.rest.method, request: { ...plan.rest.request, ...audit } };
+    command.draft = this.task.list?.draft.name;
+    const entries = this.task.list?.reviewed ?? [];
     if (steps.length > MAX_STEPS || new Blob([JSON.stringify(command.request)]).size > MAX_REQUEST_BYTES) {
       throw new Slip(
         `${counted(steps.length, "change")} do not fit into one request. Apply them in parts, or use the holdfast command.`,
@@ -321,9 +481,12 @@ class TaskDialog {
         event.repeat && event.key === "Enter" && event.preventDefault(),
     };
     const apply = el("button", { class: "first", ...once }, plan.words);
+    const confirmation = checkField("I have checked, and this is correct", "isChecked");
+    confirmation.querySelector("input")?.setAttribute("required", "");
     fill(
       this.preview,
       previewTable(plan),
+      doubts && el("div", { class: "caution doubts stack" }, el("p", {}, doubts), confirmation),
       (plan.cautions ?? []).map((text) => text && el("p", { class: "caution" }, text)),
       el("p", { class: "audit" }, `Reason: ${audit.reason}${audit.remark && `, ${audit.remark}`}. By ${audit.actor}.`),
       el("footer", {}, back, apply),
@@ -332,7 +495,7 @@ class TaskDialog {
       event.preventDefault();
       back.disabled = apply.disabled = true;
       if (plan.basis === undefined || needsRetry(command) || (await this.#isCurrent(plan, data))) {
-        await this.#send(plan, command);
+        await this.#sendWith(plan, command, entries);
       }
       back.disabled = apply.disabled = false;
       if (needsRetry(command)) {
@@ -356,6 +519,20 @@ class TaskDialog {
     first?.select();
   }
 
+  /** @param {Plan} plan @param {Command} command @param {import('../scanning/draft.js').Entry[]} entries of the preview */
+  async #sendWith(plan, command, entries) {
+    try {
+      if (!needsRetry(command)) {
+        this.task.list?.draft.beginSending(command, entries);
+      }
+    } catch (error) {
+      this.#back();
+      this.#complainOfPlan(error);
+      return;
+    }
+    await this.#send(plan, command);
+  }
+
   /** @param {Plan} plan @param {Command} command */
   async #send(plan, command) {
     /** @param {CallError} error */
@@ -366,13 +543,17 @@ class TaskDialog {
     this.#unanswered = { plan, command };
     plan.onSend?.();
     try {
-      const outcome = await send(command, onWait);
+      const outcome = outcomeFor(plan, await send(command, onWait));
       this.#unanswered = null;
+      endSending(command, isAccepted(outcome));
       onChanged();
       this.#answer(outcome, plan, command);
     } catch (error) {
       if (!(error instanceof CallError)) {
         throw error;
+      }
+      if (!needsRetry(command)) {
+        endSending(command, false);
       }
       this.#fail(failureText(error, command), command);
     } finally {

@@ -1,20 +1,26 @@
 // Choosing a warehouse. A warehouse does not have to be registered, so the last choice asks for a number.
 import { el } from "../dom.js";
+import { ownWarehouses } from "../scope.js";
 import { warehouseName, warehouseNumber, warehouses } from "../warehouse_names.js";
 import { field, selectField, textOf } from "./fields.js";
 
 const OTHER = "other";
 
-/** The registered warehouses, or warehouse 1 if there are none. */
-export function usualWarehouses() {
-  const numbers = warehouses().map(({ warehouse }) => warehouse);
+/** The registered warehouses and the user's own, or warehouse 1 if there are none. */
+export function allWarehouses() {
+  const numbers = [...new Set([...ownWarehouses(), ...warehouses().map(({ warehouse }) => warehouse)])];
   return numbers.length > 0 ? numbers : [1];
 }
 
-/** @param {string} label @param {string} name @param {number} [chosen] default: the first */
-export function warehouseField(label, name, chosen = usualWarehouses()[0]) {
+/** The warehouses in which the user works. */
+export function usualWarehouses() {
+  return ownWarehouses().length > 0 ? ownWarehouses() : allWarehouses();
+}
+
+/** @param {string} label @param {string} name @param {number} [chosen] default: the first @param {number[]} [offered] */
+export function warehouseField(label, name, chosen = usualWarehouses()[0], offered = usualWarehouses()) {
   /** @type {[string | number, string][]} */
-  const choices = [...new Set([...usualWarehouses(), chosen])].map((number) => [number, warehouseName(number)]);
+  const choices = [...new Set([...offered, chosen])].map((number) => [number, warehouseName(number)]);
   const other = field(`${label}: number or name`, `${name}Other`);
   other.hidden = true;
   return el(

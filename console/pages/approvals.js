@@ -1,11 +1,12 @@
 // Changes of stocks that one person may not make alone: what waits for another one, who can say yes or no here.
 import { itemColumn, warehouseColumn } from '../columns.js';
-import { el } from '../dom.js';
-import { List } from '../list.js';
-import { heading, panel } from '../page.js';
+import { el, fill } from '../dom.js';
+import { heading, panel, primaryAction } from '../page.js';
+import { readAll } from '../paging.js';
+import { Selection } from '../selection.js';
 import { Table } from '../table.js';
-import { approveAdjustment, commandLabel, commandText, rejectAdjustment } from '../tasks/approvals.js';
-import { change, left, name } from '../words.js';
+import { approveAdjustment, approveMany, commandLabel, commandText, rejectAdjustment } from '../tasks/approvals.js';
+import { change, left, name, number } from '../words.js';
 
 /** @typedef {import('../messages.d.ts').WaitingAdjustment} WaitingAdjustment */
 
@@ -37,14 +38,31 @@ const columns = [
   },
 ];
 
-/** @param {import('../address.js').Address} address @param {() => void} again @returns {import('../page.js').Page} */
-export function approvalsPage(address, again) {
-  const table = new Table('Approvals', columns, (row) => String(row.adjustment), 'No pending adjustments.');
-  const list = new List(address, table, again);
+/** The ledger keeps no more. */
+export const MAX_PENDING = 1000;
+
+/** @param {WaitingAdjustment} row */
+const keyOf = (row) => String(row.adjustment);
+
+/** @param {string} title @param {import('../table.js').Column<WaitingAdjustment>[]} [first] further columns */
+export function pendingTable(title, first = []) {
+  return new Table(title, [...first, ...columns], keyOf, 'No pending adjustments.');
+}
+
+/** @returns {import('../page.js').Page} */
+export function approvalsPage() {
+  const approve = primaryAction('Approve selected', 'a', () => approveMany(selection.rows));
+  /** @type {Selection<WaitingAdjustment>} */
+  const selection = new Selection(keyOf, (count) => {
+    approve.disabled = count === 0;
+    fill(approve, count > 0 ? `Approve ${number(count)} selected` : 'Approve selected');
+  });
+  const table = pendingTable('Approvals', [selection.column]);
+  selection.follow(table);
   return {
     title: 'Approvals',
-    node: el('div', {}, heading('Approvals', table.saver), panel([table.finder], list.node)),
-    refresh: (signal) => list.show('ListWaitingAdjustments', 'adjustments', {}, signal),
+    node: el('div', {}, heading('Approvals', table.saver, approve), panel([table.finder], selection.allBox, table.node)),
+    refresh: async (signal) => table.show((await readAll('ListWaitingAdjustments', 'adjustments', {}, MAX_PENDING, signal)).rows),
     heeds: () => true, // what begins to wait is no change yet
   };
 }

@@ -1,8 +1,11 @@
 // What happens, as it happens; and what has happened before, page by page.
 import { el, fill } from '../dom.js';
+import { filterForm } from '../filter.js';
 import { historyTable } from '../history.js';
 import { List, MAX_ARRANGED_ROWS } from '../list.js';
 import { heading, panel } from '../page.js';
+import { dayRange } from '../reports/period.js';
+import { ownWarehouses } from '../scope.js';
 import { name, nameText, number } from '../words.js';
 
 /** @typedef {import('../messages.d.ts').HistoryRow} HistoryRow */
@@ -30,6 +33,11 @@ export function changesPage(address, again) {
   let waiting = [];
   const hold = el('button', { type: 'button', 'aria-keyshortcuts': 'h', hidden: !list.isAtBeginning, onclick: () => turn() }, 'Pause');
 
+  /** @param {string} field @param {string} label */
+  const day = (field, label) => el('label', { class: 'inline' }, label, el('input', { type: 'date', name: field, value: address.query.get(field) }));
+  const filter = filterForm(address, again, [day('since', 'From'), day('until', 'To')]);
+  let shownRange = '';
+
   function turn() {
     isHeld = !isHeld;
     const rows = waiting;
@@ -49,10 +57,15 @@ export function changesPage(address, again) {
 
   return {
     title: sku ? `Changes to ${nameText(sku)}` : 'Changes',
-    node: el('div', {}, heading(sku ? ['Changes to ', name(sku)] : 'Changes', hold, table.saver), panel([table.finder], list.node)),
+    node: el('div', {}, heading(sku ? ['Changes to ', name(sku)] : 'Changes', hold, table.saver), panel([filter, table.finder], list.node)),
     async refresh(signal) {
-      const asked = sku ? { sku, warehouse: warehouse || 1 } : { allSkus: true, warehouse };
-      const rows = await list.read('ListHistory', 'rows', { ...asked, newestFirst: true }, signal);
+      const asked = sku ? { sku, warehouse: warehouse || (ownWarehouses()[0] ?? 1) } : { allSkus: true, warehouse };
+      const range = dayRange(address);
+      const rows = await list.read('ListHistory', 'rows', { ...asked, ...range, newestFirst: true }, signal);
+      if (JSON.stringify(range) !== shownRange) {
+        shownRange = JSON.stringify(range);
+        [table.rows, waiting, isHeld] = [[], [], false];
+      }
       const read = new Set(rows.map(keyOf));
       if (!isHeld && !table.rows.some((row) => read.has(keyOf(row)))) {
         table.rows = []; // there are others in between, which nobody has read
@@ -60,6 +73,9 @@ export function changesPage(address, again) {
       await take(rows);
     },
     heeds({ rows, left }) {
+      if (address.query.has('since') || address.query.has('until')) {
+        return list.isAtBeginning && left + rows.length > 0;
+      }
       if (list.isAtBeginning && left === 0 && rows.length > 0) {
         void take(rows.filter((row) => (!sku || row.sku === sku) && (!warehouse || row.warehouse === warehouse)));
       }

@@ -1,6 +1,6 @@
 // Counts: the list, and one count with its entry form and its differences.
 import { href } from "../address.js";
-import { read } from "../calls.js";
+import { newId, read } from "../calls.js";
 import { actorColumn, itemColumn, warehouseColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
 import { choice, filterForm } from "../filter.js";
@@ -8,8 +8,8 @@ import { Slip } from "../forms/fields.js";
 import { LineEditor } from "../forms/lines.js";
 import { itemLabel } from "../items.js";
 import { List } from "../list.js";
-import { ledgerNow } from "../live.js";
-import { action, facts, heading, mark, panel, primaryAction, section } from "../page.js";
+import { action, facts, heading, mark, panel, primaryAction, resumable, section } from "../page.js";
+import { Draft } from "../scanning/draft.js";
 import { Table } from "../table.js";
 import { cancelCount, openCount, postCount, submitCount } from "../tasks/counts.js";
 import { warehouseName } from "../warehouse_names.js";
@@ -49,37 +49,44 @@ export function countsPage(address, again) {
     node: el(
       "div",
       {},
-      heading("Counts", table.saver, primaryAction("Open count", "n", openCount)),
+      heading("Counts", table.saver, resumable("open", primaryAction("Open count", "n", openCount))),
       panel([table.finder], list.node),
     ),
     refresh: (signal) => list.show("ListCounts", "counts", {}, signal),
   };
 }
 
+/** Also takes over the list that release 0.2 stored. @param {Count} count */
+function draftOf({ countId, openedAt }) {
+  const draft = new Draft(`count ${openedAt} ${countId}`, `Count ${nameText(countId)}`, href(["count", countId]));
+  const oldKey = `holdfast.count ${openedAt} ${countId}`;
+  /** @type {{sku: string, quantity: string, at: number}[]} */
+  const old = JSON.parse(localStorage.getItem(oldKey) ?? "[]");
+  if (old.length > 0 && !draft.hasUnsent) {
+    draft.update((content) => (content.entries = old.map((line) => ({ ...line, id: newId(), key: line.sku }))));
+    localStorage.removeItem(oldKey);
+  }
+  return draft;
+}
+
 /** The entry form of an open count. Its lines are stored in the browser until they are submitted. @param {Count} count */
-function entryForm({ countId, warehouse, openedAt }) {
-  const storageKey = `holdfast.count ${openedAt} ${countId}`;
+function entryForm(count) {
+  const { countId, warehouse } = count;
   const submit = primaryAction("Submit", "", () => submitCount(countId, editor));
-  const editor = new LineEditor({
-    entries: JSON.parse(localStorage.getItem(storageKey) ?? "[]"),
-    now: ledgerNow,
+  const editor = new LineEditor(draftOf(count), {
+    outlivesTask: true,
     async check(sku) {
       /** @type {import('../messages.d.ts').GetStockResponse} */
       const { stock } = await read("GetStock", { sku, warehouse });
       if (stock === undefined) {
         throw new Slip(
-          `${nameText(sku)} is not stocked in ${warehouseName(warehouse)}. Add it there with Set, and scan it again.`,
+          `${nameText(sku)} is not stocked in ${warehouseName(warehouse)}. Add it there with Set, and try again.`,
         );
       }
     },
     onChange() {
-      const { entries } = editor;
+      const { entries } = editor.draft.read();
       fill(submit, entries.length > 0 ? `Submit ${counted(entries.length, "SKU")}` : "Submit");
-      if (entries.length > 0) {
-        localStorage.setItem(storageKey, JSON.stringify(entries));
-      } else {
-        localStorage.removeItem(storageKey);
-      }
     },
   });
   editor.scanner.toggleAttribute("data-takes-keys");
@@ -155,6 +162,7 @@ function countParts(count, address, again) {
   ]);
   return {
     entry: entry?.node,
+    editor: entry?.editor,
     list,
     lines: panel([filterForm(address, again, [which]), table.finder, table.saver], list.node),
   };
@@ -166,8 +174,8 @@ export function countPage(address, again) {
   const head = el("div", { class: "numbers card" });
   const body = el("div");
   const buttons = [
-    action("Cancel count", "", () => cancelCount(countId)),
-    action("Review and post", "", () => postCount(countId)),
+    action("Cancel count", "", () => parts?.editor && cancelCount(countId, parts.editor.draft)),
+    action("Review and post", "", () => parts?.editor && postCount(countId, parts.editor)),
   ];
   /** @type {ReturnType<typeof countParts> | undefined} */
   let parts;

@@ -3,7 +3,7 @@ import { read } from '../calls.js';
 import { itemColumn, warehouseColumn } from '../columns.js';
 import { el, fill } from '../dom.js';
 import { historyTable } from '../history.js';
-import { action, facts, heading, section } from '../page.js';
+import { action, facts, heading, resumable, section } from '../page.js';
 import { readAll } from '../paging.js';
 import { Table } from '../table.js';
 import * as tasks from '../tasks/orders.js';
@@ -53,6 +53,9 @@ const actions = [
   ['Cancel order', 'x', tasks.cancelOrder, (order) => tasks.heldLines(order).length + tasks.returnableLines(order).length > 0],
 ];
 
+/** The tasks that keep a draft. @type {Record<string, string>} */
+const taskNames = { Ship: 'ship', 'Record shipment': 'record', 'Take return': 'return' };
+
 /** @param {import('../address.js').Address} address @returns {import('../page.js').Page} */
 export function orderPage(address) {
   const orderId = address.path[1] ?? '';
@@ -61,7 +64,7 @@ export function orderPage(address) {
   const head = el('div', { class: 'numbers card' });
   const lines = new Table(`Lines of order ${nameText(orderId)}`, columns, (line) => `${line.warehouse} ${line.sku}`, 'This order has no lines.');
   const history = historyTable(`History of order ${nameText(orderId)}`, ['Reference']);
-  const buttons = actions.map(([label, key, task]) => action(label, key, () => order && task(order)));
+  const buttons = actions.map(([label, key, task]) => resumable(taskNames[label] ?? '', action(label, key, () => order && task(order))));
   const offer = () => buttons.forEach((button, i) => (button.hidden = !order || !actions[i][3](order)));
   offer();
   const content = el('div', {}, head, section('Lines', [lines.saver], lines.node), section('History', [history.saver], history.node));

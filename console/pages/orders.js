@@ -1,4 +1,4 @@
-// Orders: the open ones, those whose hold ends next first; or others.
+// Orders by state, newest first. Confirmed ones are a queue of work, so the oldest comes first.
 import { href } from '../address.js';
 import { actorColumn } from '../columns.js';
 import { el } from '../dom.js';
@@ -17,10 +17,16 @@ const LINES_SHOWN = 3;
 /** @param {Order} order */
 const stateText = ({ state, confirmedAt }) => (state === 'ACTIVE' && confirmedAt ? 'confirmed' : word(state));
 
+/** The tabs' words. Exports keep the API's. @type {Record<string, string>} */
+const shownStates = { active: 'open', deducted: 'sold' };
+
+/** @param {Order} order */
+const shownState = (order) => shownStates[stateText(order)] ?? stateText(order);
+
 /** @param {Order} order */
 export function stateMark(order) {
   const { state } = order;
-  return el('span', { class: `mark ${state === 'ACTIVE' ? 'good' : ''}` }, stateText(order));
+  return el('span', { class: `mark ${state === 'ACTIVE' ? 'good' : ''}` }, shownState(order));
 }
 
 /** Lines that are about one stock; warehouse 0 is any. @param {Order} order @param {{sku: string, warehouse: number}} key */
@@ -87,11 +93,14 @@ export function ordersPage(address, again) {
   const [id, ...others] = orderColumns(sku ? { sku, warehouse } : undefined);
   const table = new Table(
     'Orders',
-    [id, { head: 'Status', csv: 'State', usual: 'active', main: true, value: stateText, show: stateMark }, itemsColumn, ...others],
+    [id, { head: 'Status', csv: 'State', usual: 'active', main: true, value: stateText, text: shownState, show: stateMark }, itemsColumn, ...others],
     (order) => order.orderId,
     'No orders found.',
   );
   const list = new List(address, table, again);
+  table.finder.value = address.query.get('find') ?? '';
+  /** @type {string | undefined} */
+  let sortedFor;
   const filter = filterForm(address, again, [
     choice(address, 'state', 'Filter orders', [
       ['', 'Open'],
@@ -109,6 +118,10 @@ export function ordersPage(address, again) {
     node: el('div', {}, heading(sku ? ['Orders with ', name(sku)] : 'Orders', table.saver), panel([filter, table.finder], list.node)),
     refresh(signal) {
       const state = address.query.get('state') ?? 'ACTIVE';
+      if (state !== sortedFor) {
+        sortedFor = state;
+        table.sortBy(state === 'confirmed' ? '' : 'Created', -1);
+      }
       const which = state === 'confirmed' ? { confirmedOnly: true } : { state: state === 'any' ? 'STATE_UNSPECIFIED' : state };
       return list.show('ListOrders', 'orders', { ...which, sku, warehouse }, signal);
     },

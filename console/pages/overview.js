@@ -1,6 +1,6 @@
 // The home page: sales, and everything that needs attention today.
 import { href } from "../address.js";
-import { CallError, status as readStatus } from "../calls.js";
+import { CallError, status as readStatus, unlessDenied } from "../calls.js";
 import { itemColumn, warehouseColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
 import { filterForm, warehouseChoice } from "../filter.js";
@@ -12,9 +12,12 @@ import { DayChart, salesSeries, tile } from "../reports/charts.js";
 import { topBars } from "../reports/kinds.js";
 import { incompleteNotice, periodChoice, periodOf } from "../reports/period.js";
 import { readReport } from "../reports/reader.js";
+import { mayStock, ownWarehouses } from "../scope.js";
 import { Table } from "../table.js";
 import { heldLines } from "../tasks/orders.js";
 import { keyText, unitsOf } from "../tasks/levels.js";
+import { loadSampleData } from "../tasks/sample_data.js";
+import { addSku } from "../tasks/stock.js";
 import { expectDelivery, moveStock } from "../tasks/transfers.js";
 import { change, counted, name, number, span } from "../words.js";
 import { troublesOf } from "./nodes.js";
@@ -71,6 +74,9 @@ const confirmedColumns = [
   },
 ];
 
+/** 0: all. @param {Address} address */
+const chosenWarehouse = ({ query }) => Number(query.get("warehouse") ?? ownWarehouses()[0] ?? 0);
+
 /** @param {string} target */
 const viewAll = (target) => el("a", { href: target }, "View all");
 
@@ -108,7 +114,7 @@ function salesPart(address) {
 
   /** @param {AbortSignal} signal */
   async function show(signal) {
-    const warehouse = Number(address.query.get("warehouse") ?? 0);
+    const warehouse = chosenWarehouse(address);
     [tiles[0].node, links[0]].forEach((link) =>
       link.setAttribute("href", href(["reports"], Object.fromEntries(address.query))),
     );
@@ -194,7 +200,7 @@ function workPart(address) {
     "No adjustments await approval.",
   );
   /** @param {number} warehouse */
-  const isChosen = (warehouse) => [0, warehouse].includes(Number(address.query.get("warehouse") ?? 0));
+  const isChosen = (warehouse) => [0, warehouse].includes(chosenWarehouse(address));
   /** @param {Transfer} transfer */
   const due = ({ expectedAt }) => Date.parse(expectedAt ?? "") || Number.MAX_SAFE_INTEGER;
 
@@ -280,6 +286,23 @@ function clusterPart() {
   };
 }
 
+/** What an empty ledger shows instead of figures. */
+function firstSteps() {
+  /** @param {HTMLElement} control @param {string} text */
+  const step = (control, text) => el("li", {}, control, el("span", {}, text));
+  const steps = [
+    step(primaryAction("Add SKU", "n", addSku), "Enter one product and its quantity."),
+    step(
+      action("Import a file", "", () => (location.hash = "#/import")),
+      "Bring your stock list from a spreadsheet or a shop.",
+    ),
+    hasItems() &&
+      mayStock("", 0) &&
+      step(action("Load sample data", "", loadSampleData), "Try the console with a small tea shop."),
+  ];
+  return section("There is no stock yet", [], el("ul", { class: "steps plain" }, steps));
+}
+
 /** @param {Address} address @param {() => void} again @returns {import('../page.js').Page} */
 export function overviewPage(address, again) {
   const [sales, work, cluster] = [salesPart(address), workPart(address), clusterPart()];
@@ -289,23 +312,35 @@ export function overviewPage(address, again) {
     action("Move stock", "m", () => moveStock()),
     primaryAction("Expect delivery", "d", () => expectDelivery()),
   ];
+  const start = firstSteps();
+  const figures = el(
+    "div",
+    {},
+    sales.notice,
+    el(
+      "div",
+      { class: "tiles" },
+      [...sales.tiles, ...work.tiles].map(({ node }) => node),
+    ),
+    el("div", { class: "columns lead" }, sales.sales, sales.best),
+    el("div", { class: "columns" }, sales.low, work.deliveries),
+    el("div", { class: "columns thirds" }, work.orders, work.approvals, cluster.node),
+  );
+  const head = heading("Overview", ...tools);
+  let hasStock = false;
+  start.hidden = true;
   return {
     title: "Overview",
-    node: el(
-      "div",
-      {},
-      heading("Overview", ...tools),
-      sales.notice,
-      el(
-        "div",
-        { class: "tiles" },
-        [...sales.tiles, ...work.tiles].map(({ node }) => node),
-      ),
-      el("div", { class: "columns lead" }, sales.sales, sales.best),
-      el("div", { class: "columns" }, sales.low, work.deliveries),
-      el("div", { class: "columns thirds" }, work.orders, work.approvals, cluster.node),
-    ),
-    refresh: async (signal) => void (await Promise.all([sales, work, cluster].map((part) => part.refresh(signal)))),
+    node: el("div", {}, head, start, figures),
+    async refresh(signal) {
+      hasStock ||=
+        (await unlessDenied(readAll("ListStock", "stocks", { retiredToo: true }, 1, signal)))?.rows.length !== 0;
+      start.hidden = hasStock;
+      [figures, ...tools].forEach((each) => (each.hidden = !hasStock));
+      if (hasStock) {
+        await Promise.all([sales, work, cluster].map((part) => part.refresh(signal)));
+      }
+    },
     heeds: () => true,
   };
 }

@@ -69,7 +69,7 @@ export function reportPage(address, again) {
   const selection = new Selection(rowKey, (count) =>
     fill(apply, count > 0 ? `Apply ${number(count)} selected` : "Apply suggestions"),
   );
-  const apply = primaryAction("Apply suggestions", "a", () => applySuggestions(request(), selection.rows));
+  const apply = primaryAction("Apply suggestions", "a", () => applySuggestions(request(), selection.rows, table));
   const task =
     name === "reorder" ? apply : name === "abc" && primaryAction("Open cycle count", "c", () => countClass(request()));
   const table = new Table(
@@ -78,6 +78,7 @@ export function reportPage(address, again) {
     rowKey,
     "Nothing to show for this period.",
   );
+  selection.follow(table);
   table.everything = () => exportedRows(request());
 
   const prefix = {
@@ -104,7 +105,13 @@ export function reportPage(address, again) {
     el("div", { class: "columns" }),
     el("p", { class: "note" }),
   ];
-  const content = el("div", { hidden: true }, tiles, charts, section("All rows", [table.finder], table.node, rest));
+  const content = el(
+    "div",
+    { hidden: true },
+    tiles,
+    charts,
+    section("All rows", [table.finder], name === "reorder" && selection.allBox, table.node, rest),
+  );
   /** @type {Report | undefined} */
   let shown;
   let shownRequest = "";
@@ -114,7 +121,6 @@ export function reportPage(address, again) {
     await table.show(report.rows);
     signal.throwIfAborted(); // a newer refresh may have finished meanwhile
     shown = report;
-    selection.keep(report.rows);
     const notice = report.totals && kind.notice?.(report.totals);
     fill(status, incompleteNotice(report), notice && el("p", { class: "trouble warn" }, notice));
     fill(

@@ -1,11 +1,14 @@
-// One search for SKUs, names, barcodes, orders and transfers. Every lookup uses an index of the ledger.
+// One search for SKUs, names, barcodes, orders and transfers. Every lookup uses an index of the ledger, except
+// that a part of an order's id is looked for in the latest changes.
 import { href, stockHref } from "../address.js";
 import { CallError, read } from "../calls.js";
 import { itemColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
+import { pageOf } from "../history.js";
 import { hasItems } from "../items.js";
 import { heading, section } from "../page.js";
 import { readAll } from "../paging.js";
+import { readSums } from "../stock_sums.js";
 import { Table } from "../table.js";
 import { warehouseName } from "../warehouse_names.js";
 import { name } from "../words.js";
@@ -13,11 +16,14 @@ import { itemsColumn, orderColumns, stateMark } from "./orders.js";
 import { closedTransfer, transferColumns } from "./transfers.js";
 
 /** @typedef {import('../messages.d.ts').Order} Order */
-/** @typedef {import('../messages.d.ts').StockSum} StockSum */
+/** @typedef {import('../stock_sums.js').Sum} StockSum */
 /** @typedef {import('../messages.d.ts').TransferOnItsWay} Transfer */
 
 const MAX_SKUS = 30;
 const MAX_ID_BYTES = 255;
+const MAX_ORDERS = 20;
+const MIN_ID_PART = 3;
+const RECENT_CHANGES = 2000;
 
 /** What the user's role does not cover, or the node cannot search for, is not found. @template T @param {Promise<T>} lookup */
 async function ifPossible(lookup) {
@@ -43,18 +49,20 @@ async function skusOf(method, part, request, signal) {
 /** @param {object} request @param {AbortSignal} [signal] */
 const itemSkus = async (request, signal) => (hasItems() ? skusOf("SearchItems", "items", request, signal) : []);
 
-/** @param {string[]} skus @param {AbortSignal} [signal] @returns {Promise<StockSum[]>} */
-async function sumsOf(skus, signal) {
-  /** @type {import('../messages.d.ts').SumStockResponse | undefined} */
-  const reply = skus.length > 0 ? await ifPossible(read("SumStock", { skus }, signal)) : undefined;
-  return reply?.sums.map((sum, i) => ({ ...sum, sku: skus[i] })) ?? [];
-}
-
 /** @param {string} orderId @param {AbortSignal} [signal] */
 async function findOrder(orderId, signal) {
   /** @type {import('../messages.d.ts').GetOrderResponse | undefined} */
   const reply = await ifPossible(read("GetOrder", { orderId }, signal));
   return reply?.order;
+}
+
+/** The ids of the orders in the latest changes, newest first. @param {AbortSignal} signal */
+async function recentOrderIds(signal) {
+  const request = { allSkus: true, newestFirst: true };
+  /** @type {{rows: import('../messages.d.ts').HistoryRow[]} | undefined} */
+  const changes = await ifPossible(readAll("ListHistory", "rows", request, RECENT_CHANGES, signal));
+  const ofOrders = changes?.rows.filter((row) => row.orderId !== "" && pageOf(row) === "order") ?? [];
+  return [...new Set(ofOrders.map(({ orderId }) => orderId))];
 }
 
 /** @param {string} transferId @param {AbortSignal} [signal] */
@@ -77,8 +85,8 @@ export async function exactMatch(text) {
     findOrder(text),
     findTransfer(text),
   ]);
-  const [own, byBarcode] = await sumsOf(barcoded.length === 1 ? [text, barcoded[0]] : [text]);
-  const sum = own?.verdict === "OK" ? own : byBarcode;
+  const [own, byBarcode] = await readSums(barcoded.length === 1 ? [text, barcoded[0]] : [text]);
+  const sum = own.places.length > 0 ? own : byBarcode;
   return sum ? stockHref(sum.sku, 0) : order ? href(["order", text]) : transfer && href(["transfer", text]);
 }
 
@@ -91,7 +99,7 @@ async function findSkus(text, signal) {
   ]);
   const skus = [...new Set(lists.flat())];
   const hasMore = skus.length > MAX_SKUS || lists.some((list) => list.length === 2 * MAX_SKUS);
-  return { sums: await sumsOf(skus.slice(0, MAX_SKUS), signal), hasMore };
+  return { sums: await readSums(skus.slice(0, MAX_SKUS), signal), hasMore };
 }
 
 /** @type {import('../table.js').Column<StockSum>[]} */
@@ -117,6 +125,17 @@ export function searchPage(address) {
   const sections = ["SKUs", "Orders", "Transfers"].map((title, i) => section(title, [], tables[i].node));
   const summary = el("p", { class: "note", role: "status" });
   sections.forEach((each) => (each.hidden = true));
+  /** Read once, because the page refreshes with every key. @type {string[] | undefined} */
+  let recent;
+
+  /** @param {string[]} ids spellings of the text @param {AbortSignal} signal */
+  async function findOrders(ids, signal) {
+    const part = (ids[0] ?? "").trim().toLowerCase();
+    const searched = part.length >= MIN_ID_PART ? (recent ??= await recentOrderIds(signal)) : [];
+    const containing = searched.filter((each) => each.toLowerCase().includes(part)).slice(0, MAX_ORDERS);
+    return Promise.all([...new Set([...ids, ...containing])].map((each) => findOrder(each, signal)));
+  }
+
   return {
     title: "Search",
     node: el("div", {}, heading("Search"), summary, sections),
@@ -125,7 +144,7 @@ export function searchPage(address) {
       const ids = isSearchable(text) ? spellings(text) : [];
       const [found, foundOrders, foundTransfers] = await Promise.all([
         ids.length > 0 ? findSkus(text, signal) : { sums: [], hasMore: false },
-        Promise.all(ids.map((each) => findOrder(each, signal))),
+        findOrders(ids, signal),
         Promise.all(ids.map((each) => findTransfer(each, signal))),
       ]);
       await Promise.all([
@@ -136,7 +155,7 @@ export function searchPage(address) {
       signal.throwIfAborted();
       sections.forEach((each, i) => (each.hidden = tables[i].rows.length === 0));
       const advice =
-        "Enter the start of a SKU or of a word in a name, or a whole barcode, order id or transfer reference.";
+        "Enter the start of a SKU or of a word in a name, a part of a recent order's id, or a whole barcode or transfer reference.";
       const more = found.hasMore && " Only the first SKUs are shown. Type more to narrow the search.";
       const isEmpty = sections.every((each) => each.hidden);
       fill(
@@ -146,6 +165,7 @@ export function searchPage(address) {
           : isEmpty
             ? ["Nothing matches “", name(text), `”. ${advice}`]
             : ["Results for “", name(text), "”.", more],
+        text !== "" && [" ", el("a", { href: href(["orders"], { state: "any", find: text }) }, "Look in older orders")],
       );
     },
   };

@@ -6,7 +6,10 @@ import { Graph } from '../graph.js';
 import { historyTable } from '../history.js';
 import { hasItems, readItems } from '../items.js';
 import { action, facts, heading, section } from '../page.js';
+import { readAll } from '../paging.js';
 import { drawPast } from '../past.js';
+import { mayStock, ownWarehouses } from '../scope.js';
+import { readSums } from '../stock_sums.js';
 import { Table } from '../table.js';
 import { editItem } from '../tasks/catalog.js';
 import { editPolicy } from '../tasks/policies.js';
@@ -14,6 +17,7 @@ import { adjustStock, markStock, setStock } from '../tasks/stock.js';
 import { expectDelivery, moveStock } from '../tasks/transfers.js';
 import { inWarehouse, isImplied, warehouseName } from '../warehouse_names.js';
 import { counted, name, nameText, number, time } from '../words.js';
+import { MAX_PENDING, pendingTable } from './approvals.js';
 import { linesWith, orderColumns } from './orders.js';
 import { marks, stockNumbers } from './stocks.js';
 
@@ -62,19 +66,7 @@ function factsOf(stock, item) {
 
 /* ---- the places ---- */
 
-/** @typedef {Pick<import('../messages.d.ts').StockSum, 'onHand' | 'reserved' | 'available' | 'incoming'> & {places: {stock?: Stock}[]}} Sum */
-
-/** The SKU in all warehouses, or in this one if the user's role is limited to it. @param {Key} key @param {AbortSignal} signal @returns {Promise<Sum>} */
-async function sumOf(key, signal) {
-  /** @type {import('../messages.d.ts').SumStockResponse | undefined} */
-  const all = await unlessDenied(read('SumStock', { skus: [key.sku] }, signal));
-  if (all) {
-    return all.sums[0];
-  }
-  /** @type {import('../messages.d.ts').GetStockResponse} */
-  const { stock } = await read('GetStock', key, signal);
-  return { onHand: 0, reserved: 0, available: 0, incoming: 0, ...stock, places: stock ? [{ stock }] : [] };
-}
+/** @typedef {import('../stock_sums.js').Sum} Sum */
 
 /** @param {Sum} sum @returns {Stock[]} each warehouse, and all together where there are several */
 function placesOf({ places, onHand, reserved, available, incoming }) {
@@ -141,6 +133,8 @@ export function stockPage(address, again) {
   );
   const places = placesTable(key);
   const byWarehouse = section('By warehouse', [], places.node);
+  const pending = pendingTable(`Pending changes of ${nameText(sku)}`);
+  const awaiting = section('Awaiting approval', [], pending.node);
   const subtitle = el('small');
   const orders = new Table(`Open orders with ${nameText(sku)}`, orderColumns(key), (/** @type {Order} */ order) => order.orderId, 'No open orders.');
   const history = historyTable(`History of ${nameText(sku)}`, ['SKU', 'Warehouse']);
@@ -156,19 +150,20 @@ export function stockPage(address, again) {
     action('Policy', 'p', () => stock && editPolicy(stock)),
   ];
   const edit = action('Edit item', 'e', () => editItem(sku, item));
-  [set, ...ifStocked, edit, byWarehouse].forEach((each) => (each.hidden = true));
+  [set, ...ifStocked, edit, byWarehouse, awaiting].forEach((each) => (each.hidden = true));
 
   /** @param {AbortSignal} signal */
   async function refresh(signal) {
-    const total = await sumOf(key, signal);
-    key.warehouse = asked || (total.places[0]?.stock?.warehouse ?? 1);
+    const [total] = await readSums([sku], signal);
+    key.warehouse = asked || (total.places[0]?.stock?.warehouse ?? ownWarehouses()[0] ?? 1);
     allOrders.href = href(['orders'], key);
     allChanges.href = href(['changes'], key);
     /** @type {Promise<import('../messages.d.ts').ListHistoryResponse>} */
     const latest = read('ListHistory', { ...key, newestFirst: true, pageSize: ROWS }, signal);
-    const [{ rows }, items] = await Promise.all([latest, readItems([sku])]);
+    const [{ rows }, items, waiting] = await Promise.all([latest, readItems([sku]), readAll('ListWaitingAdjustments', 'adjustments', {}, MAX_PENDING, signal)]);
     signal.throwIfAborted(); // a newer refresh may have finished meanwhile
-    await places.show(placesOf(total));
+    await Promise.all([places.show(placesOf(total)), pending.show(waiting.rows.filter((row) => row.sku === sku))]);
+    awaiting.hidden = pending.rows.length === 0;
     stock = total.places.find((place) => place.stock?.warehouse === key.warehouse)?.stock;
     item = items.get(sku);
     byWarehouse.hidden = total.places.length < (stock ? 2 : 1);
@@ -176,7 +171,7 @@ export function stockPage(address, again) {
     fill(subtitle, [item?.name, where].filter(Boolean).join(' · '));
     [...ifStocked, holders, past].forEach((each) => (each.hidden = stock === undefined));
     set.hidden = false;
-    edit.hidden = !hasItems();
+    edit.hidden = !hasItems() || !mayStock(sku, 0);
     fill(head, stock ? [sum(stock), el('div', {}, marks(stock)), factsOf(stock, item)] : el('p', {}, `This SKU is not stocked${inWarehouse(key.warehouse)}. Use Set to add it.`));
     if (stock) {
       await history.show(rows);
@@ -194,11 +189,12 @@ export function stockPage(address, again) {
       {},
       heading([name(sku), ' ', subtitle], set, ...ifStocked, edit),
       head,
+      awaiting,
       byWarehouse,
       holders,
       past,
     ),
     refresh,
-    heeds: ({ rows, left }) => left > 0 || rows.some((row) => row.sku === sku),
+    heeds: ({ rows, left }) => left > 0 || pending.rows.length > 0 || rows.some((row) => row.sku === sku),
   };
 }

@@ -96,8 +96,8 @@ function requestOf({ query }) {
   };
 }
 
-/** Edits the selected stock levels, or all that the filters match. @param {Address} address @param {Stock[]} selected */
-function editPoliciesOf(address, selected) {
+/** Edits the selected stock levels, or all that the filters match. @param {Address} address @param {Table<Stock>} table @param {Stock[]} selected */
+function editPoliciesOf(address, table, selected) {
   if (selected.length > 0) {
     editPolicies(`For the ${counted(selected.length, 'selected stock level')}.`, async () => selected);
     return;
@@ -107,7 +107,7 @@ function editPoliciesOf(address, selected) {
     if (next !== '' || rows.length > MAX_ARRANGED_ROWS) {
       throw new Slip(`More than ${number(MAX_ARRANGED_ROWS)} stock levels match. Narrow the filters, or use holdfast import.`);
     }
-    return rows;
+    return table.filter(rows);
   });
 }
 
@@ -117,6 +117,8 @@ export function stocksPage(address, again) {
   const selection = new Selection((stock) => keyText(stock), (count) => fill(policies, count > 0 ? `Edit ${counted(count, 'policy', 'policies')}` : 'Edit policies'));
   const table = new Table('Inventory', [selection.column, ...columns], keyText, 'No matching SKUs.');
   const list = new List(address, table, again);
+  selection.follow(table);
+  table.finder.placeholder = 'Filter by name';
   const prefix = { name: 'sku', type: 'search', class: 'finder', value: address.query.get('sku'), maxlength: 255, autocapitalize: 'off' };
   const filter = filterForm(address, again, [
     choice(address, 'show', 'Filter inventory', [
@@ -125,18 +127,17 @@ export function stocksPage(address, again) {
       ['overcommitted', 'Overcommitted'],
       ['retired', 'Include retired'],
     ]),
-    warehouseChoice(address),
+    warehouseChoice(address, true),
     el('input', { ...prefix, placeholder: 'SKU starts with', 'aria-label': 'SKU starts with', 'aria-keyshortcuts': 'f' }),
   ]);
-  const policies = action('Edit policies', 'p', () => editPoliciesOf(address, selection.rows));
+  const policies = action('Edit policies', 'p', () => editPoliciesOf(address, table, selection.rows));
   const tools = [table.saver, policies, action('Move stock', 'm', () => moveStock()), primaryAction('Add SKU', 'n', addSku)];
   return {
     title: 'Inventory',
-    node: el('div', {}, heading('Inventory', ...tools), panel([filter], list.node)),
+    node: el('div', {}, heading('Inventory', ...tools), panel([filter, table.finder], selection.allBox, list.node)),
     async refresh(signal) {
       const asked = requestOf(address);
       await list.show('ListStock', 'stocks', asked, signal);
-      selection.keep(table.rows);
       const other = table.rows.length === 0 && asked.skuPrefix !== '' && (await inOtherCase(asked.skuPrefix, signal));
       const isAsked = Object.values(asked).some(Boolean);
       fill(table.empty, isAsked ? 'No matching SKUs.' : 'No inventory yet. Add a SKU, or import a sheet.', other && [' Did you mean ', el('a', { href: href(['stocks'], { sku: other }) }, name(other)), '?']);

@@ -7,8 +7,10 @@ import { choice, filterForm } from "../filter.js";
 import { hasItems } from "../items.js";
 import { List } from "../list.js";
 import { ledgerNow } from "../live.js";
-import { action, facts, heading, mark, panel, primaryAction, section } from "../page.js";
+import { action, facts, heading, mark, panel, primaryAction, resumable, section } from "../page.js";
 import { readAll } from "../paging.js";
+import { deliver, takeScans } from "../scanning/scanner.js";
+import { mayRead } from "../scope.js";
 import { Table } from "../table.js";
 import { cancelTransfer, expectDelivery, moveStock, receiveTransfer } from "../tasks/transfers.js";
 import { warehouseName } from "../warehouse_names.js";
@@ -21,6 +23,8 @@ import { dayText, name, nameText, number, time } from "../words.js";
 
 /** Lists have no lines, so the search for a SKU reads each transfer. */
 const MAX_SEARCHED = 1000;
+/** Of one stock level, while the transfer was open. */
+const MAX_HISTORY_ROWS = 10000;
 
 /** @param {Transfer} transfer */
 const sourceText = (transfer) => (transfer.fromOutside ? "Supplier" : "Warehouse");
@@ -121,8 +125,14 @@ export function transfersPage(address, again) {
   );
   const tools = [
     table.saver,
-    action("Move stock", "m", () => moveStock()),
-    primaryAction("Expect delivery", "n", () => expectDelivery()),
+    resumable(
+      "move",
+      action("Move stock", "m", () => moveStock()),
+    ),
+    resumable(
+      "expect",
+      primaryAction("Expect delivery", "n", () => expectDelivery()),
+    ),
   ];
   return {
     title: sku ? `Transfers of ${nameText(sku)}` : "Transfers",
@@ -162,7 +172,7 @@ function outcomeOf({ total }) {
     : ".";
 }
 
-/** `warehouse` is the destination, to which the SKU links. @typedef {Progress & {source: number}} LineRow */
+/** `warehouse` is the destination, to which the SKU links. @typedef {Progress & {source: number, damaged: number}} LineRow */
 
 /** @type {Column<LineRow>[]} */
 const lineColumns = [
@@ -175,18 +185,51 @@ const lineColumns = [
   },
   { head: "Shipped", csvLast: true, kind: "number", value: (line) => line.shipped },
   { head: "Received", csvLast: true, kind: "number", value: (line) => line.received },
+  { head: "Of which damaged", csv: null, kind: "number", quiet: true, value: (line) => line.damaged },
   { head: "Lost", csvLast: true, kind: "number", quiet: true, value: (line) => line.lost },
   { head: "Cancelled", csvLast: true, kind: "number", quiet: true, value: (line) => line.cancelled },
   { head: "In transit", csv: "On its way", kind: "number", main: true, value: inTransit },
 ];
 
-/** Before ledger version 4, a transfer has only the lines that are in transit. @param {Transfer} transfer @returns {LineRow[]} */
-function lineRows({ progress, lines, toWarehouse }) {
+/** Before ledger version 4, a transfer has only the lines that are in transit. @param {Transfer} transfer @param {Map<string, number>} damaged by SKU @returns {LineRow[]} */
+function lineRows({ progress, lines, toWarehouse }, damaged) {
   const all =
     progress.length > 0
       ? progress
       : lines.map((line) => ({ ...line, shipped: line.quantity, received: 0, lost: 0, cancelled: 0 }));
-  return all.map((line) => ({ ...line, source: line.warehouse, warehouse: toWarehouse }));
+  const rest = new Map(damaged); // the history does not say from which source they came
+  return all.map((line) => {
+    const units = Math.min(rest.get(line.sku) ?? 0, line.received);
+    rest.set(line.sku, (rest.get(line.sku) ?? 0) - units);
+    return { ...line, source: line.warehouse, warehouse: toWarehouse, damaged: units };
+  });
+}
+
+/** The units that were received as damaged. Only the history has them, so each SKU is read again only after a receipt. */
+class DamagedUnits {
+  /** @type {Map<string, {received: number, damaged: number}>} */
+  #known = new Map();
+
+  /** @param {Transfer} transfer @param {AbortSignal} signal */
+  async read({ transferId, progress, toWarehouse, createdAt, closedAt }, signal) {
+    /** @type {Map<string, number>} */
+    const received = new Map();
+    progress.forEach((line) => received.set(line.sku, (received.get(line.sku) ?? 0) + line.received));
+    const until = closedAt && new Date(Date.parse(closedAt) + 1).toISOString();
+    for (const [sku, units] of received) {
+      if (units > 0 && this.#known.get(sku)?.received !== units && mayRead(sku, toWarehouse)) {
+        const request = { sku, warehouse: toWarehouse, since: createdAt, until, newestFirst: true };
+        /** @type {{rows: import('../messages.d.ts').HistoryRow[]}} */
+        const { rows } = await readAll("ListHistory", "rows", request, MAX_HISTORY_ROWS, signal);
+        const own = rows.filter((row) => row.orderId === transferId && row.op === "TRANSFER_IN");
+        this.#known.set(sku, { received: units, damaged: own.reduce((sum, row) => sum + row.damagedChange, 0) });
+      }
+    }
+  }
+
+  get bySku() {
+    return new Map([...this.#known].map(([sku, { damaged }]) => [sku, damaged]));
+  }
 }
 
 /** @param {Transfer} transfer */
@@ -220,8 +263,20 @@ export function transferPage(address) {
   );
   const buttons = [
     action("Cancel the rest", "x", () => open && cancelTransfer(open)),
-    primaryAction("Receive", "r", () => open && receiveTransfer(open)),
+    resumable(
+      "receive",
+      primaryAction("Receive", "r", () => open && receiveTransfer(open)),
+    ),
   ];
+  takeScans(buttons[1], (code, at) => {
+    if (open === undefined || document.querySelector("dialog[open]")) {
+      return false;
+    }
+    receiveTransfer(open);
+    deliver(code, at);
+    return true;
+  });
+  const damaged = new DamagedUnits();
   buttons.forEach((button) => (button.hidden = true));
   return {
     title: `Transfer ${nameText(transferId)}`,
@@ -237,7 +292,7 @@ export function transferPage(address) {
       const { transfer } = await read("GetTransfer", { transferId }, signal);
       const closed = await closedTransfer(transferId, signal);
       const shown = transfer ?? closed;
-      await lines.show(shown ? lineRows(shown) : []);
+      await lines.show(shown ? lineRows(shown, damaged.bySku) : []);
       signal.throwIfAborted(); // a newer refresh may have finished meanwhile
       open = transfer;
       buttons.forEach((button) => (button.hidden = open === undefined));
@@ -249,6 +304,11 @@ export function transferPage(address) {
           : el("p", {}, "Transfer not found. Closed transfers are purged after the order retention period."),
         closed && el("p", { class: open && "caution" }, closing, time(closed.closedAt), outcomeOf(closed)),
       );
+      if (shown) {
+        await damaged.read(shown, signal);
+        signal.throwIfAborted();
+        await lines.show(lineRows(shown, damaged.bySku));
+      }
     },
     heeds: ({ rows, left }) => left > 0 || rows.some((row) => row.orderId === transferId),
   };

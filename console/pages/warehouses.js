@@ -5,6 +5,7 @@ import { ledgerNow } from '../live.js';
 import { action, heading, mark, panel, primaryAction } from '../page.js';
 import { readAll } from '../paging.js';
 import { readReport } from '../reports/reader.js';
+import { mayStock, ownWarehouses } from '../scope.js';
 import { Table } from '../table.js';
 import { editWarehouse } from '../tasks/catalog.js';
 import { loadWarehouses, warehouseName, warehouses } from '../warehouse_names.js';
@@ -19,6 +20,9 @@ import { counted, name } from '../words.js';
 /** Up to so many stock levels are totalled in the browser. */
 const MAX_LEVELS_READ = 10000;
 
+/** @param {number} warehouse */
+const isOwn = (warehouse) => ownWarehouses().length === 0 || ownWarehouses().includes(warehouse);
+
 /** @type {import('../table.js').Column<Row>[]} */
 const columns = [
   {
@@ -26,7 +30,7 @@ const columns = [
     main: 'long',
     value: (row) => row.warehouse,
     text: (row) => warehouseName(row.warehouse),
-    show: (row) => el('a', { href: href(['stocks'], { warehouse: row.warehouse }) }, name(warehouseName(row.warehouse))),
+    show: ({ warehouse }) => (isOwn(warehouse) ? el('a', { href: href(['stocks'], { warehouse }) }, name(warehouseName(warehouse))) : name(warehouseName(warehouse))),
   },
   { head: 'Number', csv: null, value: (row) => row.warehouse },
   { head: 'Kind', quiet: true, value: (row) => row.kind },
@@ -38,7 +42,7 @@ const columns = [
   { head: 'Low or sold out', kind: 'number', quiet: true, value: (row) => row.low },
   { head: 'Contact', quiet: true, value: (row) => row.contact },
   { head: 'Address', quiet: true, value: (row) => row.address },
-  { head: 'Edit', csv: null, kind: 'actions', main: true, value: (row) => String(row.lastIndex), show: (row) => action('Edit', '', () => editWarehouse(row)) },
+  { head: 'Edit', csv: null, kind: 'actions', main: true, value: (row) => String(row.lastIndex), show: (row) => mayStock('', row.warehouse) && action('Edit', '', () => editWarehouse(row)) },
 ];
 
 /** @param {Map<number, Sum>} sums @param {Stock[]} stocks */
@@ -60,7 +64,7 @@ async function reportedSums(others, isWanted) {
   const sums = new Map();
   const since = new Date(ledgerNow() - 60000).toISOString(); // a short period reads little history
   for (const warehouse of new Set([...warehouses().map((each) => each.warehouse), ...others])) {
-    const totals = isWanted() && (await readReport({ kind: 'REPORT_KIND_OVERVIEW', warehouse, since, maxRows: 1 })).totals;
+    const totals = isWanted() && isOwn(warehouse) && (await readReport({ kind: 'REPORT_KIND_OVERVIEW', warehouse, since, maxRows: 1 })).totals;
     if (totals) {
       const low = Number(totals.lowLevels) + Number(totals.soldOutLevels);
       sums.set(warehouse, { stocks: Number(totals.stockLevels), onHand: totals.onHand, available: totals.available, low });
@@ -105,7 +109,7 @@ export function warehousesPage() {
 
   return {
     title: 'Warehouses',
-    node: el('div', {}, heading('Warehouses', table.saver, adder, primaryAction('Add warehouse', 'n', () => editWarehouse())), panel([table.finder], table.node), told),
+    node: el('div', {}, heading('Warehouses', table.saver, adder, mayStock('', 0) && primaryAction('Add warehouse', 'n', () => editWarehouse())), panel([table.finder], table.node), told),
     async refresh(signal) {
       await loadWarehouses(0, signal);
       await show();

@@ -56,10 +56,10 @@ export function countClass(request) {
   });
 }
 
-/** @param {Request} request of the report that is shown @param {Row[]} selected none: all rows */
-export function applySuggestions(request, selected) {
-  const scope =
-    selected.length > 0 ? `the ${counted(selected.length, "selected stock level")}` : "all stock levels of this report";
+/** @param {Request} request of the report that is shown @param {Row[]} selected none: all rows that match the table's filter @param {import('../table.js').Table<Row>} table */
+export function applySuggestions(request, selected, table) {
+  const unselected = table.isFiltered ? "the stock levels that match the filter" : "all stock levels of this report";
+  const scope = selected.length > 0 ? `the ${counted(selected.length, "selected stock level")}` : unselected;
   const parts = request.keepSafetyStock
     ? "low-stock threshold"
     : "safety stock, which is withheld from sale, and low-stock threshold";
@@ -72,7 +72,7 @@ export function applySuggestions(request, selected) {
     reasons: ["REORDER"],
     reason: "REORDER",
     async plan() {
-      const rows = selected.length > 0 ? selected : await allRows(request);
+      const rows = selected.length > 0 ? selected : await table.filter(await allRows(request));
       const forecasted = rows.filter((row) => !hasShortHistory(row));
       if (rows.length > 0 && forecasted.length === 0) {
         throw new Slip("These stock levels have too little history. A forecast needs two weeks.");

@@ -237,14 +237,14 @@ export const kinds = {
         ["0.99", "99% service level"],
       ]),
       select(address, "buffer", "Buffer", [
-        ["", "Buffer as safety stock"],
-        ["threshold", "Buffer in the threshold"],
+        ["", "Buffer in the threshold"],
+        ["safety", "Buffer as safety stock, withheld from sale"],
       ]),
     ],
     request: (query) => ({
       leadTime: `${Math.round(86400 * (Number(query.get("lead")) || 7))}s`,
       serviceLevel: Number(query.get("service")) || 0.95,
-      keepSafetyStock: query.get("buffer") === "threshold",
+      keepSafetyStock: query.get("buffer") !== "safety",
     }),
     tiles: ({ reorder }, { rowCount }) => [
       ["Units to order now", number(reorder?.orderQuantity ?? 0)],

@@ -14,10 +14,18 @@ function midnight(when, offset) {
   return Number.isNaN(start.getTime()) ? undefined : start.toISOString();
 }
 
-/** The `since` and `until` of a request. @param {Address} address @param {number} usualDays */
-export function periodOf({ query }, usualDays) {
+/** The `since` and `until` of a request for the days in an address. Either may be missing. @param {Address} address */
+export function dayRange({ query }) {
+  /** @param {string} name @param {number} offset */
+  const bound = (name, offset) => (query.has(name) ? midnight(`${query.get(name)}T12:00`, offset) : undefined);
+  return { since: bound("since", 0), until: bound("until", 1) };
+}
+
+/** The `since` and `until` of a report. @param {Address} address @param {number} usualDays */
+export function periodOf(address, usualDays) {
+  const { query } = address;
   if (query.get("days") === CUSTOM) {
-    return { since: midnight(`${query.get("since")}T12:00`, 0), until: midnight(`${query.get("until")}T12:00`, 1) };
+    return dayRange(address);
   }
   return { since: midnight(ledgerNow(), 1 - (Number(query.get("days")) || usualDays)) };
 }

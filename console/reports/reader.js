@@ -1,6 +1,7 @@
 // Reads reports. A node computes few of them at once and may take seconds for each, so this tab asks for one at a time
 // and reuses a reply for a time that grows with its cost.
 import { read } from "../calls.js";
+import { withinScope } from "../scope.js";
 
 /** @typedef {import('../messages.d.ts').GetReportResponse} Report */
 /** @typedef {import('../messages.d.ts').ReportRow} Row */
@@ -40,7 +41,7 @@ async function readNext(request, signal) {
 
 /** @param {object} request @param {AbortSignal} [signal] */
 export function readReport(request, signal) {
-  const reply = queue.then(() => readNext(request, signal));
+  const reply = queue.then(() => readNext(withinScope(request), signal));
   queue = Promise.allSettled([reply]);
   return reply;
 }

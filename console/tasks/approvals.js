@@ -1,14 +1,18 @@
 // Approving and rejecting a pending adjustment, which can be any of the commands that wait.
 import { href, stockHref } from "../address.js";
 import { el } from "../dom.js";
+import { Slip, textOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
-import { change, name, nameText, number, word } from "../words.js";
-import { levelNotice, levelNow, onHandAfter, subject } from "./levels.js";
+import { warn } from "../notices.js";
+import { change, counted, name, nameText, number, word } from "../words.js";
+import { levelNotice, levelNow, levelsNow, onHandAfter, shift, subject } from "./levels.js";
 import { availableWith, sellableWith, titleOf } from "./stock.js";
 import { markUndone, previewUndo } from "./undo.js";
 
 /** @typedef {import('../forms/task_dialog.js').Plan} Plan */
 /** @typedef {import('../messages.d.ts').WaitingAdjustment} WaitingAdjustment */
+
+const MAX_REFUSALS_SHOWN = 5;
 
 /** @type {Record<string, string>} */
 const commandNames = {
@@ -24,6 +28,9 @@ const commandNames = {
 
 /** @param {WaitingAdjustment} waiting */
 const commandName = ({ command }) => commandNames[command] ?? (word(command) || "Adjustment");
+
+/** @param {WaitingAdjustment} waiting */
+const isOnHandChange = ({ command }) => ["", "set_stock", "adjust_stock"].includes(command);
 
 /** Such as "Receipt of PO-17". @param {WaitingAdjustment} waiting */
 export function commandText(waiting) {
@@ -45,7 +52,7 @@ async function previewOf(waiting) {
     return previewUndo(waiting.importId);
   }
   const stock = await levelNow(waiting);
-  if (!["", "set_stock", "adjust_stock"].includes(waiting.command)) {
+  if (!isOnHandChange(waiting)) {
     return {
       changes: [[subject(waiting, waiting.change > 0 ? "Units added" : "Units removed"), "", change(waiting.change)]],
       cautions: [waiting.command !== "mark_stock" && "This is its largest change. Approving applies all of its lines."],
@@ -97,6 +104,60 @@ export function approveAdjustment(waiting) {
     fields: [requestText(waiting)],
     reasons: ["CHECKED", "COUNTED AGAIN"],
     plan: () => planApproval(waiting),
+  });
+}
+
+/** @param {WaitingAdjustment[]} selected @param {string} approver @returns {Promise<Plan>} */
+async function planApprovals(selected, approver) {
+  const own = selected.filter(({ actor }) => actor === approver);
+  // An undo continues after its approval, and has a preview of its own.
+  const undos = selected.filter((waiting) => waiting.command === "undo_import" && !own.includes(waiting));
+  const approved = selected.filter((waiting) => !own.includes(waiting) && !undos.includes(waiting));
+  const skipped = [
+    own.length > 0 && `This skips ${counted(own.length, "request")} of your own, which another person must approve.`,
+    undos.length > 0 && `This skips ${counted(undos.length, "undo")}. Approve each undo by itself.`,
+  ];
+  if (approved.length === 0) {
+    throw new Slip(`There is nothing to approve. ${skipped.filter(Boolean).join(" ")}`);
+  }
+  const levels = await levelsNow(approved);
+  return {
+    steps: approved.map(({ adjustment }) => ({ method: "ApproveAdjustment", request: { adjustment } })),
+    independent: true,
+    words: `Approve ${counted(approved.length, "change")}`,
+    changes: approved.map((waiting, i) =>
+      isOnHandChange(waiting)
+        ? shift(subject(waiting, "On hand"), levels[i]?.onHand ?? 0, waiting.change)
+        : [subject(waiting, commandText(waiting)), "", change(waiting.change)],
+    ),
+    cautions: [
+      ...skipped,
+      approved.some(({ transferId }) => transferId) &&
+        "Of a transfer, only the largest change is shown. All of its lines are applied.",
+    ],
+    done({ results = [] }) {
+      const refusals = results.flatMap(({ verdict, message }, i) =>
+        verdict === "OK" ? [] : `${nameText(approved[i].sku)}: ${message}.`,
+      );
+      if (refusals.length > 0) {
+        warn(
+          `${counted(refusals.length, "change was", "changes were")} not approved. `,
+          refusals.slice(0, MAX_REFUSALS_SHOWN).join(" "),
+        );
+      }
+      return [`Approved ${counted(results.length - refusals.length, "change")}.`];
+    },
+  };
+}
+
+/** @param {WaitingAdjustment[]} selected */
+export function approveMany(selected) {
+  openTask({
+    title: `Approve ${counted(selected.length, "pending change")}`,
+    wide: true,
+    fields: [],
+    reasons: ["CHECKED", "COUNTED AGAIN"],
+    plan: (data) => planApprovals(selected, textOf(data, "actor")),
   });
 }
 

@@ -1,6 +1,7 @@
 // Tasks on master data: items and warehouses.
 import { readNow } from "../calls.js";
 import {
+  barcodeField,
   checkField,
   field,
   fieldRow,
@@ -40,10 +41,7 @@ function edits(labels, shown, current, wanted) {
 export function editItem(sku, shown) {
   openTask({
     title: `Edit item ${nameText(sku)}`,
-    fields: [
-      field("Name", "name", { value: shown?.name, autofocus: true }),
-      field("Barcode", "barcode", { value: shown?.barcode }),
-    ],
+    fields: [field("Name", "name", { value: shown?.name, autofocus: true }), barcodeField(shown?.barcode)],
     reasons: ["EDIT"],
     reason: "EDIT",
     async plan(data) {

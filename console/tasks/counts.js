@@ -2,12 +2,15 @@
 import { href } from "../address.js";
 import { readNow } from "../calls.js";
 import { el } from "../dom.js";
-import { checkField, field, fieldRow, radioField, Slip, textOf } from "../forms/fields.js";
+import { checkField, field, fieldRow, Question, radioField, Slip, textOf } from "../forms/fields.js";
 import { LineEditor } from "../forms/lines.js";
+import { approvalRules } from "../forms/review.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { itemLabel, loadItems } from "../items.js";
 import { readAll } from "../paging.js";
+import { Draft } from "../scanning/draft.js";
+import { unsentText } from "../scanning/unsent.js";
 import { warehouseName } from "../warehouse_names.js";
 import { counted, name, nameText, number } from "../words.js";
 import { levelsNow, shift, suggestId } from "./levels.js";
@@ -74,18 +77,22 @@ export async function planCount(countId, warehouse, skus, strict) {
 }
 
 export function openCount() {
-  const editor = new LineEditor({ withoutQuantities: true });
   const scope = radioField("What to count", "scope", [
     ["all", "Whole warehouse"],
     ["some", "Selected SKUs"],
   ]);
-  editor.node.hidden = true;
-  scope.addEventListener(
-    "input",
-    (event) => (editor.node.hidden = /** @type {HTMLInputElement} */ (event.target).value === "all"),
-  );
+  const some = scope.querySelectorAll("input")[1];
+  const draft = new Draft("open count", "Open a count", href(["counts"], { task: "open" }));
+  const showEditor = () => {
+    some.checked ||= draft.hasUnsent; // a scan selects its SKU
+    editor.node.hidden = !some.checked;
+  };
+  const editor = new LineEditor(draft, { withoutQuantities: true, onChange: showEditor });
+  showEditor();
+  scope.addEventListener("input", showEditor);
   openTask({
     title: "Open a count",
+    list: editor,
     wide: true,
     fields: [
       fieldRow(countIdField(), warehouseField("Warehouse", "warehouse")),
@@ -96,7 +103,8 @@ export function openCount() {
     reasons: ["CYCLE_COUNT", "YEAR_END", "SPOT_CHECK"],
     reason: "CYCLE_COUNT",
     async plan(data) {
-      const skus = textOf(data, "scope") === "all" ? null : (await editor.lines()).map(({ sku }) => sku);
+      const lines = await editor.lines();
+      const skus = some.checked ? lines.map(({ sku }) => sku) : null;
       return planCount(textOf(data, "id"), await warehouseOf(data, "warehouse"), skus, data.has("strict"));
     },
   });
@@ -104,16 +112,25 @@ export function openCount() {
 
 /* ---- submit ---- */
 
-/** @param {string} countId @param {LineEditor} editor @param {boolean} add @returns {Promise<Plan>} */
-async function planSubmission(countId, editor, add) {
+/** @param {string} countId @param {LineEditor} editor @param {HTMLElement} choice of what to do with earlier quantities @param {FormData} data @returns {Promise<Plan>} */
+async function planSubmission(countId, editor, choice, data) {
   const lines = await editor.lines();
   if (lines.length === 0) {
     throw new Slip("Scan or enter at least one SKU first.");
   }
-  const { openedAt = "" } = await openCountNow(countId);
+  const { openedAt = "", warehouse } = await openCountNow(countId);
   const earlier = new Map((await readLines(countId, "COUNTED")).rows.map((line) => [line.sku, line]));
-  const replaced = add ? 0 : lines.filter(({ sku }) => earlier.has(sku)).length;
+  const repeated = lines.filter(({ sku }) => earlier.has(sku)).length;
+  if (repeated > 0 && !data.has("earlier")) {
+    choice.hidden = false;
+    throw new Slip(
+      `${counted(repeated, "SKU was", "SKUs were")} submitted before. Choose whether to add or to replace.`,
+    );
+  }
+  const add = textOf(data, "earlier") === "add";
+  const unmatched = editor.draft.read().scans.length;
   return {
+    warehouse,
     // Each line has the time of its own scan, so that sales since then are not taken for differences.
     steps: lines.map(({ sku, quantity, at }) => ({
       method: "SubmitCount",
@@ -131,34 +148,56 @@ async function planSubmission(countId, editor, add) {
       return [itemLabel(sku), before === undefined ? "" : number(before), number(quantity + (add ? (before ?? 0) : 0))];
     }),
     cautions: [
-      replaced > 0 &&
-        `This replaces the earlier quantity of ${counted(replaced, "SKU")}. For a second shelf, go back and choose to add.`,
+      repeated > 0 && !add && `This replaces the earlier quantity of ${counted(repeated, "SKU")}.`,
+      unmatched > 0 &&
+        `This leaves out ${counted(unmatched, "unmatched scan")}, which you can still resolve on the page.`,
     ],
-    done() {
-      // After a late retry, the user may have counted on.
-      const submitted = new Map(lines.map(({ sku, at }) => [sku, at]));
-      editor.remove(editor.entries.filter(({ sku, at }) => submitted.get(sku) === at).map(({ sku }) => sku));
-      return [`Submitted ${counted(lines.length, "SKU")} to count `, countLink(countId), "."];
-    },
+    done: () => [`Submitted ${counted(lines.length, "SKU")} to count `, countLink(countId), "."],
   };
 }
 
 /** @param {string} countId @param {LineEditor} editor */
 export function submitCount(countId, editor) {
+  const choice = radioField("Quantities that were submitted before", "earlier", [
+    ["add", "Add: more units"],
+    ["replace", "Replace: a recount"],
+  ]);
+  choice.hidden = true;
+  choice.querySelector("input")?.removeAttribute("checked"); // either default would miscount silently
   openTask({
     title: `Submit to count ${nameText(countId)}`,
     about: `Count ${nameText(countId)}`,
-    fields: [checkField("Add to quantities that were submitted before, as for a second shelf", "add")],
+    list: editor,
+    fields: [choice],
     reasons: ["COUNT", "RECOUNT"],
     reason: "COUNT",
-    plan: (data) => planSubmission(countId, editor, data.has("add")),
+    plan: (data) => planSubmission(countId, editor, choice, data),
   });
 }
 
 /* ---- close ---- */
 
-/** @param {string} countId @returns {Promise<Plan>} */
-async function planPosting(countId) {
+/** Posting closes the count, so scans that are still in this browser would be lost. @param {string} countId @param {LineEditor} editor */
+async function refuseUnsent(countId, editor) {
+  await editor.flush();
+  const { draft } = editor;
+  const { sent, entries } = draft.read();
+  if (sent.length > 0) {
+    throw new Slip("The last submission is not confirmed yet. Wait for it, or retry it in its notification.");
+  }
+  if (draft.hasUnsent) {
+    const submit = { label: "Submit them", choose: () => submitCount(countId, editor), leaves: true };
+    const resolve = { label: "Show them", choose: () => editor.scanner.focus(), leaves: true };
+    throw new Question(`Not submitted yet: ${unsentText(draft)}. Posting would leave them out.`, [
+      entries.length > 0 ? submit : resolve,
+      { label: "Discard them", choose: () => draft.discard() },
+    ]);
+  }
+}
+
+/** @param {string} countId @param {LineEditor} editor @returns {Promise<Plan>} */
+async function planPosting(countId, editor) {
+  await refuseUnsent(countId, editor);
   const { totals } = await openCountNow(countId);
   if (!totals?.counted) {
     throw new Slip("Nothing has been counted yet. Submit quantities, or cancel the count.");
@@ -173,7 +212,9 @@ async function planPosting(countId) {
   }
   const different = unposted.filter((line) => line.difference !== 0);
   const short = different.filter((line) => line.onHand + line.difference < line.reserved);
-  await loadItems(different.map(({ sku }) => sku));
+  const [{ limit }] = await Promise.all([approvalRules(), loadItems(different.map(({ sku }) => sku))]);
+  const large = different.filter((line) => limit > 0 && Math.abs(line.difference) > limit);
+  await refuseUnsent(countId, editor); // scans may have arrived during the reads
   return {
     steps: [{ method: "PostCount", request: { countId } }],
     basis: JSON.stringify(different.map(({ sku, difference }) => [sku, difference])),
@@ -185,6 +226,8 @@ async function planPosting(countId) {
       uncounted.rows.length > 0 &&
         `${uncounted.next ? "More than " : ""}${counted(uncounted.rows.length, "SKU was", "SKUs were")} not counted, and will not be changed.`,
       short.length > 0 && `${counted(short.length, "stock level")} will have fewer units than orders have reserved.`,
+      large.length > 0 &&
+        `${counted(large.length, "difference exceeds", "differences exceed")} ${number(limit)} units, so only someone who did not count those SKUs can post this.`,
       "Posting closes the count.",
     ],
     done: () => ["Count ", countLink(countId), " was posted."],
@@ -194,20 +237,20 @@ async function planPosting(countId) {
   };
 }
 
-/** @param {string} countId */
-export function postCount(countId) {
+/** @param {string} countId @param {LineEditor} editor */
+export function postCount(countId, editor) {
   openTask({
     title: `Post count ${nameText(countId)}`,
     about: `Count ${nameText(countId)}`,
     fields: [],
     reasons: ["COUNT"],
     reason: "COUNT",
-    plan: () => planPosting(countId),
+    plan: () => planPosting(countId, editor),
   });
 }
 
-/** @param {string} countId */
-export function cancelCount(countId) {
+/** @param {string} countId @param {Draft} draft */
+export function cancelCount(countId, draft) {
   openTask({
     title: `Cancel count ${nameText(countId)}`,
     about: `Count ${nameText(countId)}`,
@@ -220,8 +263,14 @@ export function cancelCount(countId) {
         steps: [{ method: "CancelCount", request: { countId } }],
         words: "Cancel count",
         changes: [["Status", "open", "cancelled"]],
-        cautions: [unposted > 0 && `The counted quantities of ${counted(unposted, "SKU")} will not be posted.`],
-        done: () => ["Count ", countLink(countId), " was cancelled."],
+        cautions: [
+          unposted > 0 && `The counted quantities of ${counted(unposted, "SKU")} will not be posted.`,
+          draft.hasUnsent && `This also discards what was not submitted: ${unsentText(draft)}.`,
+        ],
+        done() {
+          draft.discard();
+          return ["Count ", countLink(countId), " was cancelled."];
+        },
       };
     },
   });

@@ -1,10 +1,11 @@
 // What the tasks' previews share: the current stock levels, and rows that show a quantity before and after.
 import { stockHref } from "../address.js";
-import { readNow, unlessDenied } from "../calls.js";
+import { readNow } from "../calls.js";
 import { el } from "../dom.js";
 import { itemLabel, loadItems } from "../items.js";
 import { hasLedgerVersion } from "../live.js";
 import { chunks } from "../paging.js";
+import { mayRead } from "../scope.js";
 import { inWarehouse } from "../warehouse_names.js";
 import { change, name, number } from "../words.js";
 
@@ -88,7 +89,7 @@ export function byLevel(lines) {
 export async function shifts(lines, part, sign) {
   const labels = { onHand: "On hand", incoming: "Incoming", damaged: "Damaged", inspection: "In inspection" };
   const sums = byLevel(lines);
-  const levels = await unlessDenied(levelsNow(sums));
+  const levels = sums.every(({ sku, warehouse }) => mayRead(sku, warehouse)) ? await levelsNow(sums) : undefined;
   return sums.flatMap((line, i) => {
     const [label, by] = [subject(line, labels[part]), sign * line.quantity];
     if (levels && part === "onHand") {

@@ -4,12 +4,13 @@ import { readNow, unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
 import { checkField, fieldRow, positiveQuantityOf, quantityField, selectField, Slip, textOf } from "../forms/fields.js";
 import { canForce, forcing, occurredField } from "../forms/force.js";
-import { quantityGrid } from "../forms/lines.js";
+import { QuantityGrid } from "../forms/lines.js";
 import { openTask } from "../forms/task_dialog.js";
 import { usualWarehouses } from "../forms/warehouse_field.js";
 import { loadItems } from "../items.js";
 import { hasLedgerVersion, ledgerNow } from "../live.js";
 import { readAll } from "../paging.js";
+import { Draft } from "../scanning/draft.js";
 import { isImplied, warehouseName } from "../warehouse_names.js";
 import { counted, name, nameText, number, timeText, word } from "../words.js";
 import { keyText, levelsNow, shift, shifts, subject, unitsOf } from "./levels.js";
@@ -232,19 +233,23 @@ export function cancelOrder(shown) {
 
 /**
  * Quantity fields for a part of an order.
+ * @param {string} task its name in the order's address
  * @param {Order} shown @param {Part} partOf @param {string} limitHead @param {string} head @param {boolean} isFull
  */
-function partGrid(shown, partOf, limitHead, head, isFull) {
+function partGrid(task, shown, partOf, limitHead, head, isFull) {
   const detail = (/** @type {Line} */ line) => (isImplied(line.warehouse) ? "" : warehouseName(line.warehouse));
-  const grid = quantityGrid(partOf(shown), limitHead, [{ name: "units", head, isFull }], detail);
+  const { orderId, createdAt } = shown;
+  const title = `${head}: order ${nameText(orderId)}`;
+  const draft = new Draft(`${task} ${createdAt} ${orderId}`, title, href(["order", orderId], { task }));
+  const grid = new QuantityGrid(draft, partOf(shown), limitHead, [{ name: "units", head, isFull }], detail);
   return {
-    node: grid.node,
-    /** The entered lines, checked against the current order. @param {Order} order @param {FormData} data */
-    read(order, data) {
+    list: grid,
+    /** The entered lines, checked against the current order. @param {Order} order */
+    async read(order) {
       const limits = new Map(partOf(order).map((line) => [keyText(line), line.quantity]));
-      const lines = grid
-        .read(data)
-        .flatMap(({ line, values: [quantity] }) => (quantity > 0 ? [{ ...line, quantity }] : []));
+      const lines = (await grid.values()).flatMap(({ line, values: [quantity] }) =>
+        quantity > 0 ? [{ ...line, quantity }] : [],
+      );
       const excess = lines.find((line) => line.quantity > (limits.get(keyText(line)) ?? 0));
       if (excess) {
         throw new Slip(
@@ -276,25 +281,35 @@ const SHIPMENT_FORM = { wide: true, reasons: ["SHIPPED", "PICKED_UP"], reason: "
 
 /** @param {Order} shown */
 export function shipOrder(shown) {
-  const grid = partGrid(shown, shippableLines, "Reserved", "Ship", true);
-  openOrderTask(shown, "Ship", { ...SHIPMENT_FORM, fields: [grid.node], canForce: true }, (order, data) =>
-    planShipment(order, grid.read(order, data), forcing(data)),
+  const grid = partGrid("ship", shown, shippableLines, "Reserved", "Ship", true);
+  openOrderTask(
+    shown,
+    "Ship",
+    { ...SHIPMENT_FORM, list: grid.list, fields: [grid.list.node], canForce: true },
+    async (order, data) => planShipment(order, await grid.read(order), forcing(data)),
   );
 }
 
 /** @param {Order} shown */
 export function recordShipment(shown) {
-  const grid = partGrid(shown, unshippedLines, "Not shipped", "Shipped", true);
+  const grid = partGrid("record", shown, unshippedLines, "Not shipped", "Shipped", true);
   const about = el("p", {}, "Use this only for units that have already left, although the order does not hold them.");
-  const form = { ...SHIPMENT_FORM, fields: [about, grid.node, occurredField()] };
-  openOrderTask(shown, "Record a shipment of", form, (order, data) =>
-    planShipment(order, grid.read(order, data), forcing(data, true)),
+  const form = { ...SHIPMENT_FORM, list: grid.list, fields: [about, grid.list.node, occurredField()] };
+  openOrderTask(shown, "Record a shipment of", form, async (order, data) =>
+    planShipment(order, await grid.read(order), forcing(data, true)),
   );
 }
 
 /** @param {Order} shown */
 export function returnOrder(shown) {
-  const grid = partGrid(shown, returnableLines, "Returnable", "Returned", returnableLines(shown).length === 1);
+  const grid = partGrid(
+    "return",
+    shown,
+    returnableLines,
+    "Returnable",
+    "Returned",
+    returnableLines(shown).length === 1,
+  );
   /** @type {[number, string][]} */
   const places = usualWarehouses().map((warehouse) => [warehouse, warehouseName(warehouse)]);
   const options = fieldRow(
@@ -303,12 +318,13 @@ export function returnOrder(shown) {
   );
   const form = {
     wide: true,
-    fields: [grid.node, options],
+    list: grid.list,
+    fields: [grid.list.node, options],
     reasons: ["RETURN", "DEFECTIVE", "WRONG_ITEM"],
     reason: "RETURN",
   };
   openOrderTask(shown, "Take a return for", form, async (order, data) => {
-    const lines = grid.read(order, data);
+    const lines = await grid.read(order);
     const condition = textOf(data, "condition");
     const destination = Number(textOf(data, "to")) || undefined;
     const arriving = lines.map((line) => ({ ...line, warehouse: destination ?? line.warehouse }));

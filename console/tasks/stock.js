@@ -3,6 +3,7 @@ import { href, stockHref } from "../address.js";
 import { readNow } from "../calls.js";
 import { el } from "../dom.js";
 import {
+  barcodeField,
   field,
   fieldRow,
   positiveQuantityOf,
@@ -14,8 +15,11 @@ import {
   textOf,
 } from "../forms/fields.js";
 import { forcing, Shortage } from "../forms/force.js";
+import { approvalCaution } from "../forms/review.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
+import { hasItems } from "../items.js";
+import { mayEditSomeItems } from "../scope.js";
 import { inWarehouse } from "../warehouse_names.js";
 import { counted, nameText, number } from "../words.js";
 import { levelNotice, levelNow, movementRows, onHandAfter, shift } from "./levels.js";
@@ -94,7 +98,11 @@ async function planSet(key, stock, onHand) {
       ...(stock?.shortfall ? [shift("Shortfall", stock.shortfall, -stock.shortfall)] : []),
       ["Available", stock ? number(stock.available) : "", number(await availableWith(key, stock, sellable))],
     ],
-    cautions: [overcommitCaution(stock, missing), ...setCautions(stock, onHand)],
+    cautions: [
+      await approvalCaution([onHand - (stock?.onHand ?? 0)]),
+      overcommitCaution(stock, missing),
+      ...setCautions(stock, onHand),
+    ],
     done: levelNotice,
     refused: ({ verdict, stock: now }) =>
       verdict === "VERSION_MISMATCH" || verdict === "ALREADY_EXISTS"
@@ -118,11 +126,36 @@ export function setStock(key, shown) {
   });
 }
 
+/** Adds the name and barcode to the plan for a new stock level. @param {Plan} plan @param {string} sku @param {FormData} data @returns {Promise<Plan>} */
+async function withItem(plan, sku, data) {
+  const given = Object.entries({ name: textOf(data, "name"), barcode: textOf(data, "barcode") }).filter(
+    ([, text]) => text,
+  );
+  if (given.length === 0) {
+    return plan;
+  }
+  /** @type {import('../messages.d.ts').GetItemResponse} */
+  const { item } = await readNow("GetItem", { sku });
+  /** @type {import('../forms/task_dialog.js').Change[]} */
+  const rows = given.map(([part, text]) =>
+    part === "name" ? ["Name", item?.name, text] : ["Barcode", item?.barcode, text],
+  );
+  return {
+    ...plan,
+    // Not atomic, because an atomic batch cannot wait for approval.
+    steps: [{ method: "PutItem", request: { sku, ...Object.fromEntries(given) } }, ...plan.steps],
+    independent: true,
+    outcomeOf: ({ results = [] }) => results.find(({ verdict }) => verdict !== "OK") ?? results[results.length - 1],
+    changes: [...rows, ...plan.changes],
+  };
+}
+
 export function addSku() {
   openTask({
     title: "Add SKU",
     fields: [
       field("SKU", "sku", { required: true, autofocus: true, autocapitalize: "off" }),
+      hasItems() && mayEditSomeItems() && fieldRow(field("Name", "name", { placeholder: "Optional" }), barcodeField()),
       fieldRow(warehouseField("Warehouse", "warehouse"), quantityField("On hand", "onHand")),
     ],
     reasons: ["NEW"],
@@ -138,7 +171,7 @@ export function addSku() {
         );
       }
       return {
-        ...(await planSet(key, stock, onHand)),
+        ...(await withItem(await planSet(key, stock, onHand), key.sku, data)),
         words: `Add ${about}`,
         done(outcome) {
           location.hash = stockHref(key.sku, key.warehouse);
@@ -172,6 +205,7 @@ async function planAdjust(key, data) {
     words: `${by > 0 ? "Add" : "Remove"} ${number(units)}${mayDouble ? " anyway" : force.suffix}`,
     changes: [...movementRows((what) => what, stock, by), ["Available", number(stock.available), number(available)]],
     cautions: [
+      await approvalCaution([by]),
       mayDouble && incomingText(stock),
       by < 0 &&
         markedUnits(stock) > 0 &&
@@ -250,7 +284,7 @@ async function planMark(key, data) {
       to === "DISCARD" ? shift("On hand", stock.onHand, -quantity) : shift(labels[to], units[to], quantity),
       ["Available", number(stock.available), number(stock.retired ? 0 : await availableWith(key, stock, sellable))],
     ],
-    cautions: [overcommitCaution(stock, missing)],
+    cautions: [to === "DISCARD" && (await approvalCaution([quantity])), overcommitCaution(stock, missing)],
     done: levelNotice,
   };
 }

@@ -4,10 +4,13 @@ import { readNow, unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
 import { field, fieldRow, radioField, selectField, Slip, textOf, timeOf } from "../forms/fields.js";
 import { forcing, Shortage } from "../forms/force.js";
-import { LineEditor, quantityGrid } from "../forms/lines.js";
+import { LineEditor, QuantityGrid } from "../forms/lines.js";
+import { approvalCaution } from "../forms/review.js";
 import { openTask } from "../forms/task_dialog.js";
-import { usualWarehouses, warehouseField, warehouseOf } from "../forms/warehouse_field.js";
+import { allWarehouses, usualWarehouses, warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { hasLedgerVersion } from "../live.js";
+import { Draft } from "../scanning/draft.js";
+import { mayStock } from "../scope.js";
 import { inWarehouse, warehouseName } from "../warehouse_names.js";
 import { counted, name, nameText, number, timeText } from "../words.js";
 import { keyText, levelsNow, shift, shifts, subject, suggestId, unitsOf } from "./levels.js";
@@ -23,11 +26,6 @@ const transferLink = (transferId) => el("a", { href: href(["transfer", transferI
 
 /** @param {Line[]} lines @param {number} warehouse */
 const at = (lines, warehouse) => lines.map((line) => ({ ...line, warehouse }));
-
-/** @param {Key | undefined} key @param {boolean} acceptsNew */
-function editorFor(key, acceptsNew) {
-  return new LineEditor({ acceptsNew, entries: key && [{ sku: key.sku, quantity: "1", at: 0 }] });
-}
 
 /** @param {LineEditor} editor @param {number} warehouse @returns {Promise<Line[]>} */
 async function linesOf(editor, warehouse) {
@@ -99,8 +97,10 @@ async function planDelivery(editor, data) {
 
 /** @param {Key} [key] the first line */
 export function expectDelivery(key) {
-  const editor = editorFor(key, true);
+  const draft = new Draft("expect", "Expect a delivery", href(["transfers"], { task: "expect" }));
+  const editor = new LineEditor(draft, { acceptsNew: true, suggested: key?.sku });
   openTask({
+    list: editor,
     title: "Expect a delivery",
     wide: true,
     fields: [
@@ -138,6 +138,9 @@ async function planMove(editor, data) {
     }
   });
   const isShipped = textOf(data, "way") === "ship";
+  if (!isShipped && lines.some(({ sku }) => mayStock(sku, from) && !mayStock(sku, toWarehouse))) {
+    throw new Slip(`Your role does not cover ${warehouseName(toWarehouse)}. Choose “Ship, and receive later”.`);
+  }
   const arriving = at(lines, toWarehouse);
   const changes = [
     ...(await shifts(lines, "onHand", -1)),
@@ -174,7 +177,8 @@ async function planMove(editor, data) {
 
 /** @param {Key} [key] the first line */
 export function moveStock(key) {
-  const editor = editorFor(key, false);
+  const draft = new Draft("move", "Move stock", href(["transfers"], { task: "move" }));
+  const editor = new LineEditor(draft, { suggested: key?.sku });
   const from = key?.warehouse ?? usualWarehouses()[0];
   const shipment = fieldRow(
     field("Reference", "id", { value: suggestId("transfer") }),
@@ -189,13 +193,18 @@ export function moveStock(key) {
     "input",
     (event) => (shipment.hidden = /** @type {HTMLInputElement} */ (event.target).value !== "ship"),
   );
-  const to = usualWarehouses().find((warehouse) => warehouse !== from) ?? from + 1;
+  const to = allWarehouses().find((warehouse) => warehouse !== from) ?? from + 1;
+  if (!mayStock(key?.sku ?? "", to) && mayStock(key?.sku ?? "", from)) {
+    way.querySelectorAll("input")[1].checked = true; // moving at once needs the destination too
+    shipment.hidden = false;
+  }
   openTask({
+    list: editor,
     title: "Move stock",
     wide: true,
     fields: [
       way,
-      fieldRow(warehouseField("From", "from", from), warehouseField("To", "to", to)),
+      fieldRow(warehouseField("From", "from", from), warehouseField("To", "to", to, allWarehouses())),
       shipment,
       hasLedgerVersion(5) && selectField("Condition of the units", "condition", conditions.slice(0, 3)),
       editor.node,
@@ -265,6 +274,11 @@ async function planReceipt(transferId, entered) {
     cautions: [
       rest > 0 && `${counted(rest, "unit stays", "units stay")} in transit. Receive or cancel the rest later.`,
       await reusedIdCaution(transferId),
+      transfer.fromOutside &&
+        (await approvalCaution(
+          arrived.map(({ quantity }) => quantity),
+          true,
+        )),
     ],
     refused: ({ verdict, message }) =>
       verdict === "LIMIT_EXCEEDED" &&
@@ -280,12 +294,14 @@ async function planReceipt(transferId, entered) {
 }
 
 /** @param {Transfer} transfer */
-export function receiveTransfer({ transferId, lines, fromOutside, toWarehouse }) {
+export function receiveTransfer({ transferId, createdAt, lines, fromOutside, toWarehouse }) {
   const inputs = [
     { name: "arrived", head: "Arrived", isFull: true },
     { name: "damaged", head: "Of which damaged", isFull: false },
   ];
-  const grid = quantityGrid(
+  const address = href(["transfer", transferId], { task: "receive" });
+  const grid = new QuantityGrid(
+    new Draft(`receive ${createdAt} ${transferId}`, `Receive ${nameText(transferId)}`, address),
     lines,
     "In transit",
     inputs,
@@ -295,10 +311,14 @@ export function receiveTransfer({ transferId, lines, fromOutside, toWarehouse })
     title: `Receive ${nameText(transferId)}${inWarehouse(toWarehouse)}`,
     about: nameText(transferId),
     wide: true,
-    fields: [grid.node],
+    list: grid,
+    fields: [
+      el("p", {}, "Scan each unit, or edit the quantities. Once you scan, only scanned and typed units count."),
+      grid.node,
+    ],
     reasons: ["RECEIVE"],
     reason: "RECEIVE",
-    plan: async (data) => planReceipt(transferId, grid.read(data)),
+    plan: async () => planReceipt(transferId, await grid.values()),
   });
 }
 
@@ -325,6 +345,7 @@ export function cancelTransfer({ transferId, fromOutside }) {
           ...(await shifts(lost || fromOutside ? [] : lines, "onHand", 1)),
           ...(await markShifts(lost || fromOutside ? [] : lines, condition, 1)),
         ],
+        cautions: [lost && (await approvalCaution(lines.map(({ quantity }) => quantity)))],
         done: () => [transferLink(transferId), " is closed."],
       };
     },

@@ -125,7 +125,7 @@ class Page:
     def press(self, key):
         self.tab.keyboard.press(key)
 
-    def lose_replies(self, methods, is_lost):
+    def lose_replies(self, methods, is_lost, times=None):
         """Resets the connection after the node has executed a call of these methods, if is_lost(request) is true."""
 
         def on_request(route):
@@ -135,4 +135,4 @@ class Page:
             else:
                 route.fulfill(response=reply)
 
-        self.tab.route(re.compile(rf"\.Ledger/({'|'.join(methods)})$"), on_request)
+        self.tab.route(re.compile(rf"\.Ledger/({'|'.join(methods)})$"), on_request, times=times)

@@ -23,6 +23,20 @@ if 'console' not in not_sanitized
     env: gate_environment,
     depends: [holdfastd, holdfast, integration_stubs],
     timeout: 120)
+  test('smoke_console_scanner', python,
+    args: [files('test_scanning.py'), 'Scans.test_a_scan_after_a_typed_quantity_is_one_scan'],
+    suite: ['console', 'integration'],
+    env: gate_environment,
+    depends: [holdfastd, holdfast, integration_stubs],
+    timeout: 120)
+  foreach name : ['scanning', 'lists', 'daily']
+    test('console-' + name, python,
+      args: files('test_' + name + '.py'),
+      suite: ['console', 'integration', 'full'],
+      env: integration_environment,
+      depends: [holdfastd, holdfast, integration_stubs],
+      timeout: 900)
+  endforeach
   test('console-login', python,
     args: files('test_login.py'),
     suite: ['console', 'integration', 'full'],

@@ -1,16 +1,22 @@
 // Runs before each document. It gives the console's calls and notifications the patience that harness.seconds gives a
 // test's own limits, and provides whenSettled(work): that waits until no call is in flight and the page is drawn, and
-// holds back further calls and live updates until `work` has finished.
+// holds back further calls and live updates until `work` has finished. While `scannerIsTyping`, no pause ends a scan.
 /* global window, requestAnimationFrame */
 (() => {
   const PATIENCE = 5;
   const NOTIFICATION_MS = 15000;
+  const SCANNER_IDLE_MS = 160;
+  const NEVER_MS = 2 ** 30;
   const real = { fetch, setTimeout, timeout: AbortSignal.timeout, json: Response.prototype.json };
   let inFlight = 0;
   let hold;
   const counted = (promise) => (inFlight++, promise.finally(() => inFlight--));
   AbortSignal.timeout = (ms) => real.timeout.call(AbortSignal, ms * PATIENCE);
-  window.setTimeout = (work, ms) => real.setTimeout.call(window, work, ms === NOTIFICATION_MS ? ms * PATIENCE : ms);
+  window.setTimeout = (work, ms) => {
+    const isHeld = ms === SCANNER_IDLE_MS && window.scannerIsTyping;
+    const patient = ms === NOTIFICATION_MS ? ms * PATIENCE : ms;
+    return real.setTimeout.call(window, work, isHeld ? NEVER_MS : patient);
+  };
   window.fetch = async (url, options) => {
     if (options?.headers?.["Connect-Timeout-Ms"]) {
       options.headers["Connect-Timeout-Ms"] *= PATIENCE;

@@ -218,6 +218,7 @@ class Pages(Console):
 
 class Changes(Console):
     def fill(self, page, **fields):
+        page.wait("document.querySelector('dialog[open]')")  # a shortcut waits until its key is known not to begin a scan
         for name, value in fields.items():
             page.run(f"document.querySelector('dialog[open] [name={name}]').select()")
             page.write(str(value))
@@ -253,7 +254,7 @@ class Changes(Console):
         row = history_of(self.node.stubs, "set")[-1]
         self.assertEqual((row.on_hand_after, row.reason, row.actor), (30, "COUNT", "Ann"))
         page.press("a")
-        self.assertEqual(page.run("document.querySelector('dialog [name=actor]').value"), "Ann")
+        self.assertEqual(page.wait("document.querySelector('dialog [name=actor]').value"), "Ann")
 
     def test_who_meets_a_changed_stock_sees_the_new_number(self):
         self.set("met", 12)

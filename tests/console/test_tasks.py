@@ -33,6 +33,7 @@ numbers = itertools.count(100)
 
 class Shared:
     chromium: browser.Browser
+    cluster: Cluster
     address: str
 
 
@@ -74,6 +75,7 @@ def setUpModule() -> None:  # noqa: N802
     cluster = Cluster(1, election_timeout_ms=1000)
     unittest.addModuleCleanup(cluster.stop)
     cluster.start()
+    Shared.cluster = cluster
     Shared.address = cluster.nodes[0].client_address
     Shared.chromium = browser.Browser()
     unittest.addModuleCleanup(Shared.chromium.close)
@@ -101,6 +103,9 @@ class Case(harness.TestCase):
         self.page = self.user.page
         self.close_dialog()
         self.page.run("window.notices = []")
+        self.page.run(
+            "Object.keys(localStorage).forEach((key) => key.includes('draft') && localStorage.removeItem(key))"
+        )
         self.tag = f"T{next(numbers)}"
         self.pot, self.mug, self.barcode = f"{self.tag}-POT", f"{self.tag}-MUG", f"4006381333{self.tag[1:]}"
         # The name comes first: the open page may look it up, and cache it, as soon as there is stock.
@@ -159,6 +164,7 @@ class Desktop(Case):
         user.press("Expect delivery")
         user.fill(id=po)
         user.scan(self.barcode, self.mug)
+        user.quantity(f"Quantity of {self.mug}", 1)
         user.type(f"[aria-label='Quantity of {self.pot}']", 10)
         user.type(f"[aria-label='Quantity of {self.mug}']", 6)
         self.preview(f"{self.pot} Red teapot Incoming in Hamburg 0 10 (+10)")
@@ -174,6 +180,7 @@ class Desktop(Case):
         self.assertEqual(level(self.pot, "onHand", "damaged", "incoming") + level(self.mug), [27, 2, 3, 56])
 
         user.sees("partly received")
+        user.sees("2", "main td[data-head='Of which damaged']:not(:empty)")
         user.press("Cancel the rest")
         user.fill(reason="SHORT_SHIPPED")
         self.preview("Incoming in Hamburg 3 0")
@@ -205,7 +212,7 @@ class Desktop(Case):
         user.choose("Ship")
         user.select("from", "Munich")
         user.select("to", "Hamburg")
-        user.scan(self.barcode, self.barcode)
+        user.scan(self.barcode, self.barcode, self.barcode)
         self.preview("On hand in Munich 4 1", "Incoming in Hamburg 0 3")
         self.apply("Ship 3 units", "in transit to Hamburg")
         self.assertEqual(level(self.pot, "onHand", "incoming") + level(self.pot, warehouse=MUNICH), [16, 3, 1])
@@ -288,6 +295,7 @@ class Desktop(Case):
         self.preview("Red teapot 3")
         self.apply("Submit 2 SKUs", "Submitted 2 SKUs")
 
+        user.activate("[aria-label='Dismiss 0000']")
         user.choose("Differences", "main")
         self.page.wait(f"{self.column(3)} === '\u221217'")
         user.press("Review and post")
@@ -384,7 +392,7 @@ class Desktop(Case):
         sell_weekly(self.tag, (self.pot, 4), (self.mug, 9))
         command("SetStock", sku=f"{self.tag}-NEW", onHand=900)
         command("DeductNow", orderId=self.tag, lines=lines((f"{self.tag}-NEW", 800)))
-        user.visit(f"#/reports/reorder?sku={self.tag}-&buffer=threshold", "Red teapot")
+        user.visit(f"#/reports/reorder?sku={self.tag}-", "Red teapot")
         user.sees("Too little history for 1 stock level")
         user.press("Apply suggestions")
         self.preview("Low-stock threshold in Hamburg 0")
@@ -534,7 +542,7 @@ class Guards(Case):
         user.scan(self.barcode)
         user.type(f"[aria-label='Quantity of {self.pot}']", 19)
         draft = f"localStorage[Object.keys(localStorage).find((key) => key.endsWith(' {self.tag}'))]"
-        scanned_ms = self.page.run(f"JSON.parse({draft})[0].at")
+        scanned_ms = self.page.run(f"JSON.parse({draft}).entries[0].at")
         harness.wait_until(lambda: ledger_time() * 1000 > scanned_ms + 10, "the time of the scan has passed")
         command("DeductNow", orderId=self.tag, lines=lines((self.pot, 5)))
         self.page.reload()
@@ -550,8 +558,7 @@ class Guards(Case):
     def test_a_scan_outside_of_the_scan_field_is_not_misread(self) -> None:
         command("OpenCount", countId=self.tag, lines=[{"sku": self.pot}])
         self.user.visit(f"#/count/{self.tag}", "Enter quantities")
-        for key in (*self.barcode, "Enter"):  # digits are shortcuts on other pages
-            self.page.press(key)
+        self.user.keys(self.barcode, suffix=("Enter",))  # a slow scanner; digits are shortcuts on other pages
         self.user.type(f"[aria-label='Quantity of {self.pot}']", self.barcode)
         self.user.press("Submit 1 SKU")
         self.refused("looks like a barcode")
@@ -576,9 +583,11 @@ class Guards(Case):
         self.user.visit(f"#/count/{self.tag}", "Enter quantities")
         self.user.scan(self.barcode, self.barcode)
         self.user.press("Submit 1 SKU")
+        self.refused("Choose whether to add or to replace")
+        self.user.choose("Replace")
         self.preview("Red teapot 12 2", "replaces the earlier quantity")
         self.user.press("Back", "dialog")
-        self.user.tick("dialog [name=add]")
+        self.user.choose("Add")
         self.preview("Red teapot 12 14")
         self.apply("Submit 1 SKU", "Submitted")
         self.assertEqual(call("ListCountLines", countId=self.tag)["lines"][0]["counted"], 14)
@@ -673,7 +682,7 @@ class Guards(Case):
 
     def test_a_selected_suggestion_is_the_one_in_the_table(self) -> None:
         sell_weekly(self.tag, (self.pot, 9))
-        self.user.visit(f"#/reports/reorder?sku={self.pot}&buffer=threshold", "Red teapot")
+        self.user.visit(f"#/reports/reorder?sku={self.pot}", "Red teapot")
         cell = "document.querySelector('main td[data-head=\"Suggested threshold\"]').textContent"
         before = self.page.settled(cell)
         self.user.type("main [name=lead]", 70)
@@ -858,13 +867,15 @@ class Failures(Case):
         user.visit(f"#/count/{self.tag}", "Enter quantities")
         user.scan(self.barcode, self.barcode)
         user.press("Submit 1 SKU")
-        user.tick("dialog [name=add]")
+        self.refused("Choose whether to add or to replace")
+        user.choose("Add")
         self.preview("12 14")
         self.intercept("SubmitCount", f"request.resent ? {self.REFUSAL} : send()")
         user.press("Submit 1 SKU", "dialog")
         user.sees("could not be confirmed", "dialog .told")
         user.sees("Close Retry", "dialog .preview")
         user.press("Close", "dialog .preview")
+        user.sees("could not be confirmed: read-only", "#notices")
         self.intercept("SubmitCount", "send()")
         user.press("Retry", "#notices")
         user.sees("Submitted 1 SKU", "#notices")

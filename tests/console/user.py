@@ -4,6 +4,7 @@ import functools
 import json
 import pathlib
 import sys
+import time
 from typing import Any
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "interop"))
@@ -14,6 +15,9 @@ import tools
 
 AXE = "axe-core@4.10.3"
 MAX_TAB_STOPS = 300
+SCANNER_GAP_SECONDS = 0.008
+TYPING_GAP_SECONDS = 0.12
+SUFFIXES = {"Enter": {"text": "\r", "windowsVirtualKeyCode": 13}, "Tab": {"windowsVirtualKeyCode": 9}}
 CHECK = """(async () => {
   const scope = document.querySelector('dialog[open]') ?? document.documentElement;
   const {violations} = await axe.run(scope, {resultTypes: ['violations'], preload: false});
@@ -39,6 +43,9 @@ class User:
         self.page = page
         self.has_pointer = has_pointer
         self.sent: list[dict[str, Any]] = []
+        self._devtools = page.tab.context.new_cdp_session(page.tab)
+        # Simulated keys carry their own times, far from those of real keys, so the machine's speed does not matter.
+        self._key_time = time.time() + 86400
 
     def lose_first_replies(self) -> None:
         """From now on the node executes each command, but its reply arrives only when the console retries."""
@@ -119,12 +126,32 @@ class User:
         for name, value in fields.items():
             self.type(f"dialog [name={name}]", value)
 
-    def scan(self, *codes: str) -> None:
-        """Types each code and Enter without a pause, as a barcode scanner does."""
-        self._focus("[name=scan]")
+    def keys(self, text: str, gap: float = TYPING_GAP_SECONDS, suffix: tuple[str, ...] = ()) -> None:
+        """Presses keys wherever the focus is, with this many seconds between them."""
+        self._key_time += 1
+        pressed = [{"key": key, "text": key} for key in text] + [{"key": key, **SUFFIXES[key]} for key in suffix]
+        self.page.run("window.scannerIsTyping = true")
+        for i, key in enumerate(pressed, 1):
+            if i == len(pressed):
+                self.page.run("window.scannerIsTyping = false")
+            self._key_time += gap
+            for kind in ("keyDown", "keyUp"):
+                self._devtools.send("Input.dispatchKeyEvent", {"type": kind, "timestamp": self._key_time, **key})
+
+    def scan(self, *codes: str, suffix: tuple[str, ...] = ("Enter",)) -> None:
+        """Scans each code, wherever the focus is."""
         for code in codes:
-            self.page.write(code)
-            self.page.press("Enter")
+            self.keys(code, SCANNER_GAP_SECONDS, suffix)
+
+    def enter(self, text: str) -> None:
+        """Types into the scan field, and presses Enter."""
+        self.type("[name=scan]", text)
+        self.page.press("Enter")
+
+    def quantity(self, label: str, expected: object) -> None:
+        """Waits until the field with this label has this value."""
+        field = browser.find(f"input[aria-label={json.dumps(label)}]")
+        self.page.wait(f"{field}.value === {json.dumps(str(expected))}")
 
     def select(self, name: str, text: str, within: str = "dialog") -> None:
         """Chooses an option with the arrow keys: a headless browser has no popup to click in."""

@@ -1,0 +1,148 @@
+// The scans and quantities of a task that are not in the ledger yet. They are stored in the browser, so they survive a
+// reload and a closed tab, and all tabs share them.
+//
+// A scan is in exactly one of three places, and each move between them is a single write:
+//   scans    it has not been matched to a SKU yet
+//   entries  it is part of a line's quantity
+//   sent     it belongs to a command without a verdict. The command is stored too, so a retry has the same request id.
+import { newId } from "../calls.js";
+import { Slip } from "../forms/fields.js";
+import { userName } from "../session.js";
+
+/** @typedef {import('../calls.js').Command} Command */
+
+/**
+ * @typedef {object} Scan
+ * @property {string} id
+ * @property {string} code
+ * @property {number} at in ledger time
+ * @property {string} [sku] the user's choice for an unclear code
+ * @property {string} [problem] why it is not counted; it then waits for the user
+ * @property {{sku: string, label: string}[]} [choices] SKUs that the user may have meant
+ */
+
+/**
+ * @typedef {object} Entry
+ * @property {string} id changes whenever the quantity does, except by a further scan
+ * @property {string} key names the quantity field
+ * @property {string} sku
+ * @property {string} quantity the text of the field
+ * @property {number} at the time of the last scan or edit
+ * @property {boolean} [isScanned]
+ */
+
+/**
+ * @typedef {object} Content
+ * @property {string} title
+ * @property {string} address of the page on which the task continues
+ * @property {Scan[]} scans oldest first
+ * @property {Entry[]} entries the most recently scanned one is last
+ * @property {{command: Command, entries: Entry[]}[]} sent
+ * @property {Record<string, string>} fields the other fields of the task's form
+ */
+
+const changes = new EventTarget();
+const announce = () => changes.dispatchEvent(new Event("change"));
+addEventListener("storage", announce);
+
+/** Users who share a browser do not share their scans. */
+const keyPrefix = () => `holdfast.draft ${JSON.stringify(userName())} `;
+
+/** Reports changes to any draft, by any tab. @param {() => void} listener @param {AbortSignal} [signal] */
+export function whenDraftsChange(listener, signal) {
+  changes.addEventListener("change", listener, { signal });
+}
+
+/** A field with invalid text counts as 0. @param {Entry} entry */
+export const unitsIn = (entry) => Number(entry.quantity.replace(/\s/g, "")) || 0;
+
+export class Draft {
+  /** @param {string} name identifies the task @param {string} [title] @param {string} [address] */
+  constructor(name, title = "", address = "") {
+    this.name = name;
+    this.title = title;
+    this.address = address;
+  }
+
+  /** @returns {Content} */
+  read() {
+    const stored = localStorage.getItem(keyPrefix() + this.name);
+    const { title, address } = this;
+    return stored ? JSON.parse(stored) : { title, address, scans: [], entries: [], sent: [], fields: {} };
+  }
+
+  /** Whether there is anything that has not been sent. */
+  get hasUnsent() {
+    const { scans, entries } = this.read();
+    return scans.length + entries.length > 0;
+  }
+
+  /** Nothing is stored if `edit` throws. @param {(content: Content) => void} edit */
+  update(edit) {
+    const content = this.read();
+    edit(content);
+    if (content.scans.length + content.entries.length + content.sent.length === 0) {
+      localStorage.removeItem(keyPrefix() + this.name);
+    } else {
+      this.#store(content);
+    }
+    announce();
+  }
+
+  /** @param {Content} content */
+  #store(content) {
+    try {
+      localStorage.setItem(keyPrefix() + this.name, JSON.stringify(content));
+    } catch {
+      throw new Slip("The browser has no space left to store the list. Send or discard other lists first.");
+    }
+  }
+
+  discard() {
+    this.update((content) => Object.assign(content, { scans: [], entries: [] }));
+  }
+
+  /** Moves the previewed entries to their command. Units that were scanned since stay. @param {Command} command @param {Entry[]} entries */
+  beginSending(command, entries) {
+    this.update((content) => {
+      const current = new Map(content.entries.map((entry) => [entry.id, entry]));
+      for (const entry of entries) {
+        const now = current.get(entry.id);
+        if (now === undefined) {
+          throw new Slip("Nothing was changed, because the list was edited or sent in another tab. Review it again.");
+        }
+        const rest = unitsIn(now) - unitsIn(entry);
+        if (rest > 0) {
+          Object.assign(now, { id: newId(), quantity: String(rest) });
+        } else {
+          current.delete(entry.id);
+        }
+      }
+      content.entries = [...current.values()];
+      content.sent.push({ command: { ...command, sent: true, inDoubt: true }, entries });
+    });
+  }
+
+  /** The entries of a command that was not applied return to the list. @param {Command} command @param {boolean} isApplied */
+  endSending(command, isApplied) {
+    this.update((content) => {
+      const ended = content.sent.find((each) => each.command.id === command.id);
+      content.sent = content.sent.filter((each) => each !== ended);
+      for (const entry of ended && !isApplied ? ended.entries : []) {
+        const later = content.entries.find(({ key }) => key === entry.key);
+        if (later) {
+          Object.assign(later, { id: entry.id, quantity: String(unitsIn(entry) + unitsIn(later)) });
+        } else {
+          content.entries.push(entry);
+        }
+      }
+    });
+  }
+}
+
+/** The drafts of this user. */
+export function drafts() {
+  const prefix = keyPrefix();
+  const keys = Object.keys(localStorage).filter((key) => key.startsWith(prefix));
+  return keys.sort().map((key) => new Draft(key.slice(prefix.length)));
+}

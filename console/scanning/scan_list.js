@@ -1,0 +1,372 @@
+// What all lists that take scans share: the scan field, the scans that wait for the node or for the user, and the
+// quantity fields. The draft holds all state; a subclass shows its entries as rows.
+import { CallError, newId } from "../calls.js";
+import { el, fill } from "../dom.js";
+import { parseQuantity, Slip } from "../forms/fields.js";
+import { loadItems } from "../items.js";
+import { ledgerNow } from "../live.js";
+import { counted, nameText } from "../words.js";
+import { matchesOf, skuOf, UnclearCode } from "./codes.js";
+import { whenDraftsChange } from "./draft.js";
+import { isUndecided, takeScans, unlessScanned } from "./scanner.js";
+
+/** @typedef {import('./draft.js').Content} Content */
+/** @typedef {import('./draft.js').Draft} Draft */
+/** @typedef {import('./draft.js').Entry} Entry */
+/** @typedef {import('./draft.js').Scan} Scan */
+
+/**
+ * @typedef {object} Options
+ * @property {boolean} [acceptsNew] an unknown code is offered as a new SKU
+ * @property {boolean} [outlivesTask] the list is on a page, so unrecognized scans can stay in it after a submission
+ * @property {(sku: string) => Promise<void>} [check] throws a Slip to reject a SKU
+ * @property {() => void} [onChange]
+ */
+
+const RETRY_MS = 1000;
+const SUGGEST_AFTER_MS = 200;
+const VIBRATION_MS = 200;
+/** That of EAN-8. */
+const MIN_BARCODE_LENGTH = 8;
+let lists = 0;
+
+/** @param {string} text @param {string} label */
+export function enteredQuantity(text, label) {
+  if (text.trim().length >= MIN_BARCODE_LENGTH) {
+    throw new Slip(`${label}: “${text}” looks like a barcode that was scanned into the wrong field.`);
+  }
+  return parseQuantity(text, label);
+}
+
+export class ScanList {
+  /** The entries that review() has last returned. @type {Entry[]} */
+  reviewed = [];
+  /** Codes that were accepted before need no node. @type {Map<string, string>} */
+  #skus = new Map();
+  #matching = Promise.resolve();
+  #retryTimer = 0;
+  /** Why the waiting scans could not be looked up. */
+  #outage = "";
+  #shownProblems = "";
+
+  /** A subclass must call start() last. @param {Draft} draft @param {Options} options */
+  constructor(draft, options) {
+    this.draft = draft;
+    this.options = options;
+    this.suggestions = el("datalist", { id: `suggestions-${++lists}` });
+    this.scanner = el("input", {
+      name: "scan",
+      list: this.suggestions.id,
+      placeholder: "Scan, or type and press Enter",
+      autocomplete: "off",
+      autocapitalize: "off",
+      spellcheck: "false",
+      enterkeyhint: "enter",
+      maxlength: 255,
+      onkeydown: (event) => event.key === "Enter" && (event.preventDefault(), this.#takeTyped()),
+      oninput: () => this.#suggestSoon(),
+    });
+    this.status = el("p", { class: "scanned", role: "status" });
+    this.waiting = el("p", { class: "caution waiting", role: "status" });
+    this.problems = el("ul", { class: "problems plain", "aria-live": "assertive" });
+    this.node = el(
+      "div",
+      { class: "stack", "data-draft": draft.name },
+      el(
+        "div",
+        { class: "scanner" },
+        el("label", { class: "field" }, el("span", {}, "SKU, name or barcode"), this.scanner, this.suggestions),
+        el("button", { type: "button", onclick: () => (this.#takeTyped(), this.scanner.focus()) }, "Add"),
+      ),
+      this.waiting,
+      this.problems,
+      this.status,
+    );
+    takeScans(this.node, (code, at) => (this.scan(code, at), true));
+  }
+
+  /** Shows the draft, and resumes its scans. @param {HTMLElement} rows @param {string[]} skus of rows that are not in the draft */
+  start(rows, skus) {
+    this.node.append(rows);
+    const removed = new AbortController();
+    let wasShown = false;
+    const onChange = () => {
+      wasShown ||= this.node.isConnected;
+      if (wasShown && !this.node.isConnected) {
+        removed.abort();
+      } else {
+        this.#show();
+      }
+    };
+    whenDraftsChange(onChange, removed.signal);
+    this.#matching = loadItems([...skus, ...this.draft.read().entries.map(({ sku }) => sku)]).then(onChange);
+    void this.#matchSoon();
+  }
+
+  /* ---- for subclasses ---- */
+
+  /** The key of the entry that a scan of this SKU adds to. May throw a Slip. @param {string} sku */
+  keyFor(sku) {
+    return sku;
+  }
+
+  /** Brings the rows up to date with the draft. */
+  showEntries() {}
+
+  /** The confirmation of a scan. @param {Entry} entry */
+  scannedText(entry) {
+    return `${nameText(entry.sku)}: ${entry.quantity}`;
+  }
+
+  /** Stores a typed quantity. @param {string} key @param {string} sku @param {string} quantity */
+  setQuantity(key, sku, quantity) {
+    this.draft.update(({ entries }) => {
+      const edited = { id: newId(), key, sku, quantity, at: ledgerNow() };
+      const entry = entries.find((each) => each.key === key);
+      if (entry) {
+        Object.assign(entry, edited);
+      } else {
+        entries.push(edited);
+      }
+    });
+    fill(this.status);
+  }
+
+  /** @param {string} key @param {string} sku @param {import('../dom.js').Attributes} attributes */
+  quantityInput(key, sku, attributes) {
+    const store = () => this.setQuantity(key, sku, input.value);
+    const input = el("input", {
+      class: "number",
+      inputmode: "numeric",
+      autocomplete: "off",
+      onfocus: () => input.select(),
+      oninput: () => unlessScanned(store),
+      ...attributes,
+    });
+    return input;
+  }
+
+  /** Leaves a field alone while keys arrive in it. @param {HTMLInputElement} input @param {string} text */
+  showQuantity(input, text) {
+    const hasFocus = document.activeElement === input;
+    if (input.value !== text && !(hasFocus && isUndecided())) {
+      input.value = text;
+      if (hasFocus) {
+        input.select();
+      }
+    }
+  }
+
+  /* ---- for tasks ---- */
+
+  /** Stores the scan before anything else can fail. @param {string} code @param {number} at */
+  scan(code, at) {
+    try {
+      this.draft.update(({ scans }) => scans.push({ id: newId(), code, at }));
+    } catch (error) {
+      fill(this.waiting, `“${code}” was not counted. ${/** @type {Error} */ (error).message}`);
+      navigator.vibrate?.(VIBRATION_MS);
+      return;
+    }
+    void this.#matchSoon();
+  }
+
+  /** Looks up the waiting scans. Text that is still in the scan field counts as one. */
+  async flush() {
+    this.#takeTyped();
+    await this.#matchSoon();
+  }
+
+  /** The entries for a preview. Throws a Slip if that would leave out a scan. */
+  async review() {
+    do {
+      await this.flush();
+    } while (this.#outage === "" && this.#nextScan());
+    const { scans, entries, sent } = this.draft.read();
+    if (sent.length > 0) {
+      throw new Slip(
+        "The previous part of this list is not confirmed yet. Wait for it, or retry it in its notification.",
+      );
+    }
+    if (this.#nextScan()) {
+      throw new Slip(`Some scans could not be looked up: ${this.#outage}. They are kept. Try again in a moment.`);
+    }
+    if (scans.length > 0 && !this.options.outlivesTask) {
+      throw new Slip(
+        `${counted(scans.length, "scan is", "scans are")} not counted. Resolve or dismiss each of them first.`,
+      );
+    }
+    this.reviewed = entries;
+    return entries;
+  }
+
+  /** Whether scans have arrived since review(). */
+  get isAheadOfReview() {
+    return (
+      this.#nextScan() !== undefined || JSON.stringify(this.draft.read().entries) !== JSON.stringify(this.reviewed)
+    );
+  }
+
+  /* ---- from scans to entries ---- */
+
+  /** Enter in an empty field does nothing. */
+  #takeTyped() {
+    const code = this.scanner.value;
+    this.scanner.value = "";
+    fill(this.suggestions);
+    if (code.trim() !== "") {
+      this.scan(code, ledgerNow());
+    }
+  }
+
+  #nextScan() {
+    return this.draft.read().scans.find((scan) => scan.problem === undefined);
+  }
+
+  /** A scanner is faster than the node, so lookups take turns. */
+  #matchSoon() {
+    this.#matching = this.#matching.then(() => this.#matchAll()).catch(reportError);
+    return this.#matching;
+  }
+
+  async #matchAll() {
+    clearTimeout(this.#retryTimer);
+    for (let scan = this.#nextScan(); scan; scan = this.#nextScan()) {
+      try {
+        await this.#match(scan);
+      } catch (error) {
+        if (!(error instanceof CallError)) {
+          throw error;
+        }
+        this.#outage = error.message;
+        this.#retryTimer = setTimeout(() => this.node.isConnected && this.#matchSoon(), RETRY_MS);
+        this.#show();
+        return;
+      }
+    }
+    if (this.#outage !== "") {
+      this.#outage = "";
+      this.#show();
+    }
+  }
+
+  /** Throws a CallError if the scan has to wait for the node. @param {Scan} scan */
+  async #match(scan) {
+    try {
+      const known = this.#skus.get(scan.sku ?? scan.code);
+      const sku = known ?? scan.sku ?? (await skuOf(scan.code, this.options.acceptsNew ?? false));
+      if (known === undefined) {
+        await Promise.all([this.options.check?.(sku), loadItems([sku])]);
+        this.#skus.set(scan.sku ?? scan.code, sku);
+      }
+      this.#count(scan, sku);
+    } catch (error) {
+      const mayPass = error instanceof CallError && (error.isPassing || error.code === "unauthenticated");
+      if (mayPass || !(error instanceof Slip || error instanceof CallError)) {
+        throw error;
+      }
+      const problem = error instanceof Slip ? error.message : `“${scan.code}” was not counted: ${error.message}.`;
+      this.#editScans([scan], { problem, choices: error instanceof UnclearCode ? error.choices : [] });
+      navigator.vibrate?.(VIBRATION_MS);
+    }
+  }
+
+  /** @param {Scan} scan @param {string} sku */
+  #count(scan, sku) {
+    this.draft.update((content) => {
+      if (!content.scans.some(({ id }) => id === scan.id)) {
+        return; // another tab has counted it, or it was discarded
+      }
+      const key = this.keyFor(sku);
+      const before = content.entries.find((each) => each.key === key);
+      const units = parseQuantity(before?.quantity.trim() || "0", `Quantity of ${nameText(sku)}`) + 1;
+      const at = Math.max(scan.at, before?.at ?? 0);
+      const entry = { id: before?.id ?? newId(), key, sku, quantity: String(units), at, isScanned: true };
+      content.entries = [...content.entries.filter((each) => each !== before), entry];
+      content.scans = content.scans.filter(({ id }) => id !== scan.id);
+      fill(this.status, this.scannedText(entry));
+    });
+  }
+
+  /** @param {Scan[]} scans @param {Partial<Scan>} values */
+  #editScans(scans, values) {
+    const ids = new Set(scans.map(({ id }) => id));
+    this.draft.update((content) => content.scans.forEach((scan) => ids.has(scan.id) && Object.assign(scan, values)));
+  }
+
+  /* ---- showing ---- */
+
+  #show() {
+    const { scans, entries, sent } = this.draft.read();
+    if (entries.length === 0) {
+      fill(this.status);
+    }
+    const waiting = scans.filter((scan) => scan.problem === undefined).length;
+    fill(
+      this.waiting,
+      waiting > 0 &&
+        this.#outage !== "" &&
+        `${counted(waiting, "scan is", "scans are")} stored in this browser, and will be counted when the node responds. You can keep scanning. `,
+      sent.length > 0 && "Waiting for the ledger to confirm the lines that were sent.",
+    );
+    this.#showProblems(scans.filter((scan) => scan.problem !== undefined));
+    this.showEntries();
+    this.options.onChange?.();
+  }
+
+  /** One message for each code. It stays, because the user may be looking at the shelf. @param {Scan[]} scans */
+  #showProblems(scans) {
+    if (this.#shownProblems !== JSON.stringify(scans)) {
+      this.#shownProblems = JSON.stringify(scans);
+      const codes = [...new Set(scans.map(({ code }) => code))];
+      fill(
+        this.problems,
+        codes.map((code) => this.#problem(scans.filter((scan) => scan.code === code))),
+      );
+    }
+  }
+
+  /** @param {Scan[]} scans of one code */
+  #problem(scans) {
+    const { code, problem, choices = [] } = scans[0];
+    /** @param {string} label @param {string} [sku] default: the code is looked up again */
+    const retry = (label, sku) => {
+      const onclick = () => {
+        this.#editScans(scans, { sku, problem: undefined, choices: undefined });
+        this.scanner.focus();
+        void this.#matchSoon();
+      };
+      return el("button", { type: "button", onclick }, label);
+    };
+    const buttons = choices.map(({ sku, label }) => retry(label, sku));
+    const dismiss = () => {
+      this.draft.update((content) => (content.scans = content.scans.filter((scan) => scan.code !== code)));
+      this.scanner.focus();
+    };
+    return el(
+      "li",
+      {},
+      el(
+        "div",
+        { class: "answers" },
+        el("span", {}, scans.length > 1 && `${scans.length} scans: `, problem),
+        buttons.length > 0 ? buttons : retry("Try again"),
+      ),
+      el("button", { type: "button", class: "quiet", "aria-label": `Dismiss ${code}`, onclick: dismiss }, "✕"),
+    );
+  }
+
+  #suggestSoon() {
+    const text = this.scanner.value;
+    setTimeout(async () => {
+      if (text.trim() !== "" && text === this.scanner.value) {
+        const [matches] = await Promise.allSettled([matchesOf(text)]); // the lookup after Enter reports a failure
+        const choices = matches.status === "fulfilled" && text === this.scanner.value ? matches.value : [];
+        fill(
+          this.suggestions,
+          choices.map(({ sku, label }) => el("option", { value: sku }, label)),
+        );
+      }
+    }, SUGGEST_AFTER_MS);
+  }
+}

@@ -1,0 +1,63 @@
+// The warehouses and SKUs that the user's roles cover. Pages use this to ask only for what the user may see, and to
+// offer only what the user may do. The node enforces the roles regardless.
+import { identify } from "./calls.js";
+import { userName } from "./session.js";
+
+/** @typedef {import('./messages.d.ts').Grant} Grant */
+
+const MAX_AGE_MS = 60000;
+
+/** Empty without access control. @type {Grant[]} */
+let grants = [];
+let loadedAt = -Infinity;
+
+/** Reads the user's roles, unless they were read recently. @param {AbortSignal} [signal] */
+export async function loadScope(signal) {
+  if (userName() !== "" && performance.now() - loadedAt > MAX_AGE_MS) {
+    const identity = await identify(signal);
+    grants = identity.grants.filter(({ role }) => role !== "BACKUP");
+    loadedAt = performance.now();
+  }
+}
+
+/** @param {Grant[]} some @param {string} sku empty: all SKUs @param {number} warehouse 0: all warehouses */
+const covers = (some, sku, warehouse) =>
+  grants.length === 0 ||
+  some.some((grant) => sku.startsWith(grant.skuPrefix) && [0, warehouse].includes(grant.warehouse));
+
+const stockGrants = () => grants.filter(({ role }) => role === "STOCK" || role === "ADMIN");
+
+/** @param {string} sku or a prefix @param {number} warehouse 0: all warehouses */
+export const mayRead = (sku, warehouse) => covers(grants, sku, warehouse);
+
+/** @param {string} sku or a prefix @param {number} warehouse 0: all warehouses */
+export const mayStock = (sku, warehouse) => covers(stockGrants(), sku, warehouse);
+
+/** An item is shared by all warehouses. */
+export const mayEditSomeItems = () => grants.length === 0 || stockGrants().some(({ warehouse }) => warehouse === 0);
+
+/** The warehouses to which the user is limited, or none if there is no such limit. */
+export function ownWarehouses() {
+  const numbers = [...new Set(grants.map(({ warehouse }) => warehouse))].sort((a, b) => a - b);
+  return numbers.includes(0) ? [] : numbers;
+}
+
+/** The warehouses in which a scoped user may see this SKU. @param {string} sku */
+export function ownWarehousesOf(sku) {
+  const numbers = new Set(grants.map(({ warehouse }) => warehouse));
+  return [...numbers].filter((warehouse) => warehouse !== 0 && mayRead(sku, warehouse)).sort((a, b) => a - b);
+}
+
+/** Reports are never filtered, so one without a warehouse or SKU prefix gets the user's own. @param {{warehouse?: number, skuPrefix?: string}} request */
+export function withinScope(request) {
+  const warehouse = request.warehouse || (ownWarehouses()[0] ?? 0);
+  const skuPrefix = request.skuPrefix ?? "";
+  const narrower = grants.find(
+    (grant) => [0, warehouse].includes(grant.warehouse) && grant.skuPrefix.startsWith(skuPrefix),
+  );
+  return {
+    ...request,
+    warehouse,
+    skuPrefix: mayRead(skuPrefix, warehouse) ? skuPrefix : (narrower?.skuPrefix ?? skuPrefix),
+  };
+}
