@@ -61,6 +61,7 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     char incarnation[CLUSTER_ID_TEXT_BYTES];
     char clock_warning[CLOCK_WARNING_BYTES];
     Google__Protobuf__Timestamp ledger_time;
+    Google__Protobuf__Timestamp current_time;
     Holdfast__V1__StatusResponse response = HOLDFAST__V1__STATUS_RESPONSE__INIT;
     response.cluster_id = cluster_id_text(cluster_id, peers->core->cluster_id);
     response.predecessor_cluster_id = (char *)(uintptr_t)service->guard->predecessor;
@@ -84,6 +85,7 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     response.last_index = status.last_index;
     response.digest = digest_text(digest, peers->core->applier.facts.digest);
     response.ledger_time = proto_time_to(&ledger_time, peers->core->applier.facts.time_ms);
+    response.current_time = proto_time_to(&current_time, core_ledger_time_ms(peers->core));
     struct digests_status digests;
     digests_status_get(peers->core->digests, &digests);
     response.digest_compared_index = digests.compared_index;
