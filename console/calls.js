@@ -138,9 +138,14 @@ export async function unlessDenied(reply) {
   }
 }
 
-/** @param {AbortSignal} [signal] @returns {Promise<import('./messages.d.ts').Status>} */
-export function status(signal) {
-  return call('Cluster/Status', {}, 3000, signal);
+/**
+ * Its `ledgerTime` is the current one. The reply's is that of the last entry, which on a quiet day would date scans hours back.
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<import('./messages.d.ts').Status>}
+ */
+export async function status(signal) {
+  const reply = await call('Cluster/Status', {}, 3000, signal);
+  return { ...reply, ledgerTime: reply.currentTime };
 }
 
 /** @param {AbortSignal} [signal] @returns {Promise<import('./messages.d.ts').IdentifyResponse>} */

@@ -15,9 +15,11 @@ export function ledgerNow() {
 
 /** The feed's first report can take two seconds. */
 export async function loadStatus() {
+  const asked = Date.now();
   const status = await readStatus();
   if (health.status === null && status.ledgerTime) {
-    health.ahead = Date.parse(status.ledgerTime) - Date.now();
+    const ledgerTime = Date.parse(status.ledgerTime);
+    health.ahead = Math.min(Math.max(0, ledgerTime - Date.now()), ledgerTime - asked); // as the feed estimates it
   }
   health.status ??= status;
 }

@@ -3,10 +3,10 @@
 // Pages read when they are opened, when something that they show has changed, and when changes may have been missed. While the node does not
 // answer they keep what they have, and go on by themselves.
 import { href, parse } from './address.js';
-import { CallError, unanswered } from './calls.js';
+import { CallError } from './calls.js';
 import { byId, el, fill } from './dom.js';
 import { ask } from './filter.js';
-import { offerAgain, whenChanged } from './forms/task_dialog.js';
+import { offerUnconfirmed, whenChanged } from './forms/outcomes.js';
 import { showHealth } from './health.js';
 import { expireItems } from './items.js';
 import { listenToKeys, showKeys } from './keys.js';
@@ -31,7 +31,6 @@ import { transferPage, transfersPage } from './pages/transfers.js';
 import { warehousesPage } from './pages/warehouses.js';
 import { Refresher } from './refresher.js';
 import { expireReports } from './reports/reader.js';
-import { drafts } from './scanning/draft.js';
 import { deliver, listenToScanner, unlessScanned } from './scanning/scanner.js';
 import { reminders, showReminders } from './scanning/unsent.js';
 import { loadScope } from './scope.js';
@@ -203,7 +202,9 @@ async function onSearched(event) {
   }
   if (target) {
     location.hash = target;
-    search.select();
+    if (event) {
+      search.select(); // not after a scan: it would bring up a phone's keyboard
+    }
   } else if (here.query.get('q') !== text) {
     onSearch();
   } else if (document.activeElement === search) {
@@ -251,9 +252,7 @@ listenToMenu();
 whenChanged(onChanged);
 follow(onNews);
 setInterval(() => countDown(ledgerNow()), 1000);
-// A command with scans is also stored in its draft, which outlives the tab.
-const unconfirmed = [...drafts().flatMap((draft) => draft.read().sent.map(({ command }) => command)), ...unanswered()];
-new Map(unconfirmed.map((command) => [command.id ?? command.request.requestId, command])).forEach((command) => offerAgain(command));
+offerUnconfirmed();
 // Pages need the warehouses' names, the user's scope and the ledger version. If they cannot be read, the first refresh reports the failure.
 void Promise.allSettled([loadWarehouses(), loadScope(), loadStatus()]).then(() => {
   addEventListener('hashchange', open);

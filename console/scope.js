@@ -36,11 +36,17 @@ export const mayStock = (sku, warehouse) => covers(stockGrants(), sku, warehouse
 /** An item is shared by all warehouses. */
 export const mayEditSomeItems = () => grants.length === 0 || stockGrants().some(({ warehouse }) => warehouse === 0);
 
-/** The warehouses to which the user is limited, or none if there is no such limit. */
-export function ownWarehouses() {
-  const numbers = [...new Set(grants.map(({ warehouse }) => warehouse))].sort((a, b) => a - b);
+/** @param {Grant[]} some */
+function warehousesOf(some) {
+  const numbers = [...new Set(some.map(({ warehouse }) => warehouse))].sort((a, b) => a - b);
   return numbers.includes(0) ? [] : numbers;
 }
+
+/** The warehouses that the user may see, or none if there is no such limit. */
+export const ownWarehouses = () => warehousesOf(grants);
+
+/** The warehouses whose stock the user may change, or none if there is no such limit. */
+export const managedWarehouses = () => warehousesOf(stockGrants().length > 0 ? stockGrants() : grants);
 
 /** The warehouses in which a scoped user may see this SKU. @param {string} sku */
 export function ownWarehousesOf(sku) {

@@ -5,19 +5,29 @@
 // the form. A command that gets no reply is offered again in a notification, even after a reload.
 //
 // While a dialog is open, it gets all scans. The entries of its list go with the command, and return if that is refused.
-import { href } from "../address.js";
 import { CallError, forget, newCommand, send } from "../calls.js";
 import { el, fill } from "../dom.js";
 import { ledgerNow } from "../live.js";
-import { tell, warn } from "../notices.js";
-import { Draft } from "../scanning/draft.js";
-import { offerToPage, takeScans, unlessScanned } from "../scanning/scanner.js";
+import { warn } from "../notices.js";
+import { offerToPage, takeScans } from "../scanning/scanner.js";
+import { resumeForm, storeForm } from "../scanning/stored_form.js";
 import { showReminders, unsentText } from "../scanning/unsent.js";
 import { userName } from "../session.js";
-import { noteOf, warningsOf } from "../warnings.js";
-import { counted, nameText, word } from "../words.js";
+import { counted, nameText } from "../words.js";
 import { checkField, field, fieldRow, Question, Slip, textOf, wordField } from "./fields.js";
 import { canForce, forceFields, Shortage } from "./force.js";
+import {
+  endSending,
+  failureText,
+  finish,
+  isAccepted,
+  needsRetry,
+  offerAgain,
+  onChanged,
+  outcomeFor,
+  refusalText,
+  tellPending,
+} from "./outcomes.js";
 import { doubtsAbout } from "./review.js";
 
 /** @typedef {import('../calls.js').Command} Command */
@@ -59,21 +69,9 @@ import { doubtsAbout } from "./review.js";
 
 const ACTOR_KEY = "holdfast.actor";
 const MAX_CHANGES_SHOWN = 200;
-const MAX_FAILED_LINES_SHOWN = 5;
 /** A node accepts 4 MiB, and 10,000 commands in a batch. */
 const MAX_REQUEST_BYTES = 4000000;
 const MAX_STEPS = 10000;
-const RESEND_SCANS_MS = 2000;
-/** These are not stored with a draft. */
-const UNSTORED_FIELDS = "[name=scan], [name=actor], .grid *, .force *, [type=checkbox]";
-
-/** Called whenever the ledger has answered a command. */
-let onChanged = () => {};
-
-/** @param {() => void} listener */
-export function whenChanged(listener) {
-  onChanged = listener;
-}
 
 /** Without access control, only local browsers can make changes. Say so before the form is filled in. */
 function remoteHint() {
@@ -89,107 +87,6 @@ function remoteHint() {
       ` and open http://127.0.0.1:${port}/`,
     )
   );
-}
-
-/** Whether a command without a verdict may have changed the ledger. @param {Command} command */
-const needsRetry = (command) => command.inDoubt || command.isPartial;
-
-/** @param {CallError} error @param {Command} command */
-function failureText(error, command) {
-  if (command.inDoubt) {
-    return `This change could not be confirmed: ${error.message}. It is safe to retry: the change is applied only once.`;
-  }
-  return command.isPartial
-    ? `Only a part of this change was applied: ${error.message}. Retry to apply the rest.`
-    : `Nothing was changed: ${error.message}.`;
-}
-
-/** @param {Outcome} outcome */
-function refusalText({ message, failedLines }) {
-  const lines = failedLines
-    .slice(0, MAX_FAILED_LINES_SHOWN)
-    .map(({ sku, reason }) => `${nameText(sku)} (${word(reason)})`);
-  const more = failedLines.length > lines.length ? ", …" : "";
-  return `Refused: ${message}.${lines.length > 0 ? ` Affected: ${lines.join(", ")}${more}.` : ""}`;
-}
-
-/** Completes a task whose command has succeeded. @param {Outcome} outcome @param {Plan} plan @param {Command} command */
-function finish(outcome, plan, command) {
-  const isRetry = outcome.replayed && command.inDoubt;
-  const warnings = warningsOf(outcome);
-  const note = outcome.results === undefined && noteOf(outcome);
-  (warnings.length > 0 ? warn : tell)(
-    ...plan.done(outcome),
-    note && ` ${note}`,
-    ...warnings,
-    isRetry && " An earlier attempt had already succeeded, so the change was applied only once.",
-  );
-}
-
-/** @param {Command} command */
-function tellPending(command) {
-  const link = el("a", { href: href(["approvals"]) }, "another person must approve it");
-  warn(el("strong", {}, command.words), " is pending: ", link, ". Nothing has changed yet. Do not enter it again.");
-}
-
-/** @param {Command} command @param {boolean} isApplied */
-function endSending(command, isApplied) {
-  if (command.draft !== undefined) {
-    new Draft(command.draft).endSending(command, isApplied);
-  }
-}
-
-/** @param {Plan | undefined} plan @param {Outcome} reply */
-const outcomeFor = (plan, reply) => plan?.outcomeOf?.(reply) ?? reply;
-
-/** @param {Outcome} outcome */
-const isAccepted = ({ verdict }) => verdict === "OK" || verdict === "AWAITS_APPROVAL";
-
-/** Offers to retry a command that got no reply. One with scans is retried without asking. @param {Command} command @param {Plan} [plan] lost in a reload */
-export function offerAgain(command, plan) {
-  const status = el("span", {}, "This change could not be confirmed.");
-  const again = el("button", { type: "button", onclick: () => retry() }, "Retry");
-  let timer = 0;
-  const dismiss = () => {
-    clearTimeout(timer);
-    forget(command);
-    endSending(command, true); // entries that may have been applied must not be sent under another request id
-    close();
-  };
-  const drop = el("button", { type: "button", onclick: dismiss }, "Dismiss");
-  const close = warn(el("strong", {}, command.words), " ", status, " ", again, " ", drop);
-  const retry = async () => {
-    clearTimeout(timer);
-    again.disabled = drop.disabled = true;
-    try {
-      const reply = await send(command, (error) => fill(status, `Request failed: ${error.message}. Retrying…`));
-      const outcome = outcomeFor(plan, reply);
-      const isComplete = (outcome.results ?? [outcome]).every(({ verdict }) => verdict === "OK");
-      endSending(command, isAccepted(outcome));
-      close();
-      if (plan && outcome.verdict === "OK") {
-        finish(outcome, plan, command);
-      } else if (outcome.verdict === "AWAITS_APPROVAL") {
-        tellPending(command);
-      } else {
-        const warnings = warningsOf(outcome);
-        const notify = isComplete && warnings.length === 0 ? tell : warn;
-        const isUnknown = outcome.verdict === "REQUEST_EXPIRED";
-        const advice = isUnknown && " It may have been applied. Check the history before you send it again.";
-        notify(el("strong", {}, command.words), `: ${outcome.message}.`, advice, ...warnings);
-      }
-      onChanged();
-    } catch (error) {
-      fill(status, error instanceof CallError ? failureText(error, command) : String(error));
-      again.disabled = drop.disabled = false;
-      if (command.draft !== undefined && error instanceof CallError && error.isPassing) {
-        timer = setTimeout(retry, RESEND_SCANS_MS);
-      }
-    }
-  };
-  if (command.draft !== undefined) {
-    void retry();
-  }
 }
 
 /** @param {Plan} plan */
@@ -229,6 +126,7 @@ class TaskDialog {
   constructor(task) {
     this.task = task;
     this.told = el("div", { class: "told", role: "alert" });
+    this.laterScans = el("p", { class: "scanned", role: "status" });
     const actor = field("Your name", "actor", {
       required: true,
       value: userName() || localStorage.getItem(ACTOR_KEY),
@@ -269,7 +167,9 @@ class TaskDialog {
     /** The list, if it is among the fields. */
     this.ownList = task.list && this.form.contains(task.list.node) ? task.list : undefined;
     takeScans(this.dialog, (code, at) => (this.#takeScan(code, at), true));
-    this.#restoreFields();
+    if (this.ownList) {
+      resumeForm(this.form, this.ownList.draft);
+    }
     document.body.append(this.dialog);
     this.dialog.showModal();
     showReminders();
@@ -286,45 +186,14 @@ class TaskDialog {
         this.#back();
       }
       this.ownList.scan(code, at);
-      this.#storeFields();
+      storeForm(this.form, this.ownList.draft);
+      fill(this.laterScans, !mayGoBack && `Kept to be sent next: ${unsentText(this.ownList.draft)}.`);
     } else if (barcode?.checkVisibility()) {
       barcode.value = code;
     } else if (offerToPage(code, at)) {
       this.#complain(`The scan of ${nameText(code)} was added to the list on the page behind this form.`);
     } else {
       this.#complain(`The scan of ${nameText(code)} was ignored, because this step takes no scans.`);
-    }
-  }
-
-  #storedFields() {
-    const fields = /** @type {NodeListOf<HTMLInputElement>} */ (
-      this.form.querySelectorAll("input[name], select[name]")
-    );
-    return [...fields].filter((input) => !input.matches(UNSTORED_FIELDS));
-  }
-
-  /** A resumed list must not go to another warehouse, or under another reference. */
-  #storeFields() {
-    const chosen = this.#storedFields().filter((input) => input.type !== "radio" || input.checked);
-    const fields = Object.fromEntries(chosen.map(({ name, value }) => [name, value]));
-    this.ownList?.draft.update((content) => (content.fields = fields));
-  }
-
-  #restoreFields() {
-    if (this.ownList === undefined) {
-      return;
-    }
-    const { fields } = this.ownList.draft.read();
-    for (const input of this.#storedFields().filter(({ name }) => Object.hasOwn(fields, name))) {
-      if (input.type === "radio" && input.value !== fields[input.name]) {
-        continue;
-      }
-      Object.assign(input, input.type === "radio" ? { checked: true } : { value: fields[input.name] });
-      input.dispatchEvent(new Event("input", { bubbles: true }));
-    }
-    const store = () => this.#storeFields();
-    for (const type of ["input", "keyup", "click"]) {
-      this.form.addEventListener(type, () => unlessScanned(store)); // the last two may have added the first line
     }
   }
 
@@ -485,6 +354,7 @@ class TaskDialog {
     confirmation.querySelector("input")?.setAttribute("required", "");
     fill(
       this.preview,
+      this.laterScans,
       previewTable(plan),
       doubts && el("div", { class: "caution doubts stack" }, el("p", {}, doubts), confirmation),
       (plan.cautions ?? []).map((text) => text && el("p", { class: "caution" }, text)),
@@ -511,6 +381,7 @@ class TaskDialog {
 
   #back() {
     this.#leave();
+    fill(this.laterScans);
     this.preview.hidden = true;
     this.form.hidden = false;
     fill(this.told);

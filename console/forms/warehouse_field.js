@@ -1,20 +1,20 @@
 // Choosing a warehouse. A warehouse does not have to be registered, so the last choice asks for a number.
 import { el } from "../dom.js";
-import { ownWarehouses } from "../scope.js";
+import { managedWarehouses, ownWarehouses } from "../scope.js";
 import { warehouseName, warehouseNumber, warehouses } from "../warehouse_names.js";
 import { field, selectField, textOf } from "./fields.js";
 
 const OTHER = "other";
 
-/** The registered warehouses and the user's own, or warehouse 1 if there are none. */
+/** The user's own warehouses and the registered ones, or warehouse 1 if none is registered. */
 export function allWarehouses() {
-  const numbers = [...new Set([...ownWarehouses(), ...warehouses().map(({ warehouse }) => warehouse)])];
-  return numbers.length > 0 ? numbers : [1];
+  const registered = warehouses().map(({ warehouse }) => warehouse);
+  return [...new Set([...ownWarehouses(), ...(registered.length > 0 ? registered : [1])])];
 }
 
 /** The warehouses in which the user works. */
 export function usualWarehouses() {
-  return ownWarehouses().length > 0 ? ownWarehouses() : allWarehouses();
+  return managedWarehouses().length > 0 ? managedWarehouses() : allWarehouses();
 }
 
 /** @param {string} label @param {string} name @param {number} [chosen] default: the first @param {number[]} [offered] */

@@ -161,6 +161,9 @@ export class ScanList {
 
   /** Stores the scan before anything else can fail. @param {string} code @param {number} at */
   scan(code, at) {
+    if (this.node.contains(document.activeElement) && document.activeElement?.matches("input.number")) {
+      this.scanner.focus({ preventScroll: true }); // digits that are typed next are not meant for that line
+    }
     try {
       this.draft.update(({ scans }) => scans.push({ id: newId(), code, at }));
     } catch (error) {

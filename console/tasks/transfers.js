@@ -195,7 +195,8 @@ export function moveStock(key) {
   );
   const to = allWarehouses().find((warehouse) => warehouse !== from) ?? from + 1;
   if (!mayStock(key?.sku ?? "", to) && mayStock(key?.sku ?? "", from)) {
-    way.querySelectorAll("input")[1].checked = true; // moving at once needs the destination too
+    // Moving at once needs a role in the destination too.
+    Object.assign(way.querySelectorAll("input")[1], { checked: true, autofocus: true });
     shipment.hidden = false;
   }
   openTask({

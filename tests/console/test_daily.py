@@ -131,6 +131,7 @@ class Desktop(AccessCase):
         user.press("Receive 3 units", "dialog .preview")
         user.sees("Retrying", "dialog .told")
         user.scan(MUG, POT, MUG, POT)
+        user.sees("Kept to be sent next", "dialog")
         self.picture("outage")
         node.start()
         self.cluster.wait_ready()

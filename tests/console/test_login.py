@@ -66,6 +66,25 @@ class Login(AccessCase):
         user.press("Ship 1 unit anyway", "dialog")
         user.sees("has shipped 1 unit", "#notices")
 
+    def test_other_scopes_get_their_own_defaults(self):
+        ledger, limit, grant = self.cluster.leader().stubs.ledger, harness.seconds(10), ledger_pb2.Grant
+        for sku, warehouse in (("OWN-1", 5), ("OWN-1", 6), ("OWN-1", 7), ("FOREIGN", 5)):
+            ledger.SetStock(set_stock(sku, warehouse, warehouse=warehouse), timeout=limit)
+        self.set_user("lee", grant(role=grant.READ, warehouse=5, sku_prefix="OWN-"), grant(role=grant.STOCK, warehouse=6, sku_prefix="OWN-"))
+        user = self.log_in("lee")
+        user.page.complaints.clear()  # the login page comes with status 401
+        identity = user.page.run("import('/console/calls.js').then(({identify}) => identify())")
+        expected = [{"role": "READ", "skuPrefix": "OWN-", "warehouse": 5}, {"role": "STOCK", "skuPrefix": "OWN-", "warehouse": 6}]
+        self.assertEqual(identity["grants"], expected)
+        user.sees("of 1 stock level")
+        user.visit("#/reports/abc", "All rows")
+        user.visit("#/counts", "Open count")
+        user.press("Open count")
+        self.assertEqual(user.page.wait("document.querySelector('dialog [name=warehouse]').value"), "6")
+        self.assertEqual(user.page.complaints, [])
+        user.press("Close", "dialog")
+        user.visit("#/search?q=own", "OWN-1 Warehouse 5, Warehouse 6 11")
+
     def test_the_keeper_of_one_warehouse_works_under_their_own_name(self):
         node = self.cluster.leader()
         self.set_user("kim", ledger_pb2.Grant(role=ledger_pb2.Grant.STOCK, warehouse=2))

@@ -47,6 +47,7 @@ class Scans(ScanCase):
         user.scan("22425")
         user.quantity(f"Quantity of {self.mug}", 1)
         user.quantity(f"Quantity of {self.pot}", 62)
+        self.assertEqual(self.page.run("[document.activeElement.name, document.activeElement.value]"), ["scan", ""])
         user.press("Submit 2 SKUs")
         self.preview("Red teapot 62")
         self.apply("Submit 2 SKUs", "Submitted")
@@ -281,7 +282,11 @@ class Failures(ScanCase):
         self.open_count()
         command("SubmitCount", countId=self.tag, lines=lines((self.pot, 12)))
         other = self.open_tab()
-        other.page.lose_replies(["SubmitCount"], lambda _: True)
+        other.page.run(
+            """const real = fetch;
+            void (window.fetch = (url, options) =>
+              real(url, options).then((reply) => (url.endsWith('/SubmitCount') ? Promise.reject(new TypeError()) : reply)))"""
+        )
         other.scan(self.barcode, self.barcode)
         other.press("Submit 1 SKU")
         other.press("Continue", "dialog")
@@ -291,7 +296,6 @@ class Failures(ScanCase):
         other.sees("Retrying", "dialog .told")
         other.scan(self.barcode)  # not a part of the submission
         other.quantity(f"Quantity of {self.pot}", 1)
-        other.page.tab.unroute_all(behavior="ignoreErrors")
         other.page.close()
         self.page.reload()
         self.user.sees("Submit 1 SKU: done", "#notices")
@@ -315,6 +319,24 @@ class Failures(ScanCase):
         other.page.wait("!document.querySelector('main .lines li')")
         other.press("Submit 1 SKU", "dialog")
         other.sees("sent in another tab", "dialog .told")
+
+    def test_scans_that_were_not_sent_are_not_resent_after_a_reload(self) -> None:
+        self.expect((self.pot, 3))
+        self.user.scan(self.barcode, self.barcode)
+        self.preview("20 22")
+        refusal = {"code": "failed_precondition", "message": "read-only"}
+        self.page.tab.route(
+            "**/*.Ledger/ReceiveTransfer",
+            lambda route: route.fulfill(status=400, headers={"holdfast-node": "1"}, json=refusal),
+            times=1,
+        )
+        self.user.press("Receive 2 units", "dialog")
+        self.user.sees("Nothing was changed", "dialog .told")
+        self.reload()
+        self.user.press("Resume")
+        self.preview("20 22")
+        self.apply("Receive 2 units", "1 still in transit")
+        self.assertEqual(level(self.pot), [22])
 
     def test_a_refused_receipt_returns_its_scans(self) -> None:
         self.expect((self.pot, 3))
@@ -340,6 +362,20 @@ class Failures(ScanCase):
         self.page.run(f"localStorage.setItem({json.dumps(key)}, {json.dumps(old)})")
         self.user.visit(f"#/count/{self.tag}", "Submit 1 SKU")
         self.user.quantity(f"Quantity of {self.pot}", 7)
+
+
+class Clock(harness.TestCase):
+    def test_the_time_of_scans_advances_while_the_cluster_is_idle(self) -> None:
+        cluster = self.open_cluster(3, election_timeout_ms=3000)
+        for node in (cluster.leader(), cluster.followers()[0]):
+            page = Shared.chromium.open(f"http://{node.client_address}/")
+            self.addCleanup(page.close)
+            page.wait("document.querySelector('main h1')")
+            page.run("import('/console/live.js').then((live) => void (window.live = live))")
+            last_entry = node.status().ledger_time.ToMilliseconds()
+            page.wait(f"Date.parse(live.health.status.ledgerTime) > {last_entry} + 4000")
+            self.assertEqual(node.status().ledger_time.ToMilliseconds(), last_entry, "the cluster is idle")
+            page.wait("Math.abs(live.ledgerNow() - Date.now()) < 1000")
 
 
 if __name__ == "__main__":

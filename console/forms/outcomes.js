@@ -1,0 +1,139 @@
+// What becomes of a command after its preview: the messages for each outcome, and the retry of one without a reply.
+import { href } from "../address.js";
+import { CallError, forget, send, unanswered } from "../calls.js";
+import { el, fill } from "../dom.js";
+import { tell, warn } from "../notices.js";
+import { Draft, drafts } from "../scanning/draft.js";
+import { noteOf, warningsOf } from "../warnings.js";
+import { nameText, word } from "../words.js";
+
+/** @typedef {import('../calls.js').Command} Command */
+/** @typedef {import('../calls.js').Outcome} Outcome */
+/** @typedef {import('./task_dialog.js').Plan} Plan */
+
+const MAX_FAILED_LINES_SHOWN = 5;
+const RESEND_SCANS_MS = 2000;
+
+/** Called whenever the ledger has answered a command. */
+export let onChanged = () => {};
+
+/** @param {() => void} listener */
+export function whenChanged(listener) {
+  onChanged = listener;
+}
+
+/** Whether a command without a verdict may have changed the ledger. @param {Command} command */
+export const needsRetry = (command) => command.inDoubt || command.isPartial;
+
+/** @param {CallError} error @param {Command} command */
+export function failureText(error, command) {
+  if (command.inDoubt) {
+    return `This change could not be confirmed: ${error.message}. It is safe to retry: the change is applied only once.`;
+  }
+  return command.isPartial
+    ? `Only a part of this change was applied: ${error.message}. Retry to apply the rest.`
+    : `Nothing was changed: ${error.message}.`;
+}
+
+/** @param {Outcome} outcome */
+export function refusalText({ message, failedLines }) {
+  const lines = failedLines
+    .slice(0, MAX_FAILED_LINES_SHOWN)
+    .map(({ sku, reason }) => `${nameText(sku)} (${word(reason)})`);
+  const more = failedLines.length > lines.length ? ", …" : "";
+  return `Refused: ${message}.${lines.length > 0 ? ` Affected: ${lines.join(", ")}${more}.` : ""}`;
+}
+
+/** Completes a task whose command has succeeded. @param {Outcome} outcome @param {Plan} plan @param {Command} command */
+export function finish(outcome, plan, command) {
+  const isRetry = outcome.replayed && command.inDoubt;
+  const warnings = warningsOf(outcome);
+  const note = outcome.results === undefined && noteOf(outcome);
+  (warnings.length > 0 ? warn : tell)(
+    ...plan.done(outcome),
+    note && ` ${note}`,
+    ...warnings,
+    isRetry && " An earlier attempt had already succeeded, so the change was applied only once.",
+  );
+}
+
+/** @param {Command} command */
+export function tellPending(command) {
+  const link = el("a", { href: href(["approvals"]) }, "another person must approve it");
+  warn(el("strong", {}, command.words), " is pending: ", link, ". Nothing has changed yet. Do not enter it again.");
+}
+
+/** @param {Command} command @param {boolean} isApplied */
+export function endSending(command, isApplied) {
+  if (command.draft !== undefined) {
+    new Draft(command.draft).endSending(command, isApplied);
+  }
+}
+
+/** @param {Plan | undefined} plan @param {Outcome} reply */
+export const outcomeFor = (plan, reply) => plan?.outcomeOf?.(reply) ?? reply;
+
+/** @param {Outcome} outcome */
+export const isAccepted = ({ verdict }) => verdict === "OK" || verdict === "AWAITS_APPROVAL";
+
+/** Offers to retry a command that got no reply. One with scans is retried without asking. @param {Command} command @param {Plan} [plan] lost in a reload */
+export function offerAgain(command, plan) {
+  const status = el("span", {}, "This change could not be confirmed.");
+  const again = el("button", { type: "button", onclick: () => retry() }, "Retry");
+  let timer = 0;
+  const dismiss = () => {
+    if (command.draft !== undefined && !confirm("If this change was not applied, its scans are lost. Dismiss it?")) {
+      return;
+    }
+    clearTimeout(timer);
+    forget(command);
+    endSending(command, true); // entries that may have been applied must not be sent under another request id
+    close();
+  };
+  const drop = el("button", { type: "button", onclick: dismiss }, "Dismiss");
+  const close = warn(el("strong", {}, command.words), " ", status, " ", again, " ", drop);
+  const retry = async () => {
+    clearTimeout(timer);
+    again.disabled = drop.disabled = true;
+    try {
+      const reply = await send(command, (error) => fill(status, `Request failed: ${error.message}. Retrying…`));
+      const outcome = outcomeFor(plan, reply);
+      const isComplete = (outcome.results ?? [outcome]).every(({ verdict }) => verdict === "OK");
+      endSending(command, isAccepted(outcome));
+      close();
+      if (plan && outcome.verdict === "OK") {
+        finish(outcome, plan, command);
+      } else if (outcome.verdict === "AWAITS_APPROVAL") {
+        tellPending(command);
+      } else {
+        const warnings = warningsOf(outcome);
+        const notify = isComplete && warnings.length === 0 ? tell : warn;
+        const isUnknown = outcome.verdict === "REQUEST_EXPIRED";
+        const advice = isUnknown && " It may have been applied. Check the history before you send it again.";
+        notify(el("strong", {}, command.words), `: ${outcome.message}.`, advice, ...warnings);
+      }
+      onChanged();
+    } catch (error) {
+      fill(status, error instanceof CallError ? failureText(error, command) : String(error));
+      again.disabled = drop.disabled = false;
+      if (command.draft !== undefined && error instanceof CallError && error.isPassing) {
+        timer = setTimeout(retry, RESEND_SCANS_MS);
+      }
+    }
+  };
+  if (command.draft !== undefined) {
+    void retry();
+  }
+}
+
+/** After a reload. Only its draft knows whether a command still carries scans, or has returned them to the list. */
+export function offerUnconfirmed() {
+  for (const command of unanswered()) {
+    if (command.draft === undefined) {
+      offerAgain(command);
+    } else {
+      forget(command);
+    }
+  }
+  drafts().forEach((draft) => draft.read().sent.forEach(({ command }) => offerAgain(command)));
+}
