@@ -45,6 +45,15 @@ void line_errors_add_with(struct line_errors *line_errors, uint64_t line, const 
     }
 }
 
+void line_errors_add_major(struct line_errors *line_errors, uint64_t line, const char *text,
+                           struct remedies *offered)
+{
+    if (line_errors->printer != NULL && line_errors->count >= LINE_ERRORS_SHOWN) {
+        cli_note(line_errors->printer, "%s", text);
+    }
+    line_errors_add_with(line_errors, line, text, offered);
+}
+
 void line_errors_print(const struct cli *cli, const struct line_errors *line_errors)
 {
     char more[READABLE_BYTES];

@@ -29,6 +29,10 @@ void line_errors_add(struct line_errors *line_errors, uint64_t line, const char 
 /* Like line_errors_add, and moves the remedies in `offered` to the error. `offered` may be NULL. */
 void line_errors_add_with(struct line_errors *line_errors, uint64_t line, const char *text,
                           struct remedies *offered);
+/* Like line_errors_add_with, for an error that matters more than those of single lines. The printer
+ * shows it however many errors it has shown before. */
+void line_errors_add_major(struct line_errors *line_errors, uint64_t line, const char *text,
+                           struct remedies *offered);
 /* Prints the kept messages to stderr, unless they were already printed, followed by the number of
  * further errors. */
 void line_errors_print(const struct cli *cli, const struct line_errors *line_errors);

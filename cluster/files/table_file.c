@@ -977,9 +977,6 @@ bool table_file_id(const struct table_file *file, size_t column, struct bytes *i
     if (table_file_lacks_id(file, column) || (!exact && bytes_trim(*id).len == 0)) {
         return refuse_empty(file, column, error);
     }
-    if (!table_file_check_encoding(file, column, error)) {
-        return false;
-    }
     if (!apply_format(file, column, id) && !exact) {
         return refuse_inexact(file, column, error,
                               "is shown differently in the workbook; format the column as text and "
@@ -990,6 +987,9 @@ bool table_file_id(const struct table_file *file, size_t column, struct bytes *i
     }
     if (cell_id(*id, exact, &why)) {
         return true;
+    }
+    if (!table_file_check_encoding(file, column, error)) {
+        return false;
     }
     return why.kind == ERROR_PRECONDITION ? refuse_inexact(file, column, error, why.text)
                                           : table_file_refuse(file, column, error, "%s", why.text);

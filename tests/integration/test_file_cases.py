@@ -4,11 +4,11 @@
 import csv
 import io
 import json
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 
 import harness
-from file_cases import CASES, Case, Result
+from file_cases import CASES, Case, Result, variants
 from import_case import DONE, REFUSED, USAGE, ImportCase, text_of
 
 
@@ -19,8 +19,8 @@ class ItemCase(ImportCase):
         return {row["sku"]: (row["item_name"], row["barcode"]) for row in rows}
 
 
-class Files(ItemCase):
-    """Has a test for each case."""
+class FileCase(ItemCase):
+    """The base of the classes that get a test for each case."""
 
     def command(self, case: Case, path: Path) -> Sequence[object]:
         if case.kind == "count":
@@ -65,13 +65,23 @@ class Files(ItemCase):
             self.assertEqual(self.items(), case.items)
 
 
-def checker(case: Case) -> Callable[[Files], None]:
-    """The test method for a case."""
-    return lambda self: self.check(case)
+class Files(FileCase):
+    """The cases themselves."""
+
+
+class Variants(FileCase):
+    """The cases in other forms."""
+
+
+def add_test(owner: type[FileCase], case: Case) -> None:
+    """Adds the test method for a case."""
+    setattr(owner, "test_" + case.name.replace("-", "_"), lambda self: self.check(case))
 
 
 for each in CASES:
-    setattr(Files, "test_" + each.name.replace("-", "_"), checker(each))
+    add_test(Files, each)
+    for variant in variants(each):
+        add_test(Variants, variant)
 
 
 class History(ItemCase):
@@ -112,7 +122,9 @@ class History(ItemCase):
         self.load("sku,on_hand\nMUG,12\nPOT,5\n")
         complete = ("--as-of", "now", "--complete", "--force")
         self.assert_imports("sku,qty\nMUG,11\nPOT,4\n", {"MUG": 11}, "--skip-rows", "POT", *complete)
-        self.assertIn("has no readable SKU", self.load("sku,qty\nMUG,9\n,4\n", "--skip-no-sku", *complete, status=REFUSED))
+        self.assertIn(
+            "has no readable SKU", self.load("sku,qty\nMUG,9\n,4\n", "--skip-no-sku", *complete, status=REFUSED)
+        )
         self.assertEqual(self.levels(), {"MUG": 9, "POT": 5})
 
     def test_exports_are_read_back(self) -> None:

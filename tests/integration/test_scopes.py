@@ -247,6 +247,21 @@ class Scopes(AccessCase):
         settings = {row.name for row in till("GetSettings").settings}
         self.assertLessEqual({"keep_missing_marks", "larger_deliveries_wait"}, settings)
 
+    def test_a_stock_list_with_names_from_a_user_of_one_warehouse(self) -> None:
+        """Names apply to all warehouses, so this user may not set them. The stock is imported all the same."""
+        name, sku = new_id(), new_id()
+        self.set_user(name, {"role": "STOCK", "warehouse": 2})
+        run = harness.holdfast(
+            "import",
+            "-",
+            endpoints=self.cluster.endpoints,
+            environment={"HOLDFAST_TOKEN": self.add_token(name)},
+            input=f"sku,warehouse,name,qty\n{sku},2,Mug,12\n",
+        )
+        self.assertEqual(run.returncode, 0, run.stderr)
+        self.assertIn("the name or barcode of 1 SKU is not imported, because this user lacks", run.stderr)
+        self.assertEqual(self.root("GetStock", sku=sku, warehouse=2).stock.on_hand, 12)
+
 
 if __name__ == "__main__":
     harness.main()

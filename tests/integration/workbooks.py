@@ -32,7 +32,9 @@ def row(*cells: str | int, at: int | None = None) -> str:
 
 def relationships(*targets: tuple[str, str, str]) -> str:
     """A part that lists an id, a kind and a path for each target."""
-    related = (f'<Relationship Id="{name}" Type="{RELATIONSHIP}/{kind}" Target="{path}"/>' for name, kind, path in targets)
+    related = (
+        f'<Relationship Id="{name}" Type="{RELATIONSHIP}/{kind}" Target="{path}"/>' for name, kind, path in targets
+    )
     return f"<Relationships>{''.join(related)}</Relationships>"
 
 

@@ -288,15 +288,16 @@ void locations_end_file(struct locations *locations, const struct table_file *fi
         buffer_printf(&text, "%s: line %" PRIu64 ": ", name, locations->unknown_line);
         report_unknown(locations, remedies, &text);
         buffer_append(&text, "", 1);
-        line_errors_add_with(line_errors, locations->unknown_line, (const char *)text.data,
-                             remedies);
+        line_errors_add_major(line_errors, locations->unknown_line, (const char *)text.data,
+                              remedies);
     }
     if (locations->empty_line != 0 && locations->has_other_warehouse) {
         buffer_clear(&text);
         buffer_printf(&text, "%s: line %" PRIu64 ": ", name, locations->empty_line);
         report_empty(locations, remedies, &text);
         buffer_append(&text, "", 1);
-        line_errors_add_with(line_errors, locations->empty_line, (const char *)text.data, remedies);
+        line_errors_add_major(line_errors, locations->empty_line, (const char *)text.data,
+                              remedies);
     }
     buffer_free(&text);
     buffer_free(&locations->above);

@@ -322,14 +322,15 @@ static bool read_all_rows(struct reading_state *state, struct table_file *file,
             /* A call to the cluster failed, so the file is not at fault. */
             line_errors->printer = NULL;
         }
-        bool is_last_error = line_errors->count + 1 == ERRORS_MAX;
-        stop = stop || error.kind == ERROR_BROKEN || is_last_error;
-        /* Only the first LINE_ERRORS_SHOWN errors are printed, but an error that is itself the
-         * reason for stopping must always be shown. */
-        if (stop && line_errors->count >= LINE_ERRORS_SHOWN && !is_last_error) {
-            cli_note(import->cli, "%s", error.text);
+        stop = stop || error.kind == ERROR_BROKEN;
+        if (stop) { /* the reason for stopping must always be shown */
+            line_errors_add_major(line_errors, table_file_line(file), error.text,
+                                  import->form->offered);
+        } else {
+            line_errors_add_with(line_errors, table_file_line(file), error.text,
+                                 import->form->offered);
+            stop = line_errors->count == ERRORS_MAX;
         }
-        line_errors_add_with(line_errors, table_file_line(file), error.text, import->form->offered);
     }
     return !stop;
 }

@@ -133,6 +133,37 @@ static void stocks_that_are_none(void **state)
                       stock_layouts, 1, "line 2: two fields map to the column on_hand");
 }
 
+static void each_error_has_its_own_remedies(void **state)
+{
+    (void)state;
+    struct remedies offered = {0};
+    const struct table_form form = {.offered = &offered};
+    struct import offering = import;
+    struct bytes text = BYTES_LITERAL("sku,qty\nA,-1\nB,x\n\"Total:\",1\nC,1.000\n");
+    struct line_errors errors = {0};
+    struct buffer found = {0};
+    struct stock_list list;
+    struct error error;
+    offering.form = &form;
+    struct table_file *file =
+        table_file_open_any_source(bytes_source, &text, "x", stock_layouts, &form, &error);
+    assert_false(stock_list_read(&list, &offering, file, &errors));
+    for (size_t i = 0; i < errors.count; i++) {
+        const struct remedies *remedies = &errors.first[i].remedies;
+        buffer_printf(&found, "%d:", (int)errors.first[i].line);
+        for (size_t k = 0; k < remedies->count; k++) {
+            const char *value = remedies->each[k].value;
+            buffer_printf(&found, "%s(%s) ", remedies->each[k].option, value != NULL ? value : "");
+        }
+    }
+    buffer_append(&found, "", 1);
+    assert_string_equal((const char *)found.data, "2:negative-as-zero() 3:4:skip-rows(Total:) "
+                                                  "exact-ids() 5:decimal(point) decimal(comma) ");
+    buffer_free(&found);
+    line_errors_free(&errors);
+    table_file_close(file);
+}
+
 static void many_mistakes_are_counted_and_the_first_are_kept(void **state)
 {
     (void)state;
@@ -243,6 +274,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(stock_lists_in_many_forms),
         cmocka_unit_test(stocks_that_are_none),
+        cmocka_unit_test(each_error_has_its_own_remedies),
         cmocka_unit_test(many_mistakes_are_counted_and_the_first_are_kept),
         cmocka_unit_test(rows_are_joined_to_orders),
         cmocka_unit_test(holds_that_are_none),
