@@ -199,3 +199,22 @@ bool parse_as_of(struct cli *cli, const char *text, hf_request *set_stock)
     moment_report_date(cli, "--as-of", text, set_stock->as_of_ms);
     return true;
 }
+
+void moment_report_date(const struct cli *cli, const char *option, const char *text,
+                        int64_t time_ms)
+{
+    char time[READABLE_BYTES];
+    int64_t start_ms;
+    int64_t end_ms;
+    if (text == NULL || !moment_parse_day(text, clock_wall_ms(), &start_ms, &end_ms)) {
+        return;
+    }
+    const char *choice = "now";
+    if (time_ms == start_ms) {
+        choice = "the start of that day";
+    } else if (time_ms == end_ms) {
+        choice = "the end of that day";
+    }
+    cli_note(cli, "%s %s has no time of day, and was read as %s (%s)", option, text, choice,
+             readable_time(time_ms, time));
+}

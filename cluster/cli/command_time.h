@@ -28,4 +28,9 @@ bool command_has_occurred_at(hf_command_kind kind);
 bool parse_occurred_at(struct cli *cli, const char *text, hf_request *movement);
 bool parse_as_of(struct cli *cli, const char *text, hf_request *set_stock);
 
+/* If the option's text is a day without a time, prints the time that it was read as to stderr.
+ * `text` may be NULL. */
+void moment_report_date(const struct cli *cli, const char *option, const char *text,
+                        int64_t time_ms);
+
 #endif

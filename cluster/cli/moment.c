@@ -7,7 +7,6 @@
 #include <time.h>
 
 #include "files/cell_time.h"
-#include "output/readable.h"
 
 /* The allowed clock skew. A time that should be in the past may be this far in the future, because
  * it may come from a machine whose clock is ahead. */
@@ -108,25 +107,6 @@ bool moment_parse_day(const char *text, int64_t now_ms, int64_t *start_ms, int64
     *start_ms = start.is_skipped ? start.later_ms : start.earlier_ms;
     *end_ms = end.is_skipped ? end.earlier_ms : end.later_ms;
     return true;
-}
-
-void moment_report_date(const struct cli *cli, const char *option, const char *text,
-                        int64_t time_ms)
-{
-    char time[READABLE_BYTES];
-    int64_t start_ms;
-    int64_t end_ms;
-    if (text == NULL || !moment_parse_day(text, clock_wall_ms(), &start_ms, &end_ms)) {
-        return;
-    }
-    const char *choice = "now";
-    if (time_ms == start_ms) {
-        choice = "the start of that day";
-    } else if (time_ms == end_ms) {
-        choice = "the end of that day";
-    }
-    cli_note(cli, "%s %s has no time of day, and was read as %s (%s)", option, text, choice,
-             readable_time(time_ms, time));
 }
 
 /* Parses a day without a time, and chooses the instant that `kind` implies. */

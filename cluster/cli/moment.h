@@ -41,10 +41,6 @@ bool parse_time_argument(struct cli *cli, const char *option, const char *text,
 /* Returns true if the text is a day without a time, such as "today" or "2026-11-20", and sets the
  * first and the last millisecond of that day. */
 bool moment_parse_day(const char *text, int64_t now_ms, int64_t *start_ms, int64_t *end_ms);
-/* If the option's text is a day without a time, prints the time that it was read as to stderr.
- * `text` may be NULL. */
-void moment_report_date(const struct cli *cli, const char *option, const char *text,
-                        int64_t time_ms);
 
 /* ---- periods: --since and --until ---- */
 

@@ -14,10 +14,10 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static const struct table_column columns[] = {
-    {"sku", false, (const char *const[]){"stock_code", "item", NULL}},
-    {"on_hand", false, NULL},
-    {"remark", true, NULL},
-    {NULL, false, NULL},
+    {.name = "sku", .also = COLUMN_NAMES("stock_code", "item")},
+    {.name = "on_hand"},
+    {.name = "remark", .optional = true},
+    {.name = NULL},
 };
 
 struct row {

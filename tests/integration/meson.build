@@ -48,7 +48,7 @@ crowd = executable('crowd', 'crowd.c', dependencies: [rpc_dep, uv])
 gate_programs = [
   'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
   'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'released_data', 'stored_data',
-  'cli_count_due', 'cli_recording', 'feed_rules', 'misplaced_secrets', 'revocation', 'scopes',
+  'cli_count_due', 'cli_recording', 'feed_rules', 'file_cases', 'misplaced_secrets', 'revocation', 'scopes',
 ]
 # Of these it runs some cases, as the test NAME_short.
 gate_cases = {
@@ -58,7 +58,6 @@ gate_cases = {
   'backup': ['WhileOrdersGoOn.test_digest_index_and_requests', 'Formats'],
   'buckets': ['Services', 'Retries.test_a_check_outlasts_throttling', 'Rotation'],
   'failover': ['Failover.test_no_order_is_lost_when_the_leader_is_killed'],
-  'file_cases': ['Files', 'History'],
   'last_unit': ['LastUnit.test_orders_of_two_skus'],
   'log_loss': ['LogLoss.test_zeros_from_a_batch_boundary'],
   'power_cut': ['PowerCut.test_once_at_all_nodes'],

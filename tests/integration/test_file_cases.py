@@ -10,6 +10,7 @@ from pathlib import Path
 import harness
 from file_cases import CASES, Case, Result, variants
 from import_case import DONE, REFUSED, USAGE, ImportCase, text_of
+from test_mode import FULL
 
 
 class ItemCase(ImportCase):
@@ -70,7 +71,7 @@ class Files(FileCase):
 
 
 class Variants(FileCase):
-    """The cases in other forms."""
+    """The cases in other forms, only in the full test run."""
 
 
 def add_test(owner: type[FileCase], case: Case) -> None:
@@ -80,7 +81,7 @@ def add_test(owner: type[FileCase], case: Case) -> None:
 
 for each in CASES:
     add_test(Files, each)
-    for variant in variants(each):
+    for variant in variants(each) if FULL else ():
         add_test(Variants, variant)
 
 

@@ -1,6 +1,7 @@
 /* table_input.c - see table_input.h. */
 #include "table_input.h"
 
+#include "cli/command_time.h"
 #include "cli/moment.h"
 #include "files/cell_time.h"
 

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "cli/command_time.h"
 #include "cli/moment.h"
 
 const char *const net_of_words[] = {"confirmed", "backordered", "unsellable", "none", NULL};
