@@ -172,10 +172,25 @@ export class Api {
     await this.post(`/admin/order-edits/${order.id}/confirm`);
   }
 
-  async shipAndReturn(order, fulfillment, quantity) {
+  cancelFulfillment = (order, id) => this.post(`/admin/orders/${order.id}/fulfillments/${id}/cancel?fields=id`);
+
+  setStock({ item }, quantity, location = this.store.locations[0]) {
+    return this.post(`/admin/inventory-items/${item}/location-levels/${location}`, { stocked_quantity: quantity });
+  }
+
+  ship(order, fulfillment, quantity) {
     const items = [{ id: order.items[0].id, quantity }];
-    await this.post(`/admin/orders/${order.id}/fulfillments/${fulfillment}/shipments?fields=id`, { items });
-    const created = await this.post("/admin/returns", { order_id: order.id, location_id: this.store.locations[0] });
+    return this.post(`/admin/orders/${order.id}/fulfillments/${fulfillment}/shipments?fields=id`, { items });
+  }
+
+  async shipAndReturn(order, fulfillment, quantity) {
+    await this.ship(order, fulfillment, quantity);
+    await this.receiveReturn(order, quantity);
+  }
+
+  async receiveReturn(order, quantity, location = this.store.locations[0]) {
+    const items = [{ id: order.items[0].id, quantity }];
+    const created = await this.post("/admin/returns", { order_id: order.id, location_id: location });
     const path = `/admin/returns/${created.return.id}`;
     await this.post(`${path}/request-items`, { items });
     await this.post(`${path}/request`);

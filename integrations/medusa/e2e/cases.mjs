@@ -28,13 +28,18 @@ const ordersOf = (sql, { id }) =>
          join order_line_item l on l.id = i.item_id where l.product_id = '${id}' and o.deleted_at is null`),
   );
 
-/** Checks [stocked, reserved] at each location, in Medusa's API and in Holdfast itself. */
-async function expectLevels({ api, holdfast }, product, ...expected) {
+/** Checks [stocked, reserved] at each location, in Medusa's API and in Holdfast, which also has the packed units. */
+export async function expectLevels({ api, holdfast, sql }, product, ...expected) {
   const actual = await api.levels(product);
   assert.deepEqual(actual, expected, `levels are ${JSON.stringify(actual)}, not ${JSON.stringify(expected)}`);
   for (const [index, level] of holdfast ? expected.entries() : []) {
-    const { stock } = holdfast.command("stock", "get", product.sku, "--warehouse", String(index + 1));
-    assert.deepEqual([stock.on_hand, stock.reserved + (stock.backordered ?? 0)], level);
+    const warehouse = String(index + 1);
+    const { stock } = holdfast.command("stock", "get", product.sku, "--warehouse", warehouse);
+    const packed = sql(
+      `select sum(packed) from holdfast_hold where sku = '${product.sku}' and warehouse = ${warehouse}`,
+    );
+    const inHoldfast = level.map((units) => units + Number(packed));
+    assert.deepEqual([stock.on_hand, stock.reserved + (stock.backordered ?? 0)], inHoldfast);
   }
 }
 
@@ -44,10 +49,23 @@ const waitForLevels = ({ api }, product, expected) =>
 export const CASES = {
   async "an order from before the move is fulfilled"(context) {
     const { product, order } = context.existing;
-    assert.equal(context.imported?.status ?? 0, 0, context.imported?.stdout + context.imported?.stderr);
+    if (context.imported) {
+      // The level with a fractional quantity, and its reservation.
+      const { stdout, stderr } = context.imported;
+      assert.match(stdout, /^not-imported .*whole number\nreservation .*\nDifferences: 2$/m, stdout + stderr);
+    }
     await expectLevels(context, product, [5, 2]);
     await context.api.fulfill(order, 2);
     await expectLevels(context, product, [3, 0]);
+  },
+
+  async "fulfillments from before the move are cancelled and shipped"(context) {
+    const { product, order, fulfillments } = context.existing.packed;
+    await expectLevels(context, product, [3, 0]);
+    await context.api.cancelFulfillment(order, fulfillments[0]);
+    await expectLevels(context, product, [4, 1]);
+    await context.api.shipAndReturn(order, fulfillments[1], 2);
+    await expectLevels(context, product, [6, 1]);
   },
 
   async "the last unit is sold, fulfilled and returned"(context) {

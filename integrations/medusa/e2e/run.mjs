@@ -1,35 +1,51 @@
-/** Runs the cases of cases.mjs against real Medusa, with the module and without it. README.md shows how. */
+/** Runs the cases or a simulated day against real Medusa, with the module and without it. README.md shows how. */
 import { execFileSync, spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { Api } from "./api.mjs";
 import { CASES, GATES, LEDGER_CASES } from "./cases.mjs";
-import { migrate, startHoldfast, startMedusa, startPostgres, stopAll } from "./servers.mjs";
+import { CHANNEL_CASES } from "./channels.mjs";
+import { simulateDay } from "./day.mjs";
+import { build, migrate, startHoldfast, startMedusa, startPostgres, stopAll } from "./servers.mjs";
 
-const MODES = ["holdfast", "plain", "plain-shared-locks"];
+/** The modes that use the module, with its option deductAt. */
+const DEDUCT_AT = { holdfast: "fulfillment", "holdfast-shipment": "shipment" };
+const MODES = [...Object.keys(DEDUCT_AT), "plain", "plain-shared-locks"];
+const USAGE = `usage: node run.mjs DIRECTORY [--install RELEASE [--medusa VERSION]]
+         [--day ORDERS | [--mode ${MODES.join("|")}]... [--only PATTERN]]`;
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
-  options: { install: { type: "string" }, mode: { type: "string", multiple: true }, only: { type: "string" } },
+  options: {
+    install: { type: "string" },
+    medusa: { type: "string", default: "2.23.1" },
+    mode: { type: "string", multiple: true },
+    only: { type: "string" },
+    day: { type: "string" },
+  },
 });
-if (positionals.length !== 1 || options.mode?.some((mode) => !MODES.includes(mode))) {
-  console.error(`usage: node run.mjs DIRECTORY [--install RELEASE] [--mode ${MODES.join("|")}]... [--only PATTERN]`);
+if (positionals.length !== 1 || options.mode?.some((mode) => !MODES.includes(mode)) || !((options.day ?? 1) >= 1)) {
+  console.error(USAGE);
   process.exit(2);
 }
 const work = resolve(positionals[0]);
 const shop = join(work, "shop");
 const sources = fileURLToPath(new URL("shop", import.meta.url));
 
-function install(release) {
+/** Installs and builds the shop as the guide says, so npm checks the module's peer dependencies. */
+async function install(release) {
   const files = readdirSync(release).filter((name) => /^holdfast-(client|medusa)-.*\.tgz$/.test(name));
-  cpSync(join(sources, "package.json"), join(shop, "package.json"));
-  const flags = ["--ignore-scripts", "--legacy-peer-deps", "--prefer-offline", "--no-audit", "--no-fund"];
+  cpSync(sources, shop, { recursive: true });
+  rmSync(join(work, "template.json"), { force: true });
+  const flags = ["--save-exact", "--ignore-scripts", "--prefer-offline", "--no-audit", "--no-fund"];
+  const medusa = ["cli", "framework", "medusa"].map((name) => `@medusajs/${name}@${options.medusa}`);
   const paths = files.map((name) => resolve(release, name));
-  execFileSync("npm", ["install", ...flags, ...paths], { cwd: shop, stdio: "inherit" });
+  execFileSync("npm", ["install", ...flags, ...medusa, ...paths], { cwd: shop, stdio: "inherit" });
+  await build(shop, { HOLDFAST_ENDPOINTS: "127.0.0.1:1" }, join(work, "build.log"));
 }
 
-/** Creates the database `template`: a shop that has run without Holdfast and has an open order. */
+/** Creates the database `template`: a shop that has run without Holdfast and has open orders. */
 async function prepare(postgres) {
   const file = join(work, "template.json");
   if (!existsSync(file)) {
@@ -44,9 +60,14 @@ async function prepare(postgres) {
     const store = await api.openStore();
     const product = await api.product([5]);
     const order = await api.buy(product, 2);
+    const packed = { product: await api.product([6]) };
+    packed.order = await api.buy(packed.product, 3);
+    packed.fulfillments = [await api.fulfill(packed.order, 1), await api.fulfill(packed.order, 2)];
+    const fractional = { product: await api.product([2.5]) };
+    fractional.order = await api.buy(fractional.product, 1);
     await medusa.stop();
     postgres.sql("template", GATES);
-    writeFileSync(file, JSON.stringify({ store, existing: { product, order } }));
+    writeFileSync(file, JSON.stringify({ store, existing: { product, order, packed, fractional } }));
   }
   return JSON.parse(readFileSync(file, "utf8"));
 }
@@ -56,10 +77,11 @@ async function runMode(mode, postgres, { store, existing }) {
   console.log(`\n== ${mode}`);
   postgres.sql("postgres", "drop database if exists shop with (force)");
   postgres.sql("postgres", "create database shop template template");
-  const holdfast = mode === "holdfast" ? await startHoldfast(work) : undefined;
+  const deductAt = DEDUCT_AT[mode];
+  const holdfast = deductAt && (await startHoldfast(work));
   const environment = {
     DATABASE_URL: postgres.url("shop"),
-    ...(holdfast && { HOLDFAST_ENDPOINTS: holdfast.endpoints }),
+    ...(holdfast && { HOLDFAST_ENDPOINTS: holdfast.endpoints, DEDUCT_AT: deductAt }),
     ...(mode === "plain-shared-locks" && { SHARED_LOCKS: "1" }),
   };
   const command = (...args) =>
@@ -71,13 +93,28 @@ async function runMode(mode, postgres, { store, existing }) {
   const servers = await Promise.all([1, 2].map((n) => startMedusa(shop, environment, join(work, `${mode}-${n}.log`))));
   const [api, second] = servers.map(({ url }) => new Api(url, store));
   const sql = (text) => postgres.sql("shop", text);
-  const context = { api, second, killSecond: () => servers[1].stop("SIGKILL"), sql, holdfast, command, existing };
+  const context = {
+    ...{ api, second, sql, holdfast, command, existing, imported, deductAt, shop },
+    killSecond: () => servers[1].stop("SIGKILL"),
+    /** Starts another process. */
+    start: (variables) => startMedusa(shop, { ...environment, ...variables }, join(work, `${mode}-3.log`)),
+    unmigratedUrl() {
+      postgres.sql("postgres", "drop database if exists unmigrated with (force)");
+      postgres.sql("postgres", "create database unmigrated template template");
+      postgres.sql("unmigrated", "drop table holdfast_sale");
+      return postgres.url("unmigrated");
+    },
+    startLog: () => readFileSync(join(work, `${mode}-3.log`), "utf8"),
+  };
 
   let failures = 0;
-  const cases = Object.entries({ ...CASES, ...(holdfast && LEDGER_CASES) });
+  const day = { "a simulated day": () => simulateDay(context, Number(options.day)) };
+  const cases = Object.entries(
+    options.day ? day : { ...CASES, ...(holdfast && { ...CHANNEL_CASES, ...LEDGER_CASES }) },
+  );
   for (const [name, run] of cases.filter(([name]) => new RegExp(options.only ?? "").test(name))) {
     try {
-      const note = await run({ ...context, imported });
+      const note = await run(context);
       console.log(`ok    ${name}${note ? `: ${note}` : ""}`);
     } catch (error) {
       failures++;
@@ -85,6 +122,7 @@ async function runMode(mode, postgres, { store, existing }) {
     }
   }
   await Promise.all(servers.map((server) => server.stop()));
+  await holdfast?.stop();
   return failures;
 }
 
@@ -93,15 +131,16 @@ for (const signal of ["SIGINT", "SIGTERM"]) {
 }
 try {
   mkdirSync(shop, { recursive: true });
-  cpSync(sources, shop, { recursive: true, filter: (path) => !path.endsWith("package.json") });
   if (options.install !== undefined) {
-    install(options.install);
+    await install(options.install);
   }
+  const { version } = JSON.parse(readFileSync(join(shop, "node_modules/@medusajs/medusa/package.json"), "utf8"));
+  console.log(`Medusa ${version}`);
   const postgres = await startPostgres(work);
   const template = await prepare(postgres);
-  for (const mode of options.mode ?? MODES) {
+  for (const mode of options.day ? ["holdfast-shipment"] : (options.mode ?? MODES)) {
     // Plain Medusa's results are for comparison only.
-    if ((await runMode(mode, postgres, template)) > 0 && mode === "holdfast") {
+    if ((await runMode(mode, postgres, template)) > 0 && mode in DEDUCT_AT) {
       process.exitCode = 1;
     }
   }

@@ -101,21 +101,25 @@ export async function startHoldfast(work) {
   });
   const output = (args) => execFileSync("holdfast", [...args, "--endpoints", endpoints, "-o", "json"]).toString();
   const command = (...args) => JSON.parse(output(args));
+  // The exit status is not 0 while a node is down.
+  const leader = () =>
+    parseLines(
+      spawnSync("holdfast", ["cluster", "status", "--endpoints", endpoints, "-o", "json"]).stdout.toString(),
+    ).find(({ state }) => state === "LEADER");
   return {
     endpoints,
+    ledgerVersion: leader().ledger_version,
+    stop: playground.stop,
     command,
     list: (...args) => parseLines(output(args)),
-    leader() {
-      // The exit status is not 0 while a node is down.
-      const { stdout } = spawnSync("holdfast", ["cluster", "status", "--endpoints", endpoints, "-o", "json"]);
-      return parseLines(stdout.toString()).find(({ state }) => state === "LEADER").node_id;
-    },
+    leader: () => leader().node_id,
     kill: (node) => process.kill(Number(readFileSync(join(directory, `node-${node}.pid`), "utf8")), "SIGKILL"),
     restart: (node) => launch("sh", [join(directory, `node-${node}.command`)], log),
   };
 }
 
-function medusa(shop, args, environment, log) {
+/** Runs Medusa's command line in the built server, or in another directory. */
+function medusa(shop, args, environment, log, cwd = join(shop, ".medusa/server")) {
   const env = {
     PATH: process.env.PATH,
     XDG_CONFIG_HOME: join(shop, ".config"),
@@ -124,14 +128,22 @@ function medusa(shop, args, environment, log) {
     JWT_SECRET,
     ...environment,
   };
-  return launch(process.execPath, ["node_modules/@medusajs/cli/cli.js", ...args], log, { cwd: shop, env });
+  return launch(process.execPath, [join(shop, "node_modules/@medusajs/cli/cli.js"), ...args], log, { cwd, env });
 }
 
-export async function migrate(shop, environment, log) {
-  const [status] = await medusa(shop, ["db:migrate", "--execute-all-links"], environment, log).ended;
+async function succeed(server, name, log) {
+  const [status] = await server.ended;
   if (status !== 0) {
-    throw new Error(`medusa db:migrate failed; see ${log}`);
+    throw new Error(`medusa ${name} failed; see ${log}`);
   }
+}
+
+export function build(shop, environment, log) {
+  return succeed(medusa(shop, ["build"], environment, log, shop), "build", log);
+}
+
+export function migrate(shop, environment, log) {
+  return succeed(medusa(shop, ["db:migrate", "--execute-all-links"], environment, log), "db:migrate", log);
 }
 
 export async function startMedusa(shop, environment, log) {

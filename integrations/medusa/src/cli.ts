@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { HELP, parseCommand, required } from "./commands";
+import { checkTables } from "./stock/schema";
 import { messageOf, openShop } from "./stock/shop";
 
 async function main(): Promise<number> {
@@ -13,9 +14,7 @@ async function main(): Promise<number> {
   const knex = utils.ModulesSdkUtils.createPgConnection({ clientUrl, schema: process.env["DATABASE_SCHEMA"] });
   const shop = openShop(databaseOf(knex), invocation.options, console);
   try {
-    if ((await shop.db.query("select 1 where to_regclass('holdfast_shop') is not null")).length === 0) {
-      throw new Error("The module's tables are missing. Add it to medusa-config, and run medusa db:migrate.");
-    }
+    await checkTables(shop.db);
     return await invocation.run(shop, console.log);
   } finally {
     shop.ledger.close();

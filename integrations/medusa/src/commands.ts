@@ -3,6 +3,7 @@ import { parseArgs } from "node:util";
 import { compare, repair, type Difference } from "./stock/compare";
 import { importShop } from "./stock/import";
 import { assignWarehouse, listWarehouses } from "./stock/links";
+import { relink } from "./stock/relink";
 import { StockError, type Options, type Shop } from "./stock/shop";
 
 export const HELP = `usage: holdfast-medusa COMMAND
@@ -11,6 +12,7 @@ Commands:
   import                     Move the shop's inventory levels and reservations into Holdfast. Stop Medusa first.
   compare [--repair]         List the differences between Medusa and Holdfast, or repair them.
   link [LOCATION WAREHOUSE]  Choose the warehouse for a stock location that has none yet, or list the links.
+  relink ITEM...             Link inventory items to their new SKUs, and move their holds there.
 
 Options:
   --backorder-limit N        The module's option backorderLimit, if you have set it
@@ -106,6 +108,13 @@ function link(locationId: string, number: string): Invocation["run"] {
   };
 }
 
+async function runRelink(itemIds: string[], shop: Shop, print: Print): Promise<number> {
+  for (const { itemId, sku, linkedSku, warehouse } of await relink(shop, itemIds)) {
+    print(`Item ${itemId} now sells SKU ${sku} in warehouse ${warehouse}. The stock of ${linkedSku} is unchanged.`);
+  }
+  return report(await compare(shop), print);
+}
+
 function choose([command, ...operands]: string[], repairs: boolean): Invocation["run"] {
   const [locationId, warehouse] = operands;
   if (repairs && command !== "compare") {
@@ -113,6 +122,12 @@ function choose([command, ...operands]: string[], repairs: boolean): Invocation[
   }
   if (command === "link" && locationId !== undefined && warehouse !== undefined && operands.length === 2) {
     return link(locationId, warehouse);
+  }
+  if (command === "relink") {
+    if (operands.length === 0) {
+      throw usage("relink needs the id of an inventory item");
+    }
+    return (shop, print) => runRelink(operands, shop, print);
   }
   const plain = new Map<string | undefined, Invocation["run"]>([
     ["import", runImport],

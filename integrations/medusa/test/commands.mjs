@@ -99,11 +99,46 @@ test("compare finds a partial fulfillment that a restored ledger lacks", async (
   assert.deepEqual(await shop.stock("TEAPOT"), [4, 2, 2]);
 });
 
+test("compare reports a renamed SKU, and relink moves its holds", async (context) => {
+  const shop = await testShop(context);
+  await shop.addLevel("TEAPOT", 5);
+  await shop.addLevel("MUG", 1);
+  await shop.reserve("r1", "TEAPOT", 2);
+  const rename = (id, sku) => shop.db.query("update inventory_item set sku = ? where id = ?", sku, id);
+  await assert.rejects(run(shop, "relink", "TEAPOT"), /no inventory item TEAPOT that is linked to another SKU/);
+  await rename("TEAPOT", "POT");
+  assert.doesNotMatch((await run(shop, "compare")).output, /renamed/);
+  await assert.rejects(run(shop, "relink", "TEAPOT"), /no SKU POT in warehouse 1. Create it/);
+  assertOk(await shop.ledger.setStock({ sku: "POT", onHand: 0 }));
+  assert.match((await run(shop, "compare")).output, /^renamed TEAPOT@berlin: .*relink TEAPOT$/m);
+  assert.equal((await run(shop, "relink", "TEAPOT")).status, 0);
+  assert.deepEqual(
+    [await shop.stock("TEAPOT"), await shop.stock("POT")],
+    [
+      [5, 0, 0],
+      [0, 2, 2],
+    ],
+  );
+
+  await rename("TEAPOT", "MUG");
+  await rename("MUG", "POT");
+  await assert.rejects(run(shop, "relink", "TEAPOT"), /Item MUG is still linked to SKU MUG/);
+  assert.equal((await run(shop, "relink", "TEAPOT", "MUG")).status, 0);
+  assert.deepEqual(
+    [await shop.stock("MUG"), await shop.stock("POT")],
+    [
+      [1, 2, 2],
+      [0, 0, 0],
+    ],
+  );
+});
+
 test("the command line is validated", () => {
   for (const [line, message] of Object.entries({
     sync: /Unknown command sync/,
     "import --repair": /--repair is an option of compare/,
     "compare all": /Wrong number of arguments/,
+    relink: /needs the id of an inventory item/,
     "link berlin": /Wrong number of arguments/,
     "link berlin 0": /not a number from 1/,
     "import --backorder-limit x": /not a whole number/,

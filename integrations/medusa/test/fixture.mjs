@@ -6,7 +6,7 @@ import { startNode } from "@holdfast/client/testing";
 import { createLevels } from "../dist/stock/levels.js";
 import { findLevels } from "../dist/stock/links.js";
 import { lockReservations, recordChanges } from "../dist/stock/reservations.js";
-import { CREATE_TABLES, DROP_TABLES } from "../dist/stock/schema.js";
+import { ADD_FULFILLMENTS, CREATE_TABLES, DROP_FULFILLMENTS, DROP_TABLES } from "../dist/stock/schema.js";
 import { settleReservations } from "../dist/stock/settle.js";
 import { openShop } from "../dist/stock/shop.js";
 
@@ -21,13 +21,20 @@ const MEDUSA_TABLES = {
   order_item: "item_id text, order_id text",
   order_payment_collection: "order_id text, payment_collection_id text",
   payment_session: "payment_collection_id text, status text",
+  fulfillment: `id text, location_id text, requires_shipping boolean, metadata jsonb, shipped_at timestamptz,
+    delivered_at timestamptz, canceled_at timestamptz`,
+  fulfillment_item: "id text, fulfillment_id text, line_item_id text, inventory_item_id text, quantity numeric",
+  return: "id text, location_id text",
+  order_change: "id text, return_id text, status text, confirmed_at timestamptz",
+  order_change_action: "order_change_id text, action text, details jsonb, created_at timestamptz default now()",
 };
+const MIGRATE = [...CREATE_TABLES, ...ADD_FULFILLMENTS];
 
 const postgres = await PGlite.create();
 for (const [table, columns] of Object.entries(MEDUSA_TABLES)) {
   await postgres.exec(`create table ${table} (${columns}, deleted_at timestamptz)`);
 }
-await postgres.exec(CREATE_TABLES.join(";"));
+await postgres.exec(MIGRATE.join(";"));
 after(() => postgres.close());
 
 function databaseOf(connection) {
@@ -37,7 +44,8 @@ function databaseOf(connection) {
       const numbered = sql.replaceAll("?", () => `$${++number}`);
       return (await connection.query(numbered, parameters)).rows;
     },
-    transaction: (work) => connection.transaction((transaction) => work(databaseOf(transaction))),
+    // PGlite has no nested transactions.
+    transaction: (work) => connection.transaction?.((inner) => work(databaseOf(inner))) ?? work(databaseOf(connection)),
   };
 }
 
@@ -47,15 +55,31 @@ export async function until(condition) {
   }
 }
 
+/** Returns a client that is denied the forced commands of ledger version 5 unless `rights.force` is set. */
+function forcingIf(ledger, rights) {
+  const isForced = (request) => request?.force === true && request.orderId !== undefined;
+  const get = (target, name) => (request) => {
+    const commands = [request, ...(request?.commands ?? []).flatMap(Object.values)];
+    if (!rights.force && commands.some(isForced)) {
+      return Promise.reject(new HoldfastError("denied", "force requires the role record or stock"));
+    }
+    return target[name](request);
+  };
+  return new Proxy(ledger, { get });
+}
+
 /** Items are named by their SKU. The locations "berlin" and "hamburg" become warehouses 1 and 2. */
 export async function testShop(context, options = {}) {
-  await postgres.exec([`truncate ${Object.keys(MEDUSA_TABLES).join()}`, DROP_TABLES, ...CREATE_TABLES].join(";"));
+  const truncate = `truncate ${Object.keys(MEDUSA_TABLES).join()}`;
+  await postgres.exec([truncate, ...DROP_FULFILLMENTS, DROP_TABLES, ...MIGRATE].join(";"));
   const node = await startNode();
   const db = databaseOf(postgres);
   const warnings = [];
   const all = { endpoints: node.address, timeoutMs: 120_000, holdSeconds: 3600, ...options };
   const shop = openShop(db, all, { warn: (message) => warnings.push(message) });
   const { ledger } = shop;
+  const rights = { force: true };
+  shop.ledger = forcingIf(ledger, rights);
   context.after(async () => {
     ledger.close();
     await node.stop();
@@ -64,6 +88,8 @@ export async function testShop(context, options = {}) {
   const fixture = {
     ...shop,
     warnings,
+    /** Set `force` to false for a cluster at ledger version 4, or a user with only the role `sell`. */
+    rights,
 
     /** Adds a level to Medusa's tables only. */
     async insertLevel(sku, stocked, location = "berlin", item = sku) {
@@ -106,12 +132,12 @@ export async function testShop(context, options = {}) {
     failing(method, kind) {
       const fail = async (request) => {
         if (kind === "unknown") {
-          await ledger[method](request);
+          await shop.ledger[method](request);
         }
         throw new HoldfastError(kind, "no node answered", { mayHaveBeenExecuted: kind === "unknown" });
       };
-      const get = (target, name) => (name === method ? fail : target[name].bind(target));
-      return { ...shop, ledger: new Proxy(ledger, { get }) };
+      const get = (target, name) => (name === method ? fail : target[name]);
+      return { ...shop, ledger: new Proxy(shop.ledger, { get }) };
     },
   };
   return fixture;

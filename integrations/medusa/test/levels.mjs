@@ -24,11 +24,62 @@ test("a new level gets a SKU and a warehouse of its own", async (context) => {
   await assert.rejects(shop.addLevel("TEA", 1.5), /1.5 is not a whole number/);
 });
 
+test("a new location skips the warehouses that have stock, except the default one", async (context) => {
+  const shop = await testShop(context);
+  for (const warehouse of [1, 2, 3]) {
+    assertOk(await shop.ledger.setStock({ sku: "MUG", warehouse, onHand: 40 }));
+  }
+  assert.equal((await shop.addLevel("TEAPOT", 2))[0].place.warehouse, 1);
+  assert.equal((await shop.addLevel("MUG", 2, "hamburg"))[0].place.warehouse, 4);
+  assert.deepEqual(await shop.stock("MUG", 2), [40, 0, 0]);
+  assert.equal((await shop.addLevel("x".repeat(256), 1, "berlin", "long"))[0].place.sku, "long");
+});
+
+test("a new level overwrites only the untouched stock that an earlier attempt created", async (context) => {
+  const shop = await testShop(context);
+  const create = async (sku, units) => {
+    await shop.db.query("delete from inventory_level");
+    await shop.addLevel(sku, units);
+    return (await shop.stock(sku))[0];
+  };
+  assertOk(await shop.ledger.setStock({ sku: "MUG", onHand: 40 }));
+  assert.deepEqual([await create("MUG", 3), await create("MUG", 5)], [40, 40]);
+  assert.match(shop.warnings[0], /already has 40 of SKU MUG in warehouse 1/);
+  assert.deepEqual([await create("JUG", 3), await create("JUG", 5), await create("JUG", 0)], [3, 5, 5]);
+  assertOk(await shop.ledger.adjustStock({ sku: "JUG", change: 1, reason: "RECEIVE" }));
+  assert.equal(await create("JUG", 9), 6);
+});
+
+test("a level that Holdfast lacks has nothing for sale until it is corrected", async (context) => {
+  const shop = await testShop(context);
+  await shop.addLevel("TEAPOT", 5);
+  await shop.addLevel("LOST", 3);
+  await shop.db.query("update holdfast_level set sku = 'UNKNOWN' where sku = 'LOST'");
+  await shop.insertLevel("TEA", 2.5);
+  const ids = ["TEAPOT@berlin", "LOST@berlin", "TEA@berlin"];
+  const read = async () => {
+    const quantities = await readLevels(shop, await findLevels(shop.db, ids));
+    return ids.map((id) => Object.values(quantities.get(id)));
+  };
+  assert.deepEqual(await read(), [
+    [5, 0],
+    [3, 3],
+    [2.5, 2.5],
+  ]);
+  const updates = ["LOST", "TEA"].map((itemId) => ({ itemId, locationId: "berlin", stocked: 2 }));
+  await shop.db.transaction((transaction) => updateLevels(shop, transaction, ids, updates));
+  assert.deepEqual(await read(), [
+    [5, 0],
+    [2, 0],
+    [2, 0],
+  ]);
+});
+
 test("stock can be set and adjusted below what is reserved, but not below zero", async (context) => {
   const shop = await testShop(context);
   const levels = [...(await shop.addLevel("TEAPOT", 5)), ...(await shop.addLevel("MUG", 1))];
   const adjust = (...changes) =>
-    adjustLevels(shop, levels, new Map(levels.map(({ id }, index) => [id, changes[index]])), "ADJUST");
+    adjustLevels(shop, shop.db, levels, new Map(levels.map(({ id }, index) => [id, changes[index]])), "ADJUST");
   await shop.reserve("r1", "TEAPOT", 4);
   assert.deepEqual((await adjust(-2, 1)).get("TEAPOT@berlin"), { stocked: 3, reserved: 4 });
   await assert.rejects(adjust(1, -3), /Cannot remove 3 of item MUG/);
@@ -41,7 +92,8 @@ test("stock can be set and adjusted below what is reserved, but not below zero",
 test("an adjustment whose reply is lost says that it may have been applied", async (context) => {
   const shop = await testShop(context);
   const levels = await shop.addLevel("TEAPOT", 5);
-  const adjust = (kind) => adjustLevels(shop.failing("execute", kind), levels, new Map([[levels[0].id, 1]]), "RETURN");
+  const adjust = (kind) =>
+    adjustLevels(shop.failing("execute", kind), shop.db, levels, new Map([[levels[0].id, 1]]), "RETURN");
   await assert.rejects(adjust("notExecuted"), { name: "HoldfastError" });
   await assert.rejects(adjust("unknown"), /may have changed the stock. Check the stocked quantity/);
   assert.deepEqual(await shop.stock("TEAPOT"), [6, 0, 0]);
@@ -51,7 +103,12 @@ test("an update sets the requested quantity, whatever the copy has", async (cont
   const shop = await testShop(context);
   const levels = [...(await shop.addLevel("TEAPOT", 5)), ...(await shop.addLevel("MUG", 1))];
   assertOk(await shop.ledger.setStock({ sku: "MUG", onHand: 2 }));
-  const result = await updateLevels(shop, levels, [{ itemId: "TEAPOT", locationId: "berlin", stocked: 7 }]);
+  const result = await updateLevels(
+    shop,
+    shop.db,
+    levels.map(({ id }) => id),
+    [{ itemId: "TEAPOT", locationId: "berlin", stocked: 7 }],
+  );
   assert.deepEqual(await shop.stock("TEAPOT"), [7, 0, 0]);
   assert.deepEqual(result.get("MUG@berlin"), { stocked: 2, reserved: 0 });
 });
@@ -72,8 +129,8 @@ test("results show Holdfast's quantities, and never the copy", async (context) =
   await assert.rejects(overlay(unreachable, shop.db, "item", item), { name: "HoldfastError" });
   await overlay(unreachable, shop.db, "item", { id: "TEAPOT", sku: "TEAPOT" });
 
-  await assert.rejects(readLevels(shop, await shop.insertLevel("MUG", 4)), /Run holdfast-medusa import/);
-  await refreshCopy(shop);
+  await shop.insertLevel("MUG", 4);
+  assert.equal(await refreshCopy(shop), 1);
   const copy = async (id) => (await findLevels(shop.db, [id])).flatMap(({ stocked, reserved }) => [stocked, reserved]);
   assert.deepEqual(await copy("TEAPOT@berlin"), [9, 2]);
   assert.deepEqual(await copy("MUG@berlin"), [4, 0]);
@@ -81,6 +138,7 @@ test("results show Holdfast's quantities, and never the copy", async (context) =
 
 test("invalid options are refused", () => {
   const open = (options) => () => openShop(undefined, options, console);
+  assert.throws(open({ endpoints: "127.0.0.1:1", deductAt: "payment" }), /deductAt is "payment"/);
   assert.throws(open({}), /endpoints is missing/);
   assert.throws(open({ endpoint: "127.0.0.1:1" }), /Unknown Holdfast option endpoint\./);
   assert.throws(open({ endpoints: "127.0.0.1:1", holdSeconds: 0 }), /holdSeconds is 0/);

@@ -46,7 +46,10 @@ test("two lines that share an item are held together or not at all", async (cont
   const shop = await testShop(context);
   await shop.addLevel("TEAPOT", 1);
   const both = `${insert("r1", "TEAPOT", 1)}, ('r2', 'TEAPOT', 'berlin', 'line-r2', 1, false)`;
-  await assert.rejects(shop.change(["r1", "r2"], both), /Not enough stock available for SKU TEAPOT/);
+  await assert.rejects(
+    shop.change(["r1", "r2"], both),
+    /Not enough stock available for item TEAPOT at location berlin/,
+  );
   assert.deepEqual(await shop.stock("TEAPOT"), [1, 0, 0]);
 });
 
@@ -134,7 +137,7 @@ test("a hold that ended before it was confirmed is placed again, or reported", a
   assert.deepEqual(await shop.stock("TEAPOT"), [1, 1, 1]);
 });
 
-test("backordered and missing units cannot be fulfilled", async (context) => {
+test("backordered units cannot be fulfilled, and missing ones only with force", async (context) => {
   const shop = await testShop(context, { backorderLimit: 2 });
   await shop.addLevel("TEAPOT", 1);
   await shop.change(["r1"], insert("r1", "TEAPOT", 3, true));
@@ -146,7 +149,12 @@ test("backordered and missing units cannot be fulfilled", async (context) => {
   await shop.addLevel("MUG", 1);
   await shop.reserve("r3", "MUG", 1);
   assertOk(await shop.ledger.setStock({ sku: "MUG", onHand: 0, force: true }));
+  shop.rights.force = false;
   await assert.rejects(shop.update("r3", DELETE, at("berlin")), /Cannot fulfill 1 of SKU MUG.*: 0 in stock/);
+  shop.rights.force = true;
+  await shop.update("r3", DELETE, at("berlin"));
+  assert.deepEqual(await shop.stock("MUG"), [0, 0, 0]);
+  assert.equal((await shop.ledger.getStock({ sku: "MUG" })).stock.shortfall, 1);
 });
 
 test("only an old checkout that neither ended nor was paid loses its reservation", async (context) => {
@@ -177,6 +185,9 @@ test("the units of a cancelled fulfillment come back even if they cannot be held
   await shop.addLevel("TEAPOT", 2);
   await shop.reserve("r1", "TEAPOT", 2);
   await shop.update("r1", DELETE, at("berlin"));
+  // Only a fulfillment without a recorded sale needs available units, and only in a shop that cannot force.
+  await shop.db.query("delete from holdfast_sale");
+  shop.rights.force = false;
   assertOk(await shop.ledger.setPolicy({ sku: "TEAPOT", safetyStock: 1 }));
   await shop.commit(["r1"], `update reservation_item set ${RESTORE}`, at("berlin"));
   // The outage rolls back the record that the units were added.

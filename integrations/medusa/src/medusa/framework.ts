@@ -19,9 +19,12 @@ export interface EntityManager {
   flush(): Promise<void>;
 }
 
-interface MessageAggregator {
+/** Collects the events of a call. Medusa's methods emit and clear them when they return. */
+export interface MessageAggregator {
   count(): number;
-  getMessages(): unknown;
+  save(messages: unknown): void;
+  saveRawMessageData(messages: unknown, options: unknown): void;
+  getMessages(): Record<string, unknown[]>;
   clearMessages(): void;
 }
 
@@ -31,28 +34,19 @@ export interface Context {
   messageAggregator?: MessageAggregator;
 }
 
+/** What Medusa gives to every module. */
 export interface Container {
   manager: EntityManager;
+  baseRepository: { transaction<Result>(work: (manager: EntityManager) => Promise<Result>): Promise<Result> };
+  event_bus?: { emit(messages: unknown[], options: { internal: boolean }): Promise<void> };
   logger?: Log;
 }
 
-interface EntityService {
-  retrieve(id: string, config: object, context: Context): Promise<unknown>;
-  list(filter: object, config: object, context: Context): Promise<{ id: string }[]>;
-}
-
-/** Medusa's own inventory service. The methods that are only wrapped are listed in service.ts. */
+/** Medusa's own inventory service. service.ts lists the public methods that it wraps. */
 export declare class InventoryService {
   constructor(container: Container, options: unknown, declaration: unknown);
-  baseRepository_: { transaction<Result>(work: (manager: EntityManager) => Promise<Result>): Promise<Result> };
-  inventoryItemService_: EntityService;
-  reservationItemService_: EntityService;
-  emitEvents_(messages: unknown): Promise<void>;
+  /** The only private method that this package depends on. */
   ensureInventoryLevels(data: unknown, options: unknown, context: Context): Promise<unknown>;
-  createInventoryLevels_(input: unknown[], context: Context): Promise<{ id: string }[]>;
-  updateInventoryLevels_(input: LevelUpdate[], context: Context): Promise<LevelEntity[]>;
-  deleteReservationItems_(ids: string[], context: Context): Promise<void>;
-  adjustInventory(data: unknown, location: unknown, amount: unknown, context: Context): Promise<unknown>;
 }
 
 export interface LevelUpdate {
@@ -60,8 +54,6 @@ export interface LevelUpdate {
   location_id: string;
   stocked_quantity?: unknown;
 }
-
-export type LevelEntity = { id: string; inventory_item_id: string; location_id: string };
 
 type MigrationScript = (options: {
   moduleName: string;
@@ -72,7 +64,7 @@ interface Utils {
   BigNumber: new (value: unknown) => { numeric: number };
   MedusaError: new (type: string, message: string, code?: string) => Error;
   MessageAggregator: new () => MessageAggregator;
-  Module(name: string, definition: { service: unknown }): object;
+  Module(name: string, definition: { service: unknown; loaders: unknown[] }): object;
   ModulesSdkUtils: {
     buildMigrationScript: MigrationScript;
     buildRevertMigrationScript: MigrationScript;
@@ -94,8 +86,29 @@ export function inventoryPath(name: string): string {
   return join(dirname((load("@medusajs/medusa/inventory") as { discoveryPath: string }).discoveryPath), name);
 }
 
+/** The error for a release of Medusa that lacks something. Running without it would bypass Holdfast. */
+export function incompatible(missing: string, cause?: unknown): Error {
+  const fix = "Install a release from 2.21 to 2.23, or a newer @holdfast/medusa";
+  return new Error(`This release of Medusa has no ${missing}, which @holdfast/medusa needs. ${fix}.`, { cause });
+}
+
 export function loadInventory(name: string): Record<string, unknown> {
-  return load(inventoryPath(name)) as Record<string, unknown>;
+  const path = inventoryPath(name);
+  try {
+    load.resolve(path);
+  } catch (error) {
+    throw incompatible(`file ${path}`, error);
+  }
+  return load(path) as Record<string, unknown>;
+}
+
+/** Throws unless Medusa has all of these workflows. */
+export function checkWorkflows(names: string[]): void {
+  const exported = Object.values(load("@medusajs/medusa/core-flows") as object);
+  const missing = names.find((name) => !exported.includes(name));
+  if (missing !== undefined) {
+    throw incompatible(`workflow ${missing}`);
+  }
 }
 
 export function databaseOf(knex: Knex): Database {

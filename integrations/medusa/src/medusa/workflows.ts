@@ -6,8 +6,8 @@
  * only notes its location, and the change of the reservation moves the stock.
  */
 import { CHECKOUT_WORKFLOW } from "../stock/checkouts";
-import type { Cause } from "../stock/reservations";
-import type { Run } from "../stock/runs";
+import type { Cause } from "../stock/plan";
+import { newRun, type Run } from "../stock/runs";
 import { StockError } from "../stock/shop";
 
 /** The part of Medusa's context that identifies a step: "WORKFLOW:TRANSACTION:STEP:ACTION". */
@@ -27,6 +27,9 @@ const FULFILLMENT_WORKFLOWS = new Map([
   ["cancel-order-fulfillment", "orderFulfillmentCanceled"],
 ]);
 const EDIT_WORKFLOW = "confirm-order-edit-request";
+const RETURN_WORKFLOW = "confirm-return-receive";
+/** Medusa must have a workflow with each of these names. */
+export const WORKFLOWS = [...FULFILLMENT_WORKFLOWS.keys(), EDIT_WORKFLOW, RETURN_WORKFLOW, CHECKOUT_WORKFLOW];
 const CHECKOUT_HOOKS = ["validate", "beforePaymentAuthorization", "orderCreated"];
 /** Medusa does not report the end of a run, so the oldest ones are dropped. */
 const REMEMBERED_RUNS = 10_000;
@@ -46,7 +49,7 @@ function parse({ idempotencyKey = "" }: StepContext) {
 
 /** The reason for an adjustment in the ledger's history. */
 export function reasonOf(context: StepContext): string {
-  return parse(context).workflow === "confirm-return-receive" ? "RETURN" : "ADJUST";
+  return parse(context).workflow === RETURN_WORKFLOW ? "RETURN" : "ADJUST";
 }
 
 export class Workflows {
@@ -56,7 +59,7 @@ export class Workflows {
   runOf(context: StepContext): Run & { adjustments: Adjustment[] } {
     const { workflow, transaction } = parse(context);
     const key = `${workflow}:${transaction}`;
-    const run = this.#runs.get(key) ?? { adjustments: [], existed: new Map(), kept: new Map() };
+    const run = this.#runs.get(key) ?? { ...newRun(), adjustments: [] };
     if (transaction !== "") {
       this.#runs.set(key, run);
     }

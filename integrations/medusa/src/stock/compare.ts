@@ -4,12 +4,13 @@ import { PAGE, pages } from "./database";
 import { lockHolds, orderPrefix, readOrder, unitsNeeded } from "./holds";
 import { isCurrent, quantitiesOf, readStocks, refreshCopy } from "./levels";
 import { allLevels, placeOf } from "./links";
+import { findRenamed } from "./relink";
 import { lockReservations, recordChanges } from "./reservations";
 import { settleReservations } from "./settle";
 import { ACTOR, StockError, type Shop } from "./shop";
 
 export interface Difference {
-  kind: "not-imported" | "missing-stock" | "stale-copy" | "reservation" | "hold" | "orphan";
+  kind: "not-imported" | "missing-stock" | "renamed" | "stale-copy" | "reservation" | "hold" | "orphan";
   /** The id of the inventory level, the reservation, or for an orphan the Holdfast order. */
   id: string;
   message: string;
@@ -17,15 +18,16 @@ export interface Difference {
 
 async function* compareLevels(shop: Shop): AsyncGenerator<Difference> {
   for await (const page of allLevels(shop.db)) {
-    for (const { id, itemId, locationId } of page.filter(({ place }) => place === null)) {
-      const message = `item ${itemId} at location ${locationId} is not in Holdfast; run holdfast-medusa import`;
+    for (const { id, itemId, locationId, stocked } of page.filter(({ place }) => place === null)) {
+      const fix = Number.isSafeInteger(stocked) ? "run holdfast-medusa import" : "set its quantity to a whole number";
+      const message = `item ${itemId} at location ${locationId} is not in Holdfast; ${fix}`;
       yield { kind: "not-imported", id, message };
     }
     const levels = page.filter(({ place }) => place !== null);
     const stocks = await readStocks(shop, levels.map(placeOf));
     for (const [index, level] of levels.entries()) {
       const name = `SKU ${placeOf(level).sku} in warehouse ${placeOf(level).warehouse}`;
-      const actual = stocks[index] && quantitiesOf(stocks[index]);
+      const actual = stocks[index] && quantitiesOf(stocks[index], level.packed);
       if (actual === undefined) {
         const message = `Holdfast has no ${name}; check the endpoints, or create it with holdfast stock set`;
         yield { kind: "missing-stock", id: level.id, message };
@@ -38,18 +40,28 @@ async function* compareLevels(shop: Shop): AsyncGenerator<Difference> {
   }
 }
 
+/** Finds levels whose item has a new SKU, once Holdfast has stock under that name. Until then the link does no harm. */
+async function* compareSkus(shop: Shop): AsyncGenerator<Difference> {
+  const levels = await findRenamed(shop.db);
+  const stocks = await readStocks(shop, levels);
+  for (const { id, itemId, sku, linkedSku, warehouse } of levels.filter((_, index) => stocks[index] !== undefined)) {
+    const problem = `the item has SKU ${sku}, but sells the stock of ${linkedSku} in warehouse ${warehouse}`;
+    yield { kind: "renamed", id, message: `${problem}; run holdfast-medusa relink ${itemId}` };
+  }
+}
+
 /** Finds reservations that were changed without the module. */
 async function* compareReservations({ db }: Shop): AsyncGenerator<Difference> {
   const rows = await db.query<{ id: string; wanted: number; held: number; warehouse: number | null }>(
     `with wanted as (
-       select r.id, r.quantity, l.warehouse from reservation_item r
+       select r.id, r.quantity, l.sku, l.warehouse from reservation_item r
        left join holdfast_level l using (inventory_item_id, location_id) where r.deleted_at is null),
      held as (
-       select reservation_id as id, sum(quantity) as quantity, warehouse from holdfast_hold
-       group by reservation_id, warehouse)
+       select reservation_id as id, sum(quantity) as quantity, sku, warehouse from holdfast_hold
+       group by reservation_id, sku, warehouse)
      select id, coalesce(wanted.quantity, 0)::float8 as wanted, coalesce(held.quantity, 0)::float8 as held,
        warehouse::float8
-     from wanted full join held using (id, warehouse)
+     from wanted full join held using (id, sku, warehouse)
      where coalesce(wanted.quantity, 0) <> coalesce(held.quantity, 0) order by id, warehouse`,
   );
   for (const { id, wanted, held, warehouse } of rows) {
@@ -114,15 +126,21 @@ async function collect(...sources: AsyncGenerator<Difference>[]): Promise<Differ
 }
 
 export function compare(shop: Shop): Promise<Difference[]> {
-  return collect(compareLevels(shop), compareReservations(shop), compareHolds(shop), findOrphans(shop));
+  return collect(
+    compareLevels(shop),
+    compareSkus(shop),
+    compareReservations(shop),
+    compareHolds(shop),
+    findOrphans(shop),
+  );
 }
 
 /** Gives reservations the holds that they should have. Medusa's ids sort by age, so the oldest get stock first. */
-async function repairReservations(shop: Shop, differences: Difference[]): Promise<void> {
-  for (const id of [...new Set(differences.map((difference) => difference.id))].sort()) {
+export async function repairReservations(shop: Shop, reservations: { id: string }[]): Promise<void> {
+  for (const id of [...new Set(reservations.map((reservation) => reservation.id))].sort()) {
     try {
       await shop.db.transaction(async (transaction) => {
-        const gone = { id, itemId: "", locationId: "", quantity: 0, allowBackorder: false };
+        const gone = { id, itemId: "", locationId: "", lineItemId: "", quantity: 0, allowBackorder: false };
         const [reservation = gone] = await lockReservations(transaction, "id", [id]);
         await recordChanges(shop, transaction, [reservation], [], { existing: true });
         await transaction.query("update holdfast_hold set due_at = now() where reservation_id = ?", id);

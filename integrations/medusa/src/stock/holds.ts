@@ -8,23 +8,41 @@ import type { Database, Parameter } from "./database";
 import type { Place } from "./links";
 import { ACTOR, type Shop } from "./shop";
 
+/** The units of one order line and inventory item that are fulfilled at one location, in any number of fulfillments. */
+export interface Parcel {
+  lineItemId: string;
+  itemId: string;
+  locationId: string;
+}
+
+/** Times are in Unix milliseconds. */
 export interface Hold extends Place {
   orderId: string;
   reservationId: string;
-  /** The units to hold. The holds of a reservation add up to its quantity. */
+  /** The units to hold for the reservation. The holds of a reservation add up to its quantity. */
   quantity: number;
+  /** Further units to hold: they are fulfilled, but have not shipped. They belong to `parcel`. */
+  packed: number;
+  parcel: Parcel | null;
   /** The units to deduct, in total. */
   shipped: number;
+  /** When the units that are not deducted yet left the warehouse. Null stands for the time of the Deduct. */
+  shippedAt: number | null;
   /** Units that come back from a cancelled fulfillment. They are added to restockWarehouse as the order is created. */
   restock: number;
   restockWarehouse: number;
+  /** The order that sold them and the `shippedAt` of that sale, if known. */
+  restockOrder: string | null;
+  restockAt: number | null;
   allowBackorder: boolean;
+  /** The pending change records a fact, such as a fulfillment. Its units are held even if they are not available. */
+  promised: boolean;
+  /** Whether the stored row waits to be settled, so that the order may differ from it. */
+  pending: boolean;
 }
 
 export interface StoredHold extends Hold {
   id: string;
-  /** Whether the order may differ from this row. */
-  pending: boolean;
   /** How often Holdfast has refused to settle it. A refusal is final for its request id, so the ids include this. */
   refusals: number;
   problem: string | null;
@@ -37,25 +55,65 @@ export interface OrderState {
   open: number;
   backordered: number;
   deducted: number;
+  /** The deducted units that have not been returned. */
+  returnable: number;
+}
+
+/** Returns a hold without units, for a new order. */
+export function newHold(prefix: string, reservationId: string, { sku, warehouse }: Place): Hold {
+  return {
+    ...{ sku, warehouse, reservationId, orderId: newOrderId(prefix, reservationId) },
+    ...{ quantity: 0, packed: 0, parcel: null, shipped: 0, shippedAt: null },
+    ...{ restock: 0, restockWarehouse: 0, restockOrder: null, restockAt: null },
+    ...{ allowBackorder: false, promised: false, pending: false },
+  };
 }
 
 /** Locks and returns the holds that a condition selects, oldest first. */
 export function lockHolds(transaction: Database, condition: string, ...parameters: Parameter[]): Promise<StoredHold[]> {
   return transaction.query<StoredHold>(
     `select h.id::text, order_id as "orderId", reservation_id as "reservationId", sku, warehouse::float8,
-       quantity::float8, shipped::float8, restock::float8, restock_warehouse::float8 as "restockWarehouse",
-       allow_backorder as "allowBackorder", due_at is not null as pending, refusals, problem
+       quantity::float8, packed::float8, shipped::float8,
+       case when packed > 0 then json_build_object(
+         'lineItemId', line_item_id, 'itemId', inventory_item_id, 'locationId', fulfillment_location_id) end as parcel,
+       round(extract(epoch from shipped_at) * 1000)::float8 as "shippedAt",
+       restock::float8, restock_warehouse::float8 as "restockWarehouse", restock_order_id as "restockOrder",
+       round(extract(epoch from restock_at) * 1000)::float8 as "restockAt",
+       allow_backorder as "allowBackorder", promised, due_at is not null as pending, refusals, problem
      from holdfast_hold h where ${condition} order by h.id for update`,
     ...parameters,
   );
 }
 
+const CHANGING_COLUMNS = `reservation_id, quantity, packed, shipped, promised,
+  line_item_id, inventory_item_id, fulfillment_location_id, shipped_at`;
+const TIME = "to_timestamp(?::float8 / 1000)";
+const CHANGING_VALUES = `?, ?, ?, ?, ?, ?, ?, ?, ${TIME}`;
+
+function changingValues({ reservationId, quantity, packed, shipped, promised, parcel, shippedAt }: Hold): Parameter[] {
+  const key = parcel === null ? [null, null, null] : [parcel.lineItemId, parcel.itemId, parcel.locationId];
+  return [reservationId, quantity, packed, shipped, promised, ...key, shippedAt];
+}
+
 export async function insertHold(transaction: Database, hold: Hold, checkoutId: string | null): Promise<void> {
   await transaction.query(
-    `insert into holdfast_hold (order_id, reservation_id, sku, warehouse, quantity, shipped, restock,
-       restock_warehouse, allow_backorder, checkout_id) values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
-    ...[hold.orderId, hold.reservationId, hold.sku, hold.warehouse, hold.quantity, hold.shipped, hold.restock],
-    ...[hold.restockWarehouse, hold.allowBackorder, checkoutId],
+    `insert into holdfast_hold (${CHANGING_COLUMNS}, order_id, sku, warehouse, allow_backorder, checkout_id, restock,
+       restock_warehouse, restock_order_id, restock_at) values (${CHANGING_VALUES}, ?, ?, ?, ?, ?, ?, ?, ?, ${TIME})`,
+    ...changingValues(hold),
+    ...[hold.orderId, hold.sku, hold.warehouse, hold.allowBackorder, checkoutId],
+    ...[hold.restock, hold.restockWarehouse, hold.restockOrder, hold.restockAt],
+  );
+}
+
+/**
+ * Stores a changed hold, to be settled after `delay` seconds. With "keep", a hold that is pending keeps its time. A
+ * reservation that someone has changed no longer belongs to an interrupted checkout.
+ */
+export async function saveHold(transaction: Database, hold: StoredHold, delay: number | "keep"): Promise<void> {
+  await transaction.query(
+    `update holdfast_hold set (${CHANGING_COLUMNS}) = (${CHANGING_VALUES}), checkout_id = null,
+       due_at = coalesce(now() + make_interval(secs => ?), due_at, now()) where id = ?`,
+    ...[...changingValues(hold), delay === "keep" ? null : delay, hold.id],
   );
 }
 
@@ -81,7 +139,7 @@ export function linesOf({ sku, warehouse }: Place, quantity: number): (Place & {
 export function shortHold({ settings }: Shop, hold: Hold) {
   return {
     orderId: hold.orderId,
-    lines: linesOf(hold, hold.quantity + hold.shipped),
+    lines: linesOf(hold, hold.quantity + hold.packed + hold.shipped),
     allowBackorder: hold.allowBackorder,
     ttl: { seconds: settings.holdSeconds },
     actor: ACTOR,
@@ -91,11 +149,12 @@ export function shortHold({ settings }: Shop, hold: Hold) {
 export async function readOrder({ ledger }: Shop, orderId: string): Promise<OrderState> {
   const reply = await ledger.getOrder({ orderId });
   const order = reply.verdict === "ORDER_NOT_FOUND" ? undefined : assertOk(reply).order;
-  const { open = 0, backordered = 0, deducted = 0 } = order?.lines[0] ?? {};
-  return { exists: order !== undefined, confirmed: order?.confirmedAt !== undefined, open, backordered, deducted };
+  const { open = 0, backordered = 0, deducted = 0, returned = 0 } = order?.lines[0] ?? {};
+  const confirmed = order?.confirmedAt !== undefined;
+  return { exists: order !== undefined, confirmed, open, backordered, deducted, returnable: deducted - returned };
 }
 
 /** The units that the order has to hold now. Units that a warehouse system has already deducted are not held again. */
 export function unitsNeeded(hold: Hold, order: OrderState): number {
-  return Math.max(0, hold.quantity + hold.shipped - order.deducted);
+  return Math.max(0, hold.quantity + hold.packed + hold.shipped - order.deducted);
 }

@@ -3,7 +3,7 @@ import { assertOk } from "@holdfast/client";
 import { importReservations } from "./compare";
 import type { Database } from "./database";
 import { readStocks, refreshCopy } from "./levels";
-import { allLevels, linkLevels, placeOf, type Level } from "./links";
+import { allLevels, linkLevels, linkLocations, placeOf, type Level } from "./links";
 import { ACTOR, type Shop } from "./shop";
 
 async function importLevels(shop: Shop, transaction: Database, levels: Level[]): Promise<void> {
@@ -33,9 +33,15 @@ export async function importShop(shop: Shop): Promise<number> {
   for await (const page of allLevels(shop.db)) {
     const unlinked = page.filter(({ place }) => place === null);
     for (const { id, stocked } of unlinked.filter(({ stocked }) => !Number.isSafeInteger(stocked))) {
-      shop.log.warn(`Skipping level ${id}: its quantity ${stocked} is not a whole number.`);
+      shop.log.warn(
+        `Skipping level ${id}: its quantity ${stocked} is not a whole number. Correct it in Medusa's admin.`,
+      );
     }
     const levels = unlinked.filter(({ stocked }) => Number.isSafeInteger(stocked));
+    await linkLocations(
+      shop,
+      levels.map(({ locationId }) => locationId),
+    );
     await shop.db.transaction((transaction) => importLevels(shop, transaction, levels));
     imported += levels.length;
   }

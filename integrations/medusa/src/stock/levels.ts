@@ -1,12 +1,10 @@
 /** Reads and changes the quantities of inventory levels in Holdfast. */
-import { assertOk, HoldfastError, VerdictError, type Client } from "@holdfast/client";
+import { assertOk, HoldfastError, VerdictError } from "@holdfast/client";
 import type { Database } from "./database";
-import { allLevels, linkLevels, placeOf, type Level, type Place } from "./links";
-import { ACTOR, StockError, wholeNumber, type Shop } from "./shop";
-
-type Ledger = Client<"number">;
-export type Stock = NonNullable<Awaited<ReturnType<Ledger["getStock"]>>["stock"]>;
-export type Command = NonNullable<NonNullable<Parameters<Ledger["execute"]>[0]>["commands"]>[number];
+import { allLevels, findLevels, isAt, linkLevels, placeOf, type Level, type Place } from "./links";
+import { returnCommands } from "./sales";
+import { recordShipments } from "./shipments";
+import { ACTOR, StockError, wholeNumber, type Command, type Shop, type Stock } from "./shop";
 
 /** A level's quantities as Medusa understands them: stocked minus reserved is what can be sold. */
 export interface Quantities {
@@ -18,12 +16,18 @@ export interface Quantities {
 export type QuantityMap = Map<string, Quantities>;
 
 const KEYS_PER_READ = 10_000;
-const ADJUST_ATTEMPTS = 5;
+const ATTEMPTS = 5;
+/** The verdicts which mean that the stock has changed since it was read. */
+const RACES = ["VERSION_MISMATCH", "BELOW_RESERVED", "ALREADY_EXISTS", "QUANTITY_EXCEEDS_OPEN"];
 
-/** Medusa knows no safety stock and no damaged units, so everything that is not for sale counts as reserved. */
-export function quantitiesOf(stock: Stock): Quantities {
+/**
+ * Medusa knows no safety stock and no damaged units, so everything that is not for sale counts as reserved. Packed
+ * units are neither stocked nor reserved, unless a warehouse system has already deducted them.
+ */
+export function quantitiesOf(stock: Stock, packed: number): Quantities {
   const reserved = Math.max(stock.onHand - stock.available, stock.reserved + stock.backordered);
-  return { stocked: stock.onHand, reserved };
+  const gone = Math.min(packed, reserved);
+  return { stocked: stock.onHand - gone, reserved: reserved - gone };
 }
 
 /** Returns a stock level for each place, or undefined if Holdfast has none. */
@@ -45,22 +49,32 @@ function existing(stock: Stock | undefined, level: Level): Stock {
   return stock;
 }
 
-function byLevel(levels: Level[], stocks: (Stock | undefined)[]): QuantityMap {
-  return new Map(levels.map((level, index) => [level.id, quantitiesOf(existing(stocks[index], level))]));
-}
-
+/** A level that Holdfast cannot answer for has nothing for sale. It does not fail the read of the others. */
 export async function readLevels(shop: Shop, levels: Level[]): Promise<QuantityMap> {
-  return byLevel(levels, await readStocks(shop, levels.map(placeOf)));
+  const linked = levels.filter(({ place }) => place !== null);
+  const stocks = await readStocks(shop, linked.map(placeOf));
+  const quantities: QuantityMap = new Map();
+  for (const { id, stocked, reserved } of levels) {
+    quantities.set(id, { stocked, reserved: Math.max(stocked, reserved) });
+  }
+  for (const [index, { id, packed }] of linked.entries()) {
+    const stock = stocks[index];
+    if (stock !== undefined) {
+      quantities.set(id, quantitiesOf(stock, packed));
+    }
+  }
+  return quantities;
 }
 
-/** Executes one command for each level, all or none. */
-async function change({ ledger, log }: Shop, levels: Level[], commands: Command[]): Promise<QuantityMap> {
+/** Executes commands on these levels, all or none. Returns the stock levels that the reply has. */
+async function change({ ledger, log }: Shop, levels: Level[], commands: Command[]): Promise<Stock[]> {
   try {
     const results = commands.length === 0 ? [] : assertOk(await ledger.execute({ atomic: true, commands })).results;
-    return byLevel(
-      levels,
-      results.map(({ stock }) => stock),
-    );
+    for (const { sku, warehouse, requested, available } of results.flatMap(({ failedLines }) => failedLines)) {
+      const problem = `Holdfast restocked ${available} of ${requested} returned units of SKU ${sku}`;
+      log.warn(`${problem} in warehouse ${warehouse}. If the others are on the shelf, count the stock level.`);
+    }
+    return results.flatMap(({ stock }) => stock ?? []);
   } catch (error) {
     if (error instanceof HoldfastError && error.mayHaveBeenExecuted) {
       log.warn(`Holdfast did not reply to a change of ${levels.map(({ id }) => id).join(", ")}: ${error.message}`);
@@ -71,72 +85,159 @@ async function change({ ledger, log }: Shop, levels: Level[], commands: Command[
   }
 }
 
-/** Sets on_hand to each level's `stocked`. As in Medusa, that may be less than is reserved. */
-export function setLevels(shop: Shop, levels: Level[]): Promise<QuantityMap> {
-  const commands = levels.map((level) => ({
-    setStock: { ...placeOf(level), onHand: wholeNumber(level.stocked, 0), force: true, actor: ACTOR },
-  }));
-  return change(shop, levels, commands);
+/** `stocks` has one stock level for each level. */
+function byLevel(levels: Level[], stocks: (Stock | undefined)[]): QuantityMap {
+  return new Map(levels.map((level, index) => [level.id, quantitiesOf(existing(stocks[index], level), level.packed)]));
 }
 
-/** Sets the levels that have an update, and reads the others. Their own `stocked` is the copy, and may be refreshed. */
+/** Repeats work that reads the stock and then changes it, if another change came in between. */
+async function withRetries(work: () => Promise<QuantityMap>): Promise<QuantityMap> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await work();
+    } catch (error) {
+      if (!(error instanceof VerdictError && RACES.includes(error.verdict)) || attempt === ATTEMPTS) {
+        throw error;
+      }
+    }
+  }
+}
+
+/** Sets on_hand to each level's `stocked` plus its packed units. As in Medusa, that may be less than is reserved. */
+export async function setLevels(shop: Shop, levels: Level[]): Promise<QuantityMap> {
+  const commands = levels.map((level) => {
+    const onHand = wholeNumber(level.stocked, -level.packed) + level.packed;
+    return { setStock: { ...placeOf(level), onHand, force: true, actor: ACTOR } };
+  });
+  return byLevel(levels, await change(shop, levels, commands));
+}
+
+/**
+ * Sets the levels that have an update, and reads the others. Their own `stocked` is the copy, and may be refreshed. An
+ * update of a level that was not imported creates it.
+ */
 export async function updateLevels(
   shop: Shop,
-  levels: Level[],
+  transaction: Database,
+  ids: string[],
   updates: Pick<Level, "itemId" | "locationId" | "stocked">[],
 ): Promise<QuantityMap> {
   const keyOf = ({ itemId, locationId }: (typeof updates)[number]): string => `${itemId}:${locationId}`;
   const wanted = new Map(updates.map((update) => [keyOf(update), update.stocked]));
+  // The packed units must not change now. They must not include shipped ones either, whose Deduct the set will offset.
+  await transaction.query("select from inventory_level where id = any(?) order by id for update", ids);
+  await recordShipments(
+    transaction,
+    updates.map(({ itemId }) => itemId),
+  );
+  const levels = await findLevels(transaction, ids);
   const unchanged = levels.filter((level) => !wanted.has(keyOf(level)));
   const changed = levels.flatMap((level) => {
     const stocked = wanted.get(keyOf(level));
     return stocked === undefined ? [] : [{ ...level, stocked }];
   });
-  return new Map([...(await readLevels(shop, unchanged)), ...(await setLevels(shop, changed))]);
+  const linked = changed.filter(({ place }) => place !== null);
+  const unlinked = changed.filter(({ place }) => place === null);
+  return new Map([
+    ...(await readLevels(shop, unchanged)),
+    ...(await createLevels(shop, transaction, unlinked)),
+    ...(await setLevels(shop, linked)),
+  ]);
 }
 
-/** Links new levels. One that is created without a quantity adopts the stock that Holdfast already has. */
+/** Whether this shop created a stock level, and nothing has changed its `on_hand` since. */
+async function isUntouched(transaction: Database, { sku, warehouse, version }: Stock): Promise<boolean> {
+  const query = "select 1 from holdfast_level where sku = ? and warehouse = ? and created_version = ?";
+  return (await transaction.query(query, sku, warehouse, version)).length > 0;
+}
+
+/**
+ * Links new levels, and creates their stock levels. A level adopts the stock that Holdfast already has, unless that is
+ * only what an earlier attempt to create it has left.
+ */
 export async function createLevels(shop: Shop, transaction: Database, levels: Level[]): Promise<QuantityMap> {
+  if (levels.length === 0) {
+    return new Map();
+  }
   await linkLevels(shop, transaction, levels);
-  const stocks = await readStocks(shop, levels.map(placeOf));
-  const adopts = (level: Level, index: number): boolean => level.stocked === 0 && stocks[index] !== undefined;
-  const adopted = await readLevels(shop, levels.filter(adopts));
-  const others = levels.filter(({ id }) => !adopted.has(id));
-  return new Map([...adopted, ...(await setLevels(shop, others))]);
+  return withRetries(async () => {
+    const stocks = await readStocks(shop, levels.map(placeOf));
+    const adopted: QuantityMap = new Map();
+    const commands: Command[] = [];
+    for (const [index, level] of levels.entries()) {
+      const stock = stocks[index];
+      const onHand = wholeNumber(level.stocked, 0);
+      if (stock === undefined || (onHand !== 0 && level.packed === 0 && (await isUntouched(transaction, stock)))) {
+        const expectedVersion = stock?.version ?? 0;
+        commands.push({ setStock: { ...placeOf(level), onHand, expectedVersion, force: true, actor: ACTOR } });
+        continue;
+      }
+      adopted.set(level.id, quantitiesOf(stock, level.packed));
+      if (onHand !== 0 && onHand !== stock.onHand) {
+        const problem = `Holdfast already has ${stock.onHand} of SKU ${stock.sku} in warehouse ${stock.warehouse}`;
+        shop.log.warn(`${problem}. The new level ${level.id} uses that stock instead of ${onHand}.`);
+      }
+    }
+    const others = levels.filter(({ id }) => !adopted.has(id));
+    const created = await change(shop, others, commands);
+    for (const { sku, warehouse, version } of created) {
+      const query = "update holdfast_level set created_version = ? where sku = ? and warehouse = ?";
+      await transaction.query(query, version, sku, warehouse);
+    }
+    return new Map([...adopted, ...byLevel(others, created)]);
+  });
 }
 
-/** Adds to on_hand. `changes` is by the id of the level. As in Medusa, reserved units can be removed. */
-export async function adjustLevels(
+function adjustment(level: Level, stock: Stock, amount: number, reason: string): Command {
+  const { sku, warehouse, onHand, sellable, reserved, version } = stock;
+  const common = { sku, warehouse, reason, actor: ACTOR };
+  if (onHand + amount < 0) {
+    const problem = `Cannot remove ${-amount} of item ${level.itemId} at location ${level.locationId}`;
+    throw new StockError("insufficient", `${problem}: ${onHand} in stock`);
+  }
+  return amount > 0 || sellable + amount >= reserved
+    ? { adjustStock: { ...common, change: amount } }
+    : { setStock: { ...common, onHand: onHand + amount, expectedVersion: version, force: true } };
+}
+
+/**
+ * Adds to on_hand. `changes` is by the id of the level. As in Medusa, reserved units can be removed. With the reason
+ * RETURN, added units are returned to the orders that sold them, as far as those are known.
+ */
+export function adjustLevels(
   shop: Shop,
+  db: Database,
   levels: Level[],
   changes: Map<string, number>,
   reason: string,
 ): Promise<QuantityMap> {
   const changeOf = (level: Level): number => wholeNumber(changes.get(level.id) ?? 0, -Infinity);
-  const changed = levels.filter((level) => changeOf(level) !== 0);
-  for (let attempt = 1; ; attempt++) {
+  return withRetries(async () => {
     const stocks = await readStocks(shop, levels.map(placeOf));
-    const commands = changed.map((level): Command => {
-      const { sku, warehouse, onHand, sellable, reserved, version } = existing(stocks[levels.indexOf(level)], level);
-      const amount = changeOf(level);
-      const common = { sku, warehouse, reason, actor: ACTOR };
-      if (onHand + amount < 0) {
-        const problem = `Cannot remove ${-amount} of item ${level.itemId} at location ${level.locationId}`;
-        throw new StockError("insufficient", `${problem}: ${onHand} in stock`);
+    const commands: Command[] = [];
+    for (const [index, level] of levels.entries()) {
+      const stock = existing(stocks[index], level);
+      let amount = changeOf(level);
+      if (amount > 0 && reason === "RETURN") {
+        const returns = await returnCommands(shop, db, { ...level, place: stock }, amount);
+        commands.push(...returns.commands);
+        amount = returns.rest;
       }
-      return amount > 0 || sellable + amount >= reserved
-        ? { adjustStock: { ...common, change: amount } }
-        : { setStock: { ...common, onHand: onHand + amount, expectedVersion: version, force: true } };
-    });
-    try {
-      return new Map([...byLevel(levels, stocks), ...(await change(shop, changed, commands))]);
-    } catch (error) {
-      const raced = error instanceof VerdictError && ["VERSION_MISMATCH", "BELOW_RESERVED"].includes(error.verdict);
-      if (!raced || attempt === ADJUST_ATTEMPTS) {
-        throw error;
+      if (amount !== 0) {
+        commands.push(adjustment(level, stock, amount, reason));
       }
     }
-  }
+    const changed = await change(shop, levels, commands);
+    const quantities: QuantityMap = new Map();
+    for (const [index, level] of levels.entries()) {
+      // The reply to a return has no stock level. Reading it now could fail a change that has been made.
+      const { stocked, reserved } = quantitiesOf(existing(stocks[index], level), level.packed);
+      const stock = changed.find((each) => isAt(each, placeOf(level)));
+      const expected = { stocked: stocked + changeOf(level), reserved };
+      quantities.set(level.id, stock === undefined ? expected : quantitiesOf(stock, level.packed));
+    }
+    return quantities;
+  });
 }
 
 /** Gives a backorder limit to the stock levels that have none, because Medusa's backorders are unlimited. */
@@ -165,16 +266,22 @@ export async function writeCopy(db: Database, level: Level, { stocked, reserved 
   );
 }
 
-/** Refreshes the copy, which Medusa's queries filter and sort by. Levels that are not imported keep their values. */
-export async function refreshCopy(shop: Shop): Promise<void> {
+/**
+ * Refreshes the copy, which Medusa's queries filter and sort by. Returns the number of levels that are not in Holdfast.
+ * They keep their values.
+ */
+export async function refreshCopy(shop: Shop): Promise<number> {
+  let unknown = 0;
   for await (const page of allLevels(shop.db)) {
     const levels = page.filter(({ place }) => place !== null);
     const stocks = await readStocks(shop, levels.map(placeOf));
+    unknown += page.length - stocks.filter((stock) => stock !== undefined).length;
     for (const [index, level] of levels.entries()) {
       const stock = stocks[index];
-      if (stock !== undefined && !isCurrent(level, quantitiesOf(stock))) {
-        await writeCopy(shop.db, level, quantitiesOf(stock));
+      if (stock !== undefined && !isCurrent(level, quantitiesOf(stock, level.packed))) {
+        await writeCopy(shop.db, level, quantitiesOf(stock, level.packed));
       }
     }
   }
+  return unknown;
 }

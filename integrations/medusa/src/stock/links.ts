@@ -1,6 +1,11 @@
-/** Links between Medusa's inventory levels and Holdfast's stock levels. A link never changes. */
+/** Links between Medusa's inventory levels and Holdfast's stock levels. Only relink.ts changes a link. */
 import { PAGE, pages, type Database, type Parameter } from "./database";
 import { StockError, type Shop } from "./shop";
+
+/** The longest SKU that Holdfast accepts. */
+export const SKU_BYTES = 255;
+/** The warehouse of requests that name none. */
+const DEFAULT_WAREHOUSE = 1;
 
 /** A stock level in Holdfast. */
 export interface Place {
@@ -16,6 +21,8 @@ export interface Level {
   stocked: number;
   reserved: number;
   place: Place | null;
+  /** Fulfilled units that have not shipped. They are on hand and held in Holdfast, but gone for Medusa. */
+  packed: number;
 }
 
 export function isAt(hold: Place, place: Place | undefined): boolean {
@@ -26,7 +33,9 @@ function selectLevels(db: Database, condition: string, ...parameters: Parameter[
   return db.query<Level>(
     `select l.id, l.inventory_item_id as "itemId", l.location_id as "locationId",
        l.stocked_quantity::float8 as stocked, l.reserved_quantity::float8 as reserved,
-       case when h.sku is not null then json_build_object('sku', h.sku, 'warehouse', h.warehouse) end as place
+       case when h.sku is not null then json_build_object('sku', h.sku, 'warehouse', h.warehouse) end as place,
+       (select coalesce(sum(packed), 0) from holdfast_hold p
+        where p.packed > 0 and p.sku = h.sku and p.warehouse = h.warehouse)::float8 as packed
      from inventory_level l left join holdfast_level h using (inventory_item_id, location_id)
      where l.deleted_at is null and ${condition}`,
     ...parameters,
@@ -81,19 +90,40 @@ export async function assignWarehouse(db: Database, locationId: string, warehous
   }
 }
 
-async function warehouseOf({ ledger }: Shop, transaction: Database, locationId: string): Promise<number> {
+async function hasStock({ ledger }: Shop, warehouse: number): Promise<boolean> {
+  const first = await ledger.listStockIter({ warehouse, retiredToo: true, pageSize: 1 }).next();
+  return first.done !== true;
+}
+
+/** Returns the warehouse of a location, and chooses one if it has none. The caller must have locked the links. */
+async function warehouseOf(shop: Shop, transaction: Database, locationId: string): Promise<number> {
   const assigned = await listWarehouses(transaction);
   const known = assigned.find((each) => each.locationId === locationId);
   if (known !== undefined) {
     return known.warehouse;
   }
-  // A new location must not sell the stock of a warehouse that was declared for another purpose.
+  // A new location must not sell the stock of a warehouse that is declared or in use for another purpose.
   let highest = assigned.at(-1)?.warehouse ?? 0;
-  for await (const { warehouse } of ledger.listWarehousesIter({ pageSize: 1000 })) {
+  for await (const { warehouse } of shop.ledger.listWarehousesIter({ pageSize: 1000 })) {
     highest = Math.max(highest, warehouse);
   }
-  await assignWarehouse(transaction, locationId, highest + 1);
-  return highest + 1;
+  let warehouse = highest + 1;
+  // The exception is the first location of a shop, which shares the default warehouse.
+  while (warehouse !== DEFAULT_WAREHOUSE && (await hasStock(shop, warehouse))) {
+    warehouse++;
+  }
+  await assignWarehouse(transaction, locationId, warehouse);
+  return warehouse;
+}
+
+/** Commits warehouses for locations before they get any stock. A retry would otherwise take them for another's. */
+export function linkLocations(shop: Shop, locationIds: string[]): Promise<void> {
+  return shop.db.transaction(async (transaction) => {
+    await transaction.query("lock table holdfast_location in exclusive mode");
+    for (const locationId of new Set(locationIds)) {
+      await warehouseOf(shop, transaction, locationId);
+    }
+  });
 }
 
 /** Links the levels that are not linked yet, and sets their `place`. */
@@ -103,12 +133,12 @@ export async function linkLevels(shop: Shop, transaction: Database, levels: Leve
   for (const level of levels.filter(({ place }) => place === null)) {
     const warehouse = warehouses.get(level.locationId) ?? (await warehouseOf(shop, transaction, level.locationId));
     warehouses.set(level.locationId, warehouse);
-    // An item keeps its first SKU. It uses its id if it has none, or if a renamed item is still linked to that SKU.
+    // An item keeps its first SKU. It uses its id if it has no valid one, or if a renamed item is still linked to it.
     await transaction.query(
-      `insert into holdfast_level
+      `insert into holdfast_level (inventory_item_id, location_id, sku, warehouse)
        select i.id, ?, coalesce(
          (select sku from holdfast_level where inventory_item_id = i.id limit 1),
-         (select nullif(i.sku, '') where not exists (
+         (select i.sku where octet_length(i.sku) between 1 and ${SKU_BYTES} and not exists (
            select from holdfast_level h join inventory_item other on other.id = h.inventory_item_id
            where h.sku = i.sku and other.deleted_at is null)),
          i.id), ?

@@ -1,14 +1,20 @@
 /** What one run of a Medusa workflow has done to reservations, for its later steps and its compensation. */
 import type { Database } from "./database";
 import { lockHolds, type StoredHold } from "./holds";
-import { findPlace, isAt } from "./links";
-import type { Reservation } from "./reservations";
+import { findPlace, isAt, type Place } from "./links";
+import type { Reservation } from "./plan";
 
 export interface Run {
   /** The reservations that the run has touched, and whether they existed at any time during it. */
   existed: Map<string, boolean>;
   /** The holds whose release it has put off, by id, with the units that they had. */
   kept: Map<string, number>;
+  /** By reservation, the stock level that a cancelled fulfillment's units went back to. */
+  origins: Map<string, Place>;
+}
+
+export function newRun(): Run {
+  return { existed: new Map(), kept: new Map(), origins: new Map() };
 }
 
 /** How long an order edit has to replace the reservations that it has deleted. */
@@ -48,7 +54,9 @@ export async function reuseHolds(
   let lacking = reservation.quantity;
   for (const hold of holds) {
     const fits = isAt(hold, place) && (reservation.allowBackorder || !hold.allowBackorder);
-    if (fits && lacking > 0 && hold.quantity === 0 && run.kept.has(hold.id)) {
+    // A hold has the packed units of one line only.
+    const ofOtherLine = hold.parcel !== null && hold.parcel.lineItemId !== reservation.lineItemId;
+    if (fits && !ofOtherLine && lacking > 0 && hold.quantity === 0 && run.kept.has(hold.id)) {
       hold.reservationId = reservation.id;
       hold.quantity = Math.min(lacking, run.kept.get(hold.id) ?? 0);
       lacking -= hold.quantity;

@@ -1,4 +1,6 @@
 /** The module's own tables in Medusa's database. */
+import type { Database } from "./database";
+import { StockError } from "./shop";
 
 export const CREATE_TABLES = [
   // One row. The id distinguishes this shop's orders from those of other shops in the same ledger.
@@ -37,3 +39,52 @@ export const CREATE_TABLES = [
 ];
 
 export const DROP_TABLES = "drop table holdfast_hold, holdfast_level, holdfast_location, holdfast_shop";
+
+export const ADD_FULFILLMENTS = [
+  // The version of the stock level when this link created it. Null if the link adopted an existing one.
+  "alter table holdfast_level add created_version bigint",
+  `alter table holdfast_hold
+    add packed bigint not null default 0,
+    add line_item_id text,
+    add inventory_item_id text,
+    add fulfillment_location_id text,
+    add shipped_at timestamptz,
+    add restock_order_id text,
+    add restock_at timestamptz,
+    add promised boolean not null default false`,
+  "create index on holdfast_hold (sku, warehouse) where packed > 0",
+  "create index on holdfast_hold (line_item_id) where packed > 0",
+  // The fulfillment items whose units were packed instead of deducted. See shipments.ts.
+  "create table holdfast_packed (fulfillment_item_id text primary key)",
+  // See sales.ts.
+  `create table holdfast_sale (
+    id bigserial primary key,
+    line_item_id text not null,
+    inventory_item_id text not null,
+    location_id text not null,
+    order_id text not null,
+    sku text not null,
+    warehouse bigint not null,
+    units bigint not null,
+    occurred_at timestamptz
+  )`,
+  "create index on holdfast_sale (line_item_id)",
+  "create index on holdfast_sale (order_id)",
+];
+
+export const DROP_FULFILLMENTS = [
+  // Packed units that were forgotten would go on sale again. They are deducted instead.
+  "update holdfast_hold set shipped = shipped + packed, due_at = now() where packed > 0",
+  "drop table holdfast_sale, holdfast_packed",
+  `alter table holdfast_hold drop packed, drop line_item_id, drop inventory_item_id, drop fulfillment_location_id,
+    drop shipped_at, drop restock_order_id, drop restock_at, drop promised`,
+  "alter table holdfast_level drop created_version",
+];
+
+/** Throws unless the newest migration has run. */
+export async function checkTables(db: Database): Promise<void> {
+  if ((await db.query("select 1 where to_regclass('holdfast_sale') is not null")).length === 0) {
+    const problem = "The tables of @holdfast/medusa are missing or out of date";
+    throw new StockError("setup", `${problem}. Add the module to medusa-config, and run medusa db:migrate.`);
+  }
+}

@@ -1,6 +1,7 @@
 /** Brings Holdfast's orders in line with committed holds. Every step can be repeated, by any process. */
-import { assertOk, HoldfastError, VerdictError } from "@holdfast/client";
+import { assertOk, VerdictError } from "@holdfast/client";
 import { PAGE, type Database } from "./database";
+import { ifPermitted, isRejection } from "./force";
 import {
   linesOf,
   lockHolds,
@@ -9,47 +10,57 @@ import {
   readOrder,
   shortHold,
   unitsNeeded,
+  type OrderState,
   type StoredHold,
 } from "./holds";
 import { permitBackorders } from "./levels";
+import { restock } from "./restock";
+import { recordShipments } from "./shipments";
 import { ACTOR, StockError, type Shop } from "./shop";
 
 const RETRY_SECONDS = 30;
-/** Errors that can concern a single hold, such as a SKU outside the scope of the shop's user. */
-const REJECTIONS = ["invalid", "denied", "refused"];
+/** At most: choose a new order id, create that order, and complete it. */
+const STEPS = 3;
 
-/**
- * Adds returning units and holds them in one step, so that no other buyer can take them. If they cannot be held, they
- * are still added. Either way the order exists afterwards, which shows a later attempt that the step is done.
- */
-async function restock({ ledger }: Shop, hold: StoredHold): Promise<void> {
-  const { orderId, sku, restock: change, restockWarehouse: warehouse, allowBackorder } = hold;
-  const adjust = { adjustStock: { sku, warehouse, change, reason: "FULFILLMENT_CANCELED", actor: ACTOR } };
-  const reserve = { reserve: { orderId, lines: linesOf(hold, change), allowBackorder, confirm: true, actor: ACTOR } };
-  const requestId = `${orderId}:restock`;
-  let reply = await ledger.execute({
-    atomic: true,
-    requestId: `${requestId}:${hold.refusals}`,
-    commands: [adjust, reserve],
-  });
-  if (reply.results[0]?.verdict === "BATCH_REFUSED") {
-    // Releasing an unknown order creates it as a closed order.
-    const release = { release: { orderId, actor: ACTOR } };
-    reply = await ledger.execute({ atomic: true, requestId, commands: [adjust, release] });
-  }
-  assertOk(reply);
-}
-
-/** Replaces an order that has expired, was released, or was never created. The new one is confirmed after the commit. */
-async function holdAgain(shop: Shop, transaction: Database, hold: StoredHold, deducted: number): Promise<void> {
+/** Replaces an order that has expired, was released, or was never created. A later step confirms the new one. */
+async function holdAgain(shop: Shop, transaction: Database, hold: StoredHold, order: OrderState): Promise<void> {
   const orderId = newOrderId(await orderPrefix(transaction), hold.reservationId);
-  const shipped = hold.shipped - deducted;
+  const shipped = hold.shipped - order.deducted;
   await permitBackorders(shop, hold.allowBackorder ? [hold] : []);
-  assertOk(await shop.ledger.reserve(shortHold(shop, { ...hold, orderId, shipped })));
+  const reply = await shop.ledger.reserve(shortHold(shop, { ...hold, orderId, shipped }));
+  if (!hold.promised && hold.packed === 0) {
+    assertOk(reply);
+  }
+  if (reply.verdict !== "OK" && !order.exists) {
+    // A forced order never expires, so it needs an id that is already committed.
+    const lines = linesOf(hold, unitsNeeded(hold, order));
+    const request = { orderId: hold.orderId, lines, confirm: true, force: true, actor: ACTOR };
+    assertOk((await ifPermitted(shop.ledger.reserve(request))) ?? reply);
+    return;
+  }
   await transaction.query(
     "update holdfast_hold set order_id = ?, shipped = ? where id = ?",
     ...[orderId, shipped, hold.id],
   );
+  if (order.deducted === 0) {
+    await transaction.query("update holdfast_sale set order_id = ? where order_id = ?", orderId, hold.orderId);
+  }
+}
+
+/** The units have left, so a refused Deduct is forced if possible. */
+async function deduct({ ledger }: Shop, hold: StoredHold, deducted: number): Promise<void> {
+  // If an earlier attempt is still in flight, it has the same request id, so only one of the two is applied.
+  const requestId = `${hold.orderId}:ship:${deducted}:${hold.refusals}`;
+  // A time in the future would be refused.
+  const time = hold.shippedAt !== null && hold.shippedAt <= Date.now() && { occurredAt: new Date(hold.shippedAt) };
+  const request = { orderId: hold.orderId, lines: linesOf(hold, hold.shipped - deducted), actor: ACTOR, ...time };
+  const reply = await ledger.deductLines({ ...request, requestId });
+  if (reply.verdict === "OK" || reply.verdict === "IDEMPOTENCY_MISMATCH") {
+    assertOk(reply);
+    return;
+  }
+  const forced = await ifPermitted(ledger.deductLines({ ...request, requestId: `${requestId}:force`, force: true }));
+  assertOk(forced ?? reply);
 }
 
 /** Returns whether the hold has a new order, and has to be settled again. */
@@ -66,7 +77,7 @@ async function applyHold(shop: Shop, transaction: Database, hold: StoredHold): P
   }
   const needed = unitsNeeded(hold, order);
   if (needed > 0 && order.open === 0) {
-    await holdAgain(shop, transaction, hold, order.deducted);
+    await holdAgain(shop, transaction, hold, order);
     return true;
   }
   if (needed === 0 && order.open > 0) {
@@ -80,14 +91,12 @@ async function applyHold(shop: Shop, transaction: Database, hold: StoredHold): P
     assertOk(await ledger.confirm(common));
   }
   if (hold.shipped > order.deducted) {
-    // If an earlier attempt is still in flight, it has the same request id, so only one of the two is applied.
-    const requestId = `${hold.orderId}:ship:${order.deducted}:${hold.refusals}`;
-    assertOk(await ledger.deductLines({ ...common, requestId, lines: linesOf(hold, hold.shipped - order.deducted) }));
+    await deduct(shop, hold, order.deducted);
   }
   await transaction.query(
-    hold.quantity === 0
+    hold.quantity + hold.packed === 0
       ? "delete from holdfast_hold where id = ?"
-      : "update holdfast_hold set due_at = null, problem = null where id = ?",
+      : "update holdfast_hold set due_at = null, problem = null, promised = false, shipped_at = null where id = ?",
     hold.id,
   );
   return false;
@@ -121,17 +130,22 @@ async function settleHold(shop: Shop, id: string): Promise<void> {
       return false;
     }
   };
-  if (await shop.db.transaction(step)) {
-    await shop.db.transaction(step);
+  for (let steps = 0, more = true; more && steps < STEPS; steps++) {
+    more = await shop.db.transaction(step);
   }
 }
 
-/** Settles the holds of these reservations. Releases come first, because the other holds may need their units. */
+/**
+ * Settles the holds of these reservations. Releases come first, because the other holds may need their units. A sale
+ * comes before its cancellation.
+ */
 export async function settleReservations(shop: Shop, ids: string[]): Promise<void> {
   const holds = await shop.db.query<{ id: string }>(
-    `select h.id::text from holdfast_hold h where reservation_id = any(?) and due_at is not null
-     order by quantity > 0, h.id`,
-    ids,
+    `select h.id::text from holdfast_hold h
+     where due_at is not null and (reservation_id = any(?) or order_id in (
+       select restock_order_id from holdfast_hold where reservation_id = any(?) and restock > 0))
+     order by restock > 0, quantity > 0, h.id`,
+    ...[ids, ids],
   );
   for (const { id } of holds) {
     await settleHold(shop, id);
@@ -150,6 +164,19 @@ export async function confirmReservations(shop: Shop, ids: string[]): Promise<vo
   }
 }
 
+/** Deducts what has shipped of these items, so that it can be returned. */
+export async function settleShipments(shop: Shop, itemIds: string[]): Promise<void> {
+  await recordShipments(shop.db, itemIds);
+  const holds = await shop.db.query<{ id: string }>(
+    `select h.id::text from holdfast_hold h where due_at <= now() and exists (
+       select from holdfast_sale s where s.order_id = h.order_id and s.inventory_item_id = any(?)) order by h.id`,
+    itemIds,
+  );
+  for (const { id } of holds) {
+    await settleHold(shop, id);
+  }
+}
+
 /** Settles the holds that a crash, an outage or a refusal has left. */
 export async function settleDue(shop: Shop, signal?: AbortSignal): Promise<void> {
   for (let more = true; more;) {
@@ -162,7 +189,8 @@ export async function settleDue(shop: Shop, signal?: AbortSignal): Promise<void>
         return;
       }
       await settleHold(shop, id).catch(async (error: unknown) => {
-        if (!(error instanceof HoldfastError && REJECTIONS.includes(error.kind))) {
+        // A rejection can concern a single hold, such as a SKU outside the scope of the shop's user.
+        if (!isRejection(error)) {
           throw error;
         }
         // Otherwise this hold would stay first in line, and block all the others.

@@ -2,7 +2,15 @@
 import { Client, type ClientOptions } from "@holdfast/client";
 import type { Database } from "./database";
 
+type Ledger = Client<"number">;
+export type Stock = NonNullable<Awaited<ReturnType<Ledger["getStock"]>>["stock"]>;
+export type Command = NonNullable<NonNullable<Parameters<Ledger["execute"]>[0]>["commands"]>[number];
+
+const DEDUCT_AT = ["fulfillment", "shipment"] as const;
+
 export interface Settings {
+  /** When units leave `on_hand`. With "shipment", packed units stay held until they ship. Default: "fulfillment". */
+  deductAt: (typeof DEDUCT_AT)[number];
   /** How long units are held before Medusa has committed their reservation. Default: 120. */
   holdSeconds: number;
   /** When an interrupted, unpaid checkout loses its reservations. 0 keeps them. Default: 900. */
@@ -21,7 +29,7 @@ export interface Log {
 
 export interface Shop {
   readonly db: Database;
-  readonly ledger: Client<"number">;
+  readonly ledger: Ledger;
   readonly settings: Settings;
   readonly log: Log;
 }
@@ -30,7 +38,7 @@ export interface Shop {
 export const ACTOR = "medusa";
 
 const WEEK = 7 * 24 * 3600;
-const RANGES: Record<keyof Settings, [initial: number, minimum: number, maximum: number]> = {
+const RANGES: Record<Exclude<keyof Settings, "deductAt">, [initial: number, minimum: number, maximum: number]> = {
   holdSeconds: [120, 1, WEEK],
   checkoutSeconds: [900, 0, WEEK],
   refreshSeconds: [60, 1, WEEK],
@@ -51,7 +59,7 @@ export class StockError extends Error {
 }
 
 export function openShop(db: Database, options: Options, log: Log): Shop {
-  const known = [...CLIENT_OPTIONS, ...Object.keys(RANGES)];
+  const known = [...CLIENT_OPTIONS, "deductAt", ...Object.keys(RANGES)];
   // Medusa adds `database` to the options of every module.
   const unknown = Object.keys(options).find((name) => !known.includes(name) && name !== "database");
   if (unknown !== undefined) {
@@ -60,7 +68,12 @@ export function openShop(db: Database, options: Options, log: Log): Shop {
   if (options.endpoints === undefined) {
     throw new StockError("setup", "The Holdfast option endpoints is missing. Set it to the nodes' addresses.");
   }
-  const setting = (name: keyof Settings): number => {
+  const { deductAt = "fulfillment" } = options;
+  if (!DEDUCT_AT.includes(deductAt)) {
+    const problem = `The Holdfast option deductAt is ${JSON.stringify(deductAt)}`;
+    throw new StockError("setup", `${problem}. It must be "fulfillment" or "shipment".`);
+  }
+  const setting = (name: keyof typeof RANGES): number => {
     const [initial, minimum, maximum] = RANGES[name];
     const value = options[name] ?? initial;
     if (!Number.isInteger(value) || value < minimum || value > maximum) {
@@ -70,6 +83,7 @@ export function openShop(db: Database, options: Options, log: Log): Shop {
     return value;
   };
   const settings = {
+    deductAt,
     holdSeconds: setting("holdSeconds"),
     checkoutSeconds: setting("checkoutSeconds"),
     refreshSeconds: setting("refreshSeconds"),

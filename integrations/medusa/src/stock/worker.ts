@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { releaseAbandoned } from "./checkouts";
 import { refreshCopy } from "./levels";
 import { settleDue } from "./settle";
+import { recordShipments } from "./shipments";
 import { messageOf, type Shop } from "./shop";
 
 const POLL_SECONDS = 2;
@@ -28,10 +29,22 @@ async function repeat(shop: Shop, signal: AbortSignal, name: string, seconds: nu
 export function startWorker(shop: Shop): () => Promise<void> {
   const controller = new AbortController();
   const { signal } = controller;
+  let reported = 0;
+  const refresh = async (): Promise<void> => {
+    const unknown = await refreshCopy(shop);
+    if (unknown > 0 && unknown !== reported) {
+      shop.log.warn(
+        `Inventory levels that are not in Holdfast and not for sale: ${unknown}. Run holdfast-medusa compare.`,
+      );
+    }
+    reported = unknown;
+  };
   const tasks = Promise.all([
+    // This runs whatever deductAt is, because units may have been packed before the option was changed.
+    repeat(shop, signal, "look for shipments", POLL_SECONDS, () => recordShipments(shop.db)),
     repeat(shop, signal, "send pending reservations", POLL_SECONDS, () => settleDue(shop, signal)),
     repeat(shop, signal, "check for interrupted checkouts", POLL_SECONDS, () => releaseAbandoned(shop)),
-    repeat(shop, signal, "refresh the inventory levels", shop.settings.refreshSeconds, () => refreshCopy(shop)),
+    repeat(shop, signal, "refresh the inventory levels", shop.settings.refreshSeconds, refresh),
   ]);
   return async () => {
     controller.abort();

@@ -1,10 +1,17 @@
 // The test shop. It uses Holdfast if HOLDFAST_ENDPOINTS is set.
-const { defineConfig } = require("@medusajs/framework/utils");
+import type { Options } from "@holdfast/medusa";
+import { defineConfig } from "@medusajs/framework/utils";
 
-const { DATABASE_URL, HOLDFAST_ENDPOINTS, JWT_SECRET, SHARED_LOCKS } = process.env;
+const { DATABASE_URL, DEDUCT_AT, HOLDFAST_ENDPOINTS, JWT_SECRET, SHARED_LOCKS } = process.env;
 const holdfast = {
   resolve: "@holdfast/medusa",
-  options: { endpoints: HOLDFAST_ENDPOINTS, holdSeconds: 20, checkoutSeconds: 60, refreshSeconds: 3600 },
+  options: {
+    endpoints: HOLDFAST_ENDPOINTS,
+    holdSeconds: 20,
+    checkoutSeconds: 60,
+    refreshSeconds: 3600,
+    ...(DEDUCT_AT === "shipment" && { deductAt: DEDUCT_AT }),
+  } satisfies Options,
 };
 const sharedLocks = {
   resolve: "@medusajs/medusa/locking",
@@ -12,10 +19,10 @@ const sharedLocks = {
 };
 const payment = {
   resolve: "@medusajs/medusa/payment",
-  options: { providers: [{ resolve: `${__dirname}/payment`, id: "test" }] },
+  options: { providers: [{ resolve: `${__dirname}/src/payment`, id: "test" }] },
 };
 
-module.exports = defineConfig({
+export default defineConfig({
   admin: { disable: true },
   projectConfig: {
     databaseUrl: DATABASE_URL,

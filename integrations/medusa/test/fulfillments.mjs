@@ -1,0 +1,357 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { assertOk } from "@holdfast/client";
+import { compare } from "../dist/stock/compare.js";
+import { adjustLevels, readLevels, updateLevels } from "../dist/stock/levels.js";
+import { findLevels } from "../dist/stock/links.js";
+import { newRun } from "../dist/stock/runs.js";
+import { DROP_FULFILLMENTS, ADD_FULFILLMENTS } from "../dist/stock/schema.js";
+import { settleDue, settleReservations, settleShipments } from "../dist/stock/settle.js";
+import { recordShipments } from "../dist/stock/shipments.js";
+import { startWorker } from "../dist/stock/worker.js";
+import { insert, testShop, until } from "./fixture.mjs";
+
+const LEVEL = "TEAPOT@berlin";
+
+/** A shop with teapots in Berlin and the reservation r1. It takes the steps of Medusa's workflows in their order. */
+async function shopWithOrder(context, deductAt, stocked, ordered) {
+  const shop = await testShop(context, { deductAt });
+  const { db, ledger } = shop;
+  await shop.addLevel("TEAPOT", stocked);
+  await shop.reserve("r1", "TEAPOT", ordered);
+  const fulfillments = [];
+  const move = (units, location, { cause, run, set = "", step = "change" } = {}) => {
+    const sql = `update reservation_item set quantity = quantity + ${units} ${set} where id = 'r1'`;
+    return shop[step](["r1"], sql, { movesStockAt: () => location, ...cause }, run);
+  };
+  const stamp = (id, column) => db.query(`update fulfillment set ${column} = now() where id = ?`, String(id));
+  return {
+    ...shop,
+    move,
+    stamp,
+
+    /** `location` is where Medusa takes the units, and `named` the fulfillment's own location. */
+    async fulfill(units, { location = "berlin", named = location, ships = true, time, ...options } = {}) {
+      const id = fulfillments.push({ units, named }) - 1;
+      const metadata = JSON.stringify({ holdfast_shipped_at: time });
+      await db.query("insert into fulfillment values (?, ?, ?, ?::text::jsonb)", String(id), named, ships, metadata);
+      await db.query(
+        "insert into fulfillment_item values (?, ?, 'line-r1', 'TEAPOT', ?)",
+        `item-${id}`,
+        String(id),
+        units,
+      );
+      await move(-units, location, options).catch(async (error) => {
+        await stamp(id, "canceled_at");
+        throw error;
+      });
+      return id;
+    },
+
+    async cancel(id) {
+      await move(fulfillments[id].units, fulfillments[id].named);
+      await stamp(id, "canceled_at");
+    },
+
+    async ship(id, column = "shipped_at") {
+      await stamp(id, column);
+      await recordShipments(db);
+      await settleDue(shop);
+    },
+
+    /** Returns Medusa's [stocked, reserved]. */
+    shown: async () => Object.values((await readLevels(shop, await findLevels(db, [LEVEL]))).get(LEVEL)),
+
+    set: (stocked) =>
+      db.transaction((inner) =>
+        updateLevels(shop, inner, [LEVEL], [{ itemId: "TEAPOT", locationId: "berlin", stocked }]),
+      ),
+
+    async feed(onHand) {
+      await tick();
+      assertOk(await ledger.setStock({ sku: "TEAPOT", onHand, asOf: new Date() }));
+      await tick();
+    },
+
+    /** Returns the units that were [deducted, returned, adjusted]. */
+    async movements() {
+      const { rows } = await ledger.listHistory({ sku: "TEAPOT" });
+      const total = (kind) => rows.filter(({ op }) => op === kind).reduce((sum, row) => sum + row.onHandChange, 0);
+      return ["DEDUCT", "RETURN", "ADJUST"].map((kind) => Math.abs(total(kind)));
+    },
+  };
+}
+
+/** Waits for a later millisecond, so that no two events have the same time. */
+async function tick() {
+  const start = Date.now();
+  await until(() => Date.now() > start + 1);
+  return new Date().toISOString();
+}
+
+test("packed units stay held until they ship, and Medusa does not see them", async (context) => {
+  const shop = await shopWithOrder(context, "shipment", 5, 3);
+  const [first, second] = [await shop.fulfill(1), await shop.fulfill(2)];
+  await shop.feed(5);
+  await recordShipments(shop.db);
+  await settleDue(shop);
+  assert.deepEqual(
+    [await shop.stock("TEAPOT"), await shop.shown()],
+    [
+      [5, 3, 3],
+      [2, 0],
+    ],
+  );
+  assert.deepEqual(
+    (await compare(shop)).filter(({ kind }) => kind !== "stale-copy"),
+    [],
+  );
+  await shop.ship(second, "delivered_at");
+  assert.deepEqual(
+    [await shop.stock("TEAPOT"), await shop.shown()],
+    [
+      [3, 1, 1],
+      [2, 0],
+    ],
+  );
+
+  // The feed has seen this shipment before the module does.
+  await shop.stamp(first, "shipped_at");
+  await shop.feed(2);
+  const stop = startWorker(shop);
+  await until(async () => (await shop.stock("TEAPOT"))[1] === 0);
+  await stop();
+  assert.deepEqual(await shop.stock("TEAPOT"), [2, 0, 0]);
+  assert.deepEqual(await shop.db.query("select from holdfast_hold"), []);
+});
+
+test("a fulfillment that needs no shipping is deducted at once", async (context) => {
+  const shop = await shopWithOrder(context, "shipment", 5, 3);
+  await shop.fulfill(3, { ships: false });
+  assert.deepEqual(await shop.stock("TEAPOT"), [2, 0, 0]);
+});
+
+test("the admin's stocked quantity excludes packed units, also those that have just shipped", async (context) => {
+  const shop = await shopWithOrder(context, "shipment", 5, 3);
+  const [first] = [await shop.fulfill(1), await shop.fulfill(2)];
+  await shop.stamp(first, "shipped_at");
+  await tick();
+  await shop.set(7);
+  await settleDue(shop);
+  assert.deepEqual(
+    [await shop.stock("TEAPOT"), await shop.shown()],
+    [
+      [9, 2, 2],
+      [7, 0],
+    ],
+  );
+});
+
+test("packed units that a warehouse system has deducted are subtracted once", async (context) => {
+  const shop = await shopWithOrder(context, "shipment", 5, 2);
+  const fulfillment = await shop.fulfill(2);
+  assertOk(await shop.ledger.deductAll({ orderId: await shop.orderOf("r1") }));
+  assert.deepEqual(await shop.shown(), [3, 0]);
+  await shop.ship(fulfillment);
+  assert.deepEqual(await shop.stock("TEAPOT"), [3, 0, 0]);
+});
+
+test("a shipment whose units are missing waits for force, and is deducted once", async (context) => {
+  const shop = await shopWithOrder(context, "shipment", 2, 2);
+  const fulfillment = await shop.fulfill(2);
+  await shop.feed(0);
+  shop.rights.force = false;
+  await shop.ship(fulfillment);
+  assert.match(shop.warnings.join(), /refused reservation r1 of SKU TEAPOT: INSUFFICIENT_STOCK/);
+  shop.rights.force = true;
+  await settleReservations(shop, ["r1"]);
+  await shop.ship(fulfillment);
+  assert.equal((await shop.ledger.getStock({ sku: "TEAPOT" })).stock.shortfall, 2);
+});
+
+for (const deductAt of ["fulfillment", "shipment"]) {
+  test(`a fulfillment with its shipping time is not subtracted from a later feed (${deductAt})`, async (context) => {
+    const shop = await shopWithOrder(context, deductAt, 10, 2);
+    const time = await tick();
+    await shop.feed(8);
+    for (const invalid of ["yesterday", "2026-01-01T10:00", "2999-01-01T10:00Z"]) {
+      await assert.rejects(shop.fulfill(2, { time: invalid }), /must be a past time with a zone/);
+    }
+    await shop.cancel(await shop.fulfill(2, { time }));
+    assert.deepEqual(await shop.stock("TEAPOT"), [8, 2, 2]);
+    await shop.fulfill(2, { time });
+    assert.deepEqual(await shop.stock("TEAPOT"), [8, 0, 0]);
+  });
+
+  for (const force of [true, false]) {
+    test(`a cancelled fulfillment keeps its units and is no sale (${deductAt}, force: ${force})`, async (context) => {
+      const shop = await shopWithOrder(context, deductAt, 2, 2);
+      shop.rights.force = force;
+      const fulfillment = await shop.fulfill(2);
+      await shop.change(["r2"], insert("r2", "TEAPOT", 2, true));
+      await shop.cancel(fulfillment);
+      assert.deepEqual(await shop.shown(), [2, 4]);
+      await shop.ship(await shop.fulfill(2));
+      assert.deepEqual(await shop.movements(), deductAt === "shipment" ? [2, 0, 0] : [4, 2, 0]);
+    });
+  }
+
+  test(`a cancelled fulfillment is held again when stock is short (${deductAt})`, async (context) => {
+    const shop = await shopWithOrder(context, deductAt, 5, 3);
+    await shop.reserve("r2", "TEAPOT", 2);
+    const fulfillment = await shop.fulfill(3);
+    await shop.set(1);
+    await shop.cancel(fulfillment);
+    assert.deepEqual(await shop.stock("TEAPOT"), [4, 5, 5]);
+  });
+
+  test(`the rest of a reservation moves only to a location that has it (${deductAt})`, async (context) => {
+    const shop = await shopWithOrder(context, deductAt, 5, 3);
+    await shop.addLevel("TEAPOT", 1, "hamburg");
+    const fromHamburg = { location: "hamburg", set: ", location_id = 'hamburg'" };
+    await shop.ship(await shop.fulfill(1, fromHamburg));
+    assert.deepEqual(
+      [await shop.stock("TEAPOT"), await shop.stock("TEAPOT", 2)],
+      [
+        [5, 2, 2],
+        [0, 0, 0],
+      ],
+    );
+    assertOk(await shop.ledger.setStock({ sku: "TEAPOT", warehouse: 2, onHand: 2 }));
+    await shop.ship(await shop.fulfill(1, fromHamburg));
+    assert.deepEqual(
+      [await shop.stock("TEAPOT"), await shop.stock("TEAPOT", 2)],
+      [
+        [5, 0, 0],
+        [1, 1, 1],
+      ],
+    );
+  });
+
+  test(`units go back where they came from, whatever location the fulfillment names (${deductAt})`, async (context) => {
+    const shop = await shopWithOrder(context, deductAt, 2, 2);
+    await shop.addLevel("TEAPOT", 0, "hamburg");
+    const both = async () => [await shop.shown(), await shop.stock("TEAPOT", 2)];
+    const fulfillment = await shop.fulfill(2, { named: "hamburg" });
+    const run = newRun();
+    await shop.move(2, "hamburg", { run, set: ", location_id = 'hamburg'" });
+    assert.deepEqual(await both(), [
+      [2, 2],
+      [0, 0, 0],
+    ]);
+    await shop.move(-2, "hamburg", { run, cause: { compensates: true } });
+    await shop.ship(fulfillment);
+    assert.deepEqual(await both(), [
+      [0, 0],
+      [0, 0, 0],
+    ]);
+  });
+}
+
+test("a past shipment is recorded even from a location without available units", async (context) => {
+  const shop = await shopWithOrder(context, "fulfillment", 2, 2);
+  await shop.addLevel("TEAPOT", 2, "hamburg");
+  await tick();
+  const late = { location: "hamburg", time: await tick() };
+  await tick();
+  assertOk(await shop.ledger.setStock({ sku: "TEAPOT", warehouse: 2, onHand: 0, asOf: new Date() }));
+  shop.rights.force = false;
+  await assert.rejects(shop.fulfill(2, late), { kind: "insufficient" });
+  shop.rights.force = true;
+  await shop.fulfill(2, late);
+  assert.deepEqual(await shop.stock("TEAPOT"), [2, 0, 0]);
+  const { stock } = await shop.ledger.getStock({ sku: "TEAPOT", warehouse: 2 });
+  assert.deepEqual([stock.onHand, stock.reserved, stock.shortfall, shop.warnings], [0, 0, 0, []]);
+});
+
+test("a fulfillment without a recorded sale is cancelled ahead of backorders", async (context) => {
+  const shop = await shopWithOrder(context, "fulfillment", 2, 2);
+  const fulfillment = await shop.fulfill(2);
+  await shop.db.query("delete from holdfast_sale");
+  await shop.change(["r2"], insert("r2", "TEAPOT", 2, true));
+  await shop.cancel(fulfillment);
+  assert.equal((await shop.ledger.getOrder({ orderId: await shop.orderOf("r2") })).order.lines[0].backordered, 2);
+  assert.deepEqual(await shop.stock("TEAPOT"), [2, 2, 2]);
+});
+
+test("a fulfillment and its cancellation that a crash left unsent cancel out", async (context) => {
+  const shop = await shopWithOrder(context, "fulfillment", 5, 2);
+  await shop.fulfill(2, { step: "commit" });
+  await shop.move(2, "berlin", { step: "commit" });
+  await assert.rejects(settleDue(shop.failing("execute", "unknown")), { kind: "unknown" });
+  await settleDue(shop);
+  assert.deepEqual(
+    [await shop.stock("TEAPOT"), await shop.movements()],
+    [
+      [5, 2, 2],
+      [2, 2, 0],
+    ],
+  );
+});
+
+for (const [before, after] of [
+  ["fulfillment", "shipment"],
+  ["shipment", "fulfillment"],
+]) {
+  test(`open fulfillments finish correctly when deductAt changes to ${after}`, async (context) => {
+    const shop = await shopWithOrder(context, before, 10, 7);
+    const [shipped, cancelled] = [await shop.fulfill(1), await shop.fulfill(2)];
+    shop.settings.deductAt = after;
+    const later = await shop.fulfill(4);
+    for (const step of [() => shop.cancel(cancelled), () => shop.ship(later), () => shop.ship(shipped)]) {
+      await step();
+      assert.deepEqual(await shop.shown(), [5, 2]);
+    }
+    assert.deepEqual(await shop.stock("TEAPOT"), [5, 2, 2]);
+  });
+}
+
+test("a deducted fulfillment that is never shipped does not hide the shipment of another", async (context) => {
+  const shop = await shopWithOrder(context, "fulfillment", 5, 4);
+  await shop.fulfill(2);
+  shop.settings.deductAt = "shipment";
+  await shop.ship(await shop.fulfill(2));
+  assert.deepEqual(await shop.stock("TEAPOT"), [1, 0, 0]);
+});
+
+test("an order edit does not give packed units to another line", async (context) => {
+  const shop = await shopWithOrder(context, "shipment", 3, 3);
+  const fulfillment = await shop.fulfill(1);
+  const run = newRun();
+  await shop.change(["r1"], "update reservation_item set deleted_at = now()", { replaces: true }, run);
+  await shop.change(["r2"], insert("r2", "TEAPOT", 2), { replaces: true }, run);
+  assert.notEqual(await shop.orderOf("r2"), await shop.orderOf("r1"));
+  await shop.ship(fulfillment);
+  assert.deepEqual(await shop.stock("TEAPOT"), [2, 2, 2]);
+});
+
+test("a return goes to the order that sold it, and the rest is an adjustment", async (context) => {
+  const shop = await shopWithOrder(context, "shipment", 5, 3);
+  await shop.reserve("r2", "TEAPOT", 2);
+  await shop.update("r2", "deleted_at = now()", { movesStockAt: () => "berlin" });
+  const orderId = await shop.orderOf("r1");
+  await shop.stamp(await shop.fulfill(3), "shipped_at");
+  await shop.db.query("insert into return values ('return', 'berlin')");
+  await shop.db.query("insert into order_change values ('change', 'return', 'pending')");
+  await shop.db.query(
+    `insert into order_change_action values ('change', 'RECEIVE_RETURN_ITEM', '{"reference_id": "line-r1"}')`,
+  );
+  await settleShipments(shop, ["TEAPOT"]);
+  const levels = await findLevels(shop.db, [LEVEL]);
+  const receive = async (units) =>
+    (await adjustLevels(shop, shop.db, levels, new Map([[LEVEL, units]]), "RETURN")).get(LEVEL);
+  assert.deepEqual([(await receive(2)).stocked, await shop.movements()], [2, [5, 2, 0]]);
+  await receive(2);
+  assert.deepEqual(await shop.movements(), [5, 3, 1]);
+  assert.equal((await shop.ledger.getOrder({ orderId })).order.state, "RETURNED");
+});
+
+test("reverting the migration deducts the packed units", async (context) => {
+  const shop = await shopWithOrder(context, "shipment", 5, 3);
+  await shop.fulfill(2);
+  for (const statement of [...DROP_FULFILLMENTS, ...ADD_FULFILLMENTS]) {
+    await shop.db.query(statement);
+  }
+  await settleDue(shop);
+  assert.deepEqual(await shop.stock("TEAPOT"), [3, 1, 1]);
+});
