@@ -147,8 +147,14 @@ export class Api {
     return { status, ...(body.error ?? body) };
   }
 
-  async buy(product, quantity = 1) {
-    const { order, message } = await this.complete(await this.cart(product, quantity));
+  /** Like `cart`, through a route of the test shop. */
+  async quickCart(product, quantity) {
+    const body = { store: this.store, product, quantity, address: ADDRESS, provider: PROVIDER };
+    return (await this.post("/store/quick-carts", body)).id;
+  }
+
+  async buy(product, quantity = 1, cart = this.cart(product, quantity)) {
+    const { order, message } = await this.complete(await cart);
     if (order === undefined) {
       throw new Error(`checkout failed: ${message}`);
     }

@@ -55,7 +55,8 @@ class Day {
     for (let attempt = 0; attempt < 20 * PRODUCTS; attempt++) {
       const [product, quantity] = [this.pick(this.products), 1 + this.random(3)];
       try {
-        const order = await this.server().buy(product, quantity);
+        const api = this.server();
+        const order = await api.buy(product, quantity, api.quickCart(product, quantity));
         this.orders.push({ ...order, product, quantity, state: "open" });
         return;
       } catch (error) {
