@@ -10,6 +10,7 @@
 #include "cli/subcommand_table.h"
 #include "cli/suggest.h"
 #include "output/table.h"
+#include "table_reader/table_reader.h"
 
 static bool is_any_of(const char *word, const char *const *names)
 {
@@ -106,12 +107,16 @@ static int help(int argc, char **argv)
     return stdout_end("", EXIT_CODE_DONE);
 }
 
-/* Handles arguments that name no subcommand: shell completion, help and the version. Help and the
- * version may also follow a noun, as in `holdfast stock --help`. Anything else is an error. */
+/* Handles arguments that name no subcommand: shell completion, a node's table reader, help and the
+ * version. Help and the version may also follow a noun, as in `holdfast stock --help`. Anything
+ * else is an error. */
 static int run_without_subcommand(int argc, char **argv)
 {
     if (argc > 1 && strcmp(argv[0], "--complete") == 0) {
         return suggest(argc - 1, argv + 1);
+    }
+    if (argc == 1 && strcmp(argv[0], TABLE_READER_FLAG) == 0) {
+        return table_reader_run();
     }
     if (argc > 0 && asks_for_help(argv[0])) {
         return help(argc - 1, argv + 1);

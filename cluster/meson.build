@@ -194,6 +194,9 @@ cluster_lib = static_library('cluster', cluster_json,
   'playground/playground_processes.c',
   'playground/playground_program.c',
   'playground/playground_tls.c',
+  'table_reader/reader_request.c',
+  'table_reader/reader_rows.c',
+  'table_reader/table_reader.c',
   dependencies: [base_dep, archive_dep, client_dep.partial_dependency(includes: true), tls_issue_dep, tls_token_dep, zlib, jansson, libzip, expat, threads, math])
 cluster_dep = declare_dependency(link_with: cluster_lib, sources: cluster_json[0], include_directories: '.', dependencies: [base_dep, archive_dep, tls_issue_dep, tls_token_dep, zlib, jansson, libzip, expat, threads, math])
 cluster_main = files('main.c')

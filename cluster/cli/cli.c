@@ -48,6 +48,11 @@ static void print_message(const struct cli *cli, const char *format, va_list arg
     struct buffer line = {0};
     char text[2048];
     vsnprintf(text, sizeof text, format, arguments);
+    if (cli->messages != NULL) {
+        append_printable(cli->messages, bytes_of_string(text));
+        buffer_append(cli->messages, "\n", 1);
+        return;
+    }
     if (cli->collector != NULL) {
         buffer_printf(&line, "%s: ", cli->collector->where);
     } else {

@@ -47,6 +47,7 @@ struct collector {
 struct cli {
     const struct command_syntax *syntax;
     const struct collector *collector; /* NULL unless this is a line of a batch */
+    struct buffer *messages; /* if set, collects errors and notes as lines, in place of stderr */
     struct reading reading;
     struct arguments arguments;
     const char *endpoints;

@@ -23,6 +23,18 @@ static struct {
     } *items;
 } registered;
 
+void warehouse_names_preset(void)
+{
+    registered.is_read = true;
+}
+
+void warehouse_names_add(uint32_t warehouse, const char *name)
+{
+    registered.items =
+        memory_realloc(registered.items, (registered.count + 1) * sizeof *registered.items);
+    registered.items[registered.count++] = (struct named_warehouse){warehouse, memory_strdup(name)};
+}
+
 static bool read_names(struct cli *cli)
 {
     if (registered.is_read) {
@@ -38,13 +50,9 @@ static bool read_names(struct cli *cli)
             CLI_CALL(cli, hf_list_warehouses(cli->client, LIMIT_PAGE_ROWS, pages.token,
                                              &cli->reading.options, &page));
         registered.is_read = pages_accept(&pages, verdict, page);
-        /* Allocate one spare element, so that an empty list does not request 0 bytes. */
-        registered.items = memory_realloc(registered.items, (registered.count + page->count + 1) *
-                                                                sizeof *registered.items);
         for (size_t i = 0; i < page->count; i++) {
             if (page->items[i].name[0] != '\0') {
-                registered.items[registered.count++] = (struct named_warehouse){
-                    page->items[i].warehouse, memory_strdup(page->items[i].name)};
+                warehouse_names_add(page->items[i].warehouse, page->items[i].name);
             }
         }
     }

@@ -30,6 +30,10 @@ bool warehouse_names_are_unused(void);
  * warehouses finds none. Reports an error only if the cluster does not answer. */
 bool warehouse_name_is_registered(struct cli *cli, const char *text, uint32_t *warehouse);
 
+/* Makes the lookups use the names from warehouse_names_add, and never ask the cluster. */
+void warehouse_names_preset(void);
+void warehouse_names_add(uint32_t warehouse, const char *name);
+
 /* Sets request.sources from the value of --sources, such as "2,Berlin". */
 bool resolve_sources(struct cli *cli);
 

@@ -37,9 +37,10 @@ struct import {
     bool force;
     const struct table_form *form;
     struct locations *locations;
-    const char *held; /* the path given with --held (held_units.h), or NULL */
-    int64_t ttl_ms;   /* the duration of holds without an expiry in the file */
-    int64_t now_ms;   /* the start of the import, by this machine's clock */
+    const char *held;        /* the path given with --held (held_units.h), or NULL */
+    int64_t ttl_ms;          /* the duration of holds without an expiry in the file */
+    unsigned ledger_version; /* 0: ask the cluster if it matters */
+    int64_t now_ms;          /* the start of the import, by this machine's clock */
 };
 
 /* Returns the option that sets missing stock levels to 0, or NULL if none was given. */

@@ -132,11 +132,12 @@ static bool take_on_hand(struct reader *reader, struct bytes sku, uint32_t wareh
     }
     if (*on_hand < 0 && held == 0) {
         remedies_add(table_file_remedies(file), "negative-as-zero", NULL);
-        return table_file_refuse(
-            file, column, error,
-            "is negative; correct it, or use --negative-as-zero to import "
-            "oversold stock as 0%s",
-            reader->has_rules ? "; a negative net figure requires ledger version 5" : "");
+        return table_file_refuse(file, column, error,
+                                 "is negative; correct it, or use --negative-as-zero to import "
+                                 "oversold stock as 0%s",
+                                 reader->import->net.confirmed
+                                     ? "; a negative net figure requires ledger version 5"
+                                     : "");
     }
     return (*on_hand >= 0 && *on_hand <= LIMIT_QUANTITY) ||
            table_file_refuse(file, column, error,
@@ -736,6 +737,8 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
         .import = import,
         .file = file,
         .layout = stock_layout_of(file),
+        .has_rules = import->ledger_version != 0,
+        .rules.version = import->ledger_version,
         .is_platform_export = table_file_layout(file)->marks != NULL,
         .adds_held = table_file_column_name(file, STOCK_HELD) != NULL,
     };

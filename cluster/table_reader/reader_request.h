@@ -1,0 +1,28 @@
+/* reader_request.h - the line that precedes the file on standard input (see table_reader.h). */
+#ifndef CLUSTER_READER_REQUEST_H
+#define CLUSTER_READER_REQUEST_H
+
+#include <jansson.h>
+
+#include "commands/import/table_input.h"
+
+enum reader_purpose { READER_IMPORT, READER_COUNT, READER_COSTS };
+
+/* Must be zero-initialized. It owns the strings that it puts into a table_input. */
+struct reader_request {
+    const char *name;
+    enum reader_purpose purpose;
+
+    /* private */
+    json_t *json;
+    char **arguments;
+    size_t argument_count;
+};
+
+/* Reads the request, and leaves standard input at the first byte of the file. Applies the options,
+ * the time zone, the ledger version and the names of the warehouses. */
+bool reader_request_read(struct reader_request *request, struct table_input *input,
+                         struct error *error);
+void reader_request_free(struct reader_request *request);
+
+#endif

@@ -1,0 +1,235 @@
+/* reader_rows.c - see reader_rows.h. */
+#include "reader_rows.h"
+
+#include "commands/counts/count_list.h"
+#include "commands/import/stock_layouts.h"
+#include "commands/import/stock_list.h"
+#include "commands/reports/unit_costs.h"
+
+/* The console applies a file in one batch. */
+#define MAX_ROWS LIMIT_BATCH_COMMANDS
+_Static_assert(MAX_ROWS == 10000, "the message and the manual state this number");
+
+static bool check_row_count(const struct import *import, size_t count, struct line_errors *errors)
+{
+    if (count > MAX_ROWS) {
+        import_add_error(import, errors, 0,
+                         "the file has more than 10,000 rows, which is the console's limit; split "
+                         "it, or use the holdfast command");
+    }
+    return count <= MAX_ROWS;
+}
+
+/* The readers store a negative number for a value that a row does not state. */
+static void write_if_stated(struct json *json, const char *key, int64_t value)
+{
+    if (value >= 0) {
+        json_field_int(json, key, value);
+    }
+}
+
+static void write_if_positive(struct json *json, const char *key, int64_t value)
+{
+    if (value > 0) {
+        json_field_int(json, key, value);
+    }
+}
+
+static void begin_row(struct json *json, uint64_t line, const char *sku)
+{
+    json_object_begin(json);
+    json_field_uint(json, "line", line);
+    json_field_text(json, "sku", sku);
+}
+
+/* ---- items ---- */
+
+static void write_items(struct json *json, const struct item_list *list)
+{
+    json_key(json, "items");
+    json_array_begin(json);
+    for (uint32_t i = 0; i < list->skus.count; i++) {
+        const struct item_row *row = item_list_row(list, i);
+        begin_row(json, row->line, id_table_text(&list->skus, i));
+        if (row->name != NULL) {
+            json_field_text(json, "name", row->name);
+        }
+        if (row->barcode != NULL) {
+            json_field_text(json, "barcode", row->barcode);
+        }
+        json_object_end(json);
+    }
+    json_array_end(json);
+}
+
+static void read_items(struct json *json, const struct import *import, struct table_file *file,
+                       struct line_errors *errors)
+{
+    struct item_list list;
+    if (!item_list_read(&list, import, file, errors)) {
+        return;
+    }
+    if (check_row_count(import, list.skus.count, errors)) {
+        write_items(json, &list);
+    }
+    item_list_free(&list);
+}
+
+/* ---- stock levels ---- */
+
+static void write_policy(struct json *json, struct import_policy policy)
+{
+    json_key(json, "policy");
+    json_object_begin(json);
+    write_if_stated(json, "lowStockThreshold", policy.low_stock_threshold);
+    write_if_stated(json, "safetyStock", policy.safety_stock);
+    write_if_stated(json, "backorderLimit", policy.backorder_limit);
+    json_object_end(json);
+}
+
+static void write_level(struct json *json, const struct stock_list *list, size_t number)
+{
+    const struct stock_row *row = &list->rows[number];
+    hf_stock_key key = stock_list_key(list, number);
+    begin_row(json, row->line, key.sku);
+    json_field_uint(json, "warehouse", key.warehouse);
+    json_field_int(json, "onHand", row->on_hand);
+    write_if_stated(json, "version", row->version);
+    write_policy(json, row->policy);
+    if (list->is_feed) {
+        json_field_time(json, "asOf", row->as_of_ms);
+        write_if_stated(json, "damaged", row->damaged);
+        write_if_stated(json, "inspection", row->inspection);
+    } else {
+        write_if_positive(json, "damaged", row->damaged);
+        write_if_positive(json, "inspection", row->inspection);
+        write_if_positive(json, "shortfall", row->exported_shortfall);
+    }
+    if (row->retired) {
+        json_field_bool(json, "retired", true);
+    }
+    json_object_end(json);
+}
+
+/* Writes only the fields that are set, because an older ledger refuses those it does not know. */
+static void write_net(struct json *json, const struct net_figure *net)
+{
+    json_key(json, "net");
+    json_object_begin(json);
+    if (net->confirmed) {
+        json_field_bool(json, "netOfConfirmed", true);
+    }
+    if (net->backordered) {
+        json_field_bool(json, "netOfBackordered", true);
+    }
+    if (net->unsellable) {
+        json_field_bool(json, "netOfUnsellable", true);
+    }
+    if (net->orders_until_ms != 0) {
+        json_field_time(json, "ordersUntil", net->orders_until_ms);
+    }
+    json_object_end(json);
+}
+
+static void read_levels(struct json *json, const struct import *import, struct table_file *file,
+                        struct line_errors *errors)
+{
+    struct stock_list list;
+    if (!stock_list_read(&list, import, file, errors)) {
+        return;
+    }
+    if (check_row_count(import, stock_list_count(&list), errors)) {
+        json_field_bool(json, "hasWarehouses",
+                        table_file_position(file, STOCK_WAREHOUSE) != TABLE_NO_CELL ||
+                            import->locations->seen.count > 0);
+        write_net(json, &import->net);
+        json_key(json, "levels");
+        json_array_begin(json);
+        for (size_t i = 0; i < stock_list_count(&list); i++) {
+            write_level(json, &list, i);
+        }
+        json_array_end(json);
+        write_items(json, &list.items);
+    }
+    stock_list_free(&list);
+}
+
+/* ---- counts and costs ---- */
+
+static void read_counts(struct json *json, const struct import *import, struct table_file *file,
+                        struct line_errors *errors)
+{
+    struct count_list list;
+    if (!count_list_read(&list, import, file, errors)) {
+        return;
+    }
+    if (check_row_count(import, list.row_count, errors)) {
+        json_key(json, "counts");
+        json_array_begin(json);
+        for (size_t i = 0; i < list.row_count; i++) {
+            const struct count_row *row = &list.rows[i];
+            begin_row(json, row->line, id_table_text(&list.skus, row->sku));
+            json_field_uint(json, "warehouse", row->warehouse);
+            json_field_int(json, "counted", row->counted);
+            json_field_time(json, "countedAt", row->counted_at_ms);
+            json_object_end(json);
+        }
+        json_array_end(json);
+    }
+    count_list_free(&list);
+}
+
+static void write_cost(struct json *json, const struct unit_costs *costs, const char *sku)
+{
+    char text[MONEY_TEXT_BYTES];
+    money cost;
+    unit_costs_find(costs, sku, &cost);
+    json_object_begin(json);
+    json_field_text(json, "sku", sku);
+    json_field_text(json, "cost", money_text(cost, text));
+    json_object_end(json);
+}
+
+static void read_costs(struct json *json, const struct import *import, struct table_file *file,
+                       struct line_errors *errors)
+{
+    struct unit_costs costs = {0};
+    if (!unit_costs_read(&costs, import, file, errors)) {
+        return;
+    }
+    if (check_row_count(import, costs.skus.count, errors)) {
+        json_key(json, "costs");
+        json_array_begin(json);
+        for (uint32_t i = 0; i < costs.skus.count; i++) {
+            write_cost(json, &costs, id_table_text(&costs.skus, i));
+        }
+        json_array_end(json);
+    }
+    unit_costs_free(&costs);
+}
+
+void reader_rows_write(struct json *json, const struct import *import, struct table_file *file,
+                       struct line_errors *errors)
+{
+    const struct table_layout *layout = table_file_layout(file);
+    switch (layout->kind) {
+    case FILE_STOCK:
+        read_levels(json, import, file, errors);
+        break;
+    case FILE_ITEMS:
+        read_items(json, import, file, errors);
+        break;
+    case FILE_COUNT:
+        read_counts(json, import, file, errors);
+        break;
+    case FILE_COSTS:
+        read_costs(json, import, file, errors);
+        break;
+    default:
+        import_add_error(import, errors, 0,
+                         "this looks like %s, which only the command holdfast import takes; if it "
+                         "is a stock list, choose its columns below",
+                         layout->name);
+        break;
+    }
+}

@@ -1,0 +1,197 @@
+/* table_reader.c - see table_reader.h. */
+#include "table_reader.h"
+
+#include "commands/counts/count_list.h"
+#include "commands/reports/unit_costs.h"
+#include "output/table.h"
+#include "reader_request.h"
+#include "reader_rows.h"
+
+/* Headings and messages can quote a file in another encoding, but JSON must be UTF-8. */
+static void put_text(struct json *json, struct bytes text)
+{
+    struct buffer escaped = {0};
+    if (!bytes_is_utf8(text)) {
+        append_printable(&escaped, text);
+        text = buffer_bytes(&escaped);
+    }
+    json_put_text(json, text);
+    buffer_free(&escaped);
+}
+
+/* ---- the header ---- */
+
+/* The heading from which each column of the layout is read; empty if it is not read. */
+struct sources {
+    struct buffer headings[TABLE_FILE_COLUMNS_MAX];
+};
+
+/* Must run before the rows are read, because in JSON Lines the names belong to the current row. */
+static void copy_sources(struct sources *sources, const struct table_file *file)
+{
+    for (size_t i = 0; table_file_layout(file)->columns[i].name != NULL; i++) {
+        size_t position = table_file_position(file, i);
+        if (position != TABLE_NO_CELL) {
+            buffer_append_bytes(&sources->headings[i], table_file_names(file).each[position]);
+        }
+    }
+}
+
+/* Removes the columns that the reader has chosen not to read, such as the version in a feed. */
+static void drop_unread_sources(struct sources *sources, const struct table_file *file)
+{
+    for (size_t i = 0; table_file_layout(file)->columns[i].name != NULL; i++) {
+        if (table_file_name_changes(file) == 0 && table_file_position(file, i) == TABLE_NO_CELL) {
+            buffer_clear(&sources->headings[i]);
+        }
+    }
+}
+
+static void write_columns(struct json *json, const struct table_layout *layout,
+                          const struct sources *sources)
+{
+    json_key(json, "columns");
+    json_array_begin(json);
+    for (size_t i = 0; layout->columns[i].name != NULL; i++) {
+        const struct table_column *column = &layout->columns[i];
+        if (column->name[0] == '\0') {
+            continue;
+        }
+        json_object_begin(json);
+        json_field_text(json, "name", column->map_name != NULL ? column->map_name : column->name);
+        if (sources->headings[i].len > 0) {
+            json_key(json, "heading");
+            put_text(json, buffer_bytes(&sources->headings[i]));
+        }
+        json_object_end(json);
+    }
+    json_array_end(json);
+}
+
+static void write_headings(struct json *json, const struct id_table *headings)
+{
+    json_key(json, "headings");
+    json_array_begin(json);
+    for (uint32_t i = 0; i < headings->count; i++) {
+        put_text(json, bytes_of_string(id_table_text(headings, i)));
+    }
+    json_array_end(json);
+}
+
+/* ---- messages ---- */
+
+static void write_notes(struct json *json, struct bytes lines)
+{
+    json_key(json, "notes");
+    json_array_begin(json);
+    size_t start = 0;
+    for (size_t i = 0; i < lines.len; i++) {
+        if (lines.data[i] == '\n') {
+            put_text(json, bytes_of(lines.data + start, i - start));
+            start = i + 1;
+        }
+    }
+    json_array_end(json);
+}
+
+static void write_remedy(struct json *json, const struct remedy *remedy)
+{
+    json_object_begin(json);
+    json_field_text(json, "option", remedy->option);
+    if (remedy->value != NULL) {
+        json_key(json, "value");
+        put_text(json, bytes_of_string(remedy->value));
+    }
+    if (remedy->blank != REMEDY_COMPLETE) {
+        json_field_text(json, "needs",
+                        remedy->blank == REMEDY_NEEDS_COLUMN ? "column" : "warehouse");
+    }
+    json_object_end(json);
+}
+
+static void write_stops(struct json *json, const struct line_errors *errors)
+{
+    json_field_uint(json, "stopCount", errors->count);
+    json_key(json, "stops");
+    json_array_begin(json);
+    for (size_t i = 0; i < errors->count && i < LINE_ERRORS_SHOWN; i++) {
+        const struct line_error *error = &errors->first[i];
+        json_object_begin(json);
+        json_key(json, "text");
+        put_text(json, bytes_of_string(error->text));
+        json_key(json, "remedies");
+        json_array_begin(json);
+        for (size_t k = 0; k < error->remedies.count; k++) {
+            write_remedy(json, &error->remedies.each[k]);
+        }
+        json_array_end(json);
+        json_object_end(json);
+    }
+    json_array_end(json);
+}
+
+/* ---- reading ---- */
+
+static const struct table_layout *const *layouts_for(enum reader_purpose purpose)
+{
+    if (purpose == READER_IMPORT) {
+        return import_layouts();
+    }
+    return purpose == READER_COUNT ? count_layouts : cost_layouts;
+}
+
+static void read_file(struct json *json, struct table_input *input, enum reader_purpose purpose,
+                      struct line_errors *errors)
+{
+    const struct table_layout *const *layouts = layouts_for(purpose);
+    struct sources sources = {0};
+    struct table_file *file = table_input_open(input, layouts, errors);
+    if (file == NULL) {
+        write_columns(json, layouts[0], &sources);
+        return;
+    }
+    json_field_text(json, "layout", table_file_layout(file)->name);
+    copy_sources(&sources, file);
+    reader_rows_write(json, &input->import, file, errors);
+    drop_unread_sources(&sources, file);
+    write_columns(json, table_file_layout(file), &sources);
+    table_file_close(file);
+    for (size_t i = 0; i < TABLE_FILE_COLUMNS_MAX; i++) {
+        buffer_free(&sources.headings[i]);
+    }
+}
+
+int table_reader_run(void)
+{
+    struct table_input input = TABLE_INPUT_DEFAULTS;
+    struct reader_request request = {0};
+    struct line_errors errors = {0};
+    struct buffer notes = {0};
+    struct error error;
+    const struct command_syntax syntax = {.name = "import", .operands = ""};
+    struct cli cli = {.syntax = &syntax, .messages = &notes, .endpoints = ""};
+    struct json *json = json_line_begin();
+    json_object_begin(json);
+    if (!reader_request_read(&request, &input, &error)) {
+        line_errors_add(&errors, 0, error.text);
+    } else if (!table_input_begin(&input, &cli, "-")) {
+        notes.data[notes.len - 1] = '\0'; /* the only note is the error */
+        line_errors_add(&errors, 0, (const char *)notes.data);
+    } else {
+        input.import.name = request.name;
+        read_file(json, &input, request.purpose, &errors);
+    }
+    if (errors.count > 0) {
+        buffer_clear(&notes); /* they repeat the errors */
+    }
+    write_headings(json, &input.headings);
+    write_notes(json, buffer_bytes(&notes));
+    write_stops(json, &errors);
+    json_object_end(json);
+    json_line_end();
+    buffer_free(&notes);
+    line_errors_free(&errors);
+    table_input_end(&input);
+    reader_request_free(&request);
+    return (int)stdout_end("", EXIT_CODE_DONE);
+}
