@@ -97,6 +97,8 @@ node_sources = files(
   'services/time_service.c',
   'services/upgrade_service.c',
   'services/verify_service.c',
+  'tables/reader_process.c',
+  'tables/table_service.c',
   'telemetry/call_trace.c',
   'telemetry/call_trace_spans.c',
   'telemetry/hot_skus.c',

@@ -48,10 +48,11 @@
  * - the scrubber and Verify: one disk scan each
  * - ReadLog: one read
  * - prefetching: LIMIT_PREFETCH_PARTS
+ * - the console's uploads: TABLE_UPLOADS
  *
  * DNS lookups use whichever threads are idle.
  */
-#define POOL_THREADS "22"
+#define POOL_THREADS "24"
 
 static uint64_t monotonic_ms(void)
 {
@@ -481,6 +482,7 @@ static void on_upkeep(uv_timer_t *timer)
         standby_contact_upkeep(&node->contact, &node->core);
     }
     watch_service_upkeep(&node->watches);
+    table_service_upkeep(&node->tables);
     hot_skus_upkeep(admission_hot_skus(node->ledger.admission), monotonic_ms());
     certificates_poll(&node->certificates, monotonic_ms());
     access_upkeep(&node->access, monotonic_ms());
@@ -530,10 +532,11 @@ static void connect_parts(struct node *node)
     node->backup =
         (struct backup_service){.requests = requests, .bucket = &node->bulk_sender.bucket};
     node->log_reads = (struct log_service){.requests = requests, .guard = &node->guard};
+    node->tables.loop = node->loop;
     node->reflection = reflection_open(api_descriptors[0].content);
     node->service = service_new(&(struct service_contexts){
         requests, &node->ledger, &node->watches, &node->cluster, &node->verify, &node->backup,
-        node->reflection, &node->log_reads});
+        node->reflection, &node->log_reads, &node->tables});
     node->ledger = (struct ledger_service){
         requests, &node->service, admission_new(),
         call_limits_new(&node->peers, &node->service, node->loop), &node->traces};

@@ -28,6 +28,7 @@
 #include "services/snapshot_service.h"
 #include "stock_prefetch.h"
 #include "stopping.h"
+#include "tables/table_service.h"
 #include "telemetry/call_trace.h"
 #include "telemetry/metrics.h"
 #include "watch/watch.h"
@@ -59,6 +60,7 @@ struct node {
     struct verify_service verify;
     struct backup_service backup;
     struct log_service log_reads;
+    struct table_service tables;
     struct reflection *reflection;
     struct metrics metrics;
     struct call_traces traces;

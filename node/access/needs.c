@@ -21,6 +21,7 @@ static const struct {
 #undef X
         {"/grpc.reflection.v1." REFLECTION, NEED_READ},
     {"/grpc.reflection.v1alpha." REFLECTION, NEED_READ},
+    {READ_TABLE_PATH, NEED_STOCK},
 };
 
 #define METHOD_COUNT (sizeof needs / sizeof needs[0])

@@ -7,6 +7,9 @@
 
 #include <stdbool.h>
 
+/* The console's upload (tables/table_service.h). */
+#define READ_TABLE_PATH "/holdfast.console.Tables/ReadTable"
+
 enum access_need {
     NEED_UNSPECIFIED, /* the method is not in the table */
     NEED_READ,        /* read stock levels, orders and cluster information */

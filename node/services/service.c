@@ -14,6 +14,7 @@
 #include "holdfast/v1/cluster.pb-c.h"
 #include "holdfast/v1/ledger.pb-c.h"
 #include "log_service.h"
+#include "tables/table_service.h"
 #include "watch/watch.h"
 #include "wire_fields.h"
 
@@ -175,11 +176,25 @@ static void add_reflection(struct service *service, const char *version,
     };
 }
 
+/* Adds the console's upload. Its messages are plain bytes, so it has no types. */
+static void add_table_reader(struct service *service, struct table_service *tables)
+{
+    struct service_method *info = &service->info[service->method_count];
+    snprintf(info->path, sizeof info->path, "%s", READ_TABLE_PATH);
+    info->need = access_need_of(info->path);
+    service->methods[service->method_count++] = (struct rpc_method){
+        .path = info->path,
+        .handler = table_service_begin,
+        .context = tables,
+        .client_streaming = true,
+    };
+}
+
 struct service service_new(const struct service_contexts *contexts)
 {
-    enum { REFLECTION_METHODS = 2 };
+    enum { OTHER_METHODS = 3 }; /* two versions of reflection, and the upload */
     size_t count = holdfast__v1__ledger__descriptor.n_methods +
-                   holdfast__v1__cluster__descriptor.n_methods + REFLECTION_METHODS;
+                   holdfast__v1__cluster__descriptor.n_methods + OTHER_METHODS;
     struct service service = {
         .methods = memory_zalloc(count * sizeof *service.methods),
         .info = memory_zalloc(count * sizeof *service.info),
@@ -188,6 +203,7 @@ struct service service_new(const struct service_contexts *contexts)
     add_methods(&service, &holdfast__v1__cluster__descriptor, contexts);
     add_reflection(&service, "v1", contexts->reflection);
     add_reflection(&service, "v1alpha", contexts->reflection);
+    add_table_reader(&service, contexts->tables);
     return service;
 }
 

@@ -41,6 +41,7 @@ struct service_contexts {
     struct backup_service *backup;
     struct reflection *reflection;
     struct log_service *log;
+    struct table_service *tables;
 };
 
 struct service service_new(const struct service_contexts *contexts);

@@ -48,7 +48,7 @@ crowd = executable('crowd', 'crowd.c', dependencies: [rpc_dep, uv])
 gate_programs = [
   'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
   'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'released_data', 'stored_data',
-  'cli_count_due', 'cli_recording', 'feed_rules', 'file_cases', 'misplaced_secrets', 'revocation', 'scopes',
+  'cli_count_due', 'cli_recording', 'feed_rules', 'file_cases', 'misplaced_secrets', 'revocation', 'scopes', 'upload',
 ]
 # Of these it runs some cases, as the test NAME_short.
 gate_cases = {
@@ -115,6 +115,7 @@ foreach each : [
     ['tls', 120, 2],
     ['access', 120, 2],
     ['scopes', 90, 1],
+    ['upload', 400, 1],
     ['node_identity', 240, 2],
     ['jwt_providers', 60, 1],
     ['request_ids', 90, 1],

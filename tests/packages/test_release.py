@@ -150,6 +150,7 @@ class Release(harness.TestCase):
             (unit,) = (name for name in names if name.endswith("/holdfastd.service"))
             self.assertIn(b"ExecStart=/usr/bin/holdfastd ", archive.extractfile(unit).read())
         self.assertIn("./usr/bin/holdfastd", names)
+        self.assertIn("./usr/libexec/holdfastd/holdfast", names)
         counts = {pathlib.Path(name).name for name in names if "counts" in name}
         self.assertEqual(counts, {"holdfast-counts.service", "holdfast-counts.timer", "counts.env"})
         self.assertIn("./usr/share/doc/holdfastd/THIRD-PARTY-NOTICES.gz", names)

@@ -1,0 +1,63 @@
+"""Uploads a file to a node as the console does: a Connect client stream over HTTP/1.1."""
+
+import http.client
+import json
+import struct
+from typing import Any
+
+from harness import seconds
+
+PATH = "/holdfast.console.Tables/ReadTable"
+PART_BYTES = 256 << 10
+PREFIX = struct.Struct(">BI")
+END_OF_STREAM = 2
+
+
+class UploadError(Exception):
+    def __init__(self, code: str, message: str) -> None:
+        super().__init__(f"{code}: {message}")
+        self.code = code
+
+
+def request_line(**changes: object) -> bytes:
+    request = {"protocol": 1, "name": "stock.csv", "purpose": "import", "options": {}, "zones": ["UTC"]}
+    return json.dumps({**request, "warehouses": [], "ledgerVersion": 5, **changes}).encode() + b"\n"
+
+
+class Upload:
+    """Sends the headers at once, and the content in send()."""
+
+    def __init__(self, address: str, content: bytes, headers: dict[str, str] | None = None) -> None:
+        parts = (content[start : start + PART_BYTES] for start in range(0, len(content), PART_BYTES))
+        self.body = b"".join(PREFIX.pack(0, len(part)) + part for part in parts)
+        self.connection = http.client.HTTPConnection(address, timeout=seconds(60))
+        self.connection.putrequest("POST", PATH)
+        usual = {"Content-Type": "application/connect+proto", "Content-Length": str(len(self.body))}
+        for name, value in {**usual, **(headers or {})}.items():
+            self.connection.putheader(name, value)
+        self.connection.endheaders()
+
+    def send(self) -> "Upload":
+        self.connection.send(self.body)
+        return self
+
+    def result(self) -> Any:
+        """Returns the reply's JSON, or raises the error that ends the stream."""
+        try:
+            body = self.connection.getresponse().read()
+        finally:
+            self.connection.close()
+        reply = None
+        while body:
+            flags, length = PREFIX.unpack_from(body)
+            message = json.loads(body[PREFIX.size : PREFIX.size + length])
+            body = body[PREFIX.size + length :]
+            if flags != END_OF_STREAM:
+                reply = message
+            elif "error" in message:
+                raise UploadError(message["error"]["code"], message["error"]["message"])
+        return reply
+
+
+def read_table(address: str, content: bytes, **request: object) -> Any:
+    return Upload(address, request_line(**request) + content).send().result()
