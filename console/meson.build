@@ -6,8 +6,10 @@ console_files = custom_target('console_files', output: 'console_files.c', comman
     'login.html', 'login.js', 'main.js', 'menu.js', 'notices.js', 'page.js', 'paging.js', 'parts.css', 'past.js',
     'refresher.js', 'selection.js', 'session.js', 'style.css', 'table.js', 'warehouse_names.js', 'warnings.js',
     'words.js', 'scope.js', 'stock_sums.js',
-    'forms/fields.js', 'forms/force.js', 'forms/forms.css', 'forms/lines.js', 'forms/sheet.js', 'forms/task_dialog.js',
+    'forms/fields.js', 'forms/force.js', 'forms/forms.css', 'forms/lines.js', 'forms/task_dialog.js',
     'forms/outcomes.js', 'forms/review.js', 'forms/warehouse_field.js',
+    'imports/choices.js', 'imports/count_sheet.js', 'imports/entries.js', 'imports/file_form.js', 'imports/groups.js',
+    'imports/imports.css', 'imports/questions.js', 'imports/stock_value.js', 'imports/upload.js', 'imports/wording.js',
     'pages/approvals.js', 'pages/changes.js', 'pages/counts.js', 'pages/imports.js', 'pages/nodes.js', 'pages/order.js',
     'pages/orders.js', 'pages/overview.js', 'pages/report.js', 'pages/search.js', 'pages/settings.js', 'pages/stock.js',
     'pages/stocks.js', 'pages/transfers.js', 'pages/warehouses.js',
@@ -17,5 +19,5 @@ console_files = custom_target('console_files', output: 'console_files.c', comman
     'scanning/stored_form.js', 'scanning/unsent.js',
     'tasks/sample_data.js',
     'tasks/approvals.js', 'tasks/catalog.js', 'tasks/counts.js', 'tasks/imports.js', 'tasks/levels.js', 'tasks/orders.js',
-    'tasks/policies.js', 'tasks/sheet_rows.js', 'tasks/stock.js', 'tasks/transfers.js', 'tasks/undo.js',
+    'tasks/policies.js', 'tasks/stock.js', 'tasks/transfers.js', 'tasks/undo.js',
   ])

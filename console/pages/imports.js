@@ -1,26 +1,41 @@
-// Importing sheets, and undoing imports.
+// Uploading files of stock levels, items, counts and costs, and undoing imports.
 import { itemColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
-import { Slip } from "../forms/fields.js";
-import { readSheet } from "../forms/sheet.js";
+import { radioField, Slip } from "../forms/fields.js";
+import { submitCountSheet } from "../imports/count_sheet.js";
+import { FileForm } from "../imports/file_form.js";
+import { stockValueSection } from "../imports/stock_value.js";
+import { snapshotOf } from "../imports/upload.js";
 import { action, heading, mark, primaryAction, section } from "../page.js";
 import { Table } from "../table.js";
-import { importSheet } from "../tasks/imports.js";
+import { importFile } from "../tasks/imports.js";
 import { rememberedImports, undoImport } from "../tasks/undo.js";
 import { name } from "../words.js";
+
+/** @param {import('../tasks/undo.js').Import} made */
+function undoCell(made) {
+  if (made.isFinal) {
+    return mark("no undo");
+  }
+  return made.undone ? mark("undone") : action("Undo", "", () => undoImport(made));
+}
 
 /** @type {import('../table.js').Column<import('../tasks/undo.js').Import>[]} */
 const importColumns = [
   { head: "File", main: "long", value: (made) => made.title, show: (made) => name(made.title) },
   { head: "Time", kind: "time", value: (made) => made.at },
   { head: "Changes", kind: "number", value: (made) => made.changes },
-  { head: "Import id", value: (made) => made.importId, show: (made) => el("code", {}, made.importId) },
+  {
+    head: "Import id",
+    value: (made) => (made.isFinal ? "" : made.importId),
+    show: (made) => !made.isFinal && el("code", {}, made.importId),
+  },
   {
     head: "Undo",
     kind: "actions",
     main: true,
     value: (made) => String(made.undone),
-    show: (made) => (made.undone ? mark("undone") : action("Undo", "", () => undoImport(made))),
+    show: undoCell,
   },
 ];
 
@@ -42,29 +57,58 @@ export function importsPage() {
   const leftovers = new Table("Changes not applied", leftoverColumns, ({ index }) => String(index), "");
   const outcome = section("Changes not applied", [leftovers.saver], leftovers.node);
   const problem = el("p", { class: "told", role: "alert" });
+  const progress = el("small", { role: "status" });
+  const valuation = el("div");
+  const purposes = radioField("Content of the file", "purpose", [
+    ["import", "Stock and items"],
+    ["count", "Count sheet"],
+    ["costs", "Unit costs"],
+  ]);
   const picker = el("input", {
     type: "file",
-    accept: ".csv,.tsv,.txt,text/csv",
+    accept: ".csv,.tsv,.txt,.xlsx,.json,.jsonl,.gz,text/csv",
     hidden: true,
     onchange: () => take(picker.files?.[0]),
   });
 
+  /** @param {import('../tasks/imports.js').Leftover[]} rows */
+  function showLeftovers(rows) {
+    outcome.hidden = rows.length === 0;
+    void leftovers.show(rows.map((row, index) => ({ ...row, index })));
+  }
+
+  /** @param {File} file */
+  async function open(file) {
+    const { value } = /** @type {HTMLInputElement} */ (purposes.querySelector(":checked"));
+    const form = new FileForm(await snapshotOf(file), /** @type {import('../imports/upload.js').Purpose} */ (value));
+    if (form.purpose === "count") {
+      await submitCountSheet(form);
+      return;
+    }
+    await form.read();
+    if (form.purpose === "costs") {
+      fill(valuation, stockValueSection(form));
+    } else {
+      importFile(form, showLeftovers);
+    }
+  }
+
   /** @param {File | undefined} file */
   async function take(file) {
+    if (file === undefined || progress.textContent !== "") {
+      return;
+    }
     fill(problem);
+    fill(progress, `Reading ${file.name}…`);
     try {
-      if (file) {
-        importSheet(file.name, await readSheet(file), (rows) => {
-          outcome.hidden = rows.length === 0;
-          void leftovers.show(rows.map((row, index) => ({ ...row, index })));
-        });
-      }
+      await open(file);
     } catch (error) {
       fill(
         problem,
         error instanceof Slip ? error.message : `The file could not be read: ${/** @type {Error} */ (error).message}`,
       );
     }
+    fill(progress);
     picker.value = ""; // so that the same file can be chosen again
   }
 
@@ -75,15 +119,17 @@ export function importsPage() {
       ondragover: (event) => event.preventDefault(),
       ondrop: (event) => (event.preventDefault(), take(event.dataTransfer.files[0])),
     },
-    el("h2", {}, "Import a CSV sheet"),
+    el("h2", {}, "Import a file"),
     el(
       "p",
       {},
-      "Update quantities, policies, names and barcodes for up to 10,000 rows. You choose the columns, and see a preview first.",
+      "Use a CSV file or an Excel workbook (.xlsx) of up to 10,000 rows. You check the columns, and see a preview first.",
     ),
+    purposes,
     primaryAction("Choose a file", "n", () => picker.click()),
     el("small", {}, "or drop it here"),
     picker,
+    progress,
     problem,
   );
   outcome.hidden = true;
@@ -94,6 +140,7 @@ export function importsPage() {
       {},
       heading("Import"),
       dropZone,
+      valuation,
       outcome,
       section("Imports from this browser", [action("Undo by id", "u", () => undoImport())], imports.node),
     ),

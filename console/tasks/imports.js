@@ -1,77 +1,55 @@
-// Importing a sheet: choose its columns, preview the changes, and apply them.
-import { el, fill } from "../dom.js";
-import { field, hint, selectField, Slip, textOf, timeOf } from "../forms/fields.js";
+// Importing stock levels and items from a file: check how it is read, preview the changes, and apply them.
+import { href } from "../address.js";
+import { read, unlessDenied } from "../calls.js";
+import { el } from "../dom.js";
+import { field, fieldRow, hint, Slip, timeOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
-import { hasItems, itemLabel, readItems } from "../items.js";
+import { itemEntries, levelEntries } from "../imports/entries.js";
+import { groupBy } from "../imports/groups.js";
+import { hasItems } from "../items.js";
 import { counted, number, timeText } from "../words.js";
-import { levelsNow, shift, subject } from "./levels.js";
-import { policyDifference } from "./policies.js";
-import { guessMapping, readWanted, refuseIfAny, sheetFields } from "./sheet_rows.js";
+import { levelsNow } from "./levels.js";
 import { sellableWith } from "./stock.js";
 import { newImportId, rememberImport } from "./undo.js";
 
-/** @typedef {import('../forms/sheet.js').Sheet} Sheet */
-/** @typedef {import('../forms/task_dialog.js').Change} Change */
-/** @typedef {import('../messages.d.ts').Stock} Stock */
-/** @typedef {import('./sheet_rows.js').Wanted} Wanted */
-/** A command of the import, with its preview. @typedef {import('../calls.js').Step & {sku: string, warehouse?: number, line?: number, changes: Change[]}} Entry */
+/** @typedef {import('../imports/entries.js').Entry} Entry */
+/** @typedef {import('../imports/entries.js').Pair} Pair */
+/** @typedef {import('../imports/file_form.js').FileForm} FileForm */
 /** A change that was not applied. @typedef {{sku: string, warehouse?: number, line?: number, problem: string}} Leftover */
 
-const SAMPLES = 3;
+const MAX_LINES_NAMED = 10;
 
-/** @param {Wanted} row @param {Stock | undefined} stock @param {string | undefined} importId @param {string | undefined} asOf @returns {Entry[]} */
-function levelEntries(row, stock, importId, asOf) {
-  const { sku, warehouse, line, onHand } = row;
-  const entries = [];
-  if (onHand !== undefined && (onHand !== stock?.onHand || asOf)) {
-    // Without a time, the quantity replaces the previewed one and no other, so a sale since then is not overwritten.
-    const guard = asOf
-      ? { asOf }
-      : { expectedVersion: stock?.version ?? 0, force: sellableWith(stock, onHand) < (stock?.reserved ?? 0) };
-    const label = subject(row, "On hand");
-    /** @type {Change} */
-    const change =
-      stock && !asOf
-        ? shift(label, stock.onHand, onHand - stock.onHand)
-        : [label, stock ? number(stock.onHand) : "new", number(onHand)];
-    entries.push({ method: "SetStock", request: { sku, warehouse, onHand, importId, ...guard }, changes: [change] });
+/** Why a row is left out, if it is. @param {Pair} pair */
+function reasonToSkip({ row, stock }) {
+  if (row.version !== undefined && row.version !== Number(stock?.version ?? 0)) {
+    return "the stock level has changed since the export or does not exist";
   }
-  const { fields, changes } = policyDifference(row, stock, row.policy);
-  if (changes.length > 0) {
-    entries.push({ method: "SetPolicy", request: { sku, warehouse, importId, ...fields }, changes });
-  }
-  return entries.map((entry) => ({ ...entry, sku, warehouse, line }));
+  // Setting its quantity would put it on sale.
+  return row.retired && row.onHand !== stock?.onHand ? "the file marks the stock level as retired" : undefined;
 }
 
-/** @param {Map<string, Wanted['item']>} items @returns {Promise<Entry[]>} */
-async function itemEntries(items) {
-  const described = [...items].filter(([, { name, barcode }]) => name || barcode);
-  const current = await readItems(described.map(([sku]) => sku));
-  return described.flatMap(([sku, item]) => {
-    const parts = /** @type {const} */ (["name", "barcode"]).filter(
-      (part) => item[part] && item[part] !== current.get(sku)?.[part],
-    );
-    /** @type {Change[]} */
-    const changes = parts.map((part) => [
-      [itemLabel(sku), el("small", {}, part === "name" ? "Name" : "Barcode")],
-      current.get(sku)?.[part],
-      item[part],
-    ]);
-    const request = { sku, ...Object.fromEntries(parts.map((part) => [part, item[part]])) };
-    return parts.length > 0 ? [{ method: "PutItem", request, sku, changes }] : [];
-  });
+/** @param {Pair[]} pairs */
+function refuseUnstockedPolicies(pairs) {
+  const lines = pairs
+    .filter(({ row, stock }) => !stock && row.onHand === undefined && Object.values(row.policy).some(Boolean))
+    .map(({ row }) => row.line);
+  if (lines.length > 0) {
+    const named = `${lines.slice(0, MAX_LINES_NAMED).join(", ")}${lines.length > MAX_LINES_NAMED ? ", …" : ""}`;
+    throw new Slip(`A SKU that is not stocked in the warehouse needs a quantity beside its policy. Lines: ${named}.`);
+  }
 }
 
-/** @param {{row: Wanted, stock: Stock | undefined}[]} pairs @param {string | undefined} asOf */
-function levelCautions(pairs, asOf) {
+/** @param {Pair[]} pairs */
+function levelCautions(pairs) {
   const set = pairs.filter(({ row, stock }) => row.onHand !== undefined && row.onHand !== stock?.onHand);
   const created = set.filter(({ stock }) => stock === undefined).length;
   const short = set.filter(({ row, stock }) => sellableWith(stock, row.onHand ?? 0) < (stock?.reserved ?? 0)).length;
   const backorderable = set.filter(
     ({ row, stock }) => row.onHand === 0 && (row.policy.backorderLimit ?? stock?.backorderLimit ?? 0) > 0,
   ).length;
-  const revived = asOf ? 0 : set.filter(({ stock }) => stock?.retired).length;
+  const revived = set.filter(({ row, stock }) => stock?.retired && !row.asOf).length;
+  const [time, otherTime] = new Set(pairs.map(({ row }) => row.asOf));
   return [
     created > 0 &&
       `${counted(created, "stock level is", "stock levels are")} new. If you did not expect that, check the SKUs and the warehouse.`,
@@ -79,8 +57,21 @@ function levelCautions(pairs, asOf) {
     backorderable > 0 &&
       `${counted(backorderable, "stock level is", "stock levels are")} set to 0, but can still be backordered.`,
     revived > 0 && `${counted(revived, "retired stock level")} will be on sale again.`,
-    asOf !== undefined && `Sales and other movements since ${timeText(asOf)} are added to these quantities.`,
+    time !== undefined &&
+      `Sales and other movements since ${otherTime ? "each row's time" : timeText(time)} are added to these quantities.`,
   ];
+}
+
+/** Announces the changes that exceed the setting largest_adjustment. @param {Entry[]} entries */
+async function limitCaution(entries) {
+  /** @type {import('../messages.d.ts').GetSettingsResponse | undefined} */
+  const reply = await unlessDenied(read("GetSettings", {}));
+  const setting = (/** @type {string} */ name) =>
+    Number(reply?.settings.find((each) => each.name === name)?.value ?? 0);
+  const limit = setting("largest_adjustment");
+  const large = entries.filter(({ units = 0 }) => limit > 0 && Math.abs(units) > limit).length;
+  const outcome = setting("larger_adjustments_wait") ? "need another person's approval" : "be refused";
+  return large > 0 && `${counted(large, "change")} of more than ${number(limit)} units will ${outcome}.`;
 }
 
 /** @param {Entry[]} entries @param {import('../messages.d.ts').CommandResult[]} results @returns {Leftover[]} */
@@ -96,46 +87,65 @@ function leftoversOf(entries, results) {
   );
 }
 
+/** @param {string} fileName @param {import('../messages.d.ts').CommandResult[]} results */
+function noticeOf(fileName, results) {
+  const applied = results.filter(({ verdict }) => verdict === "OK").length;
+  const pending = results.filter(({ verdict }) => verdict === "AWAITS_APPROVAL").length;
+  const refused = results.length - applied - pending;
+  const approvals = el(
+    "a",
+    { href: href(["approvals"]) },
+    `${counted(pending, "change awaits", "changes await")} approval`,
+  );
+  return [
+    `Imported ${counted(applied, "change")} from ${fileName}.`,
+    ...(pending > 0 ? [" ", approvals, "."] : []),
+    refused > 0 && ` ${counted(refused, "change was", "changes were")} not applied.`,
+  ];
+}
+
+/** Pairs each row with its current stock level. @param {import('../imports/upload.js').Reading} reading @param {FormData} data @returns {Promise<Pair[]>} */
+async function pairsOf({ levels = [], hasWarehouses }, data) {
+  const chosen = hasWarehouses || levels.length === 0 ? undefined : await warehouseOf(data, "warehouse");
+  const rows = levels.map((row) => ({ ...row, warehouse: chosen ?? row.warehouse }));
+  rows.sort((a, b) => a.line - b.line);
+  const stocks = await levelsNow(rows);
+  return rows.map((row, i) => ({ row, stock: stocks[i] }));
+}
+
 /**
- * @param {string} fileName @param {Sheet} sheet @param {FormData} data
+ * @param {FileForm} form @param {FormData} data
  * @param {(leftovers: Leftover[]) => void} onDone
  * @returns {Promise<import('../forms/task_dialog.js').Plan>}
  */
-async function planImport(fileName, sheet, data, onDone) {
-  const columns = sheetFields.map(({ name }) => [name, textOf(data, `column-${name}`)]);
-  const mapping = Object.fromEntries(
-    columns.map(([name, column]) => [name, column === "" ? undefined : Number(column)]),
-  );
-  const asOf = timeOf(data, "asOf");
-  const { levels, items } = await readWanted(sheet, mapping, await warehouseOf(data, "warehouse"));
-  if (!hasItems() && (asOf || mapping.name !== undefined || mapping.barcode !== undefined)) {
+async function planImport(form, data, onDone) {
+  form.fixed = { "as-of": timeOf(data, "asOf") ?? "" };
+  const reading = await form.rows();
+  const { levels = [], items = [], net } = reading;
+  if (!hasItems() && (items.length > 0 || levels.some(({ asOf }) => asOf))) {
     throw new Slip(
       "Names, barcodes and “Quantities as of” need ledger version 4. Leave them out, or run: holdfast cluster upgrade",
     );
   }
-  const stocks = await levelsNow(levels);
-  const all = levels.map((row, i) => ({ row, stock: stocks[i] }));
-  const outdated = new Set(
-    all.filter(({ row, stock }) => !asOf && row.version !== undefined && row.version !== Number(stock?.version ?? 0)),
-  );
-  const pairs = all.filter((pair) => !outdated.has(pair));
-  const unstocked = pairs.filter(
-    ({ row, stock }) => !stock && row.onHand === undefined && Object.values(row.policy).some(Boolean),
-  );
-  refuseIfAny(
-    unstocked.map(
-      ({ row }) => `Row ${row.line}: This SKU is not stocked in this warehouse, so its policy needs a quantity.`,
-    ),
-  );
+  const all = await pairsOf(reading, data);
+  const skipped = groupBy(all, reasonToSkip);
+  const pairs = skipped.get(undefined) ?? [];
+  skipped.delete(undefined);
+  refuseUnstockedPolicies(pairs);
 
-  const importId = hasItems() ? newImportId() : undefined;
-  const undoable = pairs.flatMap(({ row, stock }) => levelEntries(row, stock, importId, asOf));
-  const entries = [...undoable, ...(await itemEntries(items))];
-  const skipped =
-    outdated.size > 0 &&
-    `${counted(outdated.size, "row is", "rows are")} skipped, because the stock level has changed since the export or does not exist.`;
+  const importId = newImportId();
+  const ofLevels = levelEntries(pairs, { ...net, importId: hasItems() ? importId : undefined });
+  const ofItems = await itemEntries(items);
+  const entries = [...ofLevels.entries, ...ofItems.entries];
+  const omissions = [
+    ...[...skipped].map(
+      ([reason, some]) => `${counted(some.length, "row is", "rows are")} skipped, because ${reason}.`,
+    ),
+    ofLevels.omission,
+    ofItems.omission,
+  ].filter(Boolean);
   if (entries.length === 0) {
-    throw new Slip(`There is nothing to import. ${skipped || "The ledger already matches this file."}`);
+    throw new Slip(`There is nothing to import. ${omissions.join(" ") || "The ledger already matches this file."}`);
   }
   return {
     steps: entries,
@@ -143,84 +153,45 @@ async function planImport(fileName, sheet, data, onDone) {
     words: `Apply ${counted(entries.length, "change")}`,
     changes: entries.flatMap(({ changes }) => changes),
     cautions: [
-      ...levelCautions(pairs, asOf),
-      skipped,
-      importId === undefined && "This import cannot be undone, because that needs ledger version 4.",
-      entries.length > undoable.length && "Undo does not restore names and barcodes.",
+      await limitCaution(entries),
+      ...levelCautions(pairs),
+      ...omissions,
+      !hasItems() && "This import cannot be undone, because that needs ledger version 4.",
+      ofItems.entries.length > 0 && "Undo does not restore names and barcodes.",
     ],
-    onSend: () => importId && undoable.length > 0 && rememberImport(importId, fileName, undoable.length),
+    onSend: () =>
+      rememberImport(importId, form.file.name, entries.length, !hasItems() || ofLevels.entries.length === 0),
     done({ results = [] }) {
-      const leftovers = leftoversOf(entries, results);
       onDone([
-        ...leftovers,
-        ...[...outdated].map(({ row }) => ({ ...row, problem: "Skipped: its version is out of date." })),
+        ...leftoversOf(entries, results),
+        ...[...skipped].flatMap(([reason, some]) =>
+          some.map(({ row }) => ({ ...row, problem: `Skipped: ${reason}.` })),
+        ),
       ]);
-      const applied = `Imported ${counted(entries.length - leftovers.length, "change")} from ${fileName}.`;
-      return [
-        applied,
-        leftovers.length > 0 && ` ${counted(leftovers.length, "change was", "changes were")} not applied.`,
-      ];
+      return noticeOf(form.file.name, results);
     },
   };
 }
 
-/** A choice of column for each field, with the first values of the chosen one. @param {Sheet} sheet */
-function mappingFields(sheet) {
-  const guessed = guessMapping(sheet);
-  /** @type {[string | number, string][]} */
-  const choices = [
-    ["", "Not imported"],
-    ...sheet.heads.map((head, i) => /** @type {[number, string]} */ ([i, head || `Column ${i + 1}`])),
-  ];
-  return sheetFields.map(({ name, label }) => {
-    const sample = el("small", { class: "sample" });
-    /** @param {number | undefined} column */
-    const showSample = (column) =>
-      fill(
-        sample,
-        column !== undefined &&
-          sheet.rows
-            .slice(0, SAMPLES)
-            .map(({ cells }) => cells[column] || "–")
-            .join(", "),
-      );
-    const select = selectField(label, `column-${name}`, choices, guessed[name]);
-    showSample(guessed[name]);
-    return el(
-      "div",
-      { oninput: ({ target }) => showSample(target.value === "" ? undefined : Number(target.value)) },
-      select,
-      sample,
-    );
+/** @param {FileForm} form has read its file @param {(leftovers: Leftover[]) => void} onDone */
+export function importFile(form, onDone) {
+  const warehouse = warehouseField("Warehouse for all rows", "warehouse");
+  const asOf = field(
+    "Quantities as of",
+    "asOf",
+    { type: "datetime-local", step: 1 },
+    hint("Optional. Keeps the sales since that time."),
+  );
+  form.follow(({ levels, hasWarehouses, items }) => {
+    warehouse.hidden = levels === undefined || hasWarehouses === true;
+    asOf.hidden = levels === undefined && items !== undefined;
   });
-}
-
-/** @param {string} fileName @param {Sheet} sheet @param {(leftovers: Leftover[]) => void} onDone */
-export function importSheet(fileName, sheet, onDone) {
   openTask({
-    title: `Import ${fileName}`,
+    title: `Import ${form.file.name}`,
     wide: true,
-    fields: [
-      el(
-        "p",
-        {},
-        `The file has ${counted(sheet.rows.length, "row")}. Choose the column for each field. Blank cells change nothing.`,
-      ),
-      el("div", { class: "fields mapping" }, mappingFields(sheet)),
-      el(
-        "div",
-        { class: "fields" },
-        warehouseField("Warehouse for rows without one", "warehouse"),
-        field(
-          "Quantities as of",
-          "asOf",
-          { type: "datetime-local", step: 1 },
-          hint("Optional. Keeps the sales since that time."),
-        ),
-      ),
-    ],
+    fields: [form.node, fieldRow(warehouse, asOf)],
     reasons: ["IMPORT"],
     reason: "IMPORT",
-    plan: (data) => planImport(fileName, sheet, data, onDone),
+    plan: (data) => planImport(form, data, onDone),
   });
 }

@@ -14,7 +14,7 @@ import { policyParts } from "./policies.js";
 /** @typedef {import('../messages.d.ts').CommandResult} CommandResult */
 /** @typedef {import('../messages.d.ts').HistoryRow} HistoryRow */
 /** @typedef {import('../messages.d.ts').Stock} Stock */
-/** @typedef {{importId: string, title: string, changes: number, at: number, undone: boolean}} Import */
+/** `isFinal`: it has nothing that an undo restores. @typedef {{importId: string, title: string, changes: number, at: number, undone: boolean, isFinal?: boolean}} Import */
 
 const STORAGE_KEY = "holdfast.imports";
 const MAX_REMEMBERED = 50;
@@ -37,11 +37,11 @@ export function rememberedImports() {
 /** @param {Import[]} imports */
 const store = (imports) => localStorage.setItem(STORAGE_KEY, JSON.stringify(imports.slice(0, MAX_REMEMBERED)));
 
-/** Call it before sending, so that the id is not lost with the reply. @param {string} importId @param {string} title @param {number} changes */
-export function rememberImport(importId, title, changes) {
+/** Call it before sending, so that the id is not lost with the reply. @param {string} importId @param {string} title @param {number} changes @param {boolean} [isFinal] */
+export function rememberImport(importId, title, changes, isFinal) {
   const imports = rememberedImports();
   if (!imports.some((each) => each.importId === importId)) {
-    store([{ importId, title, changes, at: ledgerNow(), undone: false }, ...imports]);
+    store([{ importId, title, changes, at: ledgerNow(), undone: false, isFinal }, ...imports]);
   }
 }
 

@@ -1,0 +1,129 @@
+// Submitting the quantities of a count sheet to an open count.
+import { href } from "../address.js";
+import { readNow } from "../calls.js";
+import { el } from "../dom.js";
+import { checkField, field, fieldRow, hint, selectField, Slip, textOf, timeOf } from "../forms/fields.js";
+import { openTask } from "../forms/task_dialog.js";
+import { itemLabel } from "../items.js";
+import { readAll } from "../paging.js";
+import { levelsNow } from "../tasks/levels.js";
+import { warehouseName } from "../warehouse_names.js";
+import { counted, name, nameText, number } from "../words.js";
+import { groupBy } from "./groups.js";
+
+/** @typedef {import('./upload.js').CountRow} CountRow */
+/** @typedef {import('./file_form.js').FileForm} FileForm */
+
+const MAX_COUNTS_READ = 10000;
+const MAX_LINES_READ = 100000;
+const MAX_SKUS_NAMED = 20;
+const MINUTE_MS = 60000;
+
+/**
+ * A time on the full minute stands for that whole minute. If the quantity changed in it, nobody knows whether the shelf
+ * was counted before or after.
+ * @param {CountRow[]} rows @param {number} warehouse
+ */
+async function refuseAmbiguousTimes(rows, warehouse) {
+  const levels = await levelsNow(rows.map(({ sku }) => ({ sku, warehouse })));
+  const ambiguous = [];
+  for (const [i, { sku, countedAt }] of rows.entries()) {
+    const start = Date.parse(countedAt);
+    if (start % MINUTE_MS === 0 && Date.parse(levels[i]?.updatedAt ?? "") >= start) {
+      const period = { since: countedAt, until: new Date(start + MINUTE_MS).toISOString() };
+      const history = await readAll("ListHistory", "rows", { sku, warehouse, ...period }, MAX_LINES_READ);
+      if (history.rows.some(({ onHandChange }) => onHandChange !== 0)) {
+        ambiguous.push(nameText(sku));
+      }
+    }
+  }
+  if (ambiguous.length > 0) {
+    const named = ambiguous.slice(0, MAX_SKUS_NAMED).join(", ");
+    throw new Slip(
+      `${counted(ambiguous.length, "SKU was", "SKUs were")} sold or moved in the minute of counting: ${named}. Recount, or give the time with seconds.`,
+    );
+  }
+}
+
+/** @param {FileForm} form @param {FormData} data @returns {Promise<import('../forms/task_dialog.js').Plan>} */
+async function planSubmission(form, data) {
+  const countId = textOf(data, "count");
+  const add = data.has("add");
+  form.fixed = { "as-of": timeOf(data, "countedAt") ?? "" };
+  const { counts: rows = [] } = await form.rows();
+  /** @type {import('../messages.d.ts').GetCountResponse} */
+  const { count } = await readNow("GetCount", { countId });
+  if (count?.state !== "OPEN") {
+    throw new Slip("This count is no longer open.");
+  }
+  const stray = rows.find(({ warehouse }) => warehouse !== 0 && warehouse !== count.warehouse);
+  if (stray) {
+    throw new Slip(
+      `Line ${stray.line} is for ${warehouseName(stray.warehouse)}, but the count is for ${warehouseName(count.warehouse)}.`,
+    );
+  }
+  await refuseAmbiguousTimes(rows, count.warehouse);
+  const submitted = await readAll("ListCountLines", "lines", { countId, which: "COUNTED" }, MAX_LINES_READ);
+  /** @type {Map<string, number>} */
+  const earlier = new Map(submitted.rows.map((line) => [line.sku, line.counted]));
+  const replaced = add ? 0 : rows.filter(({ sku }) => earlier.has(sku)).length;
+  return {
+    steps: [...groupBy(rows, ({ countedAt }) => countedAt)].map(([countedAt, some]) => ({
+      method: "SubmitCount",
+      request: { countId, add, countedAt, lines: some.map((row) => ({ sku: row.sku, quantity: row.counted })) },
+    })),
+    words: `Submit ${counted(rows.length, "SKU")}`,
+    warehouse: count.warehouse,
+    heads: ["Counted before", "Counted"],
+    changes: rows.map((row) => {
+      const before = earlier.get(row.sku);
+      return [
+        itemLabel(row.sku),
+        before === undefined ? "" : number(before),
+        number(row.counted + (add ? (before ?? 0) : 0)),
+      ];
+    }),
+    cautions: [replaced > 0 && `This replaces the earlier quantity of ${counted(replaced, "SKU")}.`],
+    done: () => [
+      `Submitted ${counted(rows.length, "SKU")} to count `,
+      el("a", { href: href(["count", countId]) }, name(countId)),
+      ".",
+    ],
+  };
+}
+
+/** @param {FileForm} form */
+export async function submitCountSheet(form) {
+  /** @type {{rows: import('../messages.d.ts').Count[]}} */
+  const { rows } = await readAll("ListCounts", "counts", {}, MAX_COUNTS_READ);
+  const open = rows.filter(({ state }) => state === "OPEN");
+  if (open.length === 0) {
+    throw new Slip("No count is open. Open one on the Counts page first.");
+  }
+  form.fixed = { "as-of": "now" }; // only for showing the file, until the user has entered the time
+  await form.read();
+  const countedAt = field(
+    "Counted at",
+    "countedAt",
+    { type: "datetime-local", step: 1 },
+    hint("For rows without a time. Later sales are not taken for differences."),
+  );
+  form.follow(({ columns = [] }) => {
+    const hasTimes = columns.some((column) => column.name === "counted_at" && column.heading);
+    countedAt.control?.toggleAttribute("required", !hasTimes);
+  });
+  /** @type {[string, string][]} */
+  const choices = open.map(({ countId, warehouse }) => [countId, `${nameText(countId)} (${warehouseName(warehouse)})`]);
+  openTask({
+    title: `Submit ${form.file.name}`,
+    wide: true,
+    fields: [
+      form.node,
+      fieldRow(selectField("Count", "count", choices), countedAt),
+      checkField("Add to quantities that were submitted before, as for a second shelf", "add"),
+    ],
+    reasons: ["COUNT", "RECOUNT"],
+    reason: "COUNT",
+    plan: (data) => planSubmission(form, data),
+  });
+}

@@ -1,0 +1,104 @@
+// Turns the rows of a file into commands, each with its rows of the preview. What already matches the ledger gets none.
+import { el } from "../dom.js";
+import { itemLabel, readItems } from "../items.js";
+import { hasLedgerVersion } from "../live.js";
+import { mayStock } from "../scope.js";
+import { shift, subject } from "../tasks/levels.js";
+import { policyDifference } from "../tasks/policies.js";
+import { sellableWith } from "../tasks/stock.js";
+import { counted, number } from "../words.js";
+
+/** @typedef {import('../forms/task_dialog.js').Change} Change */
+/** A row and its current stock level, if there is one. @typedef {{row: import('./upload.js').LevelRow, stock?: import('../messages.d.ts').Stock}} Pair */
+/** `units` is the expected change of the quantity. @typedef {import('../calls.js').Step & {sku: string, warehouse?: number, line: number, units?: number, changes: Change[]}} Entry */
+/** `omission` says which values of the file are not imported. @typedef {{entries: Entry[], omission: string | false}} Entries */
+
+const MARKS = /** @type {const} */ ([
+  ["damaged", "Damaged"],
+  ["inspection", "In inspection"],
+]);
+
+/** As with the holdfast command, marks apply in a feed and to a new stock level. @param {Pair} pair */
+const takesMarks = ({ row, stock }) => hasLedgerVersion(5) && (row.asOf !== undefined || stock === undefined);
+
+/** @param {Pair} pair */
+function hasOmittedValues(pair) {
+  const differs = (/** @type {'damaged' | 'inspection' | 'shortfall' | 'retired'} */ part) =>
+    pair.row[part] !== undefined && pair.row[part] !== (pair.stock?.[part] ?? 0);
+  return differs("shortfall") || differs("retired") || (!takesMarks(pair) && MARKS.some(([part]) => differs(part)));
+}
+
+/** @param {Pair} pair @param {number} onHand @param {object} common @returns {Entry} */
+function quantityEntry(pair, onHand, common) {
+  const { row, stock } = pair;
+  const { sku, warehouse, line, asOf } = row;
+  // Without a time, the quantity replaces the previewed one and no other, so a sale since then is not overwritten.
+  const guard = asOf
+    ? { asOf }
+    : { expectedVersion: stock?.version ?? 0, force: sellableWith(stock, onHand) < (stock?.reserved ?? 0) };
+  const marks = MARKS.filter(([part]) => takesMarks(pair) && row[part] !== undefined);
+  const label = subject(row, "On hand");
+  const units = onHand - (stock?.onHand ?? 0);
+  /** @type {Change[]} */
+  const changes = [
+    stock && !asOf ? shift(label, stock.onHand, units) : [label, stock ? number(stock.onHand) : "new", number(onHand)],
+  ];
+  for (const [part, text] of marks) {
+    changes.push([subject(row, text), number(stock?.[part] ?? 0), number(row[part] ?? 0)]);
+  }
+  const stated = Object.fromEntries(marks.map(([part]) => [part, row[part]]));
+  const request = { sku, warehouse, onHand, ...common, ...guard, ...stated };
+  return { method: "SetStock", request, sku, warehouse, line, units, changes };
+}
+
+/** @param {Pair[]} pairs @param {{importId?: string}} common fields of each SetStock @returns {Entries} */
+export function levelEntries(pairs, common) {
+  /** @type {Entry[]} */
+  const entries = [];
+  for (const pair of pairs) {
+    const { sku, warehouse, line, onHand, asOf, policy } = pair.row;
+    if (onHand !== undefined && (onHand !== pair.stock?.onHand || asOf)) {
+      entries.push(quantityEntry(pair, onHand, common));
+    }
+    const { fields, changes } = policyDifference(pair.row, pair.stock, policy);
+    if (changes.length > 0) {
+      const request = { sku, warehouse, importId: common.importId, ...fields };
+      entries.push({ method: "SetPolicy", request, sku, warehouse, line, changes });
+    }
+  }
+  const omitted = pairs.filter(hasOmittedValues).length;
+  return {
+    entries,
+    omission:
+      omitted > 0 &&
+      `The damaged, inspection, shortfall or retired values of ${counted(omitted, "row")} are not imported. Change them on the page of each stock level.`,
+  };
+}
+
+/** @param {import('./upload.js').ItemRow[]} rows @returns {Promise<Entries>} */
+export async function itemEntries(rows) {
+  const current = await readItems(rows.map(({ sku }) => sku));
+  const all = rows.flatMap((row) => {
+    const { sku, line } = row;
+    const parts = /** @type {const} */ (["name", "barcode"]).filter(
+      (part) => row[part] !== undefined && row[part] !== current.get(sku)?.[part],
+    );
+    /** @type {Change[]} */
+    const changes = parts.map((part) => [
+      [itemLabel(sku), el("small", {}, part === "name" ? "Name" : "Barcode")],
+      current.get(sku)?.[part],
+      row[part],
+    ]);
+    const request = { sku, ...Object.fromEntries(parts.map((part) => [part, row[part]])) };
+    return parts.length > 0 ? [{ method: "PutItem", request, sku, line, changes }] : [];
+  });
+  // One denied command would deny the whole batch.
+  const entries = all.filter(({ sku }) => mayStock(sku, 0));
+  const denied = all.length - entries.length;
+  return {
+    entries,
+    omission:
+      denied > 0 &&
+      `The names and barcodes of ${counted(denied, "SKU")} are not imported, because that needs the role stock for all warehouses.`,
+  };
+}
