@@ -2,7 +2,6 @@
 #include "reader_rows.h"
 
 #include "commands/counts/count_list.h"
-#include "commands/import/stock_layouts.h"
 #include "commands/import/stock_list.h"
 #include "commands/reports/unit_costs.h"
 
@@ -87,16 +86,10 @@ static void write_policy(struct json *json, struct import_policy policy)
     json_object_end(json);
 }
 
-static void write_level(struct json *json, const struct stock_list *list, size_t number)
+static void write_quantities(struct json *json, const struct stock_row *row, bool is_feed)
 {
-    const struct stock_row *row = &list->rows[number];
-    hf_stock_key key = stock_list_key(list, number);
-    begin_row(json, row->line, key.sku);
-    json_field_uint(json, "warehouse", key.warehouse);
     json_field_int(json, "onHand", row->on_hand);
-    write_if_stated(json, "version", row->version);
-    write_policy(json, row->policy);
-    if (list->is_feed) {
+    if (is_feed) {
         json_field_time(json, "asOf", row->as_of_ms);
         write_if_stated(json, "damaged", row->damaged);
         write_if_stated(json, "inspection", row->inspection);
@@ -104,6 +97,19 @@ static void write_level(struct json *json, const struct stock_list *list, size_t
         write_if_positive(json, "damaged", row->damaged);
         write_if_positive(json, "inspection", row->inspection);
         write_if_positive(json, "shortfall", row->exported_shortfall);
+    }
+}
+
+static void write_level(struct json *json, const struct stock_list *list, size_t number)
+{
+    const struct stock_row *row = &list->rows[number];
+    hf_stock_key key = stock_list_key(list, number);
+    begin_row(json, row->line, key.sku);
+    json_field_uint(json, "warehouse", key.warehouse);
+    write_if_stated(json, "version", row->version);
+    write_policy(json, row->policy);
+    if (!row->lacks_quantity) {
+        write_quantities(json, row, list->is_feed);
     }
     if (row->retired) {
         json_field_bool(json, "retired", true);
@@ -139,9 +145,7 @@ static void read_levels(struct json *json, const struct import *import, struct t
         return;
     }
     if (check_row_count(import, stock_list_count(&list), errors)) {
-        json_field_bool(json, "hasWarehouses",
-                        table_file_position(file, STOCK_WAREHOUSE) != TABLE_NO_CELL ||
-                            import->locations->seen.count > 0);
+        json_field_bool(json, "hasWarehouses", locations_are_stated(import->locations));
         write_net(json, &import->net);
         json_key(json, "levels");
         json_array_begin(json);

@@ -1,7 +1,10 @@
 /* table_reader.c - see table_reader.h. */
 #include "table_reader.h"
 
+#include <assert.h>
+
 #include "commands/counts/count_list.h"
+#include "commands/import/stock_layouts.h"
 #include "commands/reports/unit_costs.h"
 #include "output/table.h"
 #include "reader_request.h"
@@ -24,6 +27,8 @@ static void put_text(struct json *json, struct bytes text)
 /* The heading from which each column of the layout is read; empty if it is not read. */
 struct sources {
     struct buffer headings[TABLE_FILE_COLUMNS_MAX];
+    /* True if the column is read from several headings, such as one for each location. */
+    bool has_several[TABLE_FILE_COLUMNS_MAX];
 };
 
 /* Must run before the rows are read, because in JSON Lines the names belong to the current row. */
@@ -37,12 +42,17 @@ static void copy_sources(struct sources *sources, const struct table_file *file)
     }
 }
 
-/* Removes the columns that the reader has chosen not to read, such as the version in a feed. */
-static void drop_unread_sources(struct sources *sources, const struct table_file *file)
+/* Takes the reader's own choices into account. For example, it reads no version from a feed. */
+static void update_sources(struct sources *sources, const struct table_file *file)
 {
+    if (table_file_name_changes(file) > 0) {
+        return; /* the positions are those of the last JSON object */
+    }
     for (size_t i = 0; table_file_layout(file)->columns[i].name != NULL; i++) {
-        if (table_file_name_changes(file) == 0 && table_file_position(file, i) == TABLE_NO_CELL) {
+        if (table_file_position(file, i) == TABLE_NO_CELL) {
             buffer_clear(&sources->headings[i]);
+        } else {
+            sources->has_several[i] = sources->headings[i].len == 0;
         }
     }
 }
@@ -54,11 +64,11 @@ static void write_columns(struct json *json, const struct table_layout *layout,
     json_array_begin(json);
     for (size_t i = 0; layout->columns[i].name != NULL; i++) {
         const struct table_column *column = &layout->columns[i];
-        if (column->name[0] == '\0') {
+        if (column->name[0] == '\0' || sources->has_several[i]) {
             continue;
         }
         json_object_begin(json);
-        json_field_text(json, "name", column->map_name != NULL ? column->map_name : column->name);
+        json_field_text(json, "name", column->name);
         if (sources->headings[i].len > 0) {
             json_key(json, "heading");
             put_text(json, buffer_bytes(&sources->headings[i]));
@@ -132,12 +142,27 @@ static void write_stops(struct json *json, const struct line_errors *errors)
 
 /* ---- reading ---- */
 
+#define MAX_LAYOUTS 64
+
+static void append_layouts(const struct table_layout **layouts, size_t *count,
+                           const struct table_layout *const *more)
+{
+    for (; *more != NULL; more++) {
+        assert(*count < MAX_LAYOUTS);
+        layouts[(*count)++] = *more;
+    }
+}
+
 static const struct table_layout *const *layouts_for(enum reader_purpose purpose)
 {
-    if (purpose == READER_IMPORT) {
-        return import_layouts();
+    static const struct table_layout *layouts[MAX_LAYOUTS + 1];
+    size_t count = 0;
+    if (purpose != READER_IMPORT) {
+        return purpose == READER_COUNT ? count_layouts : cost_layouts;
     }
-    return purpose == READER_COUNT ? count_layouts : cost_layouts;
+    append_layouts(layouts, &count, import_layouts());
+    append_layouts(layouts, &count, policy_layouts);
+    return layouts;
 }
 
 static void read_file(struct json *json, struct table_input *input, enum reader_purpose purpose,
@@ -150,10 +175,9 @@ static void read_file(struct json *json, struct table_input *input, enum reader_
         write_columns(json, layouts[0], &sources);
         return;
     }
-    json_field_text(json, "layout", table_file_layout(file)->name);
     copy_sources(&sources, file);
     reader_rows_write(json, &input->import, file, errors);
-    drop_unread_sources(&sources, file);
+    update_sources(&sources, file);
     write_columns(json, table_file_layout(file), &sources);
     table_file_close(file);
     for (size_t i = 0; i < TABLE_FILE_COLUMNS_MAX; i++) {
@@ -179,6 +203,7 @@ int table_reader_run(void)
         line_errors_add(&errors, 0, (const char *)notes.data);
     } else {
         input.import.name = request.name;
+        input.import.edits_catalog = true;
         read_file(json, &input, request.purpose, &errors);
     }
     if (errors.count > 0) {

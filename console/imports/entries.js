@@ -77,7 +77,7 @@ export function levelEntries(pairs, common) {
 
 /** @param {import('./upload.js').ItemRow[]} rows @returns {Promise<Entries>} */
 export async function itemEntries(rows) {
-  const current = await readItems(rows.map(({ sku }) => sku));
+  const current = await readItems(rows.map(({ sku }) => sku).filter((sku) => mayStock(sku, 0)));
   const all = rows.flatMap((row) => {
     const { sku, line } = row;
     const parts = /** @type {const} */ (["name", "barcode"]).filter(

@@ -148,13 +148,8 @@ export class FileForm {
   /** @param {Reading} reading */
   #show(reading) {
     const focused = this.node.contains(document.activeElement) ? document.activeElement : null;
-    const rows = counted(rowsOf(reading).length, "row");
-    fill(
-      this.#status,
-      reading.stopCount > 0
-        ? "The file cannot be used as it is."
-        : `The file is read as ${reading.layout}, with ${rows}.`,
-    );
+    const rows = counted(rowsOf(reading).length, "row was", "rows were");
+    fill(this.#status, reading.stopCount > 0 ? "The file cannot be used as it is." : `${rows} read.`);
     fill(
       this.#stops,
       stopsOf(reading, this.file.name, (chosen) =>
@@ -165,7 +160,7 @@ export class FileForm {
     fill(this.#columns, reading.headings.length > 0 && columns.map((column) => this.#columnField(column, reading)));
     fill(
       this.#notes,
-      reading.notes.map((note) => el("li", {}, sentenceOf(note, this.file.name))),
+      reading.notes.filter((note) => !note.startsWith("columns read:")).map((note) => el("li", {}, sentenceOf(note, this.file.name))),
     );
     this.#showSettings();
     if (focused && !focused.isConnected) {

@@ -33,7 +33,6 @@ import { loadWarehouses, warehouses } from "../warehouse_names.js";
 /**
  * What the node has read. It has rows only if it has no stops.
  * @typedef {object} Reading
- * @property {string} [layout] such as "a stock list"; omitted if no header was recognized
  * @property {string[]} headings
  * @property {{name: string, heading?: string}[]} [columns] the fields of the layout, and where each is read from
  * @property {string[]} notes

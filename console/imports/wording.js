@@ -58,7 +58,7 @@ export const SETTINGS = [
     },
   },
   { option: "sum-duplicates", label: "Add up rows with the same SKU", isFlag: true },
-  { option: "skip-empty", label: "Skip rows without a quantity", isFlag: true },
+  { option: "skip-empty", label: "Skip empty quantities", isFlag: true },
   { option: "skip-no-sku", label: "Skip rows without a SKU", isFlag: true },
   { option: "exact-ids", label: "Read SKUs exactly as written", isFlag: true },
   { option: "unquoted", label: "Read quotes as ordinary characters", isFlag: true },
@@ -102,6 +102,7 @@ export function remedyLabel({ option, value = "" }) {
 export function sentenceOf(message, fileName) {
   const text = message.startsWith(`${fileName}: `) ? message.slice(fileName.length + 2) : message;
   const [problem, ...advice] = text.split("; ");
-  const kept = [problem, ...advice.filter((clause) => !/(^|\s)--[a-z]/.test(clause))].join("; ");
+  const forConsole = advice.filter((clause) => !/(^|\s)--[a-z]|: holdfast /.test(clause));
+  const kept = [problem.replace(/ without --[a-z].*/, ""), ...forConsole].join("; ");
   return `${kept.startsWith(fileName) ? kept : capitalized(kept)}.`;
 }

@@ -8,6 +8,7 @@ import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { itemEntries, levelEntries } from "../imports/entries.js";
 import { groupBy } from "../imports/groups.js";
 import { hasItems } from "../items.js";
+import { mayStock } from "../scope.js";
 import { counted, number, timeText } from "../words.js";
 import { levelsNow } from "./levels.js";
 import { sellableWith } from "./stock.js";
@@ -22,6 +23,9 @@ const MAX_LINES_NAMED = 10;
 
 /** Why a row is left out, if it is. @param {Pair} pair */
 function reasonToSkip({ row, stock }) {
+  if (!mayStock(row.sku, row.warehouse)) {
+    return "your role does not cover the stock level";
+  }
   if (row.version !== undefined && row.version !== Number(stock?.version ?? 0)) {
     return "the stock level has changed since the export or does not exist";
   }
@@ -109,8 +113,9 @@ async function pairsOf({ levels = [], hasWarehouses }, data) {
   const chosen = hasWarehouses || levels.length === 0 ? undefined : await warehouseOf(data, "warehouse");
   const rows = levels.map((row) => ({ ...row, warehouse: chosen ?? row.warehouse }));
   rows.sort((a, b) => a.line - b.line);
-  const stocks = await levelsNow(rows);
-  return rows.map((row, i) => ({ row, stock: stocks[i] }));
+  const own = rows.filter(({ sku, warehouse }) => mayStock(sku, warehouse));
+  const stocks = new Map((await levelsNow(own)).map((stock, i) => [own[i], stock]));
+  return rows.map((row) => ({ row, stock: stocks.get(row) }));
 }
 
 /**
@@ -155,6 +160,7 @@ async function planImport(form, data, onDone) {
     cautions: [
       await limitCaution(entries),
       ...levelCautions(pairs),
+      Object.keys(net ?? {}).length > 0 && "The units that the feed leaves out are added to these quantities.",
       ...omissions,
       !hasItems() && "This import cannot be undone, because that needs ledger version 4.",
       ofItems.entries.length > 0 && "Undo does not restore names and barcodes.",

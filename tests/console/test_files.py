@@ -247,7 +247,7 @@ class Tasks(NewNode):
         self.user.press("Use this choice", ".question")
         self.user.sees("Make a choice in each list first", ".file-form")
         self.answer(["--location", "East=2,West=3"])
-        self.user.sees("with 2 rows", ".file-form")
+        self.user.sees("2 rows were read", ".file-form")
         self.user.press("Reset all choices", "dialog")
         self.user.sees("Warehouse for “East”", ".file-form")
 

@@ -8,6 +8,7 @@
 #include "base/hash.h"
 #include "files/cell_time.h"
 #include "files/encoding_hint.h"
+#include "stock_layouts.h"
 #include "unread_columns.h"
 
 #define SHOWN_BYTES 40
@@ -262,7 +263,9 @@ static bool has_quantity_named(const struct column_survey *survey, const char *c
 static bool could_be_quantity(const struct column_survey *survey, const struct surveyed *column)
 {
     int kind = table_file_layout(survey->file)->kind;
-    if (kind == FILE_ITEMS) { /* the file may be a stock list whose quantity was not recognized */
+    /* A list of items or policies may be a stock list whose quantity was not recognized. */
+    if (kind == FILE_ITEMS ||
+        (kind == FILE_STOCK && stock_layout_of(survey->file)->is_policy_list)) {
         return 2 * column->numeric > column->filled;
     }
     if ((kind != FILE_STOCK && kind != FILE_COUNT) || 2 * column->whole <= column->filled ||

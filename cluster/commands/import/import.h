@@ -31,6 +31,9 @@ struct import {
     int64_t as_of_ms;      /* the time of feed rows without their own; 0 if not given */
     struct net_figure net; /* the units that a feed's quantities leave out */
     bool marks;            /* a feed states the damaged and inspection units */
+    /* For the console: take the policies, names and barcodes even of a row whose quantity is
+     * skipped, and of a feed. */
+    bool edits_catalog;
     bool zero_missing;
     bool complete;
     const char *sku_prefix; /* limits zero_missing and complete; NULL: all SKUs */

@@ -228,8 +228,14 @@ bool locations_read_level(struct locations *locations, const struct table_file *
     if (is_empty && locations->empty_line == 0 && !table_file_is_json(file)) {
         locations->empty_line = table_file_line(file);
     }
+    locations->has_warehouse = locations->has_warehouse || !is_empty;
     locations->has_other_warehouse = locations->has_other_warehouse || *warehouse > 1;
     return true;
+}
+
+bool locations_are_stated(const struct locations *locations)
+{
+    return locations->has_warehouse || locations->seen.count > 0;
 }
 
 void locations_enter_row(struct locations *locations, const struct table_file *file, size_t column)

@@ -27,8 +27,12 @@ struct locations {
     /* The rest is about the file that is being read. */
     struct buffer above;      /* the latest warehouse cell that was not empty */
     uint64_t empty_line;      /* the first line with an empty warehouse cell, or 0 */
+    bool has_warehouse;       /* true if some row has one */
     bool has_other_warehouse; /* true if some row is for a warehouse other than 1 */
 };
+
+/* Returns true if the file, or an option, has given some row a warehouse. */
+bool locations_are_stated(const struct locations *locations);
 
 bool locations_check_options(const struct locations *locations, struct error *error);
 

@@ -21,13 +21,18 @@
 #define PLAIN(own)          {.name = (own), .optional = true}
 #define SKU                 {.name = "sku"}
 
-/* The arguments are the columns from STOCK_SKU to STOCK_OTHER_EXTRA. */
-#define COLUMNS(...)                                                                               \
+/* `required` is a policy column that the file must have, or else STOCK_SKU. The other arguments are
+ * the columns from STOCK_SKU to STOCK_OTHER_EXTRA. */
+#define COLUMNS_WITH(required, ...)                                                                \
     (const struct table_column[]){                                                                 \
         __VA_ARGS__,                                                                               \
-        [STOCK_LOW_STOCK_THRESHOLD] = OPTIONAL("low_stock_threshold", "alert_threshold"),          \
-        [STOCK_SAFETY_STOCK] = PLAIN("safety_stock"),                                              \
-        [STOCK_BACKORDER_LIMIT] = PLAIN("backorder_limit"),                                        \
+        [STOCK_LOW_STOCK_THRESHOLD] = {.name = "low_stock_threshold",                              \
+                                       .optional = (required) != STOCK_LOW_STOCK_THRESHOLD,        \
+                                       SHOP_COLUMN("alert_threshold")},                            \
+        [STOCK_SAFETY_STOCK] = {.name = "safety_stock",                                            \
+                                .optional = (required) != STOCK_SAFETY_STOCK},                     \
+        [STOCK_BACKORDER_LIMIT] = {.name = "backorder_limit",                                      \
+                                   .optional = (required) != STOCK_BACKORDER_LIMIT},               \
         [STOCK_DAMAGED] = PLAIN("damaged"),                                                        \
         [STOCK_INSPECTION] = PLAIN("inspection"),                                                  \
         [STOCK_RETIRED] = PLAIN("retired"),                                                        \
@@ -37,6 +42,7 @@
         [STOCK_ITEM_NAME] = ITEM_NAME(.optional = true, .is_auxiliary = true),                     \
         [STOCK_BARCODE] = ITEM_BARCODE(.optional = true, .is_auxiliary = true),                    \
         {.name = NULL}}
+#define COLUMNS(...)       COLUMNS_WITH(STOCK_SKU, __VA_ARGS__)
 #define THREE_COLUMNS(...) COLUMNS(__VA_ARGS__, NONE, NONE, NONE, NONE, NONE)
 /* clang-format on */
 
@@ -327,6 +333,22 @@ static const struct stock_layout ebay_listings = {
               .columns =
                   THREE_COLUMNS(REQUIRED("sku", "custom label (sku)"),
                                 REQUIRED("available", "available quantity"), SHOP_WAREHOUSE)}};
+
+/* ---- policies without quantities ---- */
+
+#define POLICY_LIST(policy)                                                                        \
+    {.table = {.name = "a list of policies",                                                       \
+               .is_fallback = true,                                                                \
+               .columns = COLUMNS_WITH(policy, SHOP_SKU, PLAIN("on_hand"), SHOP_WAREHOUSE,         \
+                                       PLAIN("version"), NONE, NONE, NONE, NONE)},                 \
+     .is_policy_list = true}
+
+static const struct stock_layout policy_lists[] = {POLICY_LIST(STOCK_LOW_STOCK_THRESHOLD),
+                                                   POLICY_LIST(STOCK_SAFETY_STOCK),
+                                                   POLICY_LIST(STOCK_BACKORDER_LIMIT)};
+
+const struct table_layout *const policy_layouts[] = {&policy_lists[0].table, &policy_lists[1].table,
+                                                     &policy_lists[2].table, NULL};
 
 /* ---- all layouts ---- */
 

@@ -43,6 +43,7 @@ struct stock_layout {
     struct table_layout table; /* has `marks` if the layout is a program's export */
     const char *refusal;       /* the error for a file that cannot be imported, or NULL */
     bool has_unavailable;      /* STOCK_OTHER_EXTRA has units to be marked for inspection */
+    bool is_policy_list;       /* the file has no quantities */
     /* Returns true if the current row has no stock level of its own, such as a parent product. */
     bool (*is_untracked)(const struct table_file *file);
     /* For layouts with a column per location. If the column at column->position is a location,
@@ -56,7 +57,10 @@ struct stock_layout {
     } warnings[2];
 };
 
-/* Returns the file's layout, which must be one of stock_layouts (import.h). */
+/* Files with policies but no quantities. They need import->edits_catalog. */
+extern const struct table_layout *const policy_layouts[];
+
+/* Returns the file's layout, which must be one of stock_layouts (import.h) or policy_layouts. */
 const struct stock_layout *stock_layout_of(const struct table_file *file);
 
 #endif

@@ -298,6 +298,7 @@ static bool add_to_row(struct reader *reader, struct stock_row *sum, const struc
                                  sum->line);
     }
     sum->on_hand += row->on_hand;
+    sum->lacks_quantity = sum->lacks_quantity && row->lacks_quantity;
     add_marks(&sum->damaged, row->damaged);
     add_marks(&sum->inspection, row->inspection);
     noted_rows_add(&reader->summed, reader->file);
@@ -333,6 +334,16 @@ static bool take_warehouse(const struct reader *reader, const struct location_co
     return locations_read_level(locations, reader->file, STOCK_WAREHOUSE, warehouse, error);
 }
 
+static bool take_policy(const struct table_file *file, struct import_policy *policy,
+                        struct error *error)
+{
+    return take_optional(file, STOCK_LOW_STOCK_THRESHOLD, LIMIT_QUANTITY,
+                         &policy->low_stock_threshold, error) &&
+           take_optional(file, STOCK_SAFETY_STOCK, LIMIT_QUANTITY, &policy->safety_stock, error) &&
+           take_optional(file, STOCK_BACKORDER_LIMIT, LIMIT_QUANTITY, &policy->backorder_limit,
+                         error);
+}
+
 static void take_item(struct reader *reader, struct bytes sku)
 {
     struct error error;
@@ -361,11 +372,40 @@ static bool take_level(struct reader *reader, const struct location_column *loca
         !take_on_hand(reader, sku, warehouse, &row.on_hand, error) ||
         !take_conditions(reader, &row, error) || !take_as_of(reader, &row.as_of_ms, error) ||
         !take_optional(file, STOCK_VERSION, INT64_MAX, &row.version, error) ||
-        !take_optional(file, STOCK_LOW_STOCK_THRESHOLD, LIMIT_QUANTITY,
-                       &row.policy.low_stock_threshold, error) ||
-        !take_optional(file, STOCK_SAFETY_STOCK, LIMIT_QUANTITY, &row.policy.safety_stock, error) ||
-        !take_optional(file, STOCK_BACKORDER_LIMIT, LIMIT_QUANTITY, &row.policy.backorder_limit,
-                       error)) {
+        !take_policy(file, &row.policy, error)) {
+        return false;
+    }
+    take_item(reader, sku);
+    return add_level(reader, sku, warehouse, &row, error);
+}
+
+/* Returns true if a row without a quantity is taken for its policy, name or barcode. */
+static bool is_catalog_row(const struct reader *reader)
+{
+    static const enum stock_column columns[] = {STOCK_LOW_STOCK_THRESHOLD, STOCK_SAFETY_STOCK,
+                                                STOCK_BACKORDER_LIMIT, STOCK_ITEM_NAME,
+                                                STOCK_BARCODE};
+    bool has_value = false;
+    for (size_t i = 0; i < sizeof columns / sizeof *columns; i++) {
+        has_value = has_value || table_file_text(reader->file, columns[i]).len > 0;
+    }
+    return has_value && reader->import->edits_catalog && !reader->is_platform_export &&
+           (reader->import->skip_empty || reader->layout->is_policy_list);
+}
+
+static bool take_catalog_row(struct reader *reader, struct error *error)
+{
+    const struct table_file *file = reader->file;
+    struct stock_row row = {.line = table_file_line(file),
+                            .version = -1,
+                            .policy = IMPORT_POLICY_NONE,
+                            .lacks_quantity = true};
+    struct bytes sku;
+    uint32_t warehouse;
+    if (!table_file_id(file, STOCK_SKU, &sku, error) ||
+        !take_warehouse(reader, NULL, &warehouse, error) ||
+        !take_optional(file, STOCK_VERSION, INT64_MAX, &row.version, error) ||
+        !take_policy(file, &row.policy, error)) {
         return false;
     }
     take_item(reader, sku);
@@ -484,7 +524,11 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
         return skip_row(reader, &reader->without_quantity, error);
     }
     if (!has_any_quantity(reader)) {
-        if (reader->is_platform_export || reader->import->skip_empty) {
+        if (has_sku && is_catalog_row(reader)) {
+            return take_catalog_row(reader, error);
+        }
+        if (reader->is_platform_export || reader->import->skip_empty ||
+            reader->layout->is_policy_list) {
             return skip_row(reader, &reader->without_quantity, error);
         }
         if (has_sku) {
@@ -552,6 +596,7 @@ static bool has_foreign_version(const struct reader *reader)
     struct column_names names = table_file_names(reader->file);
     struct bytes heading;
     return has_column_named(reader->file, "id") &&
+           table_file_position(reader->file, STOCK_QUANTITY) != TABLE_NO_CELL &&
            !column_is_mapped(&reader->import->form->choices, "version", &heading) &&
            table_file_column_name(reader->file, STOCK_VERSION) != NULL &&
            !column_is_named(names.each[table_file_position(reader->file, STOCK_QUANTITY)],
@@ -584,6 +629,8 @@ static void choose_columns(struct reader *reader)
     if (reader->list->is_feed) {
         choose_mark_columns(reader);
         table_file_move(reader->file, STOCK_RETIRED, TABLE_NO_CELL);
+    }
+    if (reader->list->is_feed && !reader->import->edits_catalog) {
         table_file_move(reader->file, STOCK_ITEM_NAME, TABLE_NO_CELL);
         table_file_move(reader->file, STOCK_BARCODE, TABLE_NO_CELL);
     }
@@ -671,7 +718,8 @@ static bool check_header(const struct reader *reader, struct line_errors *line_e
     uint64_t line = table_file_line(file) > 0 ? table_file_line(file) : 1;
     if (reader->layout->refusal != NULL) {
         import_add_error(import, line_errors, line, "%s", reader->layout->refusal);
-    } else if (table_file_position(file, STOCK_QUANTITY) == TABLE_NO_CELL) {
+    } else if (table_file_position(file, STOCK_QUANTITY) == TABLE_NO_CELL &&
+               !reader->layout->is_policy_list) {
         remedies_add_blank(table_file_remedies(file), "map", BYTES_LITERAL("on_hand"),
                            REMEDY_NEEDS_COLUMN);
         import_add_error(import, line_errors, line,

@@ -25,7 +25,8 @@ struct stock_row {
     int64_t inspection;
     int64_t exported_shortfall;
     bool retired;
-    bool is_created; /* true if this import, or an earlier run of it, created the level */
+    bool lacks_quantity; /* only with import->edits_catalog; on_hand is then 0 */
+    bool is_created;     /* true if this import, or an earlier run of it, created the level */
 };
 
 struct stock_list {
