@@ -160,7 +160,9 @@ export class FileForm {
     fill(this.#columns, reading.headings.length > 0 && columns.map((column) => this.#columnField(column, reading)));
     fill(
       this.#notes,
-      reading.notes.filter((note) => !note.startsWith("columns read:")).map((note) => el("li", {}, sentenceOf(note, this.file.name))),
+      reading.notes
+        .filter((note) => !note.startsWith("columns read:"))
+        .map((note) => el("li", {}, sentenceOf(note, this.file.name))),
     );
     this.#showSettings();
     if (focused && !focused.isConnected) {

@@ -48,6 +48,7 @@ function question(texts, remedies, id, headings, onAnswer) {
   const blanks = remedies.filter(({ needs }) => needs);
   const names = blanks.map((_, i) => `${id}-${i}`);
   const more = texts.length - MAX_LINES_SHOWN;
+  /** @type {HTMLElement} */
   const node = el(
     "div",
     { class: "caution question", role: "group", "aria-labelledby": id },

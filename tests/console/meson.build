@@ -37,6 +37,20 @@ if 'console' not in not_sanitized
       depends: [holdfastd, holdfast, integration_stubs],
       timeout: 900)
   endforeach
+  test('smoke_console_files', python,
+    args: [files('test_files.py'), 'Files.test_three_locations', 'Scoped.test_the_keeper_of_one_warehouse_imports_into_it'],
+    suite: ['console', 'integration'],
+    env: gate_environment,
+    depends: [holdfastd, holdfast, integration_stubs],
+    timeout: 180)
+  foreach part : ['1', '2']
+    test('console-files_' + part, python,
+      args: [files('test_files.py'), '--part', part + '/2'],
+      suite: ['console', 'integration', 'full'],
+      env: integration_environment,
+      depends: [holdfastd, holdfast, integration_stubs],
+      timeout: 1500)
+  endforeach
   test('console-login', python,
     args: files('test_login.py'),
     suite: ['console', 'integration', 'full'],
