@@ -29,6 +29,8 @@ if browser.PROGRAM is None:
 
 CONTENTS = {"import": "Stock and items", "count": "Count sheet", "costs": "Unit costs"}
 LIST_OPTIONS = ("map", "ignore", "location", "skip-rows")
+# The console asks about one column at a time.
+EARLIER_ANSWERS = {"console-chinese-heads": ("--ignore", "锁定Qty")}
 STOCK = text("sku,on_hand", "MUG,50", "POT,30", "00417,1")
 
 
@@ -164,7 +166,7 @@ class Uploading(harness.TestCase):
     def apply(self) -> str:
         """Returns the notification."""
         self.page.click("dialog .preview button.first")
-        return str(self.page.wait("window.notices.shift()"))
+        return str(self.page.wait("window.notices.shift()")).removesuffix("✕")
 
 
 class NewNode(Uploading):
@@ -220,7 +222,7 @@ class Files(NewNode):
             self.check_stop(case)
             if case.result is None:
                 return
-            self.answer(case.remedy)
+            self.answer([*EARLIER_ANSWERS.get(case.name, ()), *case.remedy])
         if not re.search(r"--|^read:", case.note):  # the choices of columns show which are read
             self.assertIn(case.note.lower(), self.page.text(".file-form").lower())
         self.assertEqual(self.finish(case), case.result)
@@ -318,7 +320,7 @@ class Tasks(NewNode):
         self.holdfast("import", "-", stdin=STOCK)
         self.holdfast("count", "open", "c")
         self.holdfast("stock", "adjust", "MUG", -1, "--reason", "DAMAGE")
-        minute = self.rows("stock", "get", "MUG", "-o", "json")[0]["updated_at"][:16]
+        minute = self.rows("export", "history", "--json")[-1]["time"][:16]
         self.open_console()
         self.upload(text("sku,counted,counted_at", f"MUG,9,{minute}:00Z"), "count")
         self.user.press("Continue", "dialog")

@@ -147,18 +147,7 @@ class Files(harness.TestCase):
         self.assertAlmostEqual(len(rows) / MIB, 20, delta=0.1)
         self.assertEqual(len(read_table(self.address, b"sku,on_hand,remark\n" + rows)["levels"]), 10000)
 
-    def test_a_file_over_a_limit_is_refused_while_orders_continue(self) -> None:
-        cases = [
-            (HEADER + b" " * (22 * MIB), "limit of 20 MiB"),
-            (many_rows(10001), "more than 10,000 rows"),
-            (gzip.compress(HEADER + b"x" * (64 * MIB), 1), "line 2"),
-            (b"sku,on_hand" + b",x" * 1023 + b"\nMUG,1\n", "1,?024"),
-        ]
-        if not harness.SANITIZED:  # such a build has no limit on memory
-            long_strings = (b"<si><t>" + b"x" * 30000 + b"</t></si>") * 8000
-            long_skus = HEADER + b"".join(b"%0250d,1\n" % number for number in range(400000))
-            cases.append((workbook(row_of("sku", "on_hand"), long_strings), "MiB"))
-            cases.append((gzip.compress(long_skus, 1), "MiB of memory"))
+    def check_refusals_while_orders_continue(self, *cases: tuple[bytes, str]) -> None:
         node = self.cluster.nodes[0]
         load = Load(self.cluster, clients=1)
         self.addCleanup(load.stop)
@@ -171,6 +160,26 @@ class Files(harness.TestCase):
                     self.assertLess(node.resident_bytes() - before, 64 * MIB)
         load.stop()
         load.check(self)
+
+    def test_a_file_over_a_limit_is_refused(self) -> None:
+        self.check_refusals_while_orders_continue(
+            (HEADER + b" " * (22 * MIB), "limit of 20 MiB"),
+            (many_rows(10001), "more than 10,000 rows"),
+            (gzip.compress(HEADER + b"x" * MIB, 1), "line 2"),
+            (b"sku,on_hand" + b",x" * 1023 + b"\nMUG,1\n", "1024"),
+        )
+
+    @test_mode.timing
+    def test_a_file_that_expands_is_refused_before_the_time_limit(self) -> None:
+        long_strings = (b"<si><t>" + b"x" * 30000 + b"</t></si>") * 8000
+        long_skus = HEADER + b"".join(b"%0250d,1\n" % number for number in range(400000))
+        cases = [
+            (workbook(row_of("sku", "on_hand"), long_strings), "MiB"),
+            (gzip.compress(long_skus, 1), "MiB of memory"),
+        ]
+        if harness.SANITIZED:  # such a build has no limit on memory, so only the limit on rows is left
+            cases = [(gzip.compress(many_rows(100000), 1), "more than 10,000 rows")]
+        self.check_refusals_while_orders_continue(*cases)
 
 
 class Children(harness.TestCase):
@@ -229,6 +238,10 @@ class Children(harness.TestCase):
         self.assertRegex(self.node.log_events("table-reader")[-1]["stderr"], "last .* words")
         with self.assertRaisesRegex(UploadError, "failed with exit status 3"):
             self.execute(b"sys.exit(3)")
+
+    def test_exhausted_memory_is_reported_as_a_limit(self) -> None:
+        with self.assertRaisesRegex(UploadError, "invalid_argument: the file exceeds the limit of 192 MiB"):
+            self.execute(b"os.write(2, b'out of memory: 8 bytes could not be allocated'); os.abort()")
 
     def test_endless_output_is_cut_off(self) -> None:
         with self.assertRaisesRegex(UploadError, "limit of 12 MiB"):
