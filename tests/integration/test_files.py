@@ -73,7 +73,7 @@ def told_holds(lines, orders, held=0, unchanged=0, ended=0, refused=0):
 
 class Stocks(FilesCase):
     def test_the_same_file_twice_changes_nothing(self):
-        path = self.write("twice.csv", "\ufeffSKU;Quantity;Warehouse\r\ntwice-a;10;\r\ntwice-b;5;2\r\n")
+        path = self.write("twice.csv", "\ufeffSKU;Quantity;Warehouse\r\ntwice-a;10;1\r\ntwice-b;5;2\r\n")
         self.assertEqual(self.figures(path, "--dry-run")[0], told(2, created=2))
         self.assertEqual(self.stocks("twice-"), {})
         self.assertEqual(self.figures(path)[0], told(2, created=2))
@@ -142,6 +142,8 @@ class Stocks(FilesCase):
         self.holdfast("count", "open", "counted")
         path = self.write("counted.csv", "Article;Qty;Shelf\ncounted-a;4;1\ncounted-b;0;2\ncounted-a;5;3\ncounted-x;1;3\n")
         self.holdfast("count", "submit", "counted", "--file", path, status=USAGE)  # when?
+        opened = int(time.time())
+        wait_until(lambda: int(time.time()) > opened, "the clock stands still")  # or the count would precede the stock levels
         now = time.strftime("%Y-%m-%d %H:%M:%S.001")  # never a full minute, which would stand for all of it
         submit = ("count", "submit", "counted", "--file", path, "--counted-at", now, "-o", "json")
         run = self.holdfast(*submit, status=REFUSED)
