@@ -138,9 +138,19 @@ export async function unlessDenied(reply) {
   }
 }
 
-/** @param {AbortSignal} [signal] @returns {Promise<import('./messages.d.ts').Status>} */
-export function status(signal) {
-  return call('Cluster/Status', {}, 3000, signal);
+/**
+ * Its `ledgerTime` is the current one. The reply's is that of the last entry, which on a quiet day would date scans hours back.
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<import('./messages.d.ts').Status>}
+ */
+export async function status(signal) {
+  const reply = await call('Cluster/Status', {}, 3000, signal);
+  return { ...reply, ledgerTime: reply.currentTime };
+}
+
+/** @param {AbortSignal} [signal] @returns {Promise<import('./messages.d.ts').IdentifyResponse>} */
+export function identify(signal) {
+  return call('Ledger/Identify', {}, READ_TIMEOUT_MS, signal);
 }
 
 /* ---- commands ---- */
@@ -157,6 +167,7 @@ export function status(signal) {
  * @property {boolean} sent from now on each attempt says `resent`
  * @property {boolean} inDoubt an attempt may have been executed
  * @property {boolean} [isPartial] it continues work that the ledger does in parts, and earlier parts were applied
+ * @property {string} [draft] the name of the draft whose entries it carries
  * @property {Step} [rest] the UndoImport that continues an approved undo
  * @property {CommandResult['failedLines']} [warnings] of the earlier parts
  */

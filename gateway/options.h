@@ -4,6 +4,7 @@
 
 #include "daemon/log.h"
 #include "daemon/option_sources.h"
+#include "expiry/options.h"
 #include "queue/queues.h"
 
 /* TLS mode for incoming connections. */
@@ -28,13 +29,15 @@ struct gateway_options {
     char *tls_cert;               /* client certificate to present to the nodes, or NULL */
     char *tls_key;
     bool leader_hints;
-    char *token_file; /* file with the gateway's own access token, or NULL */
-    char *host_names; /* comma-separated host names to accept in HTTP requests */
+    uint64_t fail_fast_after_ms; /* 0 if calls always wait for the cluster */
+    char *token_file;            /* file with the gateway's own access token, or NULL */
+    char *host_names;            /* comma-separated host names to accept in HTTP requests */
     enum log_level log_level;
     char *log_file; /* NULL for stderr */
     char *trace_to; /* NULL if tracing is off */
     double trace_sample;
     struct queue_options queues;
+    struct expiry_options expiry;
     struct option_warnings warnings;
     struct raw_options raw_options; /* the raw value and the source of each option */
 };

@@ -24,6 +24,18 @@ static struct {
     } *items;
 } registered;
 
+void warehouse_names_preset(void)
+{
+    registered.is_read = true;
+}
+
+void warehouse_names_add(uint32_t warehouse, const char *name)
+{
+    registered.items =
+        memory_realloc(registered.items, (registered.count + 1) * sizeof *registered.items);
+    registered.items[registered.count++] = (struct named_warehouse){warehouse, memory_strdup(name)};
+}
+
 static bool read_names(struct cli *cli)
 {
     if (registered.is_read) {
@@ -39,13 +51,9 @@ static bool read_names(struct cli *cli)
             CLI_CALL(cli, hf_list_warehouses(cli->client, LIMIT_PAGE_ROWS, pages.token,
                                              &cli->reading.options, &page));
         registered.is_read = pages_accept(&pages, verdict, page);
-        /* Allocate one spare element, so that an empty list does not request 0 bytes. */
-        registered.items = memory_realloc(registered.items, (registered.count + page->count + 1) *
-                                                                sizeof *registered.items);
         for (size_t i = 0; i < page->count; i++) {
             if (page->items[i].name[0] != '\0') {
-                registered.items[registered.count++] = (struct named_warehouse){
-                    page->items[i].warehouse, memory_strdup(page->items[i].name)};
+                warehouse_names_add(page->items[i].warehouse, page->items[i].name);
             }
         }
     }
@@ -124,6 +132,33 @@ bool warehouse_name_matches_other(const char *name, uint32_t warehouse)
 bool warehouse_names_are_unused(void)
 {
     return registered.is_read && registered.count == 0;
+}
+
+/* Returns true if the names can be read. Reports an error if the cluster does not answer. */
+static bool may_read_names(struct cli *cli)
+{
+    static bool is_refused;
+    if (registered.is_read) {
+        return true;
+    }
+    if (is_refused || cli->exit_code != EXIT_CODE_DONE || !cli_connect(cli)) {
+        return false;
+    }
+    hf_warehouse_list *page;
+    hf_verdict verdict =
+        CLI_CALL(cli, hf_list_warehouses(cli->client, 1, "", &cli->reading.options, &page));
+    is_refused = verdict == HF_DENIED || verdict == HF_UNSUPPORTED;
+    if (verdict < 0 && !is_refused) {
+        cli_fail_call(cli, verdict, page->message, NULL);
+    }
+    hf_free(page);
+    return verdict == HF_OK;
+}
+
+bool warehouse_name_is_registered(struct cli *cli, const char *text, uint32_t *warehouse)
+{
+    struct error ignored;
+    return may_read_names(cli) && warehouse_find_name(cli, text, warehouse, &ignored);
 }
 
 static bool resolve_name(struct cli *cli, const char *what, const char *name, uint32_t *warehouse)

@@ -26,6 +26,14 @@ bool warehouse_name_matches_other(const char *name, uint32_t warehouse);
 /* Returns true if the list of warehouses has been read, and no warehouse has a name. */
 bool warehouse_names_are_unused(void);
 
+/* Like warehouse_find_name, for a text that need not be a name. A user who may not list the
+ * warehouses finds none. Reports an error only if the cluster does not answer. */
+bool warehouse_name_is_registered(struct cli *cli, const char *text, uint32_t *warehouse);
+
+/* Makes the lookups use the names from warehouse_names_add, and never ask the cluster. */
+void warehouse_names_preset(void);
+void warehouse_names_add(uint32_t warehouse, const char *name);
+
 /* Resolves a list such as "2,Berlin" into `warehouses`, which has `max` elements. */
 bool resolve_warehouse_list(struct cli *cli, const char *what, const char *text,
                             uint32_t *warehouses, size_t max, size_t *count);

@@ -3,16 +3,32 @@
 // A task describes its fields and turns their values into a plan. The dialog gives the plan its request ids when it
 // shows the preview, so confirming again after a failure cannot apply it twice. Invalid input and refusals return to
 // the form. A command that gets no reply is offered again in a notification, even after a reload.
-import { href } from "../address.js";
+//
+// While a dialog is open, it gets all scans. The entries of its list go with the command, and return if that is refused.
 import { CallError, forget, newCommand, send } from "../calls.js";
 import { el, fill } from "../dom.js";
 import { ledgerNow } from "../live.js";
-import { tell, warn } from "../notices.js";
+import { warn } from "../notices.js";
+import { offerToPage, takeScans } from "../scanning/scanner.js";
+import { resumeForm, storeForm } from "../scanning/stored_form.js";
+import { showReminders, unsentText } from "../scanning/unsent.js";
 import { userName } from "../session.js";
-import { noteOf, warningsOf } from "../warnings.js";
-import { counted, nameText, word } from "../words.js";
-import { field, fieldRow, Slip, textOf, wordField } from "./fields.js";
+import { counted, nameText } from "../words.js";
+import { checkField, field, fieldRow, Question, Slip, textOf, wordField } from "./fields.js";
 import { canForce, forceFields, Shortage } from "./force.js";
+import {
+  endSending,
+  failureText,
+  finish,
+  isAccepted,
+  needsRetry,
+  offerAgain,
+  onChanged,
+  outcomeFor,
+  refusalText,
+  tellPending,
+} from "./outcomes.js";
+import { doubtsAbout } from "./review.js";
 
 /** @typedef {import('../calls.js').Command} Command */
 /** @typedef {import('../calls.js').Outcome} Outcome */
@@ -27,11 +43,13 @@ import { canForce, forceFields, Shortage } from "./force.js";
  * @property {import('../calls.js').Step} [rest] continues an approved undo
  * @property {string} [basis] what the preview depends on, for a command that the ledger cannot make conditional. The
  *   task is planned again just before it is sent, and gets a new preview if this differs.
+ * @property {number} [warehouse] of lines that name none, for the check of their quantities
  * @property {string} words the label of the button: "Set to 12"
  * @property {Change[]} changes
  * @property {[string, string]} [heads] of the two values; default: Current, New
  * @property {(string | false)[]} [cautions] consequences that the changes do not show
  * @property {() => void} [onSend] called before each attempt by the user
+ * @property {(outcome: Outcome) => Outcome} [outcomeOf] picks the result that stands for independent steps
  * @property {(outcome: Outcome) => Child[]} done called on success; returns the notification
  * @property {(outcome: Outcome) => string | false} [refused] explains a refusal better than the ledger's message
  */
@@ -43,6 +61,7 @@ import { canForce, forceFields, Shortage } from "./force.js";
  * @property {Child[]} fields
  * @property {string[]} reasons suggestions
  * @property {string} [reason] the default; without one, the user must enter a reason
+ * @property {import('../scanning/scan_list.js').ScanList} [list] its lines, among the fields or on the page
  * @property {boolean} [wide]
  * @property {boolean} [canForce] after a shortage, the form offers the fields that `forcing` reads
  * @property {(data: FormData) => Promise<Plan>} plan reads the current values; throws a Slip for invalid input
@@ -50,18 +69,9 @@ import { canForce, forceFields, Shortage } from "./force.js";
 
 const ACTOR_KEY = "holdfast.actor";
 const MAX_CHANGES_SHOWN = 200;
-const MAX_FAILED_LINES_SHOWN = 5;
 /** A node accepts 4 MiB, and 10,000 commands in a batch. */
 const MAX_REQUEST_BYTES = 4000000;
 const MAX_STEPS = 10000;
-
-/** Called whenever the ledger has answered a command. */
-let onChanged = () => {};
-
-/** @param {() => void} listener */
-export function whenChanged(listener) {
-  onChanged = listener;
-}
 
 /** Without access control, only local browsers can make changes. Say so before the form is filled in. */
 function remoteHint() {
@@ -77,76 +87,6 @@ function remoteHint() {
       ` and open http://127.0.0.1:${port}/`,
     )
   );
-}
-
-/** Whether a command without a verdict may have changed the ledger. @param {Command} command */
-const needsRetry = (command) => command.inDoubt || command.isPartial;
-
-/** @param {CallError} error @param {Command} command */
-function failureText(error, command) {
-  if (command.inDoubt) {
-    return `This change could not be confirmed: ${error.message}. It is safe to retry: the change is applied only once.`;
-  }
-  return command.isPartial
-    ? `Only a part of this change was applied: ${error.message}. Retry to apply the rest.`
-    : `Nothing was changed: ${error.message}.`;
-}
-
-/** @param {Outcome} outcome */
-function refusalText({ message, failedLines }) {
-  const lines = failedLines
-    .slice(0, MAX_FAILED_LINES_SHOWN)
-    .map(({ sku, reason }) => `${nameText(sku)} (${word(reason)})`);
-  const more = failedLines.length > lines.length ? ", …" : "";
-  return `Refused: ${message}.${lines.length > 0 ? ` Affected: ${lines.join(", ")}${more}.` : ""}`;
-}
-
-/** Completes a task whose command has succeeded. @param {Outcome} outcome @param {Plan} plan @param {Command} command */
-function finish(outcome, plan, command) {
-  const isRetry = outcome.replayed && command.inDoubt;
-  const warnings = warningsOf(outcome);
-  const note = outcome.results === undefined && noteOf(outcome);
-  (warnings.length > 0 ? warn : tell)(
-    ...plan.done(outcome),
-    note && ` ${note}`,
-    ...warnings,
-    isRetry && " An earlier attempt had already succeeded, so the change was applied only once.",
-  );
-}
-
-/** @param {Command} command */
-function tellPending(command) {
-  const link = el("a", { href: href(["approvals"]) }, "another person must approve it");
-  warn(el("strong", {}, command.words), " is pending: ", link, ". Nothing has changed yet. Do not enter it again.");
-}
-
-/** Offers to retry a command that got no reply. @param {Command} command @param {Plan} [plan] lost in a reload */
-export function offerAgain(command, plan) {
-  const status = el("span", {}, "This change could not be confirmed.");
-  const again = el("button", { type: "button", onclick: () => retry() }, "Retry");
-  const drop = el("button", { type: "button", onclick: () => (forget(command), close()) }, "Dismiss");
-  const close = warn(el("strong", {}, command.words), " ", status, " ", again, " ", drop);
-  const retry = async () => {
-    again.disabled = drop.disabled = true;
-    try {
-      const outcome = await send(command, (error) => fill(status, `Request failed: ${error.message}. Retrying…`));
-      const isComplete = (outcome.results ?? [outcome]).every(({ verdict }) => verdict === "OK");
-      close();
-      if (plan && outcome.verdict === "OK") {
-        finish(outcome, plan, command);
-      } else if (outcome.verdict === "AWAITS_APPROVAL") {
-        tellPending(command);
-      } else {
-        const warnings = warningsOf(outcome);
-        const notify = isComplete && warnings.length === 0 ? tell : warn;
-        notify(el("strong", {}, command.words), `: ${outcome.message}.`, ...warnings);
-      }
-      onChanged();
-    } catch (error) {
-      fill(status, error instanceof CallError ? failureText(error, command) : String(error));
-      again.disabled = drop.disabled = false;
-    }
-  };
 }
 
 /** @param {Plan} plan */
@@ -185,7 +125,8 @@ class TaskDialog {
   /** @param {Task} task */
   constructor(task) {
     this.task = task;
-    this.told = el("p", { class: "told", role: "alert" });
+    this.told = el("div", { class: "told", role: "alert" });
+    this.laterScans = el("p", { class: "scanned", role: "status" });
     const actor = field("Your name", "actor", {
       required: true,
       value: userName() || localStorage.getItem(ACTOR_KEY),
@@ -204,25 +145,95 @@ class TaskDialog {
       el(
         "footer",
         {},
-        el("button", { type: "button", onclick: () => this.dialog.close() }, "Close"),
+        el("button", { type: "button", onclick: () => this.#askToClose() }, "Close"),
         el("button", { class: "first" }, "Continue"),
       ),
     );
     this.preview = el("form", { class: "preview", hidden: true });
+    /** @type {HTMLDialogElement} */
     this.dialog = el(
       "dialog",
-      { class: task.wide && "wide", "aria-labelledby": "task-title", onclose: () => this.#end() },
+      {
+        class: task.wide && "wide",
+        "aria-labelledby": "task-title",
+        onclose: () => this.#end(),
+        oncancel: (event) => event.target === this.dialog && (event.preventDefault(), this.#askToClose()),
+      },
       el("h2", { id: "task-title" }, task.title),
       this.told,
       this.form,
       this.preview,
     );
+    /** The list, if it is among the fields. */
+    this.ownList = task.list && this.form.contains(task.list.node) ? task.list : undefined;
+    takeScans(this.dialog, (code, at) => (this.#takeScan(code, at), true));
+    if (this.ownList) {
+      resumeForm(this.form, this.ownList.draft);
+    }
     document.body.append(this.dialog);
     this.dialog.showModal();
+    showReminders();
   }
+
+  /* ---- scans ---- */
+
+  /** @param {string} code @param {number} at */
+  #takeScan(code, at) {
+    const barcode = /** @type {HTMLInputElement | null} */ (this.form.querySelector("[data-barcode]"));
+    if (this.ownList) {
+      const mayGoBack = !this.#isSending && !(this.#unanswered && needsRetry(this.#unanswered.command));
+      if (this.form.hidden && mayGoBack) {
+        this.#back();
+      }
+      this.ownList.scan(code, at);
+      storeForm(this.form, this.ownList.draft);
+      fill(this.laterScans, !mayGoBack && `Kept to be sent next: ${unsentText(this.ownList.draft)}.`);
+    } else if (barcode?.checkVisibility()) {
+      barcode.value = code;
+    } else if (offerToPage(code, at)) {
+      this.#complain(`The scan of ${nameText(code)} was added to the list on the page behind this form.`);
+    } else {
+      this.#complain(`The scan of ${nameText(code)} was ignored, because this step takes no scans.`);
+    }
+  }
+
+  #askToClose() {
+    const draft = this.ownList?.draft;
+    if (this.#isSending || !draft?.hasUnsent) {
+      this.dialog.close();
+      return;
+    }
+    this.#ask(
+      new Question(`Not sent yet: ${unsentText(draft)}.`, [
+        { label: "Keep for later", choose: () => {}, leaves: true },
+        { label: "Discard", choose: () => draft.discard(), leaves: true },
+      ]),
+    );
+  }
+
+  /** @param {Question} question */
+  #ask({ message, answers }) {
+    const buttons = answers.map(({ label, choose, leaves }) => {
+      const onclick = () => {
+        if (leaves) {
+          this.dialog.close();
+        }
+        choose();
+        if (!leaves) {
+          this.form.requestSubmit();
+        }
+      };
+      return el("button", { type: "button", onclick }, label);
+    });
+    fill(this.told, el("div", { class: "answers" }, el("span", {}, message), buttons));
+    buttons[0].focus();
+  }
+
+  /* ---- from the form to the ledger ---- */
 
   #end() {
     this.dialog.remove();
+    showReminders();
     if (!this.#isSending) {
       this.#leave();
     }
@@ -257,12 +268,24 @@ class TaskDialog {
     fill(this.told);
     const data = new FormData(this.form);
     try {
-      this.#showPreview(await this.task.plan(data), data);
+      await this.#preview(data);
       localStorage.setItem(ACTOR_KEY, textOf(data, "actor"));
     } catch (error) {
       this.#complainOfPlan(error);
     } finally {
       this.#isPlanning = false;
+    }
+  }
+
+  /** Plans again if scans arrive meanwhile, so that the preview has them all. @param {FormData} data */
+  async #preview(data) {
+    for (;;) {
+      const plan = await this.task.plan(data);
+      const doubts = await doubtsAbout(plan);
+      if (!this.task.list?.isAheadOfReview) {
+        this.#showPreview(plan, data, doubts);
+        return;
+      }
     }
   }
 
@@ -277,6 +300,10 @@ class TaskDialog {
     if (!(error instanceof Slip || error instanceof CallError)) {
       throw error;
     }
+    if (error instanceof Question) {
+      this.#ask(error);
+      return;
+    }
     if (error instanceof Shortage) {
       this.#offerForce();
     }
@@ -290,7 +317,7 @@ class TaskDialog {
       if (fresh.basis === plan.basis) {
         return this.dialog.open;
       }
-      this.#showPreview(fresh, data);
+      this.#showPreview(fresh, data, await doubtsAbout(fresh));
       this.#complain("Nothing was changed, because the preview was out of date. Review the new one.");
     } catch (error) {
       this.#back();
@@ -299,13 +326,15 @@ class TaskDialog {
     return false;
   }
 
-  /** @param {Plan} plan @param {FormData} data */
-  #showPreview(plan, data) {
+  /** @param {Plan} plan @param {FormData} data @param {string} doubts must be confirmed, unless it is empty */
+  #showPreview(plan, data, doubts) {
     const audit = { actor: textOf(data, "actor"), reason: textOf(data, "reason"), remark: textOf(data, "remark") };
     const steps = plan.steps.map(({ method, request }) => ({ method, request: { ...request, ...audit } }));
     const words = `${this.task.about ?? this.task.title}: ${plan.words}`;
     const command = newCommand(steps, plan.independent ?? false, words, ledgerNow());
     command.rest = plan.rest && { method: plan.rest.method, request: { ...plan.rest.request, ...audit } };
+    command.draft = this.task.list?.draft.name;
+    const entries = this.task.list?.reviewed ?? [];
     if (steps.length > MAX_STEPS || new Blob([JSON.stringify(command.request)]).size > MAX_REQUEST_BYTES) {
       throw new Slip(
         `${counted(steps.length, "change")} do not fit into one request. Apply them in parts, or use the holdfast command.`,
@@ -321,9 +350,13 @@ class TaskDialog {
         event.repeat && event.key === "Enter" && event.preventDefault(),
     };
     const apply = el("button", { class: "first", ...once }, plan.words);
+    const confirmation = checkField("I have checked, and this is correct", "isChecked");
+    confirmation.querySelector("input")?.setAttribute("required", "");
     fill(
       this.preview,
+      this.laterScans,
       previewTable(plan),
+      doubts && el("div", { class: "caution doubts stack" }, el("p", {}, doubts), confirmation),
       (plan.cautions ?? []).map((text) => text && el("p", { class: "caution" }, text)),
       el("p", { class: "audit" }, `Reason: ${audit.reason}${audit.remark && `, ${audit.remark}`}. By ${audit.actor}.`),
       el("footer", {}, back, apply),
@@ -332,7 +365,7 @@ class TaskDialog {
       event.preventDefault();
       back.disabled = apply.disabled = true;
       if (plan.basis === undefined || needsRetry(command) || (await this.#isCurrent(plan, data))) {
-        await this.#send(plan, command);
+        await this.#sendWith(plan, command, entries);
       }
       back.disabled = apply.disabled = false;
       if (needsRetry(command)) {
@@ -348,12 +381,27 @@ class TaskDialog {
 
   #back() {
     this.#leave();
+    fill(this.laterScans);
     this.preview.hidden = true;
     this.form.hidden = false;
     fill(this.told);
     const first = [...this.form.querySelectorAll("input")].find((input) => input.checkVisibility());
     first?.focus();
     first?.select();
+  }
+
+  /** @param {Plan} plan @param {Command} command @param {import('../scanning/draft.js').Entry[]} entries of the preview */
+  async #sendWith(plan, command, entries) {
+    try {
+      if (!needsRetry(command)) {
+        this.task.list?.draft.beginSending(command, entries);
+      }
+    } catch (error) {
+      this.#back();
+      this.#complainOfPlan(error);
+      return;
+    }
+    await this.#send(plan, command);
   }
 
   /** @param {Plan} plan @param {Command} command */
@@ -366,13 +414,17 @@ class TaskDialog {
     this.#unanswered = { plan, command };
     plan.onSend?.();
     try {
-      const outcome = await send(command, onWait);
+      const outcome = outcomeFor(plan, await send(command, onWait));
       this.#unanswered = null;
+      endSending(command, isAccepted(outcome));
       onChanged();
       this.#answer(outcome, plan, command);
     } catch (error) {
       if (!(error instanceof CallError)) {
         throw error;
+      }
+      if (!needsRetry(command)) {
+        endSending(command, false);
       }
       this.#fail(failureText(error, command), command);
     } finally {

@@ -92,7 +92,7 @@ void caller_release(void *context)
     }
 }
 
-static struct bytes prefix_of(const struct caller *caller, const struct caller_grant *grant)
+struct bytes caller_grant_prefix(const struct caller *caller, const struct caller_grant *grant)
 {
     return bytes_of(caller->sku_prefixes.data + grant->prefix, grant->prefix_len);
 }
@@ -116,8 +116,8 @@ struct caller *caller_in_channel(const struct caller *caller, struct bytes chann
     copy->channel = channel_of(channel);
     for (size_t i = 0; i < caller->grant_count; i++) {
         const struct caller_grant *grant = &caller->grants[i];
-        caller_grant_in_channel(copy, grant->role, prefix_of(caller, grant), grant->warehouse,
-                                caller_channel_name(&grant->channel));
+        caller_grant_in_channel(copy, grant->role, caller_grant_prefix(caller, grant),
+                                grant->warehouse, caller_channel_name(&grant->channel));
     }
     return copy;
 }
@@ -132,7 +132,7 @@ bool caller_may_touch(const struct caller *caller, enum access_need need, struct
         const struct caller_grant *grant = &caller->grants[i];
         if ((grant->needs & BIT(need)) != 0 &&
             (grant->warehouse == 0 || grant->warehouse == warehouse) &&
-            bytes_begin_with(sku, prefix_of(caller, grant))) {
+            bytes_begin_with(sku, caller_grant_prefix(caller, grant))) {
             return true;
         }
     }
@@ -145,7 +145,7 @@ bool caller_may_touch_some(const struct caller *caller, enum access_need need, s
 {
     for (size_t i = 0; i < caller->grant_count; i++) {
         const struct caller_grant *grant = &caller->grants[i];
-        struct bytes granted = prefix_of(caller, grant);
+        struct bytes granted = caller_grant_prefix(caller, grant);
         if ((grant->needs & BIT(need)) != 0 &&
             (grant->warehouse == 0 || warehouse == 0 || grant->warehouse == warehouse) &&
             (bytes_begin_with(prefix, granted) || bytes_begin_with(granted, prefix))) {
@@ -159,7 +159,8 @@ bool caller_may_touch_anywhere(const struct caller *caller, enum access_need nee
 {
     for (size_t i = 0; i < caller->grant_count; i++) {
         const struct caller_grant *grant = &caller->grants[i];
-        if ((grant->needs & BIT(need)) != 0 && bytes_begin_with(sku, prefix_of(caller, grant))) {
+        if ((grant->needs & BIT(need)) != 0 &&
+            bytes_begin_with(sku, caller_grant_prefix(caller, grant))) {
             return true;
         }
     }
@@ -176,7 +177,7 @@ bool caller_covers(const struct caller *caller, enum access_need need, const str
     for (size_t i = 0; i < other->grant_count; i++) {
         const struct caller_grant *grant = &other->grants[i];
         if ((grant->needs & BIT(other_need)) != 0 &&
-            !caller_may_touch(caller, need, prefix_of(other, grant), grant->warehouse)) {
+            !caller_may_touch(caller, need, caller_grant_prefix(other, grant), grant->warehouse)) {
             return false;
         }
     }
@@ -198,10 +199,10 @@ void caller_narrow(const struct caller *caller, enum access_need need, struct by
         }
         if (first == NULL) {
             first = grant;
-            common = prefix_of(caller, grant);
+            common = caller_grant_prefix(caller, grant);
         }
         has_one_warehouse &= grant->warehouse == first->warehouse;
-        while (!bytes_begin_with(prefix_of(caller, grant), common)) {
+        while (!bytes_begin_with(caller_grant_prefix(caller, grant), common)) {
             common.len--;
         }
     }
@@ -218,7 +219,7 @@ void caller_describe(const struct caller *caller, struct buffer *out)
 {
     for (size_t i = 0; i < caller->grant_count; i++) {
         const struct caller_grant *grant = &caller->grants[i];
-        struct bytes prefix = prefix_of(caller, grant);
+        struct bytes prefix = caller_grant_prefix(caller, grant);
         buffer_printf(out, "%s%s", i > 0 ? ", " : "", access_need_name(grant->role));
         if (grant->channel.len > 0) {
             buffer_printf(out, " for channel '%.*s'", (int)grant->channel.len,

@@ -48,7 +48,8 @@ crowd = executable('crowd', 'crowd.c', dependencies: [rpc_dep, uv])
 gate_programs = [
   'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
   'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'released_data', 'stored_data',
-  'cli_allocation', 'cli_recording', 'feed_rules', 'misplaced_secrets', 'revocation', 'scopes', 'allocation',
+  'cli_count_due', 'cli_recording', 'feed_rules', 'file_cases', 'misplaced_secrets', 'revocation', 'scopes', 'upload',
+  'allocation', 'cli_allocation',
 ]
 # Of these it runs some cases, as the test NAME_short.
 gate_cases = {
@@ -100,6 +101,7 @@ foreach each : [
     ['replay', 120, 2],
     ['files', 120, 2],
     ['import', 120, 2],
+    ['file_cases', 400, 3],
     ['feeds', 120, 1],
     ['feed_rules', 120, 1],
     ['released_feeds', 600, 1],
@@ -115,6 +117,7 @@ foreach each : [
     ['access', 120, 2],
     ['scopes', 90, 1],
     ['allocation', 90, 1],
+    ['upload', 400, 1],
     ['node_identity', 240, 2],
     ['jwt_providers', 60, 1],
     ['request_ids', 90, 1],
@@ -141,6 +144,7 @@ foreach each : [
     ['cli_recording', 90, 1],
     ['cli_warehouses', 60, 1],
     ['cli_conditions', 60, 1],
+    ['cli_count_due', 120, 1],
     ['cli_items', 60, 1],
     ['cli_allocation', 60, 1],
     ['cli_reports', 120, 1],

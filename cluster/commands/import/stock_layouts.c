@@ -21,20 +21,28 @@
 #define PLAIN(own)          {.name = (own), .optional = true}
 #define SKU                 {.name = "sku"}
 
-/* The arguments are the columns from STOCK_SKU to STOCK_OTHER_EXTRA. */
-#define COLUMNS(...)                                                                               \
+/* `required` is a policy column that the file must have, or else STOCK_SKU. The other arguments are
+ * the columns from STOCK_SKU to STOCK_OTHER_EXTRA. */
+#define COLUMNS_WITH(required, ...)                                                                \
     (const struct table_column[]){                                                                 \
         __VA_ARGS__,                                                                               \
-        [STOCK_LOW_STOCK_THRESHOLD] = OPTIONAL("low_stock_threshold", "alert_threshold"),          \
-        [STOCK_SAFETY_STOCK] = PLAIN("safety_stock"),                                              \
-        [STOCK_BACKORDER_LIMIT] = PLAIN("backorder_limit"),                                        \
+        [STOCK_LOW_STOCK_THRESHOLD] = {.name = "low_stock_threshold",                              \
+                                       .optional = (required) != STOCK_LOW_STOCK_THRESHOLD,        \
+                                       SHOP_COLUMN("alert_threshold")},                            \
+        [STOCK_SAFETY_STOCK] = {.name = "safety_stock",                                            \
+                                .optional = (required) != STOCK_SAFETY_STOCK},                     \
+        [STOCK_BACKORDER_LIMIT] = {.name = "backorder_limit",                                      \
+                                   .optional = (required) != STOCK_BACKORDER_LIMIT},               \
         [STOCK_DAMAGED] = PLAIN("damaged"),                                                        \
         [STOCK_INSPECTION] = PLAIN("inspection"),                                                  \
         [STOCK_RETIRED] = PLAIN("retired"),                                                        \
         [STOCK_DELETED] = SHOP_DELETED,                                                            \
         [STOCK_AS_OF] = PLAIN("as_of"),                                                            \
         [STOCK_SHORTFALL] = PLAIN("shortfall"),                                                    \
+        [STOCK_ITEM_NAME] = ITEM_NAME(.optional = true, .is_auxiliary = true),                     \
+        [STOCK_BARCODE] = ITEM_BARCODE(.optional = true, .is_auxiliary = true),                    \
         {.name = NULL}}
+#define COLUMNS(...)       COLUMNS_WITH(STOCK_SKU, __VA_ARGS__)
 #define THREE_COLUMNS(...) COLUMNS(__VA_ARGS__, NONE, NONE, NONE, NONE, NONE)
 /* clang-format on */
 
@@ -89,6 +97,28 @@ static const struct stock_layout shop_available = {
                           HELD("reserved_stock", "reserved_quantity", "locked_stock", "lock_stocks",
                                "reserved", "reserved_qty", "committed", "allocated"),
                           NONE, NONE, NONE)}};
+
+/* ---- Chinese headings ---- */
+
+static const struct stock_layout chinese_total = {
+    .table = {.name = "a stock list",
+              .columns = THREE_COLUMNS(
+                  CHINESE_SKU,
+                  {.name = "on_hand",
+                   .also = COLUMN_NAMES("库存数量", "库存数", "库存量", "库存", "现存量",
+                                        "现有库存", "当前库存", "实际库存", "总库存", "在库数量",
+                                        "结存数量", "期末数量", "数量", "庫存數量", "庫存", "數量",
+                                        "quantity", "qty", "stock")},
+                  CHINESE_WAREHOUSE)}};
+
+static const struct stock_layout chinese_available = {
+    .table = {.name = "a stock list",
+              .columns = COLUMNS(
+                  CHINESE_SKU,
+                  REQUIRED("available", "可用库存", "可用数量", "可用量", "可售库存", "可售数量"),
+                  CHINESE_WAREHOUSE, NONE,
+                  HELD("锁定库存", "锁定数量", "占用库存", "占用数量", "预留数量", "预占库存"),
+                  NONE, NONE, NONE)}};
 
 /* ---- Shopify ---- */
 
@@ -295,28 +325,45 @@ static const struct stock_layout amazon_fba = {
               .columns = THREE_COLUMNS(SKU, PLAIN("available"), NONE)},
     .is_location = is_amazon_location};
 
+/* ---- eBay ---- */
+
+static const struct stock_layout ebay_listings = {
+    .table = {.name = "an eBay listings report",
+              .marks = COLUMN_NAMES("custom label (sku)"),
+              .columns =
+                  THREE_COLUMNS(REQUIRED("sku", "custom label (sku)"),
+                                REQUIRED("available", "available quantity"), SHOP_WAREHOUSE)}};
+
+/* ---- policies without quantities ---- */
+
+#define POLICY_LIST(policy)                                                                        \
+    {.table = {.name = "a list of policies",                                                       \
+               .is_fallback = true,                                                                \
+               .columns = COLUMNS_WITH(policy, SHOP_SKU, PLAIN("on_hand"), SHOP_WAREHOUSE,         \
+                                       PLAIN("version"), NONE, NONE, NONE, NONE)},                 \
+     .is_policy_list = true}
+
+static const struct stock_layout policy_lists[] = {POLICY_LIST(STOCK_LOW_STOCK_THRESHOLD),
+                                                   POLICY_LIST(STOCK_SAFETY_STOCK),
+                                                   POLICY_LIST(STOCK_BACKORDER_LIMIT)};
+
+const struct table_layout *const policy_layouts[] = {&policy_lists[0].table, &policy_lists[1].table,
+                                                     &policy_lists[2].table, NULL};
+
 /* ---- all layouts ---- */
 
 const struct table_layout *const stock_layouts[] = {
-    &our_stock_list.table,
-    &our_history.table,
-    &shop_total.table,
-    &shop_available.table,
-    &shopify_states.table,
-    &shopify_older_states.table,
-    &shopify_available.table,
-    &shopify_locations.table,
-    &shopify_products.table,
-    &shopify_older_products.table,
-    &magento_sources.table,
-    &magento_products.table,
-    &woocommerce.table,
-    &square.table,
-    &amazon_fulfilled.table,
-    &amazon_fba.table,
-    &amazon_listings.table,
-    &amazon_inventory.table,
-    NULL,
+    &our_stock_list.table,    &our_history.table,
+    &shop_total.table,        &shop_available.table,
+    &chinese_total.table,     &chinese_available.table,
+    &shopify_states.table,    &shopify_older_states.table,
+    &shopify_available.table, &shopify_locations.table,
+    &shopify_products.table,  &shopify_older_products.table,
+    &magento_sources.table,   &magento_products.table,
+    &woocommerce.table,       &square.table,
+    &amazon_fulfilled.table,  &amazon_fba.table,
+    &amazon_listings.table,   &amazon_inventory.table,
+    &ebay_listings.table,     NULL,
 };
 
 _Static_assert(FILE_STOCK == 0, "the layouts above leave their kind at 0");

@@ -147,8 +147,14 @@ export class Api {
     return { status, ...(body.error ?? body) };
   }
 
-  async buy(product, quantity = 1) {
-    const { order, message } = await this.complete(await this.cart(product, quantity));
+  /** Like `cart`, through a route of the test shop. */
+  async quickCart(product, quantity) {
+    const body = { store: this.store, product, quantity, address: ADDRESS, provider: PROVIDER };
+    return (await this.post("/store/quick-carts", body)).id;
+  }
+
+  async buy(product, quantity = 1, cart = this.cart(product, quantity)) {
+    const { order, message } = await this.complete(await cart);
     if (order === undefined) {
       throw new Error(`checkout failed: ${message}`);
     }
@@ -172,10 +178,25 @@ export class Api {
     await this.post(`/admin/order-edits/${order.id}/confirm`);
   }
 
-  async shipAndReturn(order, fulfillment, quantity) {
+  cancelFulfillment = (order, id) => this.post(`/admin/orders/${order.id}/fulfillments/${id}/cancel?fields=id`);
+
+  setStock({ item }, quantity, location = this.store.locations[0]) {
+    return this.post(`/admin/inventory-items/${item}/location-levels/${location}`, { stocked_quantity: quantity });
+  }
+
+  ship(order, fulfillment, quantity) {
     const items = [{ id: order.items[0].id, quantity }];
-    await this.post(`/admin/orders/${order.id}/fulfillments/${fulfillment}/shipments?fields=id`, { items });
-    const created = await this.post("/admin/returns", { order_id: order.id, location_id: this.store.locations[0] });
+    return this.post(`/admin/orders/${order.id}/fulfillments/${fulfillment}/shipments?fields=id`, { items });
+  }
+
+  async shipAndReturn(order, fulfillment, quantity) {
+    await this.ship(order, fulfillment, quantity);
+    await this.receiveReturn(order, quantity);
+  }
+
+  async receiveReturn(order, quantity, location = this.store.locations[0]) {
+    const items = [{ id: order.items[0].id, quantity }];
+    const created = await this.post("/admin/returns", { order_id: order.id, location_id: location });
     const path = `/admin/returns/${created.return.id}`;
     await this.post(`${path}/request-items`, { items });
     await this.post(`${path}/request`);
