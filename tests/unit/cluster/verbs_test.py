@@ -44,7 +44,7 @@ class Changes(unittest.TestCase):
         self.assertEqual(got["stock"].pop("last_index"), got.pop("log_index"))
         self.assertRegex(got["stock"].pop("observed_at"), TIME)
         self.assertEqual(got.pop("correction"), 10)
-        added = {"confirmed": 0, "damaged": 0, "inspection": 0, "shortfall": 0, "sellable": 10, "available_if_enabled": 10}
+        added = {"confirmed": 0, "damaged": 0, "inspection": 0, "shortfall": 0, "sellable": 10, "available_if_enabled": 10, "in_quotas": 0}
         self.assertEqual({key: got["stock"].pop(key) for key in added}, added)
         self.assertEqual(got, {
             "verdict": "OK", "replayed": False, "message": "done", "log_position": 0,
