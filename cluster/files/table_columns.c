@@ -393,8 +393,8 @@ struct layout_match layouts_match(const struct table_layout *const *layouts,
         }
         struct layout_match next = {.layout = *layouts,
                                     .places = columns_find((*layouts)->columns, choices, names)};
-        if (next.places.lacking > 0 && (*layouts)->is_fallback && (*layouts)->marks == NULL) {
-            continue; /* nothing suggests that the file was meant to have this layout */
+        if (next.places.lacking > 0 && (*layouts)->is_unsuggested) {
+            continue;
         }
         if (next.places.lacking == 0 && best.places.lacking == 0) {
             keep_better_match(&best, &next);

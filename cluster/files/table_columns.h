@@ -40,6 +40,7 @@ struct table_layout {
     const char *const *marks; /* column names that identify the program that wrote the file */
     bool is_own;              /* true if the file was written by `holdfast export` */
     bool is_fallback;         /* chosen only if no other layout fits */
+    bool is_unsuggested;      /* never named as the closest layout if it does not fit */
     bool is_unquoted;         /* true if the writing program does not quote tab-separated values */
 };
 

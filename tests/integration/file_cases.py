@@ -540,9 +540,9 @@ FORMS = [
     Case("1025-columns", text("sku,on_hand" + ",x" * 1023, "MUG,1"), stop="the limit is 1024"),
     Case(
         "unknown-headings",
-        gzip.compress(text("Lager 1", "Nr;Menge", "MUG;12")),
+        gzip.compress(text("Lager 1", "Nr;Menge;Name", "MUG;12;Becher")),
         {"MUG": 12},
-        stop='found "Nr;Menge"',
+        stop='sku=COLUMN,on_hand=COLUMN; found "Nr;Menge;Name"',
         remedy=("--map", "sku=Nr,on_hand=Menge"),
     ),
 ]

@@ -23,7 +23,7 @@ static const struct table_layout export_layout = {.name = "a list of items",
 #define PLAIN_LIST(name_column, barcode_column)                                                    \
     {                                                                                              \
         .name = "a list of items", .kind = FILE_ITEMS, .is_fallback = true,                        \
-        .columns = (const struct table_column[])                                                   \
+        .is_unsuggested = true, .columns = (const struct table_column[])                           \
         {                                                                                          \
             {.name = "sku", .also = COLUMN_NAMES(CHINESE_SKU_NAMES), SHOP_COLUMN(RARE_SKU_NAMES)}, \
                 name_column, barcode_column,                                                       \
