@@ -6,10 +6,10 @@
 #include <stdlib.h>
 
 #include "base/hash.h"
+#include "commands/import/guards/unread_columns.h"
 #include "files/cell_time.h"
 #include "files/encoding_hint.h"
 #include "stock_layouts.h"
-#include "unread_columns.h"
 
 #define SHOWN_BYTES 40
 /* The number of distinct texts of a column that are compared with the names of the warehouses. */

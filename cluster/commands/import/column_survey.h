@@ -11,7 +11,7 @@
 #ifndef CLUSTER_COLUMN_SURVEY_H
 #define CLUSTER_COLUMN_SURVEY_H
 
-#include "locations.h"
+#include "commands/import/guards/locations.h"
 
 #define SURVEY_COLUMNS 64
 

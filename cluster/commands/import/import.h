@@ -6,11 +6,11 @@
 #ifndef CLUSTER_IMPORT_H
 #define CLUSTER_IMPORT_H
 
+#include "commands/import/guards/locations.h"
+#include "commands/import/guards/unread_columns.h"
 #include "commands/stock/net_figure.h"
 #include "files/line_errors.h"
 #include "files/table_file.h"
-#include "locations.h"
-#include "unread_columns.h"
 
 /* The reason that the history records for every change made by an import. */
 #define IMPORT_REASON "IMPORT"

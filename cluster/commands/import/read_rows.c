@@ -12,9 +12,9 @@
 
 #include "base/limits.h"
 #include "column_survey.h"
+#include "commands/import/guards/total_rows.h"
 #include "import.h"
 #include "output/readable.h"
-#include "total_rows.h"
 
 /* Reading stops after this many invalid lines. */
 #define ERRORS_MAX 1000
