@@ -107,6 +107,7 @@ static void extend_chain(struct search *search, struct frame *frame, uint32_t it
     uint32_t order = search->order_of[item];
     uint32_t mark = search->undo_count;
     if (left == 0) {
+        search->reached_length = true;
         if (stock_is_sound(&search->stock) && search_item_fits(search, item)) {
             keep_chain(search, frame);
         }
@@ -211,7 +212,7 @@ static void enumerate_chains(struct search *search, struct frame *frame, uint32_
     for (uint32_t length = 1; length <= CHAIN_MAX && search->work < search->effort->work;
          length++) {
         uint32_t known = frame->chain_count;
-        uint32_t work = search->work;
+        search->reached_length = false;
         extend_chain(search, frame, item, before, length);
         /* The first `known` chains are from shorter lengths. Drop each new chain that only adds
          * postponable items to one of them. */
@@ -227,8 +228,8 @@ static void enumerate_chains(struct search *search, struct frame *frame, uint32_
             }
         }
         frame->chain_count = kept;
-        if (search->work == work) {
-            return; /* there are no items left to add */
+        if (!search->reached_length) {
+            return; /* no chain has this length, so none is longer */
         }
         /* chains[0] is the shortest chain found. */
         if (known > 0 && length > frame->chains[0].count + search->effort->max_extra_length) {
@@ -236,6 +237,7 @@ static void enumerate_chains(struct search *search, struct frame *frame, uint32_
             return;
         }
     }
+    search->incomplete = true; /* CHAIN_MAX or the work limit was reached */
 }
 
 void search_find_chains(struct search *search, struct frame *frame, uint32_t item)

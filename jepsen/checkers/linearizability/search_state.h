@@ -95,7 +95,8 @@ struct search {
     bool retry_is_futile; /* higher limits would not make the search complete */
     uint32_t work;        /* optional items tried so far for the current item */
     struct chain current_chain;
-    bool on_stock; /* optional items of other orders can also explain the current item */
+    bool reached_length; /* some chain, explaining or not, has the length that is being tried */
+    bool on_stock;       /* optional items of other orders can also explain the current item */
     struct search_report *report;
 };
 

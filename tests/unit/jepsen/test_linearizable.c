@@ -144,6 +144,38 @@ static void test_no_time(void **state)
     buffer_free(&text);
 }
 
+/* A read sees `count` holds that all have an unknown outcome, so only a chain of all explains it.
+ */
+static void expect_of_chain(unsigned count, unsigned seen, enum check_verdict verdict)
+{
+    struct buffer text = {0};
+    buffer_printf(&text, "%s", SET_A(30));
+    for (unsigned i = 1; i <= count; i++) {
+        buffer_printf(
+            &text,
+            "{:type :invoke, :process %u, :f :reserve, :value {:order 'o%u', :lines [['A' "
+            "1]]}}\n{:type :info, :process %u, :f :reserve, :value {}}\n",
+            i, i, i);
+    }
+    buffer_printf(
+        &text,
+        READ(0) "{:type :ok, :process 0, :f :read-stock, :value {:verdict :ok, :log-index "
+                "1, :stocks {'A' {:on-hand 30, :reserved %u, :version 1}}}}\n",
+        seen);
+    buffer_append(&text, "", 1);
+    expect(check_linearizable, verdict, NULL, (const char *)text.data);
+    buffer_free(&text);
+}
+
+/* The search tries chains of up to 12 operations. */
+static void test_chain_beyond_the_limit(void **state)
+{
+    (void)state;
+    expect_of_chain(12, 12, CHECK_VALID);
+    expect_of_chain(13, 13, CHECK_UNKNOWN);
+    expect_of_chain(11, 12, CHECK_INVALID);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -153,6 +185,7 @@ int main(void)
         cmocka_unit_test(test_attempts),
         cmocka_unit_test(test_left_out),
         cmocka_unit_test(test_no_time),
+        cmocka_unit_test(test_chain_beyond_the_limit),
         cmocka_unit_test(test_late_payment_after_concurrent_releases),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
