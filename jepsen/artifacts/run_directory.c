@@ -68,6 +68,7 @@ static const struct {
     {"least-operations", offsetof(struct check_options, min_operations)},
     {"least-answered-permille", offsetof(struct check_options, min_answered_permille)},
     {"least-faults", offsetof(struct check_options, min_faults)},
+    {"least-buyers", offsetof(struct check_options, min_buyers)},
     {"search-limit-ms", offsetof(struct check_options, search_limit_ms)},
     {"recovery-limit-ms", offsetof(struct check_options, recovery_limit_ms)},
     {"expiry-slack-ms", offsetof(struct check_options, expiry_slack_ms)},

@@ -85,6 +85,7 @@ struct check_options {
     uint64_t min_operations;       /* minimum number of operations with a response */
     int64_t min_answered_permille; /* minimum share of operations with a response */
     uint64_t min_faults;           /* minimum number of faults */
+    uint64_t min_buyers;           /* minimum number of purchase limit keys in answered orders */
     int64_t search_limit_ms;       /* total CPU time of the linearizability search */
     int64_t recovery_limit_ms; /* maximum time from the end of a fault to a command's response */
     int64_t expiry_slack_ms;   /* how far ledger time may be ahead of the clients' clock */
@@ -113,6 +114,7 @@ void check_rows(struct check *, const struct history *, const struct check_optio
 void check_record(struct check *, const struct history *, const struct check_options *);
 void check_counts(struct check *, const struct history *, const struct check_options *);
 void check_shelf(struct check *, const struct history *, const struct check_options *);
+void check_sale(struct check *, const struct history *, const struct check_options *);
 void check_settings(struct check *, const struct history *, const struct check_options *);
 void check_events(struct check *, const struct history *, const struct check_options *);
 void check_set(struct check *, const struct history *, const struct check_options *);

@@ -2,7 +2,7 @@
  * check_enough.c - checks that the run did enough for its result to be meaningful.
  *
  * The verdict is unknown if too few operations got a response, in number or as a share, or if there
- * were fewer faults than required. This checker also reports the run's operation counts.
+ * were fewer faults or buyers than required. This checker also reports the run's operation counts.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -47,6 +47,23 @@ static int64_t count_faults(const struct history *history)
     return faults > ineffective ? faults - ineffective : 0;
 }
 
+/* Counts the distinct purchase limit keys of the orders that got a response. */
+static int64_t count_buyers(const struct history *history)
+{
+    int64_t buyers = 0;
+    bool *seen = memory_zalloc((history->texts.count + 1u) * sizeof *seen);
+    for (uint32_t i = 0; i < history->terms.count; i++) {
+        const struct history_terms *terms = &history->terms.items[i];
+        if (terms->limit_key != NAME_NONE && !seen[terms->limit_key] &&
+            operation_answered(&history->operations.items[terms->operation])) {
+            seen[terms->limit_key] = true;
+            buyers++;
+        }
+    }
+    free(seen);
+    return buyers;
+}
+
 bool check_share_suffices(int64_t answered, int64_t all, const struct check_options *options)
 {
     return answered * 1000 >= all * options->min_answered_permille;
@@ -82,6 +99,12 @@ void check_enough(struct check *check, const struct history *history,
                       "%" PRId64 " faults, of %" PRIu64 " that a run needs", faults,
                       options->min_faults);
     }
+    int64_t buyers = count_buyers(history);
+    if ((uint64_t)buyers < options->min_buyers) {
+        check_unknown(check, CHECK_NAMES_NONE,
+                      "%" PRId64 " buyers were answered, of %" PRIu64 " that a run needs", buyers,
+                      options->min_buyers);
+    }
     if (history->torn) {
         check_unknown(check, CHECK_NAMES_NONE,
                       "the history ends within a line: the run died before its end");
@@ -92,5 +115,8 @@ void check_enough(struct check *check, const struct history *history,
     check_add_fact(check, "refused", outcomes[OUTCOME_REFUSED]);
     check_add_fact(check, "failed", outcomes[OUTCOME_FAILED]);
     check_add_fact(check, "unknown", outcomes[OUTCOME_UNKNOWN]);
+    if (buyers > 0) {
+        check_add_fact(check, "buyers", buyers);
+    }
     check_add_fact(check, "milliseconds", history->end_ns / 1000000);
 }

@@ -16,6 +16,7 @@ const struct checker checkers[] = {
     {"record", check_record},
     {"counts", check_counts},
     {"shelf", check_shelf},
+    {"sale", check_sale},
     {"settings", check_settings},
     {"events", check_events},
     {"set", check_set},

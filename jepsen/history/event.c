@@ -37,6 +37,7 @@ const char *event_function_name(enum event_function function)
         [FUNCTION_CANCEL_COUNT] = "cancel-count",
         [FUNCTION_PUT_WAREHOUSE] = "put-warehouse",
         [FUNCTION_CHANGE_SETTINGS] = "change-settings",
+        [FUNCTION_PUT_QUOTA] = "put-quota",
         [FUNCTION_CONFIRM] = "confirm",
         [FUNCTION_MARK_STOCK] = "mark-stock",
         [FUNCTION_UNDO_IMPORT] = "undo-import",
@@ -129,6 +130,8 @@ const char *event_history_op_name(hf_history_op op)
         [HF_OP_REVIVE] = "revive",
         [HF_OP_CREATE] = "create",
         [HF_OP_LOST] = "lost",
+        [HF_OP_QUOTA] = "quota",
+        [HF_OP_UNUSUAL] = "unusual",
     };
     return NAME(names, op);
 }
@@ -147,6 +150,9 @@ const char *event_name_key(enum event_function function)
     }
     if (function == FUNCTION_PUT_ITEM || function == FUNCTION_READ_ITEM) {
         return "item";
+    }
+    if (function == FUNCTION_PUT_QUOTA) {
+        return "channel";
     }
     if (function_is_transfer(function)) {
         return "transfer";

@@ -75,6 +75,7 @@ enum event_function {
     FUNCTION_CANCEL_COUNT,
     FUNCTION_PUT_WAREHOUSE,   /* enables or disables new holds in a warehouse */
     FUNCTION_CHANGE_SETTINGS, /* changes one setting */
+    FUNCTION_PUT_QUOTA,       /* a quota without start, end, cap or borrowing (check_sale.c) */
     /* Only check_shelf.c checks this function and the next four. */
     FUNCTION_CONFIRM,
     FUNCTION_MARK_STOCK,
@@ -159,14 +160,15 @@ const char *event_state_name(hf_order_state state);
 const char *event_history_op_name(hf_history_op op);
 const char *event_condition_name(int condition);
 /* Returns the EDN key under which event.order is stored for this function: "order", "transfer",
- * "count", "setting", "consumer", "import" or "item". */
+ * "count", "setting", "consumer", "import", "item" or "channel". */
 const char *event_name_key(enum event_function function);
 
 struct event_line {
     struct bytes sku;
     uint32_t warehouse; /* 0 means 1 */
     /* The new on-hand quantity for SetStock, the change for AdjustStock, the safety stock for
-     * SetPolicy, and otherwise the line's quantity. 0 if the function takes no quantity. */
+     * SetPolicy, and otherwise the line's or quota's quantity. 0 if the function takes no quantity.
+     */
     int64_t quantity;
 };
 
@@ -216,6 +218,14 @@ struct event_row {
     int64_t backordered_change;
     struct bytes sku; /* READ_EVENTS only: the row's SKU */
     uint32_t warehouse;
+};
+
+/* The sales channel and the purchase limit of an order. The limit applies to all lines, and lasts
+ * longer than the run. */
+struct event_terms {
+    struct bytes channel;   /* empty if none */
+    struct bytes limit_key; /* empty if none */
+    int64_t limit;
 };
 
 struct event {
@@ -277,7 +287,9 @@ struct event {
     enum event_condition from_condition; /* MarkStock only */
     /* The new condition, for MarkStock, ReturnOrder, ReceiveTransfer and CancelTransfer. */
     enum event_condition condition;
-    uint32_t node; /* READ_DIGEST only */
+    uint32_t node;            /* READ_DIGEST only */
+    struct event_terms terms; /* Reserve, DeductNow */
+    int64_t priority;         /* PutQuota only */
 
     /* ---- response fields, set in completions that have a response ---- */
 

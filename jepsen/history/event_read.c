@@ -100,10 +100,19 @@ static bool require_order(struct reading *reading)
     return reading->event->order.len != 0 || error_set(reading->error, ":order is missing");
 }
 
+static bool read_terms(struct reading *reading, uint32_t value)
+{
+    struct event_terms *terms = &reading->event->terms;
+    return reading_text(reading, value, "channel", &terms->channel) &&
+           reading_text(reading, value, "limit-key", &terms->limit_key) &&
+           reading_integer(reading, value, "limit", 0, &terms->limit);
+}
+
 static bool read_order_command(struct reading *reading, uint32_t value)
 {
     struct event *event = reading->event;
     if (!require_order(reading) || !read_lines(reading, value, "lines", false) ||
+        !read_terms(reading, value) ||
         !reading_integer(reading, value, "ttl-ms", 0, &event->ttl_ms) ||
         !reading_flag(reading, value, "add-lines", &event->add_lines) ||
         !reading_flag(reading, value, "set-lines", &event->set_lines) ||
@@ -250,6 +259,10 @@ static bool read_request(struct reading *reading, uint32_t value)
         return read_one_stock(reading, value, "safety-stock", 0);
     case FUNCTION_RETIRE_SKU:
         return read_one_stock(reading, value, NULL, 0);
+    case FUNCTION_PUT_QUOTA:
+        return read_one_stock(reading, value, "quantity", 0) &&
+               reading_integer(reading, value, "priority", 0, &event->priority) &&
+               (event->order.len != 0 || error_set(reading->error, ":channel is missing"));
     case FUNCTION_PUT_WAREHOUSE:
         return read_warehouse(reading, value);
     case FUNCTION_RESERVE:

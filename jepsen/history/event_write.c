@@ -167,6 +167,13 @@ static void write_request(struct buffer *out, const struct event *event)
         write_stock_name(out, line->sku, line->warehouse);
         write_number(out, "safety-stock", line->quantity);
         break;
+    case FUNCTION_PUT_QUOTA:
+        write_name(out, event);
+        write_key(out, "stock");
+        write_stock_name(out, line->sku, line->warehouse);
+        write_number(out, "quantity", line->quantity);
+        write_nonzero(out, "priority", event->priority);
+        break;
     case FUNCTION_PUT_WAREHOUSE:
         write_number(out, "warehouse", event->to_warehouse);
         write_key(out, "enabled");
@@ -194,6 +201,9 @@ static void write_request(struct buffer *out, const struct event *event)
         write_lines(out, event);
         break;
     }
+    write_nonempty(out, "channel", event->terms.channel);
+    write_nonempty(out, "limit-key", event->terms.limit_key);
+    write_nonzero(out, "limit", event->terms.limit);
     write_nonzero(out, "ttl-ms", event->ttl_ms);
     write_flag(out, "add-lines", event->add_lines);
     write_flag(out, "set-lines", event->set_lines);

@@ -53,6 +53,7 @@ void history_free(struct history *history)
     free(history->order_lines.items);
     free(history->failed.items);
     free(history->rows.items);
+    free(history->terms.items);
     free(history->running.items);
     free(history->event_operations.items);
     names_free(&history->texts);
@@ -135,6 +136,17 @@ static void add_request_lines(struct history *history, const struct event *event
     }
 }
 
+static void add_terms(struct history *history, const struct event_terms *terms)
+{
+    if (terms->channel.len == 0 && terms->limit_key.len == 0) {
+        return;
+    }
+    struct history_terms added = {.operation = history->operations.count, .limit = terms->limit};
+    added.channel = intern_text(history, terms->channel);
+    added.limit_key = intern_text(history, terms->limit_key);
+    LIST_ADD(&history->terms, added);
+}
+
 static int64_t numeric_argument(const struct event *event)
 {
     switch (event->function) {
@@ -148,6 +160,8 @@ static int64_t numeric_argument(const struct event *event)
         return event->to_warehouse;
     case FUNCTION_CHANGE_SETTINGS:
         return event->setting;
+    case FUNCTION_PUT_QUOTA:
+        return event->priority;
     case FUNCTION_READ_DIGEST:
         return event->node;
     default:
@@ -217,6 +231,7 @@ static bool add_invocation(struct history *history, const struct event *event, s
         .condition = event->condition & 7u,
     };
     add_request_lines(history, event);
+    add_terms(history, &event->terms);
     LIST_ADD(&history->event_operations, history->operations.count);
     LIST_ADD(&history->operations, operation);
     return true;

@@ -42,6 +42,7 @@ struct operation {
      * - SetStock, AdjustStock: the expected version
      * - PutWarehouse: the warehouse
      * - ChangeSettings: the new value
+     * - PutQuota: the priority
      * - UndoImport, which has none: the correction that its response reports
      * - READ_DIGEST: the node
      * - other reads: min_index */
@@ -164,6 +165,14 @@ struct history_row {
     uint32_t stock;
 };
 
+/* The event_terms of an operation. Few operations have any, so they are stored separately. */
+struct history_terms {
+    uint32_t operation;
+    uint32_t channel; /* this member and the next are indexes into history.texts, or NAME_NONE */
+    uint32_t limit_key;
+    int64_t limit;
+};
+
 /* One event of the nemesis. */
 struct fault_event {
     int64_t time_ns;
@@ -187,6 +196,7 @@ struct history {
     HISTORY_LIST(struct history_order_line) order_lines;
     HISTORY_LIST(struct history_failed_line) failed;
     HISTORY_LIST(struct history_row) rows;
+    HISTORY_LIST(struct history_terms) terms; /* sorted by operation */
     /* For each entry of `processes`: the index + 1 of its pending operation, or PROCESS_IDLE or
      * PROCESS_ENDED (see history.c). */
     HISTORY_LIST(uint32_t) running;

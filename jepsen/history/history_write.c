@@ -34,6 +34,9 @@ static void set_number(struct event *event, const struct operation *operation)
     case FUNCTION_CHANGE_SETTINGS:
         event->setting = operation->number;
         break;
+    case FUNCTION_PUT_QUOTA:
+        event->priority = operation->number;
+        break;
     case FUNCTION_READ_DIGEST:
         event->node = (uint32_t)operation->number;
         break;
@@ -62,6 +65,27 @@ static void fill_warehouses(const struct history *history, const struct operatio
     event->source_count = operation->places;
 }
 
+static int by_operation(const void *left, const void *right)
+{
+    const struct history_terms *a = left;
+    const struct history_terms *b = right;
+    return (a->operation > b->operation) - (a->operation < b->operation);
+}
+
+static struct event_terms terms_of(const struct history *history, uint32_t at)
+{
+    const struct history_terms key = {.operation = at};
+    const struct history_terms *terms = NULL;
+    if (history->terms.count > 0) {
+        terms = bsearch(&key, history->terms.items, history->terms.count, sizeof key, by_operation);
+    }
+    if (terms == NULL) {
+        return (struct event_terms){.limit = 0};
+    }
+    return (struct event_terms){text_of(history, terms->channel),
+                                text_of(history, terms->limit_key), terms->limit};
+}
+
 void history_write_invocation(struct buffer *out, const struct history *history, uint32_t at)
 {
     const struct operation *operation = &history->operations.items[at];
@@ -85,6 +109,7 @@ void history_write_invocation(struct buffer *out, const struct history *history,
         .request = text_of(history, operation->request),
         .batch = text_of(history, operation->batch),
         .other = text_of(history, operation->other),
+        .terms = terms_of(history, at),
         .lines = lines,
         .line_count = operation->asked_count,
         .add_lines = operation->add_lines,

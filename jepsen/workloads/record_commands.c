@@ -57,6 +57,8 @@ static enum event_function function_of(hf_command_kind kind)
         return FUNCTION_CANCEL_COUNT;
     case HF_CHANGE_SETTINGS:
         return FUNCTION_CHANGE_SETTINGS;
+    case HF_PUT_QUOTA:
+        return FUNCTION_PUT_QUOTA;
     case HF_CONFIRM:
         return FUNCTION_CONFIRM;
     case HF_MARK_STOCK:
@@ -73,18 +75,24 @@ static enum event_function function_of(hf_command_kind kind)
     case HF_REMOVE_USER:
     case HF_ADD_TOKEN:
     case HF_REMOVE_TOKEN:
+    case HF_REMOVE_QUOTA:
+    case HF_PUT_POOL:
+    case HF_REMOVE_POOL:
         break;
     }
     assert(false && "there is no such command");
     return FUNCTION_COUNT;
 }
 
-/* Returns the id of the order, transfer, count, setting, import or item that the request refers
- * to. */
+/* Returns the id of the order, transfer, count, setting, import, item or channel that the request
+ * refers to. */
 static const char *name_of(const hf_request *request)
 {
     if (request->command.kind == HF_PUT_ITEM) {
         return request->command.sku;
+    }
+    if (request->command.kind == HF_PUT_QUOTA) {
+        return request->channel;
     }
     if (request->transfer_id != NULL) {
         return request->transfer_id;
@@ -147,6 +155,20 @@ static enum event_condition condition_of(hf_v1_condition condition)
     }
 }
 
+static struct event_terms terms_of(const hf_request *request)
+{
+    struct event_terms terms = {.limit = 0};
+    assert(request->purchase_limits_count <= 1);
+    if (request->command.kind != HF_PUT_QUOTA) {
+        terms.channel = bytes_of_string(request->channel);
+    }
+    if (request->purchase_limits_count == 1) {
+        terms.limit_key = bytes_of_string(request->purchase_limits[0].key);
+        terms.limit = request->purchase_limits[0].maximum;
+    }
+    return terms;
+}
+
 struct event recording_invocation(struct client *client, const hf_request *request)
 {
     const hf_command *command = &request->command;
@@ -182,6 +204,8 @@ struct event recording_invocation(struct client *client, const hf_request *reque
         .net_of_unsellable = request->net_of_unsellable,
         .force = request->force,
         .dry_run = request->dry_run,
+        .terms = terms_of(request),
+        .priority = request->priority,
         .from_condition = condition_of(request->from_condition),
         .condition = request->discard || request->lost ? CONDITION_DISCARDED
                                                        : condition_of(request->condition),
@@ -189,7 +213,8 @@ struct event recording_invocation(struct client *client, const hf_request *reque
     /* Most commands have lines. The others name a single stock level in their own fields, and
      * the history stores that as one line. */
     if (!function_is_stock_command(invocation.function) &&
-        invocation.function != FUNCTION_MARK_STOCK && !completes) {
+        invocation.function != FUNCTION_MARK_STOCK && invocation.function != FUNCTION_PUT_QUOTA &&
+        !completes) {
         invocation.lines = recording_lines(client, command->lines, command->line_count);
     } else {
         bool policy = command->kind == HF_SET_POLICY;

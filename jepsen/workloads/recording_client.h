@@ -64,7 +64,8 @@ enum client_outcome client_command(struct client *client, const hf_command *comm
                                    const hf_result **answer);
 /* Like client_command, but for requests with fields beyond hf_command. A SetPolicy request should
  * set the safety stock, and a PutWarehouse request should set `enabled`, because the history
- * records none of their other settings. */
+ * records none of their other settings. Of a PutQuota it records the quantity and the priority, and
+ * of an order at most one purchase limit, which must cover all lines. */
 enum client_outcome client_request(struct client *client, const hf_request *request,
                                    const hf_result **answer);
 /* client_batch sends up to CLIENT_BATCH commands as one atomic Execute. It records one operation

@@ -18,14 +18,15 @@ foreach name, each : {
     'mixed_long': {'command': [files('test_mixed.py'), '2m'], 'timeout': 960, 'suites': ['full']},
     'corruption': {'command': files('test_corruption.py'), 'timeout': 960, 'suites': ['full']},
     'runner': {'command': files('test_runner.py'), 'timeout': 900, 'suites': ['full']},
+    'sale': {'command': files('test_sale.py'), 'timeout': 1800, 'suites': ['full']},
     'planted': {'command': files('test_planted.py'), 'timeout': 900, 'suites': ['full']},
   }
   if 'chaos_' + name in not_sanitized
     continue
   endif
   # These runs need most of the machine to reach their rate. Beside other tests they would be extended many times.
-  alone = name.startswith('mixed') or name == 'corruption'
+  alone = name.startswith('mixed') or name in ['corruption', 'sale']
   test('chaos_' + name, python, args: each['command'], suite: ['chaos', 'integration'] + each['suites'], env: chaos_environment,
-    depends: [chaos, recheck, holdfastd, name in ['runner', 'planted'] ? holdfastd_planted : [], disk_faults], timeout: each['timeout'],
+    depends: [chaos, recheck, holdfastd, name in ['runner', 'planted', 'sale'] ? holdfastd_planted : [], disk_faults], timeout: each['timeout'],
     is_parallel: not alone, priority: alone ? 2 : 1)
 endforeach

@@ -2,7 +2,7 @@
 jepsen_test_lib = static_library('jepsen_test', 'random_answers.c', 'random_asking.c', 'random_history.c', 'text_history.c', dependencies: [jepsen_dep, model_dep, cmocka])
 jepsen_test_dep = declare_dependency(link_with: jepsen_test_lib, dependencies: [jepsen_dep, model_dep, cmocka])
 
-foreach name : ['backorders', 'checkers', 'counts', 'edits', 'edn', 'events', 'history', 'joint', 'linearizable', 'policies', 'random', 'settings', 'shelf', 'transfers',
+foreach name : ['backorders', 'checkers', 'counts', 'edits', 'edn', 'events', 'history', 'joint', 'linearizable', 'policies', 'random', 'sale', 'settings', 'shelf', 'transfers',
     'witness']
   if 'jepsen_' + name in not_sanitized
     continue
