@@ -159,7 +159,7 @@ static void check_grant(struct sale *sale, const struct history_row *row, int64_
                ", which no request explains",
                TEXT_ARGUMENTS(id), order->kept + units, row->log_index);
     }
-    if (exceeds_limit(sale, order, units)) {
+    if (order->terms != NULL && exceeds_limit(sale, order, units)) {
         uint32_t key = order->terms->limit_key;
         report(sale, RULE_LIMIT, operation,
                "%.*s exceeds the purchase limit of %" PRId64 " with %" PRId64
