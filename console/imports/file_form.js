@@ -177,19 +177,12 @@ export class FileForm {
   #columnField({ name, heading }, reading) {
     /** @type {[string, string][]} */
     const choices = [...new Set([...reading.headings, heading ?? ""])].filter(Boolean).map((each) => [each, each]);
-    /** The column that was read until now is ignored, or it would be recognized again. @param {string} chosen */
-    const choose = (chosen) => {
-      if (heading) {
-        this.#choices.ignore(heading);
-      }
-      if (chosen !== "") {
-        this.#choices.map(name, chosen);
-      }
-    };
+    // A file whose header is not recognized yet has no columns that are read.
+    const chosen = heading ?? reading.headings.find((each) => this.#choices.isMapped(name, each));
     return el(
       "div",
-      { onchange: ({ target }) => this.#change(() => choose(target.value)) },
-      selectField(fieldLabel(name), `column-${name}`, [["", "Not imported"], ...choices], heading),
+      { onchange: ({ target }) => this.#change(() => this.#choices.map(name, target.value, heading)) },
+      selectField(fieldLabel(name), `column-${name}`, [["", "Not imported"], ...choices], chosen),
       el("small", { class: "sample" }, heading && sampleOf(reading, name)),
     );
   }

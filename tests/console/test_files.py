@@ -178,7 +178,8 @@ class Files(NewNode):
     """Has a test for each case."""
 
     def prepare(self, case: Case) -> None:
-        for warehouse, name in case.warehouses.items():
+        # The console proposes the first registered warehouse for a file that names none.
+        for warehouse, name in ({1: "Main", **case.warehouses} if case.warehouses else {}).items():
             self.holdfast("warehouse", "put", warehouse, "--name", name)
         if case.kind != "import":
             self.holdfast("import", "-", stdin=STOCK)
@@ -199,7 +200,9 @@ class Files(NewNode):
         self.user.press("Calculate" if case.kind == "costs" else "Continue", scope)
         self.user.sees("Nothing was changed", scope)
         # The console offers options as controls, and has no summary of invalid lines.
-        if not re.search(r"--|=NUMBER|invalid lines", case.stop):
+        if "holds" in case.name:
+            self.user.sees("looks like open holds", ".file-form")
+        elif not re.search(r"--|=NUMBER|invalid lines", case.stop):
             self.assertIn(case.stop.lower(), self.page.text(".file-form").lower())
 
     def finish(self, case: Case) -> Result:

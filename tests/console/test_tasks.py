@@ -488,7 +488,7 @@ class Guards(Case):
             'Line 3: on_hand "1,000" is ambiguous',
             'Line 4: sku "5.36E+05" looks like an id that was converted to a number',
             f'Line 5: sku "{self.pot}" is a duplicate of line 2',
-            'no warehouse is named "Rome"',
+            "Warehouse for “Rome”",
             "Line 7: the row has 4 cells",
             "Line 8: missing sku",
         ):
@@ -498,7 +498,7 @@ class Guards(Case):
     def test_a_file_that_is_no_sheet_is_refused(self) -> None:
         for content, problem in (
             (b"sku,on_hand\nCAF\xc9,1\n", "not valid UTF-8"),
-            (b"PK\x03\x04", ".xlsx"),
+            (b"PK\x03\x04", "workbook is damaged"),
             (b'sku,on_hand\n"A,1\nB,2\n', "quote"),
             (b"sku,on_hand\n", "has no rows"),
         ):
