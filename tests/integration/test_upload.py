@@ -88,10 +88,9 @@ def many_rows(count: int) -> bytes:
 class Files(harness.TestCase):
     """With the real reader, while orders continue."""
 
-    @classmethod
-    def setUpClass(cls) -> None:
-        cls.cluster = cls.open_class_cluster(1)
-        cls.address = cls.cluster.nodes[0].client_address
+    def setUp(self) -> None:
+        self.cluster = self.open_cluster(1)
+        self.address = self.cluster.nodes[0].client_address
 
     def refusal(self, content: bytes, **request: object) -> str:
         """Returns the message, whether the node or the reader has refused the file."""
