@@ -45,7 +45,7 @@ def call(method: str, service: str = "Ledger", **request: object) -> Any:
 
 
 def ledger_time() -> float:
-    return datetime.datetime.fromisoformat(call("Status", "Cluster")["ledgerTime"]).timestamp()
+    return datetime.datetime.fromisoformat(call("Status", "Cluster")["currentTime"]).timestamp()
 
 
 def command(method: str, verdict: str = "OK", **request: object) -> None:
