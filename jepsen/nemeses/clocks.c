@@ -18,7 +18,7 @@
 
 #define CALL_TIMEOUT_MS 1000
 
-/* Picks a random minority of the members. A cluster of fewer than three nodes has none. */
+/* Picks a random minority of the members. The list is empty if there are fewer than three. */
 static struct host_list pick_minority(struct nemesis_context *context)
 {
     struct host_list nodes = nemesis_members(context);

@@ -86,8 +86,8 @@ static bool corrupt_node(struct nemesis_context *context, struct corruption *cor
     if (client == NULL) {
         return false;
     }
-    /* A snapshot writes table files to corrupt. It does not matter if the node cannot take one
-     * now. The `!` silences the warning about the unused result. */
+    /* Take a snapshot, so that there are table files to corrupt. It does not matter if the node
+     * cannot take one now. The `!` silences the warning about the unused result. */
     (void)!hf_take_snapshot(client, nodes_endpoint(context->nodes, id), &options, NULL);
     bool is_down = nemesis_draw(context, 3) == 0;
     bool ok = !is_down || nodes_kill(context->nodes, id, error);

@@ -6,12 +6,12 @@
  * write must log the error and exit. It is restarted after the fault, and must still have
  * everything that it acknowledged.
  *
- * The state of each nemesis is the list of affected nodes. After the fault, all of them must run
- * again, except those that have been wiped. A node that has seen an I/O error may still be about
- * to exit when its disk recovers. This is handled in two ways:
- * - After injected errors, all affected nodes are restarted.
- * - A node may survive a full disk. The nemesis therefore waits briefly for nodes to exit, and
- *   restarts only those that are down.
+ * The state of each nemesis is the list of affected nodes. After the fault, all of these nodes must
+ * run again, unless they have been wiped. A node that has seen an I/O error may exit shortly after
+ * its disk has recovered. To avoid leaving that node down, `stop` does one of two things:
+ * - After injected errors, it restarts all affected nodes.
+ * - After a full disk, which a node may survive, it waits briefly for nodes to exit. It then
+ *   restarts only the nodes that are down.
  *
  * The run ends with an error if a disk fault cannot be injected or removed, or if a node cannot
  * be started.
@@ -241,7 +241,8 @@ static bool start_low(struct nemesis_context *context, void **state, struct buff
     return start_filled(context, (32 + nemesis_draw(context, 32)) * MEBIBYTE, state, value, error);
 }
 
-/* Refills the disks, because trimming the log and committing the journal free some space. */
+/* Fills the disks again. Space becomes free when a node trims its log, and when the file system
+ * commits its journal. */
 static bool tick_filled(struct nemesis_context *context, void *state, struct error *error)
 {
     struct full_disks *full_disks = state;
@@ -284,6 +285,7 @@ static bool stop_filled(struct nemesis_context *context, void *state, struct buf
 
 /* ---- power cuts ---- */
 
+/* Cuts the power of up to `count` random members at the same time. */
 static bool start_cut(struct nemesis_context *context, uint32_t count, void **state,
                       struct buffer *value, struct error *error)
 {

@@ -3,8 +3,8 @@
  * corrupted while the node is down. The state's table files, which snapshots share, are corrupted
  * while it runs.
  *
- * A node that reads a corrupted file must not ignore the damage. It may refuse to start or exit,
- * and must log where the damage is. Damage that is never read is harmless. The checkers detect
+ * A node that reads a corrupted file must not ignore the damage. It may exit, or refuse to start,
+ * and it must log where the damage is. Damage that is never read is harmless. The checkers detect
  * whether the node served any wrong data.
  *
  * After the fault, the node is always replaced under a new id, because it may have lost data that

@@ -23,8 +23,8 @@ struct bad_links {
     struct network_counts before;
 };
 
-/* Sets the link's fault, but keeps its `cut` flag, which belongs to partitions.c. A fault of
- * {.cut = false} has no other member set, so it clears the link's fault. */
+/* Sets the link's fault. The link's current `cut` flag is kept, because partitions.c controls
+ * it. To clear a fault, callers pass {.cut = false}, which is simply an all-zero struct. */
 static void set_link(struct nemesis_context *context, uint32_t from, uint32_t to,
                      struct network_fault fault)
 {
@@ -84,6 +84,7 @@ static bool apply_fault(struct nemesis_context *context, struct host_list nodes,
     return true;
 }
 
+/* Applies the fault to all members or, half of the time, to a random number of them. */
 static bool start(struct nemesis_context *context, struct network_fault fault, void **state,
                   struct buffer *value)
 {
@@ -177,6 +178,7 @@ static bool tick_late(struct nemesis_context *context, void *state, struct error
     struct bad_links *links = state;
     (void)error;
     if (++links->ticks % LATE_TICKS == 0) {
+        /* The fault is on in the even phases, starting with phase 0. */
         bool is_late = links->ticks / LATE_TICKS % 2 == 0;
         set_links(context, links, is_late ? links->fault : (struct network_fault){.cut = false});
     }

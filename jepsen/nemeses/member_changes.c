@@ -3,9 +3,10 @@
  * which also trims logs.
  *
  * Membership changes proceed during other faults, as far as the cluster accepts them. `finish`
- * completes the remaining steps after all faults have stopped. A node's disk is wiped only after
- * the node has been removed from the cluster, so no data is lost. The exception is member-lost,
- * which therefore runs without other faults.
+ * completes the remaining steps after all faults have stopped.
+ *
+ * A node's disk is normally wiped only after the node has been removed from the cluster, so no data
+ * is lost. member-lost wipes the disk of a current member, and therefore runs without other faults.
  *
  * The run ends with an error if a disk or process cannot be created, or if the cluster does not
  * accept a change while there are no faults.

@@ -8,7 +8,8 @@
  * interrupted step can therefore simply be retried.
  *
  * The run ends with an error if a disk or process cannot be created. It also ends if a cluster
- * without faults does not complete the plan within MEMBER_PLAN_FINISH_MS, which is a test finding.
+ * without faults does not complete the plan within MEMBER_PLAN_FINISH_MS. That case points to a bug
+ * in Holdfast, not in the testbed.
  */
 #include "member_plan.h"
 

@@ -31,8 +31,8 @@ struct member_plan {
 };
 
 /* Returns true if there are hosts for `joins` more nodes. Otherwise records in `value` that the
- * fault is skipped. Node ids are never reused, so a long run eventually exhausts them
- * (nodes_max_id). */
+ * fault is skipped. Each node id has its own host and is never reused, so a long run eventually
+ * reaches nodes_max_id. */
 bool member_plan_has_hosts(struct nemesis_context *context, uint32_t joins, struct buffer *value);
 void member_plan_join(struct member_plan *plan);
 void member_plan_leave(struct member_plan *plan, uint32_t id);

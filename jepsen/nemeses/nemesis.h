@@ -4,16 +4,19 @@
  * nemeses.c.
  *
  * The runner calls `start`, leaves the fault active for a while, and calls `stop`. It records a
- * :start-NAME or :stop-NAME event before and after each call. The second event carries the EDN
- * value that the nemesis wrote. `stop` must undo the fault completely, which includes restarting
- * nodes that were killed or that exited because of it. After all faults have stopped, the runner
- * waits for the cluster to become healthy.
+ * :start-NAME event both before and after `start`, and a :stop-NAME event both before and after
+ * `stop`. The second event of each pair carries the EDN value that the nemesis wrote. EDN is the
+ * Clojure data notation in which the history is written.
+ *
+ * `stop` must undo the fault completely. That includes restarting the nodes that the fault killed
+ * or caused to exit. After all faults have stopped, the runner waits for a healthy cluster.
  *
  * Several nemeses can be active at once, but at most one of each kind.
  *
  * Faults must never be able to lose a committed entry. At any time, only a minority of the disks
- * may have lost synced data, or be replacements that have not caught up. A nemesis that can lose
- * synced data sets `destroys`. It runs without other faults, and starts only on a healthy cluster.
+ * may be incomplete. A disk is incomplete if it has lost synced data, or if it is a replacement
+ * that has not caught up. A nemesis that can lose synced data sets `destroys`. It runs without
+ * other faults, and starts only on a healthy cluster.
  */
 #ifndef JEPSEN_NEMESIS_H
 #define JEPSEN_NEMESIS_H

@@ -1,11 +1,11 @@
 /*
  * partitions.c - nemeses that partition the network.
  *
- * A partition is a set of directed cuts between hosts. Most partitions assign each host to one or
- * both of two sides, and cut the links between hosts that share no side. Client hosts are spread
- * randomly over the sides, so that both sides receive requests.
+ * A partition is a set of directed cuts between hosts. Most partitions divide the hosts into two
+ * sides, and cut the links between the sides. A host that is on both sides keeps all of its links.
+ * Client hosts are spread randomly over the sides, so that both sides receive requests.
  *
- * This file changes only the `cut` flag of a link, and links.c controls the other faults. A
+ * This file changes only the `cut` flag of a link. The other link faults belong to links.c. A
  * partition heals only the links that it cut. Nodes that join during a partition are not affected
  * by it.
  *
@@ -107,6 +107,8 @@ static void *cut_sides(struct nemesis_context *context, const struct sides *side
     struct partition *partition = partition_new(context);
     for (uint32_t from = 1; from <= NETWORK_HOSTS; from++) {
         for (uint32_t to = 1; to <= NETWORK_HOSTS; to++) {
+            /* Two hosts are `apart` if each has a side and they share none. A link between two
+             * client hosts is never cut. */
             bool clients = from >= context->first_client_host && to >= context->first_client_host;
             bool apart = sides->of_host[from] != 0 && sides->of_host[to] != 0 &&
                          (sides->of_host[from] & sides->of_host[to]) == 0;

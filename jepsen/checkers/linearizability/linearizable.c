@@ -3,11 +3,12 @@
  *
  * This checker ignores log positions, so its result holds even if the ledger reports false ones.
  *
- * Linearizability is a local property, so each stock level is searched separately, together with
- * its orders (see search.h). That requires the stock level to be independent of all others. It is
- * not independent if one of its orders ever names another stock level, or if it is part of a
- * transfer, a replacement or a batch. Such stock levels are left out, and their operations are
- * counted. If none remains, the verdict is skipped.
+ * A history is linearizable if the history of each independent object is. Each stock level is
+ * therefore searched separately, together with its orders (see search.h). A stock level is not
+ * independent if one of its orders ever names another stock level. Nor is it independent if it is
+ * part of a transfer, an order replacement or a batch. Dependent stock levels are not searched, and
+ * the number of their operations is reported as "left-out". If nothing remains to be searched, the
+ * verdict is "skipped".
  *
  * An order that no command links to a stock level is searched on its own. A read of several stock
  * levels counts as one read of each. Stale reads are ignored, because they need not be
@@ -24,8 +25,9 @@
 #include "search.h"
 #include "stock_table.h"
 
-/* The input of one search. Variables named `stock` below often hold an index into
- * partition.parts. */
+/* A "part" is the input of one search: the items of one stock level, or of one order that has no
+ * stock level. Variables named `stock` below often hold an index into partition.parts, and so
+ * can refer to either kind of part. */
 struct part {
     uint32_t count;
     uint32_t capacity;
@@ -36,8 +38,8 @@ struct part {
 struct partition {
     const struct history *history;
     const struct check_options *options;
-    /* One part per stock level, followed by one per order id. The latter are for orders that have
-     * no stock level. */
+    /* One part per stock level, followed by one per string in history.texts. A part of the
+     * second kind is used only if its string is the id of an order that has no stock level. */
     struct part *parts;
     uint32_t *stock_of; /* order -> its stock level, or NAME_NONE */
 };
@@ -56,6 +58,7 @@ static struct search_item *add_item(struct partition *partition, uint32_t stock,
 
 /* ---- assigning orders to stock levels ---- */
 
+/* Fills in stock_of. If an order names several stock levels, all of them are left out. */
 static void find_stocks(struct partition *partition)
 {
     const struct history *history = partition->history;
@@ -77,6 +80,7 @@ static void find_stocks(struct partition *partition)
     }
 }
 
+/* Leaves out the part that contains the order. Does nothing if `order` is NAME_NONE. */
 static void leave_out_order(struct partition *partition, uint32_t order)
 {
     if (order != NAME_NONE) {
@@ -104,6 +108,7 @@ static void leave_out_unmodelled(struct partition *partition)
         if (command->function != FUNCTION_PUT_WAREHOUSE) {
             continue;
         }
+        /* In a PutWarehouse, `number` is the warehouse. Leave out all of its stock levels. */
         for (uint32_t stock = 0; stock < history_stock_count(history); stock++) {
             partition->parts[stock].left_out |=
                 history_warehouse(history, stock) == command->number;
@@ -111,8 +116,9 @@ static void leave_out_unmodelled(struct partition *partition)
     }
 }
 
-/* Excludes the stock levels and orders that are tied to others by a batch, a second order, or
- * source or destination warehouses. Must run after find_stocks. */
+/* Excludes the stock levels and orders that one command ties together. A command does so if it
+ * is in a batch, names a second order (`other`), or names source or destination warehouses
+ * (`places`). Must run after find_stocks. */
 static void leave_out_tied(struct partition *partition)
 {
     const struct history *history = partition->history;
@@ -149,8 +155,9 @@ static uint32_t expiry_event(const struct partition *partition, const struct ope
     if (time_ns > history->end_ns) {
         return HISTORY_NEVER;
     }
-    /* Search for the first event at or after time_ns. A fault event is treated as late enough,
-     * which can only make the result earlier, in the ledger's favour. */
+    /* Binary search for the first event at or after time_ns. A fault event has no operation to
+     * take a time from, so it is treated as occurring at time_ns. That can only allow an earlier
+     * expiry, and so cannot cause a false violation. */
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
         uint32_t at = history->event_operations.items[middle];
@@ -169,6 +176,8 @@ static uint32_t expiry_event(const struct partition *partition, const struct ope
     return low;
 }
 
+/* Adds an attempt of the command `at` that may take effect at any time after the call, or never.
+ * `before` is the item that the attempt must precede, or NAME_NONE. */
 static void add_optional_attempt(struct partition *partition, uint32_t at, uint32_t stock,
                                  uint32_t before)
 {
@@ -182,6 +191,9 @@ static void add_optional_attempt(struct partition *partition, uint32_t at, uint3
                                   .before = before});
 }
 
+/* Adds the items for the command `at`. A command is one client call, which may have been sent in
+ * several attempts. Its response becomes a required item. An attempt without a response, or the
+ * expiry of a hold, becomes an optional item. */
 static void add_command(struct partition *partition, uint32_t at, uint32_t stock)
 {
     const struct operation *command = &partition->history->operations.items[at];
@@ -213,9 +225,10 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
     if (command_replays_refusal(command)) {
         return; /* none of its attempts was granted */
     }
-    /* A response that is outside the model, or that replays a request id, adds no required item.
-     * The effect of a replay belongs to an earlier attempt. If this call was retried, that may be
-     * one of its own attempts. */
+    /* Two kinds of response add no required item:
+     * - A refusal that is outside the model.
+     * - A replay of a request id, because the effect belongs to an earlier attempt. If this call
+     *   was retried, that attempt may be one of its own, so an optional item is added. */
     if (outside_model || (by_request && command->replayed)) {
         if (command->attempts > 1 && !outside_model) {
             add_optional_attempt(partition, at, stock, NAME_NONE);
@@ -391,6 +404,7 @@ void check_linearizable(struct check *check, const struct history *history,
         .parts = memory_zalloc((parts + 1u) * sizeof(struct part)),
         .stock_of = memory_alloc(texts * sizeof(uint32_t)),
     };
+    /* Set every element to NAME_NONE. */
     memset(partition.stock_of, 0xff, texts * sizeof *partition.stock_of);
     find_stocks(&partition);
     leave_out_tied(&partition);

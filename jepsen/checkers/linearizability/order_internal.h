@@ -26,7 +26,7 @@ bool order_merge_request_lines(struct order_request_lines *requested, const stru
 
 /* Returns the order's line for this stock level, or NULL if it has none. */
 struct order_line_state *order_line(struct order_state *order, uint32_t stock);
-/* Returns the units that the line currently holds. */
+/* Returns the line's "open" units, which are the units that it currently holds. */
 static inline int64_t order_open_units(const struct order_line_state *line)
 {
     return line->reserved - line->deducted - line->released - line->expired;
@@ -45,8 +45,8 @@ bool order_hold_new_lines(struct order_state *order, const struct order_request_
 void order_add_effect(struct order_effects *effects, struct order_effect effect);
 /* Returns the verdict that refuses a command on this closed order. */
 int order_closed_verdict(const struct order_state *order);
-/* Closes the order with the state `closed_state` (an hf_order_state) if it has no open units left.
- */
+/* If the order has no open units left, sets its state to `closed_state` (an hf_order_state). May
+ * also clear `last` in its lines, as described in order_state.c. */
 void order_close_if_empty(struct order_state *order, uint8_t closed_state);
 /* Gives up all open units of the order. They count as expired if `expired` is true, and otherwise
  * as released. */

@@ -1,10 +1,12 @@
 /*
  * order_others.c - models the effect of a command on its second order (operation.other).
  *
- * A replaced order is closed atomically, and its units become available to the new order. The model
- * treats this as a release just before the new hold. An order that has ever sold units cannot be
- * replaced. A return, as after a failed shipment, can create a new order that holds the returned
- * units.
+ * A command has a second order in two cases:
+ * - The command replaces an existing order. The replaced order is closed atomically, and its units
+ *   become available to the new order. The model treats this as a release just before the new hold.
+ *   An order that has ever sold units cannot be replaced.
+ * - The command is a return that creates a new order to hold the returned units. This is used after
+ *   a failed shipment, for example.
  */
 #include "order_internal.h"
 

@@ -17,9 +17,9 @@ static uint32_t request_of(const struct history *history, const struct operation
                : history->texts.count + (uint32_t)(command - history->operations.items);
 }
 
-/* Records a granted request if it may be retried. For commands that need a request id
- * (command_needs_request), the caller tracks retries instead. Returns false if the order already
- * has ORDER_REQUESTS requests. */
+/* Records a granted request if it may be retried. Nothing is recorded if command_needs_request
+ * is true, because the checker that uses the model tracks the retries of those commands itself.
+ * Returns false if the order already has ORDER_REQUESTS requests. */
 static bool note_request(struct order_state *order, const struct history *history,
                          const struct operation *command)
 {
@@ -153,8 +153,9 @@ bool order_reserve(struct order_state *order, const struct order_request_lines *
     answer->verdict = HF_OK;
     answer->replayed = effects->count == 0;
     answer->on_stock = needs_stock(effects);
-    /* Even if the lines are unchanged, the command may have an effect: it has a TTL (`number`) that
-     * may extend the hold, or it replaces another order (`other`). */
+    /* Even if the lines are unchanged, the ledger may not report a replay. The command may have
+     * a TTL (`number`) that extends the hold, or it may replace another order (`other`).
+     * may_extend_hold covers both cases. */
     answer->may_extend_hold =
         answer->replayed && (command->number != 0 || command->other != NAME_NONE);
     answer->is_first = true;

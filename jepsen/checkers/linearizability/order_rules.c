@@ -5,14 +5,18 @@
  * levels.
  *
  * A "late payment" is a Deduct with `reacquire` on an order that has expired or was released. It
- * takes back the units that closing the order freed, which each line records in `last`. `whole`
- * means that a command has no lines, and so applies to the whole order. The positional members of a
- * struct order_effect are stock, on_hand, reserved, need and incoming.
+ * takes back the units that were freed when the order was closed. Each line records the number of
+ * those units in `last`.
+ *
+ * `whole` means that a command has no lines, and so applies to the whole order.
+ *
+ * Some effects below are initialized by position: {stock, on_hand, reserved, need, incoming}.
  */
 #include "order_internal.h"
 
 /* ---- Deduct and Release ---- */
 
+/* Returns the units that a Deduct or Release can take from the line. */
 static int64_t eligible_units(const struct order_line_state *line, bool reacquire)
 {
     return reacquire ? line->last : order_open_units(line);
@@ -106,6 +110,7 @@ static void deduct(struct order_state *order, struct order_request_lines *reques
         }
         order_add_effect(effects, effect);
     }
+    /* A final Deduct releases the units that it did not sell. */
     if (command->final && !reacquire) {
         order_release_open(order, false, effects);
     }
@@ -171,8 +176,10 @@ static void return_units(struct order_state *order, struct order_request_lines *
             }
         }
     }
-    /* Start with the refusal. It remains if there is nothing to return, or if the first loop finds
-     * a line that asks for too much. Otherwise the second loop replaces it with HF_OK. */
+    /* Assume a refusal at first. A closed order with nothing to return gets its closed verdict,
+     * and any other order gets HF_QUANTITY_EXCEEDS_OPEN. The first loop below keeps the refusal
+     * if a line asks for too much. The second loop changes the verdict to HF_OK if there is a
+     * line to return. */
     answer->verdict = requested->count > 0 || order->state == HF_STATE_ACTIVE
                           ? HF_QUANTITY_EXCEEDS_OPEN
                           : order_closed_verdict(order);

@@ -5,12 +5,12 @@
  * stock levels. It is written from the specification (ledger/verdict_cases.md, ledger version 2)
  * and shares no code with ledger/.
  *
- * A shipped transfer is modelled with the same struct (see transfer_rules.c). It is `shipped` while
- * any of its units are in transit, and its lines hold those units.
+ * A shipped transfer is modelled with the same struct (see transfer_rules.c). The transfer's lines
+ * store the units in transit, and its `shipped` flag is set while there are any.
  *
  * The model does not track stock levels. It evaluates each command as if there were enough stock,
- * and reports the required units in order_effect.need. The caller checks that requirement, and
- * discards the new state if it is not met.
+ * and reports the required units in order_effect.need. If fewer units are available, the caller
+ * discards the order's new state.
  */
 #ifndef JEPSEN_ORDER_RULES_H
 #define JEPSEN_ORDER_RULES_H
@@ -39,8 +39,9 @@ struct order_line_state {
 };
 
 struct order_state {
-    /* An hf_order_state. NONE means that the order does not exist. For a closed order, this is the
-     * action that closed it, and order_reported_state gives the reported state. */
+    /* An hf_order_state. NONE means that the order does not exist. For a closed order, this
+     * records how it was closed: DEDUCTED, RELEASED or EXPIRED. Responses may report a different
+     * state (see order_reported_state). */
     uint8_t state;
     bool tombstone;    /* the id was released or cancelled before any order had it */
     bool shipped;      /* transfers only: units are in transit */
@@ -75,9 +76,10 @@ struct order_answer {
     bool replayed;
     bool existed;  /* Release and Cancel only: the order existed */
     bool on_stock; /* the verdict is OK only if the stock levels meet each effect's `need` */
-    /* Set for an Extend, and for a successful Reserve that holds nothing new. The ledger reports
-     * such a command as replayed unless its TTL extended the hold. That depends on ledger time,
-     * which the model does not know. */
+    /* The response may have either value of `replayed`. Set for an Extend, and for a Reserve
+     * that holds nothing new but has a TTL or replaces an order. The ledger reports a replay
+     * only if the command changed nothing. Whether a TTL extends the hold depends on ledger
+     * time, which the model does not know. */
     bool may_extend_hold;
     bool is_first; /* this request is granted for the first time */
     uint8_t state; /* the hf_order_state that a response would report */
@@ -90,8 +92,8 @@ static inline bool order_answer_matches_replayed(const struct order_answer *answ
     return answer->replayed == command->replayed || (answer->may_extend_hold && answer->is_first);
 }
 
-/* Returns whether the command's `existed` flag is consistent with the model's answer. Only Release
- * and Cancel report the flag, and not as part of a refused batch. */
+/* Returns whether the command's `existed` flag is consistent with the model's answer. Only
+ * Release and Cancel report the flag. It is not compared for a refused command in a batch. */
 static inline bool order_answer_matches_existed(const struct order_answer *answer,
                                                 const struct operation *command)
 {
@@ -105,9 +107,9 @@ static inline bool order_answer_matches_existed(const struct order_answer *answe
 bool order_apply(struct order_state *order, const struct history *history,
                  const struct operation *command, struct order_answer *answer,
                  struct order_effects *effects);
-/* Works like order_apply, for a command whose source warehouses are unknown: the ledger chose them,
- * but no response reported them. The possible choices are numbered from 0 to order_source_choices()
- * - 1, and `choice` selects one. */
+/* Works like order_apply, for a command whose source warehouses are unknown: the ledger chose
+ * them, but no response reported them. `choice` selects one of the possibilities, and must be
+ * less than order_source_choices(command). */
 bool order_apply_choice(struct order_state *order, const struct history *history,
                         const struct operation *command, uint32_t choice,
                         struct order_answer *answer, struct order_effects *effects);
@@ -136,7 +138,8 @@ uint8_t order_reported_state(const struct order_state *order);
 bool order_states_equal(const struct order_state *a, const struct order_state *b);
 void order_copy(struct order_state *to, const struct order_state *from);
 
-/* Returns whether only a request id can distinguish a retry of this command from a new command. */
+/* Returns whether the ledger needs a request id to recognize a retry of this command. For the
+ * other commands, the order's state shows that the work is already done. */
 static inline bool command_needs_request(const struct operation *command)
 {
     enum event_function function = (enum event_function)command->function;

@@ -139,8 +139,9 @@ static void clear_reacquirable(struct order_state *order)
     }
 }
 
-/* Freed units stay reacquirable only if freeing them closed the order. They are cleared if the
- * order stays open, or if a Deduct closes it. */
+/* A late payment can take back only the units whose release or expiry closed the order. `last`
+ * is therefore cleared in two cases: if the order stays open, and if a Deduct closes an active
+ * order. */
 void order_close_if_empty(struct order_state *order, uint8_t closed_state)
 {
     for (uint32_t i = 0; i < order->line_count; i++) {
@@ -264,6 +265,7 @@ static bool lines_equal(const struct history *history, const struct operation *a
     struct order_request_lines right;
     struct operation one = *a;
     struct operation other = *b;
+    /* With `placed` cleared and choice 0, both commands use their first source warehouse. */
     one.placed = other.placed = false;
     if (!order_merge_request_lines(&left, history, &one, 0) ||
         !order_merge_request_lines(&right, history, &other, 0) || left.count != right.count) {
@@ -300,8 +302,9 @@ static bool places_equal(const struct history *history, const struct operation *
 bool commands_equal(const struct history *history, const struct operation *a,
                     const struct operation *b)
 {
-    /* `number` is compared for three functions only, in which it is the TTL, the warehouse or the
-     * new setting. In a stock command it is the expected version, which is compared below. */
+    /* The meaning of `number` depends on the function. It is the TTL of an Extend, the warehouse
+     * of a PutWarehouse, and the new value of a ChangeSettings. These three are compared here.
+     * In a stock command it is the expected version, which is compared further down. */
     if (a->function != b->function || a->order != b->order || a->other != b->other ||
         a->final != b->final || a->reacquire != b->reacquire || a->add_lines != b->add_lines ||
         a->set_lines != b->set_lines || a->disabled != b->disabled ||

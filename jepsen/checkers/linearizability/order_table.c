@@ -3,7 +3,7 @@
 
 #include "order_rules.h"
 
-/* Stores the operation `at` in `*first`, unless the one stored there completed no later. */
+/* Stores the operation `at` in `*first` if `*first` is NAME_NONE, or if `at` completed earlier. */
 static void keep_first_completed(const struct history *history, uint32_t at, uint32_t *first)
 {
     const struct operation *operations = history->operations.items;
@@ -48,9 +48,11 @@ static void summarize_command(struct order_facts *facts, const struct history *h
     facts->edited |= command->set_lines;
     facts->paid_late |= command->reacquire;
     facts->may_backorder |= command->allow_backorder;
-    /* An order is `partial` if its first Reserve does not determine its quantities. The causes are
-     * the flags above, source warehouses that were not reported, added lines, and commands on only
-     * some of its units. */
+    /* An order is `partial` if its first Reserve does not determine its quantities. The three
+     * statements below cover these causes:
+     * - returns, edits, late payments and backorders;
+     * - source warehouses that the ledger chose but did not report;
+     * - a Reserve that adds lines, or another command that has lines or is `final`. */
     facts->partial |= facts->returns || facts->edited || facts->paid_late || facts->may_backorder;
     facts->partial |= operation_is_sourced(command) && !command->placed && succeeded;
     facts->partial |= reserve ? command->add_lines : command->asked_count > 0 || command->final;
@@ -61,8 +63,9 @@ static void summarize_command(struct order_facts *facts, const struct history *h
         facts->possible |= indeterminate || succeeded;
         facts->uncertain |= function == FUNCTION_RESERVE && may_expire(history, command, options);
         if (succeeded && !command->replayed) {
-            /* A second successful Reserve that is not a replay has changed something. Unless it was
-             * an edit, it has extended the hold, so the order counts as uncertain. */
+            /* If an earlier Reserve was granted too, this one has changed the existing order. In
+             * an order without edits, that change is taken to be an extension of the hold, which
+             * makes the order uncertain. */
             facts->uncertain |= facts->granted != NAME_NONE && !facts->edited;
             keep_first_completed(history, at, &facts->granted);
         }

@@ -8,9 +8,10 @@
  * A "world" is one such past. It consists of the order's state, the indeterminate operations that
  * have taken effect, and the order's effects on stock levels.
  *
- * The number of worlds is limited. If one has to be discarded, `dropped` is set, and the replay
- * proves nothing. This header is internal to the witness checker, and its functions are not
- * thread-safe.
+ * The number of worlds is limited. If one has to be discarded, `dropped` is set. A failed replay
+ * then proves nothing.
+ *
+ * This header is internal to the witness checker, and its functions are not thread-safe.
  */
 #ifndef JEPSEN_ORDER_WORLDS_H
 #define JEPSEN_ORDER_WORLDS_H
@@ -18,14 +19,17 @@
 #include "witness/witness.h"
 
 #define ORDER_WORLDS 128 /* maximum worlds per order */
-/* The maximum number of indeterminate operations per order, and also of request ids. */
+/* The maximum number of indeterminate operations per order. The same limit applies to the
+ * order's request ids. */
 #define ORDER_INDETERMINATE 60
 #define NO_NODE             UINT32_MAX
 
+/* In `used` and `kept`, bit i stands for orders.indeterminate[i]. In `done` and `refused`, it
+ * stands for orders.requests[i]. */
 struct world {
     struct order_state order;
     uint64_t used;      /* bit set of the indeterminate operations that have been executed */
-    uint64_t kept;      /* bit set of the indeterminate operations that have a stored refusal */
+    uint64_t kept;      /* bit set of those that were refused, with the refusal stored for replay */
     uint64_t done;      /* bit set of the request ids that were granted */
     uint64_t refused;   /* bit set of the request ids that were refused */
     int64_t expires_ns; /* earliest time at which the hold can expire */

@@ -3,8 +3,8 @@
 
 #include <stdlib.h>
 
-/* Returns whether the response reports the request's outcome. A refusal of the request id itself,
- * as reused or expired, does not. */
+/* Returns whether the call has a response that reports the request's outcome. Two verdicts say
+ * nothing about the outcome, because they refuse the request id itself as reused or expired. */
 static bool is_answer(const struct operation *command)
 {
     return operation_answered(command) && command->verdict != HF_IDEMPOTENCY_MISMATCH &&
@@ -36,8 +36,9 @@ struct request_span *request_table(const struct history *history)
             request_span->until = key_of(command);
         }
     }
-    /* A response that is not a replay gives the exact position of its request. The range excludes
-     * `from`, so until - 1 leaves only that position. */
+    /* A response that is not a replay gives the exact position of its request, which is `until`.
+     * The range excludes `from`, so setting `from` to until - 1 narrows the range to that
+     * position. */
     for (uint32_t i = 0; i < texts; i++) {
         struct request_span *request_span = &table[i];
         if (request_span->first_response != NAME_NONE &&

@@ -18,11 +18,12 @@
  * - An optional item can be postponed until an item depends on it. A sequence of optional items (a
  *   "chain") is therefore inserted only immediately before a required item, and only if the chain
  *   explains that item's response.
- * - Items of different orders commute, so a chain is sorted by order number.
+ * - Items of different customer orders commute, so a chain is sorted by order number. The search
+ *   numbers the customer orders from 0 (number_orders).
  * - The stock level's invariants are checked only at the end of a chain. If they hold there, the
  *   chain can be rearranged so that they hold throughout.
- * - Optional items that have the same effect, and are the only items of their orders, are
- *   interchangeable. Only the first unused one is tried.
+ * - Two optional items are interchangeable if they have the same effect and each is the only item
+ *   of its order. Of interchangeable items, only the first unused one is tried.
  *
  * A SetStock with an unknown outcome commutes with nothing. If there is one, a search that fails is
  * inconclusive.
@@ -51,7 +52,8 @@ static void open_frame(struct search *search)
     *frame = (struct frame){.call = 0, .undo_count = search->undo_count};
 }
 
-/* Advances frame->call to the next call that can be linearized. Returns false if there is none. */
+/* Advances frame->call to the next call that can be linearized, and prepares the chains to try
+ * before that call. Returns false if there is no such call. */
 static bool next_call(struct search *search, struct frame *frame)
 {
     uint32_t at = search->entries[frame->call].next;
@@ -230,6 +232,8 @@ static void list_optional(struct search *search)
 /* Up to this many items, orders are looked up by linear search. Above it, a table is used. */
 #define LINEAR_LOOKUP_MAX 64
 
+/* Returns the number already assigned to the item's order, or NAME_NONE. `numbers` maps order
+ * ids to numbers. If it is NULL, the earlier items are searched. */
 static uint32_t find_order(const struct search *search, uint32_t item, const uint32_t *numbers)
 {
     uint32_t name = search_operation(search, item)->order;
@@ -244,6 +248,8 @@ static uint32_t find_order(const struct search *search, uint32_t item, const uin
     return NAME_NONE;
 }
 
+/* Numbers the customer orders from 0, counts the items of each, and sets up their initial
+ * states. */
 static void number_orders(struct search *search)
 {
     uint32_t texts = search->history->texts.count;
@@ -300,6 +306,8 @@ static void free_search(struct search *search)
     free(search);
 }
 
+/* Runs one search within the limits of `effort`. Sets *again if the search was inconclusive,
+ * higher limits may help, and time remains. */
 static enum search_outcome run_once(const struct history *history, const struct search_item *items,
                                     uint32_t count, int64_t deadline_ns,
                                     const struct effort *effort, struct search_report *report,

@@ -75,10 +75,12 @@ static uint32_t rank_of(const struct search *search, uint32_t item)
     return search->order_of[item] == NAME_NONE ? search->order_count : search->order_of[item];
 }
 
-/* Returns whether optional items of other orders must be tried before this item. If the model
- * already reproduces the item's response, they can be postponed, unless the item is a SetStock,
- * which commutes with nothing. Optional items of the item's own order are always tried, because
- * their sequence determines how the order is closed. */
+/* Returns whether optional items of other orders must be tried before this required item:
+ * - Never for a read of an order, which does not depend on the stock level.
+ * - Always for a SetStock, which commutes with nothing.
+ * - Otherwise, only if the model does not already reproduce the item's response.
+ * Optional items of the item's own order are tried whatever the result, because their sequence
+ * determines how the order is closed. */
 static bool depends_on_stock(struct search *search, uint32_t item)
 {
     const struct operation *operation = search_operation(search, item);
@@ -119,9 +121,11 @@ static void extend_chain(struct search *search, struct frame *frame, uint32_t it
         if (optional->begins >= before) {
             break;
         }
-        /* Skip the item if it is already used or cannot help. Skip an earlier attempt of a call
-         * whose final attempt is already linearized. Also skip it if the chain would no longer be
-         * sorted by rank, or if an interchangeable item comes first. */
+        /* Skip `other` in any of these cases, which are tested in this sequence:
+         * - It is already linearized, or cannot help to explain `item`.
+         * - It is an earlier attempt of a call whose final attempt is already linearized.
+         * - Appending it would leave the chain unsorted (rank_of).
+         * - An unused item that is interchangeable with it comes first. */
         if (search->used[other] || !may_help(search, other, order) ||
             (optional->before != NAME_NONE && search->used[optional->before]) ||
             (search->current_chain.count > 0 &&

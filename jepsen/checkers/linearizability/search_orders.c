@@ -9,8 +9,10 @@
  * unknown outcome never took effect. This pass therefore enumerates all linearizations of each
  * order on its own, assuming that there is always enough stock. It then applies three rules:
  * - An optional item that appears in no linearization is dropped.
- * - An optional item that never precedes a required item cannot begin before that item begins.
- * - An optional item that always precedes a required item must end when that item ends.
+ * - An optional item that never precedes a required item cannot begin before the required item
+ *   begins.
+ * - An optional item that always precedes a required item must end no later than the required
+ *   item.
  *
  * These rules never exclude a linearization that the main search could find.
  */

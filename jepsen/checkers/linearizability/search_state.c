@@ -2,7 +2,7 @@
  * search_state.c - applies items to the configuration of the linearizability search, and undoes
  * them.
  *
- * The search (search.c) looks for an order of items that explains every response about one stock
+ * The search (search.c) looks for a sequence of items that explains every response about one stock
  * level. An item is a command, an observation from a response, or an expiry. An optional item
  * may never have taken effect. A configuration consists of the stock level, its orders, and the
  * set of items linearized so far.
@@ -52,7 +52,7 @@ struct hash_pair search_hash_of_order(const struct search *search, uint32_t numb
         mix_in(&hash, (uint64_t)order->lines[i].returned);
         mix_in(&hash, (uint64_t)order->lines[i].last);
     }
-    for (uint32_t i = 0; i < order->request_count; i++) { /* XOR ignores the requests' order */
+    for (uint32_t i = 0; i < order->request_count; i++) { /* XOR is the same in any sequence */
         search_xor_hash(&hash, mix(order->requests[i], number));
     }
     return hash;
@@ -220,8 +220,8 @@ static bool agrees_with_refusal(const struct search *search, const struct operat
     for (uint32_t i = 0; i < command->answered_count; i++) {
         const struct history_failed_line *line =
             &search->history->failed.items[command->answered + i];
-        /* A failed line counts the units that the order already holds as available. There are
-         * `requested - need` of those. */
+        /* The `available` of a failed line includes the units that this order already holds. The
+         * order holds `requested - need` units, because `need` counts only the additional ones. */
         if (line->reason == HF_SKU_NOT_FOUND) {
             if (search->stock.found) {
                 return false;
@@ -320,8 +320,8 @@ bool search_run_optional(struct search *search, uint32_t at)
     if (number == NAME_NONE) {
         uint64_t version = search->stock.version;
         if (operation->function == FUNCTION_ADJUST_STOCK && !operation->has_expected_version) {
-            /* This may break the invariants for now. The caller checks them after the last of a
-             * sequence of optional items. */
+            /* Skip the checks of stock_run, so the stock level's invariants may be broken for
+             * now. They are checked at the end of the chain of optional items. */
             search->stock.on_hand += operation_quantity(search->history, operation);
             search->stock.version++;
             return search->stock.found;

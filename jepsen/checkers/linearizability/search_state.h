@@ -2,9 +2,9 @@
  * search_state.h - internal state of the linearizability search. search.c explains the
  * algorithm.
  *
- * The search puts "items" (commands, observations and expiries) in an order that explains every
- * response. A required item must appear in that order. An optional item, such as a command with
- * an unknown outcome, may be left out.
+ * The search puts "items" (commands, observations and expiries) in a sequence that explains
+ * every response. A required item must appear in the sequence. An optional item, such as a command
+ * with an unknown outcome, may be left out. "Order" always means a customer order.
  */
 #ifndef JEPSEN_SEARCH_STATE_H
 #define JEPSEN_SEARCH_STATE_H
@@ -20,7 +20,7 @@
 struct effort {
     uint32_t chains;           /* maximum chains kept for one item */
     uint32_t work;             /* maximum optional items tried while finding them */
-    uint32_t max_extra_length; /* how much longer than the shortest chain a chain may be */
+    uint32_t max_extra_length; /* limits a chain's extra items, relative to the shortest one */
 };
 
 /* A call or a return, in the linked list of required items that are not yet linearized. */
@@ -107,7 +107,7 @@ void search_xor_hash(struct hash_pair *hash, struct hash_pair other);
 struct hash_pair search_hash_of_order(const struct search *search, uint32_t number);
 /* Memoizes the current configuration. Returns true if it was not seen before. */
 bool search_memoize(struct search *search);
-/* Saves the state that the item can change on the undo stack. */
+/* Pushes the current state onto the undo stack, limited to the parts that the item can change. */
 void search_push_undo(struct search *search, uint32_t item);
 /* Toggles whether the item is marked as linearized. */
 void search_toggle_used(struct search *search, uint32_t item);

@@ -25,7 +25,7 @@ struct stock_facts {
 struct stock_facts *stock_table(const struct history *history);
 
 /* Returns whether the requests and responses alone determine every change to the stock level. If
- * they do not, check_record.c covers it by replaying its history rows. */
+ * they do not, check_record.c checks the stock level by replaying its history rows. */
 static inline bool stock_is_determined_by_commands(const struct stock_facts *facts)
 {
     return !facts->may_be_backordered && !facts->counted;

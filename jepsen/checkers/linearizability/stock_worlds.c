@@ -85,17 +85,18 @@ static bool agrees_with_command(const struct stocks *stocks, struct world *world
            stock_matches_response(&world->stock, &stocks->history->stocks.items[command->answered]);
 }
 
-/*
- * Returns the units that the operation `at` can take from the stock level.
+/* Returns the units that the operation `at` can take from the stock level.
  *
- * Normally, safety stock cannot be taken, and a retired stock level has nothing available. The
- * same holds for a disabled warehouse, except for transfers. Three kinds of command may instead
- * take every unreserved unit:
- * - an adjustment, to which these restrictions do not apply;
- * - a command that names a second order, because they do not apply to units taken over from it;
- * - a Deduct, because they apply only if its hold had ended, which is unknown here.
- * For these commands, the result may be more than the ledger allows.
- */
+ * Three restrictions normally apply:
+ * - Safety stock cannot be taken.
+ * - Nothing can be taken from a retired stock level.
+ * - Only a transfer can take units from a disabled warehouse.
+ *
+ * For the following commands, this function ignores the restrictions and returns all unreserved
+ * units. That may be more than the ledger allows.
+ * - An adjustment, which is exempt from the restrictions.
+ * - A command that names a second order. Units taken over from that order are exempt.
+ * - A Deduct. It is restricted only if its hold had ended, which is unknown here. */
 static int64_t available_to(const struct stocks *stocks, const struct stock_state *stock,
                             uint32_t at)
 {
@@ -155,7 +156,8 @@ const struct witness_effect *stocks_effect_in(const struct stocks *stocks, uint3
     return &stocks->effects[stocks->open[slot] - 1];
 }
 
-/* Counts the pairs of a placed expiry and an unplaced one that was due earlier. */
+/* Counts the world's inversions. An inversion is a pair of open expiries in which the later one is
+ * placed and the one that was due earlier is not. */
 static uint32_t count_inversions(const struct stocks *stocks, const struct world *world)
 {
     uint32_t inversions = 0;
@@ -178,8 +180,8 @@ static uint32_t count_inversions(const struct stocks *stocks, const struct world
     return inversions;
 }
 
-/* Makes space in a full set of worlds by dropping the least likely one, which has the most expiries
- * out of order. That may be the new world itself. */
+/* Handles a new world when stocks->next is full. The world with the most inversions is the least
+ * likely, and is dropped. That may be the new world itself. */
 static void drop_least_likely(struct stocks *stocks, const struct world *world)
 {
     uint32_t worst = 0;
@@ -214,8 +216,8 @@ void stocks_keep_world(struct stocks *stocks, const struct world *world)
 
 /* ---- explaining a response with open effects ---- */
 
-/* Returns whether the effect is an expiry that this replay places only in order of due time. All
- * such expiries form one group. */
+/* Returns whether the effect is an "ordered" expiry. Ordered expiries form one group, and are
+ * placed only in order of due time. effort->expiries selects which expiries are ordered. */
 static bool is_ordered_expiry(const struct stocks *stocks, const struct witness_effect *effect)
 {
     enum in_order expiries = stocks->effort->expiries;
@@ -295,7 +297,8 @@ static bool includes_known_explanation(const struct stocks *stocks)
     return false;
 }
 
-/* Places the chosen effects of kind `wanted`. Returns false if one of them cannot take place. */
+/* Places those chosen effects whose enum effect_kind is `wanted`. The local variable `kind` is a
+ * group index. Returns false if one of the effects cannot take place. */
 static bool place_chosen(const struct stocks *stocks, struct world *world, enum effect_kind wanted)
 {
     for (uint32_t kind = 0; kind < stocks->group_count; kind++) {
@@ -312,9 +315,12 @@ static bool place_chosen(const struct stocks *stocks, struct world *world, enum 
     return true;
 }
 
-/* Tries the current choice, which takes the first stocks->chosen[g] effects of each group g.
- * Commands such as SetStock are placed first before, and then after, all additive effects. A
- * position in between need not be tried, because it is equivalent to a different choice. */
+/* Tries the current choice, which takes the first stocks->chosen[g] effects of each group g. If
+ * commands such as SetStock are open, two sequences are tried:
+ * - the chosen commands, followed by the chosen additive effects (EFFECT_ADD);
+ * - the additive effects, followed by the commands.
+ * A command between two additive effects need not be tried, because that is equivalent to a
+ * different choice. */
 static void try_chosen(struct stocks *stocks, const struct world *from)
 {
     static const enum effect_kind kinds[] = {EFFECT_COMMAND, EFFECT_ADD};
@@ -374,9 +380,9 @@ void stocks_explain(struct stocks *stocks, const struct world *from)
     memset(stocks->chosen, 0, sizeof stocks->chosen);
     stocks->found_count = 0;
     stocks->tries = 0;
-    /* Try sets of 1, 2, 3, ... effects. `last` is the largest size to try. When the first
-     * explanation is found, `last` is lowered once, to max_extra_effects more than the size of
-     * that explanation. */
+    /* Try sets of 1, 2, 3, ... effects. `last` is the largest size to try. Once an explanation
+     * of size n is found, only sizes up to n + max_extra_effects are tried. If that skips any
+     * size, `dropped` is set. */
     uint32_t last = open_total;
     for (uint32_t total = 1; total <= last && stocks->tries < stocks->effort->tries; total++) {
         choose(stocks, from, 0, total);

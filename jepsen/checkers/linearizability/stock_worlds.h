@@ -20,13 +20,16 @@
 #define STOCK_OPEN   256 /* maximum effects that are open at the same time */
 #define STOCK_GROUPS 24  /* maximum groups of interchangeable open effects */
 
-/* Which expiries are assumed to occur in the order of their due times, regardless of their
- * quantities: all of them, only those that certainly took place (witness_effect.sure), or none. */
+/* A replay can assume that expiries occur in the order of their due times, which leaves fewer
+ * combinations to try. This selects the expiries that the assumption covers, regardless of their
+ * quantities: all, only those that certainly took place (witness_effect.sure), or none. */
 enum in_order { IN_ORDER_ALL, IN_ORDER_SURE, IN_ORDER_NONE };
 
-/* Limits on one replay of a stock level. `tries` limits the combinations of open effects that are
- * tried for one response, and `total_tries` those for the whole replay. `max_extra_effects` is how
- * many more effects than the smallest explanation a combination may have. */
+/* Limits on one replay of a stock level:
+ * - `tries` limits the combinations of open effects that are tried for one response.
+ * - `total_tries` limits the combinations for the whole replay.
+ * - If the smallest explanation has n effects, no combination of more than n +
+ *   `max_extra_effects` is tried. */
 struct effort {
     enum in_order expiries;
     uint32_t tries;

@@ -30,7 +30,7 @@ static void transfer_immediately(const struct history *history, const struct ope
 {
     for (uint32_t i = 0; i < command->asked_count; i++) {
         const struct history_line *line = &history->lines.items[command->asked + i];
-        /* A transfer's warehouse number 0 is its destination. */
+        /* A transfer's destination is the command's first extra warehouse (place 0). */
         uint32_t to = operation_stock_at(history, command, 0, i);
         remove_from_source(effects, command, line->stock, line->quantity);
         order_add_effect(effects, (struct order_effect){.stock = to, .on_hand = line->quantity});
