@@ -18,9 +18,9 @@
 #include "base/limits.h"
 #include "base/planted.h"
 
-/* Number of entries that go straight to the pool after an entry turned out to be heavy. They are
- * likely to be heavy too, and an aborted attempt on the event loop costs more than a few thread
- * switches. */
+/* If an entry turns out to be heavy, the entries after it are likely to be heavy too. This many
+ * entries, counting the heavy one, then go to the pool without a further attempt on the event
+ * loop. An aborted attempt costs more than a few thread switches. */
 #define ASSUME_HEAVY_ENTRIES 16
 /* Approximate size in bytes of one order line in an entry. */
 #define LINE_BYTES 64
@@ -42,8 +42,9 @@ static void on_node(void *context, uint64_t node_id, uint64_t incarnation)
     applier_add_node(context, node_id, incarnation);
 }
 
-/* Reloads the list of registered nodes. Keeps the old list if the state cannot be read, because a
- * halted node still needs it to vote. */
+/* Reloads the list of registered nodes. Keeps the old list if the state cannot be read. A node
+ * with a damaged state stops applying entries (it is "halted"), but still needs the list to
+ * vote. */
 static bool load_nodes(struct applier *applier, struct error *error)
 {
     /* Append the new list after the old one, and move it to the front once it is complete. */
@@ -150,8 +151,8 @@ bool applier_close(struct applier *applier, struct error *error)
     assert(applier->entry == NULL);
     ledger_close(applier->ledger);
     if (applier->state.ops != NULL) {
-        /* A halted state may fail to flush. It will be replaced, and the log has the unflushed
-         * entries. */
+        /* Ignore a failed flush if the state is halted. That state will be replaced, and the log
+         * still has the unflushed entries. */
         flushed = applier->state.ops->close(applier->state.state, error) || applier->is_halted;
     }
     results_free(&applier->results);
@@ -176,8 +177,8 @@ bool applier_replace(struct applier *applier, const struct state_store *state,
     *old_state = applier->state;
     applier->state = *state;
     applier->is_halted = false;
-    /* `facts` still describes the old state. The new one may be behind it, and must not be read
-     * until it has caught up. */
+    /* `facts` still describes the old state. The new state may have a lower applied index. Reads
+     * must not go back in time, so they are blocked until the new state reaches the old index. */
     if (applier->facts.applied_index > applier->readable_index && !PLANTED(REPAIR_SERVES_EARLY)) {
         applier->readable_index = applier->facts.applied_index;
     }
@@ -274,8 +275,10 @@ static void apply_in_pool_done(struct pool_work *work)
 static enum replica_apply begin_in_pool(struct applier *applier, struct entry *entry,
                                         struct error *error)
 {
-    /* Reads cannot be answered while the pool applies an entry, so let ready reads go first. They
-     * get only until the end of one event-loop iteration, so that they cannot starve the entry. */
+    /* Reads cannot be answered while the pool applies an entry, so postpone the entry if reads
+     * are ready. Reads are answered at the end of each event-loop iteration. If an iteration has
+     * ended since the last heavy entry started, the reads have had their turn and the entry goes
+     * ahead. Reads therefore cannot starve it. */
     if (applier->env.has_reads(applier->env.context) && !applier->iteration_ended) {
         return REPLICA_APPLY_LATER;
     }
@@ -290,6 +293,7 @@ static enum replica_apply begin_in_pool(struct applier *applier, struct entry *e
     if (applier->env.start_work(applier->env.context, &applier->work, error)) {
         return REPLICA_APPLYING;
     }
+    /* The pool refused the job, so apply the entry on the event loop. */
     entry_release(entry);
     applier->entry = NULL;
     return finish_on_loop(applier, entry, apply_without_limit(applier, entry, error), error);
@@ -297,9 +301,11 @@ static enum replica_apply begin_in_pool(struct applier *applier, struct entry *e
 
 /* ---- applying on the event loop ---- */
 
-/* Tries to apply and commit an entry within the limit for light entries. If the entry touches too
- * many lines, rolls it back, sets *gave_up and returns false. If *gave_up is not set, false means
- * an error. */
+/* Tries to apply and commit an entry within the limit for light entries. There are three
+ * outcomes:
+ * - true: the entry is committed.
+ * - false with *gave_up set: the entry touched too many lines, and was rolled back.
+ * - false without *gave_up: an error occurred. */
 static bool try_on_loop(struct applier *applier, const struct entry *entry, bool *gave_up,
                         struct error *error)
 {

@@ -33,7 +33,9 @@
 #include "raft/replica.h"
 #include "storage/state_store.h"
 
-/* Values cached from the ledger, as of the last completely applied entry. */
+/* Values cached from the ledger, as of the last completely applied entry. Most members hold the
+ * result of the function of the same name in ledger/ledger.h, which explains the value. For
+ * example, order_spare_ms comes from ledger_order_spare_ms. */
 struct ledger_facts {
     uint64_t applied_index;
     unsigned version;
@@ -76,6 +78,7 @@ struct applier_env {
     void (*failed)(void *context, const struct error *error);
 };
 
+/* A node and its incarnation, which is a random number that identifies its data directory. */
 struct registered_node {
     uint64_t id;
     uint64_t incarnation;
@@ -97,9 +100,9 @@ struct applier {
     bool is_halted;          /* see core_is_halted */
 
     struct applier_env env;
-    uint32_t light_lines;
-    uint16_t version_known;
-    uint32_t entry_lines; /* set before applier_open; 0 means LIMIT_ENTRY_LINES */
+    uint32_t light_lines;   /* an entry that touches more order lines is heavy */
+    uint16_t version_known; /* the newest ledger version that this program supports */
+    uint32_t entry_lines;   /* set before applier_open; 0 means LIMIT_ENTRY_LINES */
     struct pool_work work;
     struct entry *entry;     /* entry being applied in the pool, or NULL */
     bool is_committed;       /* whether the pool has committed `entry` to the state */
@@ -113,9 +116,9 @@ struct applier {
 /* Opens the ledger in applier->state, which the caller has set. `version_known` is the newest
  * ledger version that this program supports. */
 bool applier_open(struct applier *applier, uint16_t version_known, struct error *error);
-/* Halts an applier whose state cannot be opened, and closes any part of the state that is open. All
- * members of `facts` are 0, except for `applied_index`, which the state is known to have
- * reached. */
+/* Sets up the applier as halted, for a state that cannot be opened. Closes any part of the state
+ * that is open. `applied_index` is an index that the state is known to have reached. It is
+ * stored in `facts`, and all other members of `facts` are 0. */
 void applier_open_halted(struct applier *applier, uint16_t version_known, uint64_t applied_index);
 /* Prepares the applier to receive entries. A `light_lines` of 0 means LIMIT_LIGHT_LINES. */
 void applier_start(struct applier *applier, const struct applier_env *env, uint32_t light_lines);
@@ -154,8 +157,8 @@ static inline bool applier_is_frozen(const struct applier *applier)
     return applier->timeline.purpose == TIMELINE_READ_ONLY;
 }
 
-/* If the state was restored with --read-only, sets the time of a new entry to the state's time, so
- * that nothing expires or is purged. */
+/* Does nothing unless the state was restored with --read-only. In that case, sets the time in a
+ * new entry's header to the state's current time, so that nothing expires or is purged. */
 static inline void applier_freeze_time(const struct applier *applier,
                                        struct ledger_entry_header *header)
 {

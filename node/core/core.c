@@ -23,11 +23,13 @@
 
 bool core_can_serve(const struct core *core)
 {
-    /* A rolling restart must not count on a node that cannot vote. */
+    /* A node that has lost the tail of its log cannot vote (log_tail.h). It must not appear
+     * ready, or a rolling restart would rely on it for the quorum. */
     if (!core_has_usable_state(core) || damage_find(core, DAMAGE_LOG_TAIL) != NULL) {
         return false;
     }
     if (!core_leads(core)) {
+        /* heard_ms is nonzero once a leader has announced the ledger time. */
         return core_has_leader_contact(core) && core->clock.heard_ms != 0;
     }
     return core_is_caught_up_leader(core) && core_knows_time(core) &&
@@ -53,7 +55,9 @@ static bool receive_digest(struct core *core, uint64_t peer_id, const struct pee
     return core_checked(core, true, error);
 }
 
-/* Repairs and snapshot transfers share these message types (repair/repair_protocol.c). */
+/* Handles a request for a part of a checkpoint, or the part itself. Repairs use the same two
+ * message types as snapshot transfers (repair/repair_protocol.c), so the repair code gets the
+ * message first. */
 static void receive_checkpoint_message(struct core *core, uint64_t peer_id,
                                        const struct peer_message *message)
 {
@@ -127,7 +131,8 @@ void core_set_fenced(struct core *core, bool is_fenced)
     }
 }
 
-/* Requests an empty entry if an audit is waiting for an index beyond the end of an idle log. */
+/* An audit can wait for a log index that an idle cluster would never reach. If so, this requests
+ * an empty entry (a "tick") to advance the log. */
 static void want_audited_entry(struct core *core)
 {
     struct replica_status status;
@@ -229,6 +234,7 @@ uint64_t core_next_ms(const struct core *core)
 bool core_read(struct core *core, struct state_read *read)
 {
     uint64_t round;
+    /* A node that was removed from the cluster serves only stale reads. */
     if ((read->consistency != READ_STALE && core->removed_index != 0) ||
         !core_has_usable_state(core) || !reads_add(core->reads, read)) {
         return false;

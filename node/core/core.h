@@ -8,12 +8,13 @@
  * The core reaches the outside world through struct core_env (clocks, network, log writer and
  * thread pool), storage/file.h (files) and storage/state_store.h (the state database).
  *
- * The owner calls core_open to load the data from disk, core_start to start the replica, one
- * function for each event, and finally core_close.
+ * The core's "owner" is the code that runs it. The owner calls core_open to load the data from
+ * disk, and core_start to start the replica. It then calls an event function, such as core_receive,
+ * for each event. Finally it calls core_close.
  *
  * A command enters through core_propose. core_end_iteration submits all waiting commands as one
  * entry, which goes to env.write_log and env.send. Once a majority has stored the entry, it is
- * applied and the proposal's owner gets the result.
+ * applied, and the code that proposed the command gets the result.
  *
  * A linearizable read enters through core_read. core_end_iteration starts a ReadIndex round. Once
  * the round has confirmed an index and that index is applied, core_end_iteration answers the read.
@@ -21,6 +22,8 @@
  * An event function returns false after a fatal error, such as a failed disk, a broken libraft
  * contract or a state that cannot be written. The process must then exit with the error's message,
  * and nothing more is acknowledged. All functions run on the event loop. Times are in milliseconds.
+ *
+ * "Raft rule N" refers to the numbered rules in docs/internals/replication.md.
  */
 #ifndef NODE_CORE_CORE_H
 #define NODE_CORE_CORE_H
@@ -81,14 +84,12 @@ struct core_env {
      * then asks again in the next iteration. May be NULL. */
     bool (*prefetches)(void *context, const struct entry *entry);
 
-    /*
-     * Opens the state database at `path`. Called by core_open, and in the thread pool. Returns
-     * false and sets `error` on failure.
+    /* Opens the state database at `path`. May be called from core_open or from the thread pool.
+     * Returns false and sets `error` on failure.
      *
-     * For a state received from another node, *is_foreign is set if the disk works but this release
-     * cannot open the data. For the node's own state, `is_foreign` is NULL and the error includes
-     * advice for the operator.
-     */
+     * For a state received from another node, *is_foreign is set if the disk works but this
+     * release cannot open the data. For the node's own state, `is_foreign` is NULL and the error
+     * includes advice for the operator. */
     bool (*open_state)(void *context, const char *path, struct state_store *state, bool *is_foreign,
                        struct error *error);
 
@@ -153,7 +154,9 @@ struct core_config {
     uint16_t ledger_version_known; /* 0 means LEDGER_VERSION; upgrade tests set other values */
 };
 
-/* The incarnation that a peer announced in its hello message. */
+/* The incarnation that a peer announced in its hello message. An incarnation is a random number
+ * that identifies a node's data directory. The cluster registers each member's incarnation in
+ * the replicated state. */
 struct known_incarnation {
     uint64_t id; /* 0 if the slot is free */
     uint64_t incarnation;
@@ -195,8 +198,9 @@ struct core {
     struct log_tail_watch log_tail;
     struct ledger_clock clock;
     struct clock_steps clock_steps;
-    int64_t leader_rewound_ms; /* total of all rewinds of ledger time, as written in this leader's
-                                  entries; see timekeeping.c */
+    /* The total by which ledger time has been set back. As the leader, this node writes the value
+     * into its entries (see timekeeping.c). */
+    int64_t leader_rewound_ms;
     bool began_term_without_time; /* this leader knew no ledger time when its term began */
     struct wall_clocks wall_clocks;
     bool clock_warned; /* a clock warning is active */
@@ -211,7 +215,7 @@ struct core {
     /* Ids of the nodes whose incarnation is registered, or was proposed in this term. */
     uint64_t registered[LIMIT_PEERS_KNOWN];
     size_t registered_count;
-    uint64_t registrations_postponed; /* times that a full proposer postponed a registration */
+    uint64_t registrations_postponed; /* registrations put off by a full proposal queue */
     struct known_incarnation known[LIMIT_PEERS_KNOWN];
     struct auto_raise auto_raise;
 
@@ -237,8 +241,9 @@ struct core {
  * to start has changed nothing. On failure, everything is closed again. */
 bool core_open(struct core *core, const struct core_config *config, const struct core_env *env,
                struct error *error);
-/* Computes the cluster id that `config` specifies, through its initial members or explicitly.
- * Stores 0 if it specifies none. Returns false if the two sources contradict each other. */
+/* Computes the cluster id from `config`. The id can be given in config->cluster_id, or derived
+ * from config->members. Stores 0 if neither is set. Returns false if both are set and they
+ * disagree. */
 bool core_configured_cluster_id(const struct core_config *config, uint64_t *cluster_id,
                                 struct error *error);
 /* Starts the replica. From now on, any callback of struct core_env may be called. */
@@ -264,8 +269,9 @@ bool core_receive(struct core *core, uint64_t peer_id, struct peer_message *mess
  * `why`. */
 bool core_admits(const struct core *core, uint64_t peer_id, uint64_t incarnation,
                  struct error *why);
-/* Returns false if the peer's messages must be ignored. This happens if the peer was admitted
- * before its registration was known here, and the registration names a different incarnation. */
+/* Returns false if the peer's messages must be ignored. core_admits may admit a peer before this
+ * node knows the peer's registration. If the registration then names a different incarnation,
+ * the peer is ignored from that point on. */
 bool core_accepts_messages(struct core *core, uint64_t peer_id);
 /* Returns a log index at or before which the node was permanently removed, or 0 if it was not. */
 uint64_t core_removed_at(const struct core *core, uint64_t id);
@@ -311,7 +317,8 @@ bool core_transfer_leadership(struct core *core, uint64_t to, bool *accepted, st
                               struct error *error);
 
 /* Returns false and sets `why` if the target of core_transfer_leadership has reported low disk
- * space. This check is for operator requests. A leader that cannot continue skips the check. */
+ * space. Call it for a transfer that an operator requests. A leader that must step down because
+ * it cannot continue transfers leadership without this check. */
 bool core_successor_has_space(const struct core *core, uint64_t to, struct error *why);
 
 bool core_leads(const struct core *core);
@@ -373,10 +380,10 @@ void core_snapshot_of(const struct replica_snapshot *from, struct snapshot *to);
 /* Resets digest tracking for a new state: discards the recorded digests and loads the state's
  * lineage. */
 void core_begin_digests(struct core *core);
-/* core_halt stops applying, reading and proposing until the state is replaced. It is safe to call
- * from callbacks, because pending proposals and reads are failed later, by core_fail_pending at the
- * end of the iteration. */
+/* Stops applying, reading and proposing until the state is replaced. Safe to call from
+ * callbacks, because it does not itself fail the pending proposals and reads. */
 void core_halt(struct core *core);
+/* Fails all pending proposals and reads. Called at the end of each iteration while halted. */
 void core_fail_pending(struct core *core);
 
 #endif

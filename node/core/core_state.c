@@ -15,8 +15,9 @@ uint64_t core_now_ms(const struct core *core)
 
 int64_t core_ledger_now_ms(const struct core *core)
 {
-    /* The clock runs in stored time, which never decreases. Ledger time is that time minus the
-     * total by which it has been set back. 0 means that the time is unknown. */
+    /* core->clock counts "stored time", which never decreases, and returns 0 if the time is
+     * unknown. Ledger time can be set back. It equals stored time minus the total of those
+     * rewinds. */
     int64_t stored_ms = ledger_clock_now(&core->clock, core_now_ms(core));
     return stored_ms != 0 ? stored_ms - core->applier.facts.rewound_ms : 0;
 }
@@ -91,8 +92,8 @@ bool core_knows_leader(const struct core *core)
     return core_leads(core) || (core->leader_id != 0 && core->removed_index == 0);
 }
 
-/* Checking leader_id is not enough. A voter soon drops a silent leader, but a standby holds no
- * elections and keeps the id. */
+/* Checking leader_id is not enough. If the leader falls silent, a voter soon starts an election
+ * and clears leader_id. A standby starts no elections, so its leader_id stays set. */
 bool core_has_leader_contact(const struct core *core)
 {
     uint64_t age_ms;

@@ -195,7 +195,9 @@ static void send_confirmation(struct digests *digests, const struct comparison *
     }
 }
 
-/* Acts on an accepted digest: confirms the members that match it and stops the others. */
+/* Acts on the accepted digest `majority`: confirms the members that match it and stops the
+ * others. If the leader's own digest differs, the leader stops last, after it has notified the
+ * others. */
 static void decide(struct digests *digests, struct comparison *comparison, struct hash128 majority)
 {
     const struct report *own = NULL;
@@ -328,13 +330,12 @@ static bool are_independent(voter_set set, const voter_set *related)
     return true;
 }
 
-/*
- * Returns the size of the largest set of independent states that have this digest.
+/* Returns the size of the largest set of independent states that have this digest.
  *
- * The search covers all subsets, but usually ends with the first, the full set. A greedy choice
- * would not be enough: it could pick one state that is a copy of two independent states, and count
- * one vote instead of two.
- */
+ * The search tries all subsets of the states with this digest. It starts with the full set, and
+ * usually ends there. A greedy choice could undercount. Suppose that A and B are independent,
+ * and C has both in its lineage. Picking C first would exclude A and B, and count one vote
+ * instead of two. */
 static size_t count_votes(const struct ballot *ballot, struct hash128 digest)
 {
     voter_set agree = 0;
@@ -376,8 +377,12 @@ static struct count count_reports(const struct digests *digests,
     return count;
 }
 
-/* Acts on the reports if a digest is accepted, or raises an alarm if the voters differ. If all
- * voters agree, their digest is accepted regardless of lineage, because no other state exists. */
+/* Accepts a digest, raises an alarm, or waits for more reports.
+ * - A digest is accepted if it has the independent votes of a majority of the voters.
+ * - It is also accepted if every voter reports it. Lineage does not matter then, because no
+ *   other state exists.
+ * - Otherwise, if the voters differ, an alarm is raised. The alarm waits until all voters have
+ *   reported, or until DIGEST_UPKEEPS upkeeps have passed. */
 static void evaluate(struct digests *digests, struct comparison *comparison)
 {
     struct count count = count_reports(digests, comparison);
@@ -549,8 +554,9 @@ static void report_new_digests(struct digests *digests)
     digests->last_reported = digests->last_recorded;
 }
 
-/* Evaluates recent comparisons again, because a DIGEST_DIFFERS notice may have been lost, and a
- * missing report may never arrive. */
+/* Evaluates each comparison again every DIGEST_UPKEEPS upkeeps, at most DIGEST_REPEATS times.
+ * This resends a DIGEST_DIFFERS notice that may have been lost. It also raises an alarm that was
+ * waiting for a report that never arrived. */
 static void reevaluate(struct digests *digests)
 {
     for (size_t i = 0; i < DIGEST_NOTES; i++) {

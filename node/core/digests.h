@@ -13,12 +13,13 @@
  * Invariants:
  * - A digest is accepted as correct only if a majority of the voters report it from independent
  *   states, or if all voters report it. The voters are those of the leader's latest configuration.
- * - A node, voter or standby, stops only if it recorded a different digest at the same index.
+ * - A node stops only if the digest that it recorded differs from the accepted digest for the same
+ *   index. This holds for voters and standbys alike.
  * - A lineage is cleared only when the state's digest matches an accepted one. The copy is then
  *   called confirmed.
- * - A follower acts on a notice only if it comes from the current leader in the current term, and
- *   matches the digest that the follower recorded. A late or spurious message therefore stops no
- *   node.
+ * - The leader sends its findings as notices (see below). A follower acts on a notice only if it
+ *   comes from the current leader in the current term, and quotes the digest that the follower
+ *   recorded. A late or spurious message therefore stops no node.
  *
  * If the digests differ and none is accepted, the leader raises an alarm (env.warn and
  * digests_status) until a later index has an accepted digest. Lost reports are harmless, because

@@ -108,8 +108,9 @@ static void measure(struct pool_work *work)
 
 /* ---- leadership transfer ---- */
 
-/* Lists reachable voters in circular id order, from the first id after `after` up to, but not
- * including, this node. Returns their number. */
+/* Lists reachable voters in circular id order, and returns their number. The list starts after
+ * the id `after` and ends before this node. For example, on node 3 of nodes 1 to 5, `after` = 3
+ * gives 4, 5, 1, 2, and `after` = 5 gives 1, 2. */
 static size_t voters_after(const struct core *core, const struct contacts_view *view,
                            uint64_t after, uint64_t *ids)
 {
@@ -144,10 +145,12 @@ static size_t voters_with_space(const struct core *core, const struct contacts_v
     return count;
 }
 
-/* Lists the candidates for a leadership transfer, and returns their number:
- * - In a new round (once per DISK_HANDOVER_MS), all reachable voters.
- * - If the last target did not take over or is unreachable, the voters after it.
- * - If the last target took over and this node leads again, the voters that report enough space. */
+/* Lists the candidates for a leadership transfer, and returns their number. A new round (see
+ * disk_watch.h) begins if this node has not transferred leadership in the last DISK_HANDOVER_MS.
+ * The candidates are:
+ * - in a new round, all reachable voters;
+ * - if the last target did not take over or is unreachable, the voters after that target;
+ * - if the last target took over and this node leads again, the voters that report enough space. */
 static size_t successors(const struct disk_watch *watch, uint64_t *ids)
 {
     const struct core *core = watch->core;
@@ -205,7 +208,8 @@ void disk_watch_upkeep(struct disk_watch *watch)
     uint64_t now = core_now_ms(core);
     struct error error;
     if (!watch->is_measuring && (!watch->is_known || now - watch->measured_ms >= DISK_CHECK_MS)) {
-        /* Skip the check while the applier is busy. Its next commit reports any error. */
+        /* Check the state database for background errors. Skip this while the applier is busy,
+         * because the applier's next commit reports any such error. */
         if (!applier_is_busy(&core->applier) && !state->ops->check(state->state, &error)) {
             damage_or_fail(core, DAMAGE_BY_USE, &error);
             return;

@@ -12,11 +12,14 @@
  * Commands are accepted again once free space exceeds the reserve by an eighth, which prevents
  * flapping.
  *
- * Earlier releases do not report their free space, so leadership goes to the reachable voter with
- * the next id. If that voter is low on space too, it passes leadership on, so one round tries every
- * voter. If a target does not take over or dies, the next voter is tried. Each node takes part in
- * at most one round per DISK_HANDOVER_MS, which keeps leadership stable when all disks are low.
- * Between rounds, a leader transfers only to a voter that reports enough space.
+ * The leader cannot always tell which voter has space, because earlier releases do not report it.
+ * The leader therefore transfers leadership to the reachable voter with the next id. If that voter
+ * is low on space too, it does the same, and so on. This pass through the voters is a "round". If a
+ * target does not take over or dies, the next voter is tried.
+ *
+ * Each node takes part in at most one round per DISK_HANDOVER_MS, which keeps leadership stable
+ * when all disks are low. Between rounds, a leader transfers only to a voter that reports enough
+ * space.
  *
  * All functions run on the event loop. Free space is measured in the thread pool, because statvfs
  * may block. A failed measurement is fatal (core_fail), and database errors go to damage_or_fail.

@@ -2,8 +2,9 @@
  * log_queue.c - a ring buffer of log writes and a list of their completions. See log_queue.h. A
  * "run" is a sequence of consecutive writes that share one append and one sync.
  *
- * Completions within a generation are cumulative, so only the highest index of each is kept. The
- * list is no longer than the ring, because each generation in it had at least one write.
+ * A completion covers all earlier entries of its generation, so the list keeps only the latest
+ * completion of each generation. Each generation in the list had at least one write, so the list
+ * needs no more slots than the ring buffer.
  */
 #include "log_queue.h"
 
@@ -40,9 +41,10 @@ bool log_queue_push(struct log_queue *queue, struct log_write *write)
     return true;
 }
 
-/* Returns true if the write at `position` can be added to the run. *bytes is the run's size, and is
- * updated if so. The first write is always accepted. A later one must continue the run in the same
- * generation, and keep the run within half of the log's batch limit. */
+/* Returns true if the write at `position` can be added to the run, and then adds its size to
+ * *bytes, the size of the run. The first write is always accepted. A later write must have the
+ * run's generation, and start at the index after the run's last entry. It must also keep the run
+ * within half of the log's batch limit. */
 static bool can_extend_run(const struct log_queue *queue, size_t position,
                            const struct log_run *run, size_t *bytes)
 {

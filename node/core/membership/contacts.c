@@ -103,7 +103,8 @@ bool contacts_allow_change(const struct contacts *contacts, const struct contact
             silent_id = member->id;
         }
     }
-    /* The replica itself refuses to remove the leader. */
+    /* A change that leaves the voters as they are needs no check. A removal of this node, the
+     * leader, also passes here, because the replica refuses it later. */
     if (!changes_voters || (change->kind == REPLICA_REMOVE && change->id == view->self_id)) {
         return true;
     }

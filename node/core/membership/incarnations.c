@@ -1,6 +1,7 @@
 /*
  * incarnations.c - reads and writes the file `incarnations`. An incarnation identifies a node's
- * data directory. The file is a copy of the registered ones, for use if the state is unreadable.
+ * data directory. The state registers each member's incarnation. The file holds a copy of these
+ * registrations, for use if the state is unreadable.
  *
  * The file holds the applied index (u64), followed by a node id (u64) and an incarnation (u64) for
  * each registration.
@@ -37,9 +38,11 @@ bool incarnations_store_current(const struct core *core, struct error *error)
     return stored;
 }
 
-/* Returns the log index up to which the file is complete, or 0 if it is damaged. If the core is
- * halted, its state is unreadable, so the registrations are loaded from the file instead. Even
- * outdated ones are better than none. */
+/* Decodes `note`, the contents of the file. Returns the log index up to which its registrations
+ * are complete, or 0 if the file is damaged.
+ *
+ * If the core is halted, its state is unreadable. The file's registrations are then also added
+ * to the applier, because even outdated registrations are better than none. */
 static uint64_t decode(struct core *core, struct bytes note)
 {
     struct reader in = reader_of(note);
