@@ -45,8 +45,9 @@ static void set_defaults(struct core_config *config)
     if (config->election_timeout_ms == 0) {
         config->election_timeout_ms = DEFAULT_ELECTION_TIMEOUT_MS;
     }
-    /* If the replica wants to offer a snapshot and no checkpoint exists, it skips the offer and one
-     * is created. That checkpoint must be kept at least until the next offer. */
+    /* The replica can offer a snapshot only if a checkpoint exists. If there is none, the replica
+     * skips the offer, and the core creates a checkpoint for the next offer. To make sure that the
+     * checkpoint still exists then, keep it for at least two offer intervals. */
     uint64_t two_offers_ms =
         UINT64_C(2) * REPLICA_OFFER_ELECTION_TIMEOUTS * config->election_timeout_ms;
     if (config->checkpoint_kept_ms < two_offers_ms) {

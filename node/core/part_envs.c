@@ -29,9 +29,10 @@ static void digests_stop(void *context, const struct error *why)
     core_fail(context, why);
 }
 
-/* Called when the majority has confirmed this node's state, so that it no longer counts as an
- * unverified copy. Clears its list of sources (the lineage) on disk. The generation identifies the
- * confirmed state, because the manifest may already name a newer one. */
+/* Called when the majority has confirmed this node's state. The state then no longer counts as an
+ * unverified copy, so this clears its lineage on disk: the list of nodes from which it was copied.
+ * state_generation tells the data directory which state was confirmed, because the manifest may
+ * already name a newer state. */
 static void digests_confirmed(void *context)
 {
     struct core *core = context;

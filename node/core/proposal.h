@@ -49,8 +49,8 @@ struct proposal {
     /* Both counts decrease if an entry executes only some of the commands. */
     uint32_t command_count;
     uint32_t line_count;
-    /* Identifies the caller for fair queuing, in which each caller has its own queue, or lane
-     * (waiting.h). The number is stable for a while, but not forever. The cluster's own commands
+    /* Identifies the caller for fair queuing, and selects the caller's queue (a "lane" in
+     * waiting.h). A caller does not keep the same number permanently. The cluster's own commands
      * use 0. */
     uint32_t caller;
     bool is_revocation; /* if set, accepted even when free space is below the disk reserve */

@@ -116,6 +116,7 @@ static uint32_t fill_entry(struct proposer *proposer, struct flight *flight)
     uint32_t commands = 0;
     uint32_t lines = 0;
     for (struct proposal *proposal; (proposal = waiting_first(&proposer->waiting)) != NULL;) {
+        /* The first proposal is always taken, even if it alone exceeds the limits of an entry. */
         bool fits = commands == 0 ||
                     (lines + proposal->line_count <= proposer->limits.entry_lines &&
                      proposer->entry.len + proposal->data.len <= proposer->limits.entry_bytes);

@@ -23,7 +23,8 @@ struct proposer;
 struct proposer_env {
     void *context;
     bool (*can_submit)(void *context);
-    /* Sets the ledger version, time and outage credit in the header of a new entry. */
+    /* Sets the ledger version, time and outage credit in the header of a new entry. The outage
+     * credit is the time by which all stock holds are extended (time/ledger_clock.h). */
     void (*stamp)(void *context, struct ledger_entry_header *header);
     /* Submits the entry, takes ownership of it, and stores its index and term. Returns false on a
      * fatal error. */

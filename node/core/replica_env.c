@@ -131,8 +131,8 @@ static void replica_make_barrier(void *context, uint64_t term, struct buffer *ou
 {
     struct core *core = context;
     (void)term;
-    /* The version is 0 if the state could not be opened. Version 1 is always valid, so the barrier
-     * uses that instead. */
+    /* facts.version is 0 if the state could not be opened. The barrier then carries version 1,
+     * which is always valid. */
     unsigned version = core->applier.facts.version;
     struct ledger_entry_header header = {
         .format = LEDGER_ENTRY_FORMAT,

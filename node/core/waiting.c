@@ -27,8 +27,8 @@ static struct waiting_lane *lane_of(struct waiting *waiting, const struct propos
     return &waiting->lanes[proposal->caller % WAITING_LANES];
 }
 
-/* Inserts a lane into `busy`, after all lanes that have received the same or less service. Searches
- * from the end, because the lane has just been served. */
+/* Inserts a lane into `busy`, after all lanes that have received the same or less service. The lane
+ * has just been served and probably belongs near the end, so the search starts there. */
 static void reinsert_lane(struct waiting *waiting, struct waiting_lane *lane)
 {
     struct waiting_lane *before = TAILQ_LAST(&waiting->busy, waiting_lanes);

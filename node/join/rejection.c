@@ -10,9 +10,10 @@
 
 #define NOTE "rejected"
 
-/* Returns true if a rejection from this peer is trusted. A non-member is not trusted. Nodes that
- * lost their data may have created a new cluster with the same id, and the peer may belong to that
- * one. A node that knows no members yet has nothing to lose, so it trusts any peer. */
+/* Returns true if a rejection from this peer is trusted. Once this node knows its members, it
+ * trusts only them. Any other peer may belong to a second cluster with the same id, created by
+ * nodes that lost their data. While this node knows no members, it has no data to lose, so it
+ * trusts any peer. */
 static bool is_trusted(const struct core *core, uint64_t peer_id)
 {
     struct replica_member members[LIMIT_NODES];

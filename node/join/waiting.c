@@ -281,8 +281,9 @@ static bool admit(void *context, struct rpc_call *call, const struct rpc_request
     if (target->is_health) {
         return true;
     }
-    /* Refuse unknown methods (SIZE_MAX), and all methods other than enrollment. The status is not
-     * UNAUTHENTICATED, because the caller may be a valid user of the cluster. */
+    /* Refuse unknown methods (SIZE_MAX), and all methods other than enrollment. The status is
+     * UNAVAILABLE rather than UNAUTHENTICATED, because the caller may be a valid user of the
+     * cluster. */
     if (target->method == SIZE_MAX ||
         waiting->service.methods[target->method].handler == handle_other) {
         denial->status = RPC_UNAVAILABLE;

@@ -423,8 +423,8 @@ const struct jwk *jwk_set_find(const struct jwk_set *set, const char *id, const 
 {
     for (size_t i = 0; i < set->count; i++) {
         const struct jwk *key = &set->keys[i];
-        /* Match by id. If the token or the key has none, the key matches only if it is the only
-         * one. */
+        /* Match by id. If the token or the key has none, they match only if the set has exactly one
+         * key. */
         bool both_have_ids = id != NULL && key->id != NULL;
         bool is_named = both_have_ids ? strcmp(key->id, id) == 0 : set->count == 1;
         if (is_named && strcmp(key->algorithm->name, algorithm) == 0) {

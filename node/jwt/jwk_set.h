@@ -1,8 +1,8 @@
 /*
  * jwk_set.h - a JWK set (RFC 7517), which holds the keys that verify JWT signatures.
  *
- * Each key is bound to one algorithm, so that a token cannot choose the algorithm. It is the one in
- * the key's `alg`, or else the default for the key's type.
+ * Each key is bound to one algorithm, so that a token cannot choose the algorithm. The key's `alg`
+ * names the algorithm. A key without `alg` gets the default for the key's type.
  *
  * Ownership: the set owns its keys. Threads: one at a time. This module does no I/O.
  */

@@ -90,7 +90,8 @@ static bool verify_signature(const struct jwk_set *keys, const struct parts *par
 /* ---- the claims ---- */
 
 /* Finds a claim by its path. Keys may contain dots themselves, as "https://shop.example/roles" and
- * "kubernetes.io" do, so each dot is tried as a separator in turn. Returns NULL if it is absent. */
+ * "kubernetes.io" do, so each dot is tried as a separator in turn. Returns NULL if the claim is
+ * absent. */
 static const json_t *find_claim(const json_t *object, struct bytes path)
 {
     const char *text = (const char *)path.data;

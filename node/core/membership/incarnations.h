@@ -1,13 +1,15 @@
 /*
  * incarnations.h - keeps a copy of the registered incarnations outside the state, in the file
- * DIR/incarnations. An incarnation identifies a node's data directory.
+ * DIR/incarnations. An incarnation identifies a node's data directory, and a registration binds it
+ * to the node's id.
  *
- * A node admits any peer for which it knows no registration. If it could not read the
- * registrations, it would therefore accept the vote of a node that has lost its disk (Raft rule 0).
+ * A node admits any peer for which it knows no registration. Without this file, a node with a
+ * damaged state could not read the registrations, and would accept the vote of a node that has lost
+ * its disk (Raft rule 0).
  *
- * The log holds the registrations after the snapshot (registrations.h). This file holds the earlier
- * ones, and is written before each snapshot. It records the index up to which it is complete,
- * because earlier releases take snapshots without updating it.
+ * The log holds the registrations after the snapshot (registrations.h). The file holds the earlier
+ * registrations, and is written before each snapshot. The file also records the index up to which
+ * it is complete, because earlier releases take snapshots without updating it.
  */
 #ifndef NODE_CORE_INCARNATIONS_H
 #define NODE_CORE_INCARNATIONS_H

@@ -14,8 +14,8 @@
  * - A standby is promoted only after its incarnation is registered. The promotion thus follows the
  *   registration in the log, so any node that knows of the promotion can detect a wiped directory.
  * - A joining node knows no registrations until it receives the log, so it may have admitted a
- *   wiped node. The sender of each message is therefore checked again until its registration is in
- *   the state.
+ *   wiped node (one that has lost its data directory). The sender of each message is therefore
+ *   checked again until the sender's registration is in the state.
  * - Like a configuration, a registration takes effect as soon as it is in the log. Otherwise a node
  *   could be elected with a wiped node's vote before it learns the commit index.
  * - A node that never connected was never registered. After it is removed, its id can be reused.
@@ -146,9 +146,9 @@ void core_report_removed(struct core *core, uint64_t removed_index)
     }
 }
 
-/* Peers may report that this node was removed at some log index. That report is ignored once this
- * node has a configuration from that index or later, because an unregistered id can be added
- * again. */
+/* Peers may report that this node was removed at some log index. But a node that was never
+ * registered can be added again after its removal. The report therefore counts only while this
+ * node's own configuration is older than the reported index. */
 void core_note_removal(struct core *core)
 {
     core->removed_index = core_removed_at(core, core->config.id);
@@ -210,7 +210,8 @@ static bool is_registration_proposed(const struct core *core, uint64_t id)
 static void note_registration_proposed(struct core *core, uint64_t id)
 {
     if (core->registered_count == LIMIT_PEERS_KNOWN) {
-        /* Start over. The state is checked again, and a duplicate registration is harmless. */
+        /* The list is full, so empty it. This is safe: core_register_members also checks the state
+         * before it proposes, and a duplicate registration is harmless. */
         core->registered_count = 0;
     }
     core->registered[core->registered_count++] = id;
@@ -303,6 +304,8 @@ static bool may_be_added(const struct core *core, const struct replica_change *c
     return address_parse(change->address, ADDRESS_TO_CONNECT, &address, why);
 }
 
+/* Checks that a standby is registered before it is promoted. An id that is not a member passes this
+ * check, because the replica refuses to promote it. */
 static bool may_be_promoted(const struct core *core, const struct replica_change *change,
                             struct error *why)
 {

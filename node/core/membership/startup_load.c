@@ -109,8 +109,8 @@ static bool open_log(struct core *core, struct startup_load *found, struct error
     if (core->log == NULL) {
         return false;
     }
-    /* log_store_open may have reported entries that it then discarded because a snapshot replaces
-     * them. */
+    /* log_store_open may pass entries to load_record, and then discard them because a snapshot
+     * replaces them. Discard those entries from `found` too. */
     discard_from(found, log_store_last_index(core->log) + 1);
     if (found->count > 0 && found->entries[0]->index < log_store_first_index(core->log)) {
         discard_from(found, 0);

@@ -9,11 +9,11 @@
  * release to roll back to, so its leader raises the version automatically. A cluster counts as new
  * if all its data directories were created by programs that supported the version.
  *
- * Each data directory has a 64-bit identifier, its incarnation, which shows this: its low 24 bits
- * hold a marker and the version, and the rest is random. The state stores the incarnation of every
- * node that has ever taken part. A restart, a new leader or an initial member that starts late
- * therefore does not change the decision. The first release wrote no marker, but accepts
- * incarnations that have one.
+ * Each data directory has a 64-bit identifier, called its incarnation. The low 24 bits hold a
+ * marker and the newest version that the creating program supported. The other bits are random. The
+ * state stores the incarnation of every node that has ever taken part. A restart, a new leader or
+ * an initial member that starts late therefore does not change the decision. The first release
+ * wrote no marker, but accepts incarnations that have one.
  *
  * Two things can go wrong:
  * - A member is downgraded after reporting its version, but before applying the raise. It stops at
@@ -230,7 +230,9 @@ void core_auto_raise_version(struct core *core)
         return;
     }
     unsigned created_with = min_creator_version(core);
-    /* Once true, this stays true, because `created_with` can only decrease. */
+    /* If some data directory was created by a program that supports no version above the current
+     * one, the cluster is not new, and only an operator may raise the version. That is permanent,
+     * because `created_with` can only decrease. */
     raise->needs_operator = created_with <= current_version;
     if (created_with < target_version) {
         target_version = created_with;

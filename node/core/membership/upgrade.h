@@ -26,7 +26,7 @@ void core_fill_raise_version(struct proposal *proposal, unsigned version);
  * ledger version that this program supports, and is never 0. */
 uint64_t core_new_incarnation(uint64_t random, unsigned version_known);
 /* Proposes a raise if the cluster is new and all members are ready. core_upkeep calls this on a
- * leader whose barrier is applied. */
+ * leader that has applied the first entry of its term (the barrier). */
 void core_auto_raise_version(struct core *core);
 /* Returns true if this leader is about to raise the version automatically, or cannot rule that out
  * yet. */

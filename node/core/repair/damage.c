@@ -99,10 +99,12 @@ bool damage_load(struct core *core, struct error *error)
 
 /* ---- reports ---- */
 
-/* Returns true if a new report should replace the known record. For a log segment, `number` is the
- * segment number. The later segment wins, because trimming it also removes earlier ones. For a lost
- * log tail, `number` is the term. The later term wins, because its loss includes earlier losses.
- * For other kinds, DAMAGE_BY_USE wins over DAMAGE_BY_SCAN. */
+/* Returns true if a new report should replace the known record.
+ * - For a log segment, `number` is the segment number. The later segment wins, because trimming it
+ *   also removes earlier ones.
+ * - For a lost log tail, `number` is the term. The later term wins, because its loss includes
+ *   earlier losses.
+ * - For other kinds, DAMAGE_BY_USE wins over DAMAGE_BY_SCAN. */
 static bool supersedes(const struct damage *known, enum damage_source source, uint64_t number)
 {
     bool is_of_log = known->kind == DAMAGE_LOG_SEGMENT || known->kind == DAMAGE_LOG_TAIL;

@@ -126,8 +126,9 @@ static void apply_override(struct core *core)
 }
 
 /* Updates the mark from `found` to the actual end of the log, with as few writes as possible. Each
- * write raises the sequence number. If the directory is an older copy, needless writes could reach
- * the number that the peers remember, and hide that fact. */
+ * write raises the sequence number. If the directory is an older copy, needless writes could raise
+ * the sequence number to the value that the peers remember. The older copy would then go
+ * undetected. */
 static bool align_mark(struct log_tail_watch *watch, struct log_end found, struct error *error)
 {
     const struct log_end end = watch->marked;
@@ -158,10 +159,12 @@ bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error)
     watch->found_sequence = log_mark_sequence(watch->mark);
     if (log_mark_valid_slots(watch->mark) == 1) {
         /* The invalid slot may have held the newer mark, and peers may remember its sequence
-         * number. Count it, so that this directory is not mistaken for an older copy. */
+         * number. Count that possible write, so that this directory is not mistaken for an older
+         * copy. */
         watch->found_sequence++;
     }
-    /* Record any damage before lowering the mark. */
+    /* Record any loss as damage first. align_mark lowers the mark to the end of the log, and the
+     * mark then no longer shows the loss. */
     if (!check_against_mark(core, found, error) || !align_mark(watch, found, error)) {
         return false;
     }

@@ -202,7 +202,7 @@ static void resume_if_space_freed(struct core *core)
 
 /* ---- requests ---- */
 
-/* Returns the lowest id above `after` among the other members, or 0 if there is none. */
+/* Returns the lowest member id above `after`, not counting this node, or 0 if there is none. */
 static uint64_t next_member(const struct core *core, uint64_t after)
 {
     struct replica_member members[LIMIT_NODES];
@@ -217,8 +217,8 @@ static uint64_t next_member(const struct core *core, uint64_t after)
     return next;
 }
 
-/* Sends the next request for a copy: again to the current member, or to the next one if the current
- * member has been given up. A round asks each member in the order of their ids. */
+/* Sends the next request for a copy: to the current member again, or to the next member if this
+ * node has given up on the current one. A round asks each member in the order of their ids. */
 static void request_next_copy(struct core *core)
 {
     struct repair *repair = &core->repair;

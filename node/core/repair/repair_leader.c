@@ -13,9 +13,10 @@
 #include "base/planted.h"
 #include "repair_internal.h"
 
-/* These durations are in election timeouts. */
+/* The next three durations are counted in election timeouts. */
 #define SWITCH_TIMEOUT 4 /* maximum time that a staged copy waits for the transfer */
-/* A follower that needs a snapshot causes a new request at least this often. */
+/* How long a refused snapshot counts as a reason to transfer leadership. If the follower still
+ * needs the snapshot, the replica asks for it again within this time. */
 #define SNAPSHOT_REQUEST_LIFETIME 8
 /* Minimum gap between leadership transfers made for a follower that needs a snapshot. Each transfer
  * delays commands. */
@@ -127,8 +128,8 @@ void repair_leader_upkeep(struct core *core)
     struct error error;
     bool accepted;
     /* The barrier is the first entry of this leader's term. A normal transfer waits for the
-     * barrier, which may never be committed. No client is waiting before the barrier is applied, so
-     * the leader can then use replica_abdicate, which does not need it. */
+     * barrier, which may never be committed. So until the barrier is applied, use replica_abdicate,
+     * which does not wait for it. That is safe, because no client is waiting for a result yet. */
     bool ok = status.barrier_applied
                   ? core_transfer_leadership(core, to, &accepted, &why, &error)
                   : replica_abdicate(core->replica, to, core_now_ms(core), &accepted, &why, &error);

@@ -4,7 +4,7 @@
  * Nothing is removed before the state has applied and flushed every entry of the segment. The
  * segment that holds the last entry cannot be removed. If that segment is the damaged one, it is
  * sealed, so that new entries go to a new segment. On an idle cluster, the leader is asked to
- * append empty entries.
+ * append empty entries, so that a new segment begins and a snapshot becomes possible.
  */
 #include "base/planted.h"
 #include "repair_internal.h"

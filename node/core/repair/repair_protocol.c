@@ -1,11 +1,11 @@
 /*
  * repair_protocol.c - the requests of a damaged node, and the answers of the other members.
  *
- * Repair has no messages of its own, because peer protocol 3 closes the connection on an
- * unknown message or field. Instead, a repair request is a CheckpointAsk for a reserved checkpoint
- * name. An earlier release answers it with "gone", as for any checkpoint that it does not have.
+ * Repair has no messages of its own, because peer protocol 3 closes the connection on an unknown
+ * message or field. Instead, a repair request is a CheckpointAsk for a reserved checkpoint name. An
+ * earlier release treats that name like any unknown checkpoint, and answers "gone".
  *
- * There are two reserved names:
+ * A name is a 128-bit value with a low and a high half. Two names are reserved:
  * - {low 1, high 0} requests a copy of the state, with `offset` as its minimum applied index. The
  *   reply is a CheckpointPart that holds the answer (u8), followed by the index, the term, the
  *   sender's term and both halves of the checkpoint's name (u64 each).

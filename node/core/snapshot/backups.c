@@ -17,9 +17,9 @@
 #include "base/codec.h"
 #include "core/core.h"
 
-/* A table file can be identified by its last bytes. RocksDB never modifies such a file, and ends it
- * with values that no other file has: the random id of the session that wrote it, and its number in
- * that session. */
+/* A RocksDB table file can be identified by its last bytes. The file never changes, and it ends
+ * with a unique pair of values: the random id of the session that wrote the file, and the file's
+ * number in that session. */
 #define TABLE_SUFFIX     ".sst"
 #define TABLE_TAIL_BYTES (64u << 10)
 #define IDENTITY_BYTES   16

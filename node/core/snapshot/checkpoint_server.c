@@ -96,8 +96,8 @@ static void send_list(const struct checkpoint_server *server, uint64_t peer_id,
 }
 
 /* Updates the checksum of a file that is read sequentially, and compares it with the file list
- * after the last part. Only this node can tell that its file has changed since the list was
- * made. */
+ * after the last part. The sender makes this check because only the sender can tell that its file
+ * has changed since the list was made. */
 static bool update_checksum(struct checkpoint_slot *slot)
 {
     const struct checkpoint_server *server = slot->server;

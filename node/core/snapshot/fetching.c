@@ -220,7 +220,7 @@ static void begin_fetch(struct fetching *fetching)
     fetching->offer = fetching->next;
     fetching->next.peer_id = 0;
     fetching->begun_ms = core_now_ms(fetching->core);
-    /* Do not fetch a checkpoint again that was recently found to be damaged. */
+    /* If this checkpoint was recently found to be damaged, do not fetch it again. */
     if (fetching->begun_ms < fetching->damaged_until_ms &&
         hash128_equal(fetching->offer.checkpoint, fetching->damaged)) {
         notify_sender(fetching); /* the first notice may have been lost */
@@ -240,7 +240,8 @@ void fetching_offer(struct fetching *fetching, uint64_t peer_id,
                     const struct replica_snapshot *snapshot, struct hash128 checkpoint)
 {
     if (is_paused(fetching)) {
-        /* The offer is repeated after fetching_upkeep calls replica_snapshot_fetch_failed. */
+        /* Drop this offer. When the pause ends, fetching_upkeep calls
+         * replica_snapshot_fetch_failed, and the replica then passes on the leader's next offer. */
         return;
     }
     fetching->next.peer_id = peer_id;
@@ -424,6 +425,7 @@ static void fetch_next(struct fetching *fetching)
     fetching->bytes = checkpoint_receiver_bytes(fetching->receiver);
     fetching->total_bytes = fetching->list.bytes;
     if (checkpoint_receiver_wants(fetching->receiver, &range)) {
+        /* range.file counts from 0, but requests number the files from 1. */
         request_part(fetching, FETCHING_PARTS, (uint32_t)range.file + 1, range.offset);
     } else {
         fetching_run_step(fetching, FETCHING_CHECKING, check, check_done);
@@ -508,8 +510,8 @@ static void receive_list_part(struct fetching *fetching, const struct peer_messa
     struct error why;
     struct buffer *bytes = &fetching->list_bytes;
     struct bytes data = part->checkpoint_part.data->data;
-    /* `size` is the length of the whole list. This part must fit into what is still missing of
-     * it. */
+    /* `size` is the length of the whole list. This part must not extend the list beyond that
+     * length. */
     if (part->checkpoint_part.size > LIMIT_PEER_FRAME_BYTES ||
         data.len > part->checkpoint_part.size - bytes->len) {
         abort_fetch(fetching, "the file list is too long");

@@ -65,8 +65,8 @@ static bool resume(struct fetching *fetching, struct error *error)
     core_fail_pending(core);
     if (core_leads(core)) {
         /* The ledger clock starts when an entry of this term is applied. The copy may already
-         * include the term's first entry, which would then not be applied here. So request another
-         * entry. */
+         * include the term's first entry, which would then not be applied here. Request an empty
+         * entry, so that the clock starts in any case. */
         proposer_want_tick(core->proposer);
     }
     return replica_resume(core->replica, &fetching->offer.copy, core_now_ms(core), error);

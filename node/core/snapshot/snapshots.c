@@ -357,6 +357,7 @@ static bool is_due(const struct snapshots *snapshots)
     if (is_being_fetched(snapshots) && !is_log_too_large(core)) {
         return false;
     }
+    /* A damaged log segment must be trimmed (repair_log.c), and the state has applied it. */
     if (snapshots->must_trim_to != 0 && core_applied_index(core) > snapshots->must_trim_to) {
         return true;
     }
@@ -368,7 +369,8 @@ static bool is_due(const struct snapshots *snapshots)
             2 * (uint64_t)replica_limits_complete(&core->config.replica_limits).trailing_entries) {
         return true;
     }
-    /* Postpone snapshots during a repair, because the copy must not be older than the snapshot. */
+    /* Postpone snapshots during a repair, because the fetched copy of the state is unusable if it
+     * is older than this node's snapshot. */
     if (damage_find(core, DAMAGE_STATE) != NULL && !is_log_too_large(core)) {
         return false;
     }
@@ -376,9 +378,11 @@ static bool is_due(const struct snapshots *snapshots)
            entries >= core->config.snapshot_log_entries;
 }
 
-/* Returns true if a checkpoint should be taken now for a peer. A checkpoint must correspond to a
- * snapshot. So either a new snapshot must be possible, or nothing must have been applied since the
- * last one. Also drops the peer's request if it has expired or the state is damaged. */
+/* Returns true if a checkpoint should be taken now for a peer. A checkpoint must have the same
+ * index as a snapshot. It can therefore be taken only if a new snapshot is possible, or if the
+ * state is still at the last snapshot.
+ *
+ * As a side effect, drops the peer's request if it has expired or the state is damaged. */
 static bool is_wanted(struct snapshots *snapshots)
 {
     const struct core *core = snapshots->core;
@@ -403,8 +407,8 @@ static void end_first_call(struct snapshots *snapshots, bool ok, uint64_t index,
     call->ended(call);
 }
 
-/* Ends the requests that are satisfied or have timed out. It can stop at the first one that must
- * wait, because later requests have neither a lower index nor an earlier deadline. */
+/* Ends the requests that are satisfied or have timed out. The loop stops at the first request that
+ * must still wait, because later requests have neither a lower index nor an earlier deadline. */
 static void end_calls(struct snapshots *snapshots)
 {
     const struct core *core = snapshots->core;
@@ -529,7 +533,8 @@ void snapshots_upkeep(struct snapshots *snapshots)
         return;
     }
     if (wanted || due) {
-        /* A peer that was fetching the old checkpoint will need the new one, so offer it too. */
+        /* A peer that was fetching the old checkpoint will need the new one, so the new checkpoint
+         * is offered in that case too. */
         begin_snapshot(snapshots, wanted || is_being_fetched(snapshots));
     } else {
         snapshots->old_path = checkpoint_server_withdraw(server);

@@ -1,6 +1,6 @@
 /* clock_steps.c - detects a step (a sudden jump) of the wall clocks, and delays its effect on
- * ledger time. See clock_steps.h. Both times are kept as offsets from the monotonic clock. These
- * offsets stay nearly constant unless a clock is set. */
+ * ledger time. See clock_steps.h. Wall time and ledger time are both kept as offsets from the
+ * monotonic clock. These offsets stay nearly constant unless a clock is set. */
 #include "clock_steps.h"
 
 #include <assert.h>

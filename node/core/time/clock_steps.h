@@ -3,9 +3,10 @@
  * ledger time.
  *
  * Every node extrapolates the last known ledger time with its monotonic clock. If the majority's
- * time (wall_clocks.h) differs from the result by more than LIMIT_CLOCK_STEP_MS, the wall clocks
- * have been set. A leader ignores the step until it has lasted CLOCK_STEP_WAIT_MS or an operator
- * confirms it. Followers time the step too, so an election neither ends the wait nor restarts it.
+ * time (wall_clocks.h) differs from this extrapolated time by more than LIMIT_CLOCK_STEP_MS, the
+ * wall clocks have been set. A leader ignores the step until it has lasted CLOCK_STEP_WAIT_MS or an
+ * operator confirms it. Followers also measure how long the step has lasted, so an election neither
+ * ends the wait nor restarts it.
  *
  * A starting node takes the ledger time of the first peer that knows it. If no peer does, the node
  * cannot distinguish a step from an outage, and accepts the majority's time.

@@ -49,9 +49,10 @@ int64_t ledger_clock_now(const struct ledger_clock *clock, uint64_t monotonic_ms
 
 void ledger_clock_still_leading(struct ledger_clock *clock, uint64_t monotonic_ms)
 {
-    /* Record this leader's own ledger time as of the previous call, as if it had been received from
-     * a leader, unless a later time is recorded. The time since that call does not count, because
-     * the process may have been paused and lost leadership meanwhile. */
+    /* heard_ms is the last ledger time at which the cluster is known to have had a leader. Advance
+     * it to this leader's time at the previous call (leading_ms), unless it was recorded later than
+     * that. The time since the previous call does not count, because the process may have been
+     * paused and lost leadership meanwhile. */
     if (clock->leading_ms > clock->heard_monotonic_ms) {
         ledger_clock_received(clock, clock->leading_ms, clock->heard_wall_ms,
                               ledger_clock_announced(clock, clock->leading_ms));

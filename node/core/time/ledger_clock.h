@@ -2,12 +2,13 @@
  * ledger_clock.h - the clock from which a leader timestamps log entries.
  *
  * This clock never goes back. It advances with the monotonic clock from a base value. It is slewed
- * toward the trusted time (wall_clocks.h) by at most 10% of the elapsed time. A jump of the
- * leader's wall clock therefore does not become a jump of ledger time. If ledger time is ahead of
- * all wall clocks, it runs at 90% speed until they catch up. docs/internals/replication.md explains
- * the design.
+ * (gradually adjusted) toward the trusted time (wall_clocks.h) by at most 10% of the elapsed time.
+ * A jump of the leader's wall clock therefore does not become a jump of ledger time. If ledger time
+ * is ahead of all wall clocks, it runs at 90% speed until they catch up.
+ * docs/internals/replication.md explains the design.
  *
- * The base is set to the later of the last timestamp and the trusted time in two cases:
+ * In two cases the clock jumps, which is called a step. Its base is then set to the trusted time,
+ * or to the last timestamp if that is later:
  * - A term begins. If the trusted time is still unknown, the clock continues from the last ledger
  *   time that this node received, and sets the base once the trusted time is known.
  * - The trusted time is more than LIMIT_CLOCK_STEP_MS ahead. The caller delays such a step for a
@@ -98,10 +99,13 @@ int64_t ledger_clock_peek(const struct ledger_clock *clock, uint64_t monotonic_m
 /*
  * Returns the ledger time that a leader announces to its followers.
  *
- * The result is 0 until the term's first entry is applied, and excludes steps that are not applied
- * yet. If such an entry were lost, the announced time would survive without the entry's credit, and
- * holds would expire early. The result is also 0 while ledger_clock_lacks_time is true, because
- * followers would otherwise mistake the end of an outage for a step.
+ * A jump in time is announced only after the entry that carries its credit is applied. Otherwise
+ * the entry could be lost while the followers keep the later time, and holds would expire early. So
+ * the result is 0 until the term's first entry is applied, and it excludes steps whose entries are
+ * not applied yet.
+ *
+ * The result is also 0 while ledger_clock_lacks_time is true, because followers would otherwise
+ * mistake the end of an outage for a step.
  */
 int64_t ledger_clock_announced(const struct ledger_clock *clock, uint64_t monotonic_ms);
 /* Returns true if the leader has written no entry for LEDGER_IDLE_STAMP_MS. It should then write

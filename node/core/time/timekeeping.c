@@ -9,10 +9,12 @@
  * If replies are missing, the worst case is a newly started leader that has no readings and must
  * delay commands. A leader can reach a majority, so this normally lasts one round trip.
  *
- * An operator can set ledger time back, which is called a rewind. Stored time is ledger time plus
- * the total of all rewinds (ledger/records/time_record.h). The ledger clock and the times that
- * nodes exchange use stored time. Stored time never decreases. An entry therefore stays valid if it
- * is in flight during a rewind, or is timestamped before the leader has applied the rewind.
+ * An operator can set ledger time back, which is called a rewind. A second time scale, "stored
+ * time", is ledger time plus the total of all rewinds (ledger/records/time_record.h). A rewind of
+ * one hour lowers ledger time by an hour and raises the total by an hour, so stored time never
+ * decreases. The ledger clock and the times that nodes exchange use stored time. An entry therefore
+ * stays valid if it is in flight during a rewind, or is timestamped before the leader has applied
+ * the rewind.
  */
 #include "timekeeping.h"
 
@@ -115,8 +117,8 @@ static struct wall_time observe_clocks(struct core *core)
 }
 
 /* Returns the wall time to compare with ledger time. If the clocks disagree, any of them may be
- * correct. The clock that is furthest ahead is then used, because ledger time cannot follow that
- * clock. */
+ * correct. The clock that is furthest ahead is then used. Ledger time follows only a majority, so
+ * it lags behind that clock, and the comparison shows the largest possible lag. */
 static int64_t candidate_ms(const struct wall_time *wall)
 {
     return wall->is_agreed ? wall->ms : wall->latest_ms;
@@ -147,9 +149,9 @@ static int64_t entry_offset_ms(const struct core *core, const struct wall_time *
                                int64_t stamp_ms)
 {
     int64_t lead_ms = core->applier.facts.accepted_lead_ms;
-    /* lead_ms is how far the ledger has already recorded its time to be ahead of the clocks.
-     * Without a reliable reading, repeat that value. A rewind that is not applied yet will remove
-     * the lead, so report 0 in that case. */
+    /* The ledger has recorded that its time is lead_ms ahead of the clocks. Without a reliable
+     * reading, report that same difference again, which is an offset of -lead_ms. But if a rewind
+     * is in flight, report 0, because the rewind will remove the lead. */
     if (!wall->is_known || (!wall->is_agreed && lead_ms != 0)) {
         return rewound_ms(core) == core->applier.facts.rewound_ms ? -lead_ms : 0;
     }
@@ -179,8 +181,9 @@ void core_clocks_applied(struct core *core)
     ledger_clock_barrier_applied(&core->clock);
     ledger_clock_applied(&core->clock, applied_time_ms(core));
     /* If the log held a rewind that was not yet applied when the term began, the leader has
-     * converted the wall clocks with the wrong offset. In that case, take the trusted time again.
-     * Otherwise the outage before this leader started would count as a step. */
+     * converted the wall clocks to stored time with the wrong total of rewinds. In that case, reset
+     * the step detector, and let the ledger clock take the trusted time again. Otherwise the outage
+     * before this leader started would count as a step. */
     if (core->began_term_without_time && core->applier.facts.rewound_ms > core->leader_rewound_ms) {
         core->clock.is_settled = false;
         core->clock_steps = (struct clock_steps){0};
@@ -243,10 +246,12 @@ int64_t core_wall_offset_ms(const struct core *core)
     return offset_of(core, &wall);
 }
 
-/* Returns the range of client timestamps that the leader replaces with ledger time. The range is
- * empty unless the ledger is older than LEDGER_VERSION_CLOCKS and the wall clocks have jumped ahead
- * of it. It is also empty if the jump exceeds order_spare_ms, the time by which orders outlive
- * request ids. timekeeping.h explains why. */
+/* Returns the range of client timestamps that the leader replaces with ledger time. timekeeping.h
+ * explains why. The range is empty unless all of these hold:
+ * - The ledger version is below LEDGER_VERSION_CLOCKS.
+ * - The wall clocks have jumped ahead of ledger time.
+ * - The jump plus LEDGER_REQUEST_MARGIN_MS is at most order_spare_ms, the time by which orders
+ *   outlive request ids. */
 struct request_times core_request_times(const struct core *core)
 {
     const struct ledger_facts *facts = &core->applier.facts;
@@ -359,9 +364,10 @@ void core_clocks_receive(struct core *core, uint64_t peer_id, const struct peer_
             clock_steps_set_time(&core->clock_steps, core_now_ms(core),
                                  message->pong.ledger_time_ms);
         }
-        /* Send an unsolicited PONG, because a peer that has just started needs this node's ledger
-         * time before that peer can become the leader. The message's echo_ms lies in the future, so
-         * the peer does not use the message as a wall clock reading. */
+        /* If this is the peer's first report that it accepts ledger time, send the time now in an
+         * unsolicited PONG. The peer may have just started, and needs the time before it becomes
+         * the leader. An echo_ms of UINT64_MAX lies in the future, so the peer does not use this
+         * PONG as a wall clock reading. */
         if (!accepted_time_before && accepts_ledger_time(core, peer_id) &&
             core->clock_steps.knows_time) {
             pong(core, peer_id, UINT64_MAX);

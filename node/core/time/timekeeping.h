@@ -27,9 +27,10 @@ bool core_wants_tick(const struct core *core);
 int64_t core_wall_offset_ms(const struct core *core);
 
 /*
- * Below version 5, the ledger refuses a requested_at that is far ahead of ledger time, even if the
- * client's clock is correct. The leader therefore replaces any requested_at in the range (after_ms,
- * until_ms] with replacement_ms. This is safe because requested_at is not part of a request's hash.
+ * Below ledger version 5, the ledger refuses a client timestamp (requested_at) that is far ahead of
+ * ledger time, even if the client's clock is correct. The leader therefore replaces any
+ * requested_at in the range (after_ms, until_ms] with replacement_ms. This is safe because
+ * requested_at is not part of a request's hash.
  *
  * The replaced time has a drawback. When ledger time later jumps forward to match the clocks, the
  * request looks old, and its id is purged early. A retry can then be recognized only by its order

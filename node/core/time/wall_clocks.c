@@ -33,9 +33,9 @@ static struct wall_clock *slot(struct wall_clocks *clocks, uint64_t id)
     return free_slot;
 }
 
-/* Like `slot`, but evicts the least recently pinged peer if the table is full. Members are pinged
- * every second and are fewer than the slots, so the evicted peer is either not a member or has no
- * reading yet. */
+/* Like `slot`, but evicts the least recently pinged peer if the table is full. There are more slots
+ * than members, and members are pinged every second. So the evicted peer either is not a member or
+ * has no reading yet. */
 static struct wall_clock *slot_or_evict(struct wall_clocks *clocks, uint64_t id)
 {
     struct wall_clock *peer = slot(clocks, id);
@@ -134,7 +134,8 @@ static int compare_descending(const void *a, const void *b)
 static int64_t reached_by_majority(int64_t *readings_ms, size_t count)
 {
     qsort(readings_ms, count, sizeof readings_ms[0], compare_descending);
-    /* With the latest first, the count / 2 + 1 clocks up to this position form a majority. */
+    /* The readings are now sorted latest first. Positions 0 to count / 2 form a majority, and all
+     * of them have reached the reading at count / 2. */
     return count > 0 ? readings_ms[count / 2] : INT64_MIN;
 }
 
