@@ -35,8 +35,8 @@ static bool read_whole(const char *path, struct buffer *out, struct error *error
     uint64_t size = 0;
     size_t got = 0;
     bool read = file != NULL && files->size(file, &size, error);
-    /* The description is mostly a list of files. Such a list must fit into one peer message, so
-     * that limit applies here too. */
+    /* The description is mostly a checkpoint's file list. Nodes limit a file list to
+     * LIMIT_PEER_FRAME_BYTES when they send it to each other. Use the same limit here. */
     if (read && size > LIMIT_PEER_FRAME_BYTES) {
         read = error_set(error, "%s is too large", path);
     }

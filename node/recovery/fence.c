@@ -5,7 +5,7 @@
  * A note is a small file in the data directory. The note "replacement" is empty, and exists if this
  * cluster replaces the one that it was recovered from. The note "fence" has these little-endian
  * fields: format u32 (1), the successor's cluster id u64, lifted u8, the time of fencing u64. If
- * that note is lost, the next handshake fences the node again.
+ * the note "fence" is lost, the next handshake fences the node again.
  */
 #include "fence.h"
 
@@ -105,8 +105,9 @@ static void note_sighting(struct fence *fence, const struct fence_sighting *node
 
 void fence_saw_predecessor(struct fence *fence, const struct fence_sighting *node, bool is_fenced)
 {
-    /* A fenced node accepts no writes, so it is no split brain. If the recorded sighting is of that
-     * very node, discard it. */
+    /* `is_fenced` describes the remote node. A fenced node accepts no writes, so it causes no split
+     * brain. If the stored sighting is of the same node, that sighting is outdated, so discard
+     * it. */
     if (!is_fenced) {
         note_sighting(fence, node);
     } else if (fence->sighting.cluster_id == node->cluster_id &&

@@ -9,8 +9,8 @@
  * If the operator declared the recovery a replacement, the old node also fences itself. A fenced
  * node ignores its peers, proposes nothing, and refuses commands, linearizable reads, Watch and
  * membership changes. The fence lasts across restarts until an operator lifts it. After that, the
- * same successor cannot fence the node again. After several recoveries, only the direct predecessor
- * is fenced. Older clusters merely report the split brain.
+ * same successor cannot fence the node again. If cluster A was recovered as B, and B as C, then C
+ * fences only B, its direct predecessor. Cluster A merely reports the split brain.
  *
  * The fence is stored in small files in the data directory, called notes. A failure to write one
  * terminates the process.
@@ -67,9 +67,9 @@ static inline bool fence_is_set(const struct fence *fence)
     return fence->successor_id != 0 && !fence->is_lifted;
 }
 
-/* fence_refuses returns true if this node is fenced. fence_split_brain returns true if a related
- * cluster was recently seen running. In those cases, they set `why` to a message for the
- * operator. */
+/* fence_refuses returns true if this node is fenced. fence_split_brain returns true if this node is
+ * not fenced, and a predecessor or successor was recently seen running. When it returns true, each
+ * function sets `why` to a message for the operator. */
 bool fence_refuses(const struct fence *fence, struct error *why);
 bool fence_split_brain(const struct fence *fence, uint64_t now_ms, struct error *why);
 

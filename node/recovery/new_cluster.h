@@ -28,8 +28,8 @@ bool new_cluster_apply(struct ledger *ledger, const struct state_store *state, u
 
 /*
  * Starts a new timeline: the history of the new cluster, which branches off from the old one. The
- * timeline's id and predecessor must already be set. Stores it in the state, and commits it at its
- * start index, together with any other pending changes.
+ * timeline's id and predecessor must already be set. Stores the timeline in the state. Then commits
+ * the state, including any other pending changes, at the timeline's start index.
  *
  * The start index is RESTORED_LOG_GAP above the larger of the applied index and `highest_index`. A
  * log index that a client saved from the old cluster therefore cannot refer to a new entry.

@@ -1,7 +1,7 @@
 /*
  * peer_marks.c - stores the last log mark that each peer has announced. A mark shows how far a
- * node's data directory has advanced. The peer gets it back at the next handshake, and can then
- * detect that its directory was replaced by an older copy. See peer_marks.h.
+ * node's data directory has advanced. The peer gets its mark back at the next handshake, and can
+ * then detect that its directory was replaced by an older copy. See peer_marks.h.
  *
  * The file starts with the format number (u32, always 1). For each peer, it then holds the id,
  * incarnation, session, sequence and term (u64 each). All fields are little-endian.

@@ -107,7 +107,7 @@ static bool open_old(struct recovery *recovery, struct error *error)
 }
 
 /* Prints the last contact with the leader, which only a remote standby records. The record is
- * ignored if the log has since lost entries that it covers. */
+ * ignored if the log now ends before the record's index, which means that entries were lost. */
 static void describe_contact(const struct recovery *recovery)
 {
     const struct contact_record *contact = &recovery->contact;
@@ -165,8 +165,8 @@ static bool check_undamaged(const struct recovery *recovery, struct error *error
     if (recovery->options->accept_damage) {
         return true;
     }
-    /* Only the log is damaged. If the state is damaged too, the error below reports that
-     * instead. */
+    /* Report lost log entries only if the state is intact. A damaged state takes precedence, and
+     * gets the second error message. */
     if (survivor_state_is_intact(&recovery->check) && recovery->check.log_loss.text[0] != '\0') {
         return error_set(error,
                          "nothing was created: the log in %s has lost acknowledged entries. Use "

@@ -182,8 +182,8 @@ static bool build_state_with_fallback(struct restore *restore, struct backup_fin
             !restore_source_fall_back(&restore->source, error)) {
             return false;
         }
-        /* Print this at once. The archiver runs trial restores, and may end one as soon as it sees
-         * this line. */
+        /* Print this at once. The archiver runs trial restores, and may stop a restore as soon as
+         * this line appears. */
         printf("skipped_bases   %zu\n", restore->source.skipped_bases);
         fflush(stdout);
         close_state(restore, &ignored);
@@ -240,9 +240,9 @@ static bool start_timeline(struct restore *restore, struct error *error)
            new_cluster_start_timeline(state, highest_index, &restore->timeline, error);
 }
 
-/* Makes the restored state the directory's current one. Only a restore for real use records its
- * predecessor. data_directory_install comes last, because it makes the manifest refer to the
- * state. */
+/* Makes the restored state the directory's current one. The predecessor is recorded only for
+ * TIMELINE_SERVICE, not for a rehearsal or a read-only restore. data_directory_install comes last,
+ * because it makes the manifest refer to the state. */
 static bool install(struct restore *restore, struct error *error)
 {
     const struct file_system *files = &file_system_posix;

@@ -31,8 +31,9 @@ static bool contains(const char *directory, const char *name)
     return exists;
 }
 
-/* Returns true if `path` is a bucket or an archive directory. Either of the two entries is enough,
- * so that a damaged archive is still recognized as an archive. */
+/* Returns true if `path` is a bucket or an archive directory. A directory counts as an archive if
+ * it contains "holdfast-archive" or "timelines". One of the two is enough, so that a damaged
+ * archive is still recognized as an archive. */
 static bool is_archive(const char *path)
 {
     return strncmp(path, BUCKET_SCHEME, strlen(BUCKET_SCHEME)) == 0 ||

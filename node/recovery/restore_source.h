@@ -32,9 +32,9 @@ bool restore_source_describe(struct restore_source *source, struct error *error)
 /* Reads and verifies the backup's files in order, and passes their contents to `take`. */
 bool restore_source_read(const struct restore_source *source, backup_chunk_fn take, void *context,
                          struct error *error);
-/* Handles a base backup that could not be restored. Adds its index to `error`, switches to an
- * earlier base backup that leads to the same restore point, and logs a warning. Returns false if
- * there is no such backup. */
+/* Handles a base backup that could not be restored. Adds that backup's log index to `error`,
+ * switches to an earlier base backup that leads to the same restore point, and logs a warning.
+ * Returns false if there is no such backup. */
 bool restore_source_fall_back(struct restore_source *source, struct error *error);
 
 /* Applies the archived log to the state of the base backup, and compares the result with the

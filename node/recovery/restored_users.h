@@ -1,6 +1,7 @@
 /*
  * restored_users.h - lists the users of a restored ledger for the operator to review. A restore
- * brings back users that were removed, and tokens that were revoked, after the restore point.
+ * undoes all changes made after the restore point, so removed users and revoked tokens can come
+ * back.
  */
 #ifndef NODE_RESTORED_USERS_H
 #define NODE_RESTORED_USERS_H

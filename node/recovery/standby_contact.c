@@ -3,8 +3,8 @@
  * See standby_contact.h.
  *
  * The record is stored in the data directory as the note "contact", with these little-endian
- * fields: format u32 (1), time i64, index u64. An older record remains true, so a failure to write
- * a new one is only logged as a warning.
+ * fields: format u32 (1), time i64, index u64. A failure to write a new record is only logged as a
+ * warning, because the previous record is still correct.
  */
 #include "standby_contact.h"
 

@@ -1,7 +1,7 @@
 /*
  * disk_scan.h - one pass over a node's files that verifies their checksums on disk and reports
- * damage to the core (core/damage.h). The scrubber runs a scan at a limited rate, and the Verify
- * method runs one at full speed.
+ * damage to the core (core/repair/damage.h). The scrubber runs a scan at a limited rate, and the
+ * Verify method runs one at full speed.
  *
  * A scan covers the files that were in use when it began. Each step reads a few megabytes in the
  * thread pool. The scan refers to files only by path, so the log may be trimmed and the state

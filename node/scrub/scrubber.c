@@ -159,8 +159,8 @@ static void on_step(struct disk_scan *scan)
 static bool is_pass_due(const struct scrubber *scrubber, uint64_t interval_ms)
 {
     uint64_t up_ms = core_now_ms(scrubber->core) - scrubber->opened_ms;
-    /* This is negative if the wall clock was set back. A pass is then due at once, so that a clock
-     * change cannot postpone scrubbing. */
+    /* since_ms is negative if the wall clock was set back. A pass is then due at once, so that a
+     * clock change cannot postpone scrubbing. */
     int64_t since_ms = wall_ms(scrubber) - scrubber->record.begun_ms;
     return (up_ms >= START_DELAY_MS || up_ms >= interval_ms) &&
            (scrubber->record.is_in_pass || since_ms < 0 || (uint64_t)since_ms >= interval_ms);
@@ -186,7 +186,8 @@ void scrubber_upkeep(struct scrubber *scrubber, uint64_t interval_ms, uint64_t r
         core_is_halted(scrubber->core)) {
         return;
     }
-    /* Wait until reading the last step's bytes at the allowed rate would have finished. */
+    /* Limit the read rate by spacing the steps. For example, at 1 MiB per second, a step that read
+     * 4 MiB is followed by the next step 4 s after it began. */
     uint64_t step_period_ms = scrubber->last_step_bytes * 1000 / rate_bytes;
     if (now_ms - scrubber->step_begun_ms < step_period_ms) {
         return;
