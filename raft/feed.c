@@ -7,12 +7,12 @@
  *   2. Report a change of state, term or leader to the owner.
  *   3. Begin a snapshot install, which empties the log and starts a new generation (snapshot.c).
  *   4. Queue the write of new entries. A truncation first starts a new generation (rule 4).
- *   5. Advance the commit index, so that no message carries a higher one than the replica's.
+ *   5. Advance the commit index, so that it is never below the commit index in a sent message.
  *   6. Send the messages, which are valid only until the next raft_step.
  *   7. Arm the timer (rule 14).
  *
- * The caller then feeds the CONFIGURATION events before the next event (rule 8). Entries are
- * applied at the end of the public call.
+ * Before the next event, the caller feeds a CONFIGURATION event for each membership change that is
+ * now committed (rule 8). Entries are applied at the end of the public call.
  *
  * Entry data is never copied, because libraft 0.22.1 needs almost none of it:
  * - It keeps only the index and term of each entry, in its `trail`.
@@ -131,9 +131,9 @@ static uint64_t known_leader(struct replica *replica)
 {
     raft_id leader = 0;
     const char *address;
-    /* libraft still names the previous leader after it learns of a new term from another node
-     * (recv.c, recvBumpCurrentTerm). Trust the name only if a leader has sent an append or a
-     * snapshot in this term. */
+    /* libraft still reports the previous leader after it learns of a new term from another node
+     * (recv.c, recvBumpCurrentTerm). Trust the reported leader only if a leader has sent an append
+     * or a snapshot in this term. */
     if (replica->state == REPLICA_FOLLOWER && replica->leader_term != replica->term) {
         return 0;
     }
@@ -307,8 +307,8 @@ static void arm_timer(struct replica *replica)
     uint64_t timeout = raft_timeout(&replica->raft);
     uint64_t gap = REPLICA_TIMER_GAP_MS;
     if (replica->state == REPLICA_LEADER && !PLANTED(HEARTBEATS_NOT_ALIGNED)) {
-        /* all_due is one heartbeat interval after the last append to any follower. Move the timeout
-         * forward to it, but by no more than one interval. */
+        /* all_due is one heartbeat interval after the last append to any follower. Delay the
+         * timeout until all_due, but by no more than one interval. */
         uint64_t all_due = replica->last_append_ms + replica->heartbeat_ms;
         uint64_t latest = timeout + replica->heartbeat_ms;
         gap = replica->heartbeat_ms;

@@ -68,9 +68,10 @@ struct filter_append_cursor {
 };
 bool filter_append_next(const struct peer_message *append, struct filter_append_cursor *cursor,
                         struct filter_append_part *part);
-/* Rewrites an append whose previous entry precedes first_index, the start of the local log, so that
- * it continues from the snapshot instead. The skipped entries are committed, so they are known to
- * match. If the append ends before the snapshot, it becomes a heartbeat at the snapshot's index. */
+/* Handles an append whose previous entry has been trimmed, which means that it lies before
+ * first_index, the start of the local log. Rewrites the append so that it continues from the
+ * snapshot. The skipped entries are committed, so they are known to match. If the append ends
+ * before the snapshot, it becomes a heartbeat at the snapshot's index. */
 void filter_append_skip_trimmed(struct peer_message *append, uint64_t first_index,
                                 uint64_t snapshot_index, uint64_t snapshot_term);
 /* Releases the append's entries, which turns it into a heartbeat. A follower does this when its

@@ -3,7 +3,7 @@
  * cited below are libraft's, except for receive.c.
  *
  * Splitting (rule 7). Each ENTRY_CHANGE (a membership change) begins a new part. If the message
- * starts with one, an empty part goes first. There are two reasons:
+ * starts with an ENTRY_CHANGE, an empty part goes first. There are two reasons:
  * - libraft records a new configuration under the index of the message's first new entry
  *   (replication.c, replicationAppend calls membershipUncommittedChange with `index`).
  * - libraft tracks only one uncommitted configuration. A change must therefore be reported as
@@ -17,10 +17,10 @@
  * change can be reported as committed (receive.c, settle_earlier_changes).
  *
  * Commit index. Each part's leader_commit is capped at the part's last index. Whenever
- * leader_commit exceeds its commit index, libraft sets the commit index to min(leader_commit, last
- * index of the message). Without the cap, a heartbeat with an old previous index would move the
- * commit index backward. (Figure 3.1 of the dissertation says "if leaderCommit > commitIndex", but
- * means only the entries that are known to match.)
+ * leader_commit exceeds libraft's commit index, libraft sets the commit index to min(leader_commit,
+ * last index of the message). Without the cap, a heartbeat with an old previous index would move
+ * the commit index backward. (Figure 3.1 of the dissertation says "if leaderCommit > commitIndex",
+ * but means only the entries that are known to match.)
  *
  * Trimmed entries (rule 12). libraft does not know the terms of entries that a snapshot has
  * trimmed, so it rejects an append that follows one of them. If the leader knows that this node has
@@ -46,9 +46,11 @@ bool filter_append_next(const struct peer_message *append, struct filter_append_
     if (cursor->begun && first == count) {
         return false;
     }
-    /* Extend the part up to the next configuration change. A change may be the first entry of any
-     * part but the first. If the message begins with a change, the first part is therefore
-     * empty. */
+    /* End the part just before the next configuration change. Every part after the first begins
+     * with a change, and the first part never contains one. For example, with C for a change and e
+     * for another entry:
+     * - "e C e" is split into [e] [C e].
+     * - "C e" is split into [] [C e]. */
     bool may_begin_with_change = cursor->begun || PLANTED(CHANGE_NOT_SETTLED);
     while (end < count && (entries[end]->type != ENTRY_CHANGE ||
                            (end == first && may_begin_with_change) || PLANTED(APPEND_NOT_SPLIT))) {

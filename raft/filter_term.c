@@ -2,15 +2,15 @@
  * filter_term.c - filters stale requests and replies (rule 5). The files cited below are libraft's,
  * except for read_index.c.
  *
- * Requests from an older term are not passed to libraft. It would reject such an AppendEntries with
- * an uninitialized last_log_index (recv_append_entries.c, `goto reply`), and would even answer such
- * an InstallSnapshot with success. The garbage index could make the leader commit entries that no
- * follower has.
+ * Requests from an older term are not passed to libraft. libraft would reject a stale AppendEntries
+ * with an uninitialized last_log_index (recv_append_entries.c, `goto reply`), and would even answer
+ * a stale InstallSnapshot with success. The garbage index could make the leader commit entries that
+ * no follower has.
  *
  * The replica sends a rejection itself instead of ignoring the request. Suppose that this node is
- * one term ahead of a live leader. Only that leader sends it messages, so ignoring them would leave
- * this node cut off. The rejection shows the leader the higher term, and the leader steps down
- * (dissertation, section 3.3 and figure 3.1).
+ * one term ahead of a live leader. This node receives messages only from that leader, and would
+ * stay cut off if it ignored them. The rejection shows the leader the higher term, and the leader
+ * steps down (dissertation, section 3.3 and figure 3.1).
  *
  * Every reply echoes the term in which its request was sent. These replies are dropped:
  * - A reply to a request from an earlier term. It refers to another election, or to a log that may

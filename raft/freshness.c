@@ -15,11 +15,12 @@
  * is later than E - A on the follower's clock. For example, if E is 5000 ms and A is 30 ms, that
  * commit index covers every entry that was committed by 4970 ms on the follower's clock.
  *
- * A time and its commit index form a struct replica_moment. Invariants:
- * - A moment counts only after the highest commit index that any leader had reported by then
- *   is applied.
- * - An entry of the leader's term, or of a later term, must also be applied (rule 10). Until its
- *   barrier commits, a leader may not know what its predecessor committed.
+ * A time and its commit index form a "moment" (struct replica_moment). Invariants:
+ * - A moment counts only after its commit index is applied. That index is the highest one that any
+ *   leader had reported when the moment was recorded.
+ * - An entry of the leader's term, or of a later term, must also be applied (rule 10). A leader
+ *   might not know what its predecessor committed until the first entry of its own term (the
+ *   barrier) commits.
  * - Only messages from the current term are used.
  * - An echo that is ahead of the local clock is ignored, because it comes from an earlier run with
  *   a different clock. For the same reason, a peer's clock reading is discarded when the peer
@@ -137,7 +138,8 @@ void replica_freshness_on_append(struct replica *replica, const struct peer_mess
         add_moment(replica, replica->now_ms, append->append_entries.leader_commit);
         return;
     }
-    /* Ignore an echo from an earlier run, and one for which E - A would not be positive. */
+    /* Ignore an echo from an earlier run, which is ahead of the local clock. Also ignore an echo
+     * that would give a time of 0 or less. */
     if (clock->echo_ms <= replica->now_ms && clock->echo_ms > clock->confirmed_ago_ms) {
         add_moment(replica, clock->echo_ms - clock->confirmed_ago_ms,
                    append->append_entries.leader_commit);

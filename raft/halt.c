@@ -16,7 +16,8 @@ void replica_halt(struct replica *replica, bool may_vote)
 {
     replica->is_halted = true;
     replica->abstains = !may_vote || PLANTED(HALTED_IS_SILENT);
-    /* A transfer in progress must stop waiting for entries to be applied. */
+    /* Turn any leadership transfer in progress into an abdication, which does not wait for entries
+     * to be applied. */
     replica->transfer.is_abdication = replica->transfer.to != 0;
 }
 
@@ -36,8 +37,8 @@ bool replica_postpones_campaign(const struct replica *replica)
     if (replica->abstains || PLANTED(HALTED_NEVER_CAMPAIGNS)) {
         return true;
     }
-    /* The delay counts from the last contact with a leader, or from when this replica started or
-     * last led, whichever is later. */
+    /* The delay counts from the latest of three times: the last contact with a leader, this
+     * replica's start, and the end of its own leadership. */
     uint64_t since_ms = replica->leader_contact_ms > replica->last_led_ms
                             ? replica->leader_contact_ms
                             : replica->last_led_ms;

@@ -11,17 +11,17 @@
  * lost acknowledgements helped to commit. Those entries precede the leader's own. One durable entry
  * of a later term therefore proves that the log is complete again, however much was lost.
  *
- * The owner finds most losses at startup. The exception is a data directory that was entirely
- * replaced by an older copy. In that case a peer may remember a later state of the directory
- * (replica_note_reverted).
+ * The owner (the code that embeds the replica) finds most losses at startup. But it cannot tell
+ * that the entire data directory was replaced by an older copy. In that case a peer may remember a
+ * later state of the directory (replica_note_reverted).
  *
- * If no peer remembers one, only the leader's behavior reveals the loss. The replica rejects an
- * append, because it lacks the previous entry. The leader knows that this entry was acknowledged,
- * so it drops the rejection as stale (rule 5) and sends the same append again, with the same clock
- * echo. It would also do that if the rejections were lost in transit. To tell the two cases apart,
- * the replica requests a read index after each rejection. An answer proves that its messages reach
- * the leader. After LOST_LOG_ROUND_TRIPS such answers, the replica concludes that it has lost
- * entries.
+ * If no peer remembers a later state, only the leader's behavior reveals the loss. The replica
+ * rejects an append, because it lacks the previous entry. The leader knows that this entry was
+ * acknowledged, so it drops the rejection as stale (rule 5) and sends the same append again, with
+ * the same clock echo. The leader would also repeat the append if the rejections were lost in
+ * transit. To tell the two cases apart, the replica requests a read index after each rejection. An
+ * answer proves that the replica's messages reach the leader. After LOST_LOG_ROUND_TRIPS such
+ * answers, the replica concludes that it has lost entries.
  */
 #include "base/planted.h"
 #include "replica_internal.h"
@@ -78,9 +78,10 @@ static bool step_down(struct replica *replica, uint64_t peer_id, struct error *e
 bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t term,
                            uint64_t now_ms, struct error *error)
 {
-    /* proven_term is the latest term whose entries prove that the log is complete. Entries received
-     * after a vote do not count, because that vote may have elected a leader that lacks committed
-     * entries. */
+    /* A durable entry of a term after the loss proves that the log is complete again. proven_term
+     * is the term of the last entry that counts as such a proof. Entries received after this
+     * replica has voted do not count, because that vote may have elected a leader that lacks
+     * committed entries. */
     uint64_t proven_term = replica->has_voted ? replica->term_before_vote : durable_term(replica);
     /* Ignore a report of a loss that is already known or already repaired, or whose term is
      * invalid. */

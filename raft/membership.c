@@ -1,11 +1,11 @@
 /*
  * membership.c - membership changes (rule 11; dissertation, chapter 4).
  *
- * Each change affects one server. It keeps the order of the other servers, because libraft looks up
- * a server's replication progress by its position in the list.
+ * Each change affects one server. The other servers keep their order, because libraft looks up a
+ * server's replication progress by its position in the list.
  *
- * A change is accepted only if no other change is uncommitted, and this replica is the leader and
- * has applied its barrier. The barrier is the entry that a leader submits first in its term. It is
+ * Only a leader that has applied its barrier accepts a change, and only if all earlier changes are
+ * committed. The barrier is the entry that a leader submits first in its term. The barrier is
  * required because a leader must commit an entry of its own term before it changes the membership
  * (rule 10; section 4.1, as corrected in 2015). The new configuration is derived from the latest
  * one and is submitted like any other entry. It takes effect as soon as it is in the log.

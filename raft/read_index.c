@@ -26,7 +26,8 @@
  *   restart: a restarted leader leads in a later term, and a follower starts counting at a random
  *   number (the seed).
  * - A voter confirms by replying with the leader's term. A voter with a higher term may have
- *   elected a new leader. A voter with a lower term has not, and confirms once it has caught up.
+ *   elected a new leader. A voter with a lower term has elected no newer leader, but its reply does
+ *   not count until it has reached the leader's term.
  * - A round uses the voters of the configuration that was the latest when the round was sent. A
  *   change starts only after the previous one has committed (rule 11), so any newer leader that
  *   existed by then was elected by that configuration or by the one before it. The two differ by

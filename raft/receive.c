@@ -27,7 +27,8 @@
 #define WRITES_KEPT_FREE (LIMIT_INFLIGHT_ENTRIES + 8)
 _Static_assert(WRITES_KEPT_FREE < LIMIT_LOG_WRITES, "a follower must be able to write too");
 
-/* The format of the messages fed to libraft, which distinguishes pre-votes from version 2 on. */
+/* The format version of the messages fed to libraft. Version 2 is the first that has the pre-vote
+ * flag. */
 #define LIBRAFT_MESSAGE_VERSION 2
 
 /* Returns true if so many entries are waiting for the disk that new ones must be dropped. */
@@ -156,6 +157,7 @@ static bool receive_append_entries(struct replica *replica, uint64_t peer_id,
     /* Feed the parts in order. replica_send sets `rejected` if libraft rejects one, and the rest
      * are then dropped. */
     while (fed && !replica->rejected && filter_append_next(append, &cursor, &part)) {
+        /* The earlier parts may have filled the backlog. If so, drop the remaining parts. */
         if (part.first > 0 && backlog_is_full(replica)) {
             replica->dropped_count++;
             break;

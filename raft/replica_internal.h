@@ -224,7 +224,7 @@ struct replica {
 
     /* Temporary state, valid within one public call. applied_entries and applied_bytes last until
      * the next replica_tick. */
-    const struct peer_message *answering; /* the request being fed, whose term replies echo */
+    const struct peer_message *answering; /* the request being fed; replies echo its term */
     bool rejected;                        /* the current AppendEntries was rejected */
     bool discard_messages;                /* discard libraft's outgoing messages */
     size_t applied_entries;
@@ -297,9 +297,9 @@ bool replica_receive_message(struct replica *replica, uint64_t peer_id,
 /* apply.c */
 bool replica_apply_committed(struct replica *replica, struct error *error);
 bool replica_has_more_to_apply(const struct replica *replica);
-/* Reads entries starting at `first`, from the in-memory tail or from disk. Reads at least one
- * entry, and otherwise at most max_count entries and max_bytes. Returns the number of entries, or 0
- * on error. The caller must release each entry. */
+/* Reads entries starting at `first`, from the in-memory tail or from disk. Reads at most max_count
+ * entries and max_bytes, but always at least one entry, even if it exceeds max_bytes. Returns the
+ * number of entries, or 0 on error. The caller must release each entry. */
 size_t replica_entries_get(struct replica *replica, uint64_t first, size_t max_count,
                            size_t max_bytes, struct entry **out, struct error *error);
 

@@ -6,11 +6,12 @@
  * as the frame limits require, and gives each frame its own previous index and term.
  *
  * Entries beyond LIMIT_APPEND_ITERATION_BYTES are not sent, and a full send queue can drop frames.
- * Both cases are handled like message loss. In the pipeline state, libraft has already moved
- * next_index past the missing entries (replication.c, sendAppendEntries). The follower rejects the
- * append after the gap, and libraft resumes from the match index (progress.c,
- * progressMaybeDecrement). In the probe state, the follower acknowledges the entries that it
- * received, and libraft sends the rest immediately.
+ * Both cases are handled like message loss. The recovery depends on the state in which libraft has
+ * the follower. In the pipeline state (sending without waiting for replies), libraft has already
+ * moved next_index past the missing entries (replication.c, sendAppendEntries). The follower
+ * rejects the append after the gap, and libraft resumes from the match index (progress.c,
+ * progressMaybeDecrement). In the probe state (one append at a time), the follower acknowledges the
+ * entries that it received, and libraft sends the rest immediately.
  *
  * A request carries the current term, and a reply echoes the term of its request (rule 5). The
  * append result that libraft sends when a write completes does not answer a particular request. It
@@ -52,9 +53,9 @@ struct replica_peer *replica_peer_slot(struct replica *replica, uint64_t peer_id
     return vacant;
 }
 
-/* Returns true for the requests that set peer->asked, without which the peer's replies are dropped
- * as stale. Replies to read requests need no such flag, because their round number identifies the
- * request (filter_term.c). */
+/* Returns true for the requests that set peer->asked. Until that flag is set, the peer's replies
+ * are dropped as stale. Read requests do not set the flag. Their replies do not need it, because
+ * their round number identifies the request (filter_term.c). */
 static bool is_request(enum peer_message_type type)
 {
     return type == PEER_REQUEST_VOTE || type == PEER_APPEND_ENTRIES || type == PEER_TIMEOUT_NOW ||
@@ -138,8 +139,8 @@ static bool send_append_entries(struct replica *replica, uint64_t peer_id,
                          " of term %llu, but this node's log ends at %" PRIu64 " in term %" PRIu64,
                          end, append->term, replica->last_index, replica->term);
     }
-    /* Send one frame in each round. There is always at least one, because an append without entries
-     * is a heartbeat. */
+    /* Each pass of the loop sends one frame. At least one frame is always sent, because an append
+     * without entries is a heartbeat. */
     do {
         size_t count = 0;
         if (end > prev_index) {

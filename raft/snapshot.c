@@ -186,7 +186,8 @@ static bool feed_snapshot(struct replica *replica, const struct replica_snapshot
                          trail->snapshot.index, trail->snapshot.term, snapshot->index,
                          snapshot->term);
     }
-    /* The log keeps its last `kept` entries up to the snapshot, and may lose all earlier ones. */
+    /* Of the entries that the snapshot covers, the log keeps the last `kept`. All earlier entries
+     * may be trimmed. */
     *trim_up_to = snapshot->index > kept ? snapshot->index - kept : 0;
     if (*trim_up_to + 1 > replica->first_index) {
         replica->first_index = *trim_up_to + 1;
@@ -264,6 +265,8 @@ static void clear_offer(struct replica *replica)
     replica->offer_peer = 0;
 }
 
+/* Returns true if this follower needs the offered snapshot: the offer comes from the leader of the
+ * current term, the snapshot is ahead of the commit index, and no install is running. */
 static bool is_wanted(const struct replica *replica, uint64_t peer_id,
                       const struct peer_message *offer)
 {

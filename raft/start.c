@@ -16,9 +16,9 @@
  * durable index waits for the write, so the entry is not applied early.
  *
  * A sole voter elects itself during START, in the term that was stored on disk (raft.c,
- * maybeSelfElect; convert.c, convertToCandidate). Entries from two runs would then share a term,
- * and a follower could not tell them apart. The replica therefore stores the next term and a vote
- * for itself first (rule 11).
+ * maybeSelfElect; convert.c, convertToCandidate). Entries from before and after a restart would
+ * then share a term, and a follower could not tell them apart. So before START, the replica stores
+ * the next term and a vote for itself (rule 11).
  *
  * The applied state is presented to libraft as a snapshot, because it is durable and committed.
  * Without this, a restarted leader whose only follower needs a snapshot could deadlock. The
@@ -411,7 +411,8 @@ static bool start_log(struct replica *replica, const struct replica_disk *disk, 
     if (is_sole_voter && !replica_has_lost_entries(replica) && !PLANTED(LONE_VOTER_KEEPS_TERM)) {
         term++;
         vote = replica->id;
-        /* A sole voter has voted in every term of its log, so term_before_vote stays 0. */
+        /* A sole voter has voted in every term of its log. None of its entries can therefore prove
+         * that the log is complete (replica_note_reverted), and term_before_vote stays 0. */
         replica->has_voted = true;
     }
     if (term != replica->stored_term || vote != replica->stored_vote) {

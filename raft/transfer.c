@@ -3,10 +3,10 @@
  *
  * The replica must be the leader and have applied its barrier, the first entry of its term. The
  * target must be another voter that is not far behind. During the transfer, replica_can_submit
- * returns false. The leader waits until it has applied its whole log, so that every proposal has
- * its result, and until the target has all entries. It then feeds TRANSFER to libraft, which tells
- * the target to start an election immediately. If the target does not win, this replica can remain
- * the leader.
+ * returns false. The leader waits until the target has all entries. It also waits until it has
+ * applied its own log, so that every proposal has its result. The leader then feeds TRANSFER to
+ * libraft, which tells the target to start an election immediately. If the target does not win,
+ * this replica can remain the leader.
  *
  * This file waits for the target, instead of leaving that to libraft. libraft mistakes any
  * acknowledgement for the final one (replication.c, replicationUpdate, compares the match index
@@ -140,8 +140,8 @@ bool replica_transfer_step(struct replica *replica, struct error *error)
     if (transfer->to == 0) {
         return true;
     }
-    /* Once libraft runs the transfer, it decides when the transfer ends. Until then, the deadline
-     * does. */
+    /* Before TRANSFER is fed (`begun`), the transfer ends at deadline_ms. Afterwards, it ends when
+     * libraft no longer has a transfer target. */
     bool has_ended =
         transfer->begun ? raft_transferee(&replica->raft) == 0
                         : replica->now_ms >= transfer->deadline_ms && !PLANTED(TRANSFER_NEVER_ENDS);

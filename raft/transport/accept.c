@@ -15,10 +15,10 @@
  * - Each message is attributed to the node that the connection's hello identified (rule 15).
  * - Every admitted node of this cluster becomes a peer, even if it is not a member (peer_list.c).
  *
- * Failures affect only their own connection, and are reported subject to a rate limit. A pending
- * connection that is refused or uses another protocol is sent the reason, and stays open until the
- * other end closes it or the deadline passes. A connection that times out or violates the protocol
- * is closed immediately.
+ * Failures affect only their own connection, and are reported subject to a rate limit. If a pending
+ * connection is refused or uses another protocol, this node sends the reason. The connection then
+ * stays open until the other end closes it or the deadline passes. A connection that times out or
+ * violates the protocol is closed immediately.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -448,8 +448,8 @@ static void on_connection(uv_stream_t *listener, int status)
             return;
         }
     }
-    /* Plaintext and TLS connections get the same timeout, which keeps the list ordered by
-     * deadline. */
+    /* If this node accepts TLS, plaintext connections get the TLS timeout too. With one timeout for
+     * all connections, the list stays ordered by deadline. */
     connection->deadline_ms =
         uv_now(transport->loop) +
         (transport->tls.accept != NULL ? PEER_TLS_HELLO_TIMEOUT_MS : PEER_HELLO_TIMEOUT_MS);

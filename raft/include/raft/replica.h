@@ -70,7 +70,7 @@ struct replica_env {
     /* Queues a log write, which truncates the log at first_index and then appends the entries. The
      * entries have consecutive indexes from first_index. Writes must complete in the order of the
      * calls. When a write is synced, the owner calls replica_log_written with the same
-     * `generation`. That number changes with each truncation, so that the replica can recognize
+     * `generation`. The generation changes with each truncation, so that the replica can recognize
      * outdated writes. The owner takes its own references to the entries. A failed write must stop
      * the process. */
     void (*write_log)(void *context, uint64_t generation, uint64_t first_index,
@@ -78,8 +78,8 @@ struct replica_env {
 
     /*
      * Reads durable entries that are no longer cached in memory, starting at first_index. Reads at
-     * least one entry, and otherwise at most max_count entries and max_bytes. Returns the number of
-     * entries, and the replica owns a reference to each.
+     * most max_count entries and max_bytes, but always at least one entry, even if it exceeds
+     * max_bytes. Returns the number of entries, and the replica owns a reference to each.
      *
      * Returns 0 and sets `error` on failure, which stops the process. The exception is
      * ERROR_DAMAGED for entries that are read for a follower. In that case the owner will trim the
@@ -141,14 +141,14 @@ struct replica_env {
      * log write is pending or issued, and no entry is applied. A failure must stop the process. */
     void (*install_snapshot)(void *context, const struct replica_snapshot *snapshot);
 
-    /* Called when the replica detects that its log has lost entries up to `index` that it
-     * acknowledged to the leader of `term` (rule 16). The owner must store and sync the term. It
-     * passes the term as replica_disk.lost_term at each start, until replica_status.lost_term is 0
-     * again. */
+    /* Called when the replica detects that its log has lost entries (rule 16). The replica had
+     * acknowledged the entries up to `index` to the leader of `term`. `index` is 0 if it is
+     * unknown. The owner must store and sync the term. It passes the term as replica_disk.lost_term
+     * at each start, until replica_status.lost_term is 0 again. */
     bool (*log_lost)(void *context, uint64_t term, uint64_t index, struct error *error);
 };
 
-/* The limits of a replica. A member that is 0 takes its default from base/limits.h, which also
+/* The limits of a replica. A field that is 0 takes its default from base/limits.h, which also
  * documents each limit. Simulations set smaller limits, because they would rarely reach the
  * defaults. replica_limits_complete asserts the required relations between the limits. */
 struct replica_limits {
@@ -318,9 +318,10 @@ bool replica_snapshot_installed(struct replica *replica, uint64_t now_ms, struct
 
 /* Reports that a peer has revealed this node's data directory to be an older copy. `term` is the
  * term that the peer remembers this node reaching (rule 16). The replica calls env.log_lost with
- * index 0, and stops voting and campaigning. It ignores the report if its log has already caught
- * up, which an entry of a later term proves. Such an entry counts only if it arrived before the
- * replica first voted or campaigned in this run. */
+ * index 0, and stops voting and campaigning.
+ *
+ * The replica ignores the report if its log has already caught up. The proof is an entry of a term
+ * after `term` that arrived before the replica first voted or campaigned in this run. */
 bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t term,
                            uint64_t now_ms, struct error *error);
 
@@ -422,7 +423,7 @@ struct replica_status {
     uint64_t lost_term;
     /* Counters of how often a limit was reached. */
     uint64_t evicted_count; /* entries evicted from the in-memory tail */
-    uint64_t dropped_count; /* received appends that lost entries to a full write backlog */
+    uint64_t dropped_count; /* appends whose entries were dropped for a full write backlog */
     uint64_t split_count;   /* appends that were sent in several frames */
     uint64_t cut_count;     /* appends that were cut short by append_iteration_bytes */
     /* True on a leader that has applied its barrier, and may therefore answer reads and

@@ -10,7 +10,7 @@
  * hello. A node is refused if it has another cluster id or protocol version, has been removed, or
  * has an incarnation other than the one registered in the log. Both sides learn the reason.
  *
- * Names: a node's incarnation is a random id of its data directory. After a restore or a forced
+ * Terms: a node's incarnation is a random id of its data directory. After a restore or a forced
  * recovery, the old cluster is the predecessor and the new one its successor. A fenced node has
  * stopped serving because a successor has replaced its cluster.
  *
@@ -160,8 +160,8 @@ struct transport_events {
 struct transport *transport_open(uv_loop_t *loop, const struct transport_config *config,
                                  const struct transport_events *events, struct error *error);
 /* Replaces the list of members, which the transport keeps dialing. The list has at most LIMIT_NODES
- * members and may include this node. The `admit` callback is asked again about each connected
- * non-member, so also call this function when its answer may have changed. */
+ * members and may include this node. This function also calls `admit` again for each connected
+ * non-member. Call it whenever the result of `admit` may have changed, even if the list has not. */
 void transport_set_members(struct transport *transport, const struct replica_member *members,
                            size_t count);
 /* Reports that the members last given to transport_set_members were committed by the entry at
@@ -203,8 +203,9 @@ bool transport_has_incoming_from_host(const struct transport *transport, const c
 const char *transport_client_address(const struct transport *transport, uint64_t peer_id);
 /* Returns the incarnation from the peer's last hello, or 0 if none has been received. */
 uint64_t transport_incarnation(const struct transport *transport, uint64_t peer_id);
-/* Returns the id of the predecessor cluster, or 0 if none is known. If none is configured, adopts
- * one that an admitted peer has reported, and includes it in this node's hellos from then on. */
+/* Returns the id of the predecessor cluster, or 0 if none is known. If no predecessor is
+ * configured, adopts the id that an admitted peer has reported, and includes that id in this node's
+ * hellos from then on. */
 uint64_t transport_learn_predecessor(struct transport *transport);
 /* Returns true if, according to the configuration or an admitted peer, this cluster replaces its
  * predecessor. */
