@@ -2,19 +2,21 @@
  * vote.c - works around two voting problems in libraft that arise from membership changes (rule
  * 11 in docs/internals/replication.md). The files cited below are libraft's, except for start.c.
  *
- * 1. A standby must be able to vote. A server grants its vote to any candidate with an up-to-date
- *    log, regardless of its own configuration. The candidate decides whose votes count
- *    (dissertation, section 4.1). libraft, however, denies the vote if its latest configuration
- *    does not list it as a voter (election.c, electionVote).
+ * 1. A standby must be able to vote. In Raft, a server grants its vote to any candidate with an
+ *    up-to-date log, regardless of the server's own configuration. The candidate decides whose
+ *    votes count (dissertation, section 4.1). In libraft, however, a server denies its vote unless
+ *    it is a voter in its own latest configuration (election.c, electionVote).
  *
  * Suppose that a leader stores the promotion of a standby, and crashes before the standby receives
- * it. If the leader was the only voter, or other voters are down, it needs the standby's vote to be
- * elected again. The standby can learn of its promotion only from a leader, so the cluster is
- * stuck. In addition, libraft clears a follower's current leader only when the follower becomes a
- * candidate (timeout.c, convert.c). A standby never does, so it would deny votes forever because it
- * believes that it has a leader.
+ * that entry. If the leader was the only voter, or other voters are down, the leader needs the
+ * standby's vote to be elected again. The standby can learn of its promotion only from a leader, so
+ * the cluster is stuck.
  *
- * While libraft handles a vote request, such a follower is therefore given a temporary
+ * A follower also denies its vote while it believes that it has a leader. libraft clears the
+ * current leader only when the follower becomes a candidate (timeout.c, convert.c). A standby never
+ * becomes a candidate, so it would deny votes forever.
+ *
+ * While libraft handles a vote request, a non-voter is therefore given a temporary
  * configuration in which it is a voter. Its current leader is also cleared if that leader has been
  * silent for an election timeout (section 4.2.3 protects a live leader for that long). Both are
  * restored immediately afterwards. As usual, the vote is stored before the reply is sent.
@@ -43,9 +45,10 @@ void replica_begin_voter_override(struct replica *replica, const struct raft_eve
                                   struct replica_voter_override *voter_override)
 {
     struct raft *raft = &replica->raft;
-    /* The override applies to a vote request that reaches a follower which is not a voter. It
-     * also applies to a halted voter: such a node delays becoming a candidate, so libraft would
-     * not clear its silent leader either. */
+    /* The override applies when a vote request reaches one of two kinds of follower:
+     * - a non-voter;
+     * - a halted voter (halt.c). A halted voter delays becoming a candidate, so libraft would
+     *   not clear its silent leader either. */
     voter_override->is_active =
         event->type == RAFT_RECEIVE && event->receive.message->type == RAFT_REQUEST_VOTE &&
         raft_state(raft) == RAFT_FOLLOWER && (!is_voter(replica) || replica->is_halted) &&

@@ -80,8 +80,10 @@ static bool handle_answer(struct peer *peer, const struct frame_content *content
         return true;
     }
     bool accepted = dial_accepts(peer, &content->hello, error);
-    /* Returning false ends the connection with `error`. If the connection has already ended, a
-     * callback has closed the transport, and nothing more may be done. */
+    /* Stop here in two cases:
+     * - The peer is not accepted. Returning false ends the connection with `error`.
+     * - A callback that dial_accepts invoked has closed the transport, which ended the
+     *   connection. */
     if (connection->ended || !accepted) {
         return accepted;
     }

@@ -330,12 +330,14 @@ static void on_written(uv_write_t *request, int status)
     connection_flush(connection);
 }
 
-/* Queues an asynchronous write of the bytes that follow the first `written`. */
+/* Queues an asynchronous write of the rest of `parts`. The socket has already accepted the first
+ * `written` bytes. */
 static void write_rest(struct connection *connection, uv_buf_t *parts, struct gathered gathered,
                        size_t written)
 {
     size_t first = 0;
-    /* Skip the buffers that were written completely, and then the written start of the next one. */
+    /* Skip the buffers that were written completely. Then trim the written bytes from the front
+     * of the partly written buffer. */
     while (written >= parts[first].len) {
         written -= parts[first].len;
         first++;

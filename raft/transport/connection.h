@@ -36,8 +36,9 @@ struct connection_handler {
     bool (*on_frame)(struct connection *connection, struct frame_content *content,
                      struct error *error);
     void (*on_end)(struct connection *connection, enum connection_end how, const char *reason);
-    /* Called when plaintext input is not a valid frame. Returns true to keep the connection open
-     * until the owner ends it (see connection_send_final), or false to end it now. May be NULL. */
+    /* Called when a connection without TLS receives input that is not a valid frame. Returns
+     * true to keep the connection open until the owner ends it (see connection_send_final), or
+     * false to end it now. May be NULL. */
     bool (*on_other_protocol)(struct connection *connection, struct bytes input);
     /* Called when TLS has failed, after the TLS alert has been sent. The result has the same
      * meaning as for on_other_protocol. May be NULL. */
@@ -106,8 +107,8 @@ void connection_allow_full_frames(struct connection *connection);
 bool connection_send(struct connection *connection, struct frame *frame);
 /* Schedules connection_flush for the end of this event-loop iteration. */
 void connection_schedule_flush(struct connection *connection);
-/* Writes a final response to a client that uses another protocol, as far as the socket accepts it
- * immediately. All further input is discarded. */
+/* Writes a final response to a client that uses another protocol. Any part that the socket does
+ * not accept immediately is dropped. All further input is discarded. */
 void connection_send_final(struct connection *connection, struct bytes response);
 /* Writes the queued frames. The transport calls it at the end of the event-loop iteration. */
 void connection_flush(struct connection *connection);

@@ -22,8 +22,8 @@
 #include "tls/session.h"
 #include "transport_private.h"
 
-/* Small parts are combined up to this size, because a TLS record for each would cost more than the
- * copy. */
+/* Small parts of a write are copied into one buffer of up to this size, and encrypted together.
+ * The copy costs less than a separate TLS record for each part. */
 #define GATHER_BYTES (16u << 10)
 
 struct connection_tls {
@@ -126,6 +126,8 @@ void connection_tls_receive(struct connection *connection, struct bytes input)
         decrypt_and_deliver(connection, input);
         return;
     }
+    /* This is a handshake step on an accepted connection. Queue it for
+     * connection_tls_run_handshakes, and pause reading until then. */
     buffer_append_bytes(&tls->queued_input, input);
     uv_read_stop((uv_stream_t *)&connection->tcp);
     TAILQ_INSERT_TAIL(&transport->handshakes, connection, next_handshake);
@@ -198,7 +200,7 @@ uv_buf_t connection_tls_encrypt(struct connection *connection, const uv_buf_t *p
     }
     encrypt_part(tls, buffer_bytes(coalesced));
     buffer_clear(coalesced);
-    /* Swap the two buffers. The previous write has completed, so its buffer can be reused. */
+    /* Swap `out` and `in_flight`. The previous write has completed, so its buffer can be reused. */
     struct buffer written = tls->in_flight;
     tls->in_flight = tls->out;
     tls->out = written;

@@ -215,8 +215,9 @@ bool dial_accepts(struct peer *peer, const struct hello *theirs, struct error *w
     return transport_admits(transport, theirs, &removed_index, why);
 }
 
-/* Reports a refusal that says that this node's data directory was wiped. The refusal is ignored
- * unless this node admits the peer, because otherwise the peer may be the one that was wiped. */
+/* Handles a refusal in which the peer claims that this node's data directory was wiped. The
+ * claim is reported only if this node admits the peer. If it does not, the wiped directory may
+ * be the peer's own. */
 static void note_wiped(struct peer *peer, const struct frame_content *answer)
 {
     const struct transport_events *events = &peer->transport->events;
@@ -227,8 +228,9 @@ static void note_wiped(struct peer *peer, const struct frame_content *answer)
     }
 }
 
-/* Reports a member that now belongs to a cluster that was recovered from this node's cluster,
- * either directly or through several recoveries. */
+/* Reports a member that has moved to a successor cluster. A successor is a cluster that was
+ * recovered from this node's cluster, either directly (is_direct) or through several recoveries
+ * (succeeds_caller). */
 static void note_successor(struct peer *peer, const struct hello *theirs)
 {
     const struct transport_events *events = &peer->transport->events;
@@ -384,8 +386,9 @@ static void resolve(struct peer *peer)
     transport_ref(peer->transport);
 }
 
-/* Selects the address for this attempt. If the member has advertised its own address, attempts
- * alternate between that one and the configured one, in case the member has moved. */
+/* Selects the address for this attempt. A member that has moved advertises its new address in
+ * its hello. Attempts therefore alternate between the configured address and the advertised
+ * address, if there is one. */
 static void choose_address(struct peer *peer)
 {
     struct error ignored; /* hello_check has validated the address */

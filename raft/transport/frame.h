@@ -49,12 +49,13 @@ struct frame *frame_of_hello(const struct hello *hello);
 /* Builds the answer to a hello. An empty `refusal` accepts the connection. A longer text than
  * LIMIT_PEER_REASON_BYTES is truncated. */
 struct frame *frame_of_answer(const struct hello *hello, const char *refusal);
-/* Builds an answer that refuses a node because it was removed at or before removed_index. If that
- * is 0, the result is the same as that of frame_of_answer. */
+/* Builds an answer that refuses a node because the node was removed at or before removed_index.
+ * If removed_index is 0, this is the same as frame_of_answer. */
 struct frame *frame_of_removal(const struct hello *hello, const char *refusal,
                                uint64_t removed_index);
-/* Builds a refusal that the receiver treats as an ordinary connection failure. It is used if this
- * node may accept the receiver after learning of a membership change. */
+/* Builds a refusal that the receiver treats as an ordinary connection failure, and retries. Use
+ * it if a membership change that this node has not received yet could make the receiver
+ * acceptable. */
 struct frame *frame_of_temporary_refusal(const struct hello *hello, const char *refusal);
 struct frame *frame_of_member_hosts(const struct member_hosts *members);
 struct frame *frame_of_mark(const struct peer_mark *mark);

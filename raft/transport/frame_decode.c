@@ -65,7 +65,7 @@ static void copy_text(char *out, size_t size, const char *text)
     out[i] = '\0';
 }
 
-/* Returns a zeroed mark if there is none. Sequence number 0 also means none. */
+/* Returns a zeroed mark if `proto` is absent or has sequence number 0. Both mean "no mark". */
 static struct peer_mark decode_mark(const Holdfast__Peer__V1__Mark *proto)
 {
     if (proto == NULL || proto->sequence == 0) {
@@ -77,8 +77,8 @@ static struct peer_mark decode_mark(const Holdfast__Peer__V1__Mark *proto)
                               .term = proto->term};
 }
 
-/* A hello may have unknown fields. Newer releases may add some, and must still be able to learn why
- * they are refused. */
+/* Decodes a hello, and ignores its unknown fields. A newer release may add fields, and a node
+ * that runs it must still get an answer that explains why it is refused. */
 static bool decode_hello(const Hello *proto, struct hello *hello, struct error *error)
 {
     if (strlen(proto->client_address) > LIMIT_ADDRESS_BYTES) {

@@ -37,9 +37,9 @@ static struct frame *build(const Header *header, struct entry *const *entries, s
     write_u32(head, FRAME_MAGIC);
     write_u32(head, (uint32_t)header_bytes);
     write_u32(head, (uint32_t)body_bytes);
-    /* `head` now has 12 bytes, and the CRC comes next. The CRC covers the header, so the header is
-     * packed first, at its final offset of 16. head->len does not include it until the CRC has been
-     * written into the gap. */
+    /* The CRC belongs at offset 12, before the header, but it cannot be computed until the
+     * header is packed. So pack the header at offset 16 first, leaving head->len at 12. Then
+     * append the CRC, and extend head->len over the header. */
     uint8_t *packed = head->data + FRAME_PREFIX_BYTES;
     holdfast__peer__v1__header__pack(header, packed);
 

@@ -24,6 +24,8 @@ struct hello {
     uint64_t cluster_id;
     uint64_t node_id;
     uint64_t to_node_id; /* the node that the sender intends to reach */
+    /* Identifies the sender's data directory. It is chosen at random when the directory is
+     * created. */
     uint64_t incarnation;
     uint64_t session;    /* chosen at random each time a transport is opened */
     uint64_t connection; /* sequence number of the connection within the session */
@@ -36,12 +38,13 @@ struct hello {
     bool replaces_predecessor; /* the predecessor's nodes must stop serving */
     /* The sender has stopped serving, because a recovered cluster has replaced its own. */
     bool is_fenced;
-    /* Set in an answer if the dialing node's cluster is an ancestor of the answering node's
-     * cluster. */
+    /* Set only in an answer. The answering node's cluster was recovered from the dialing node's
+     * cluster, directly or through several recoveries. */
     bool succeeds_caller;
     bool keeps_marks; /* the sender understands announced marks */
-    /* Returns to the receiver the last mark (raft/peer_mark.h) that it announced, so that it can
-     * detect that its data directory has been replaced by an older copy. */
+    /* The last mark (raft/peer_mark.h) that the receiver of this hello announced to the sender.
+     * From this mark, the receiver can detect that its own data directory has been replaced by
+     * an older copy. */
     struct peer_mark seen_mark;
 };
 

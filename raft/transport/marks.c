@@ -3,9 +3,10 @@
  * advanced. Each node announces its mark to its peers. In every later handshake, a peer sends back
  * the last mark that it received from that node (rule 16 in docs/internals/replication.md).
  *
- * Two nodes have one connection in each direction, and each begins with a handshake. A node
- * therefore learns which mark a peer remembers before any message from that peer arrives. It also
- * learns this before its own next announcement overwrites the remembered mark.
+ * Two nodes have one connection in each direction, and both connections begin with a handshake. The
+ * mark that a peer remembers therefore reaches this node in time:
+ * - on the incoming connection, before any message from the peer;
+ * - on the outgoing connection, before this node's next announcement overwrites that mark.
  */
 #include "transport_private.h"
 

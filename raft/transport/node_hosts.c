@@ -58,6 +58,7 @@ void node_hosts_update(struct transport *transport)
     if (!hosts->is_member) {
         append_hosts(all, hosts->to_join);
     }
+    /* Terminate the list with a NUL. */
     buffer_append(all, "", 1);
 }
 
@@ -165,10 +166,12 @@ static bool has_moved(const struct transport *transport, struct tls_session *ses
            tls_session_is_node_at(session, address.host);
 }
 
-/* Returns true if a certificate is accepted although its host is not listed. A joining node cannot
- * know the members' hosts in advance, and no node knows the new host of a member that has moved. In
- * these two cases, a certificate that the CA issued specifically for a node is enough, unless the
- * operator has listed the allowed hosts. */
+/* Returns true if a certificate is accepted although its host is not listed. All of these must
+ * hold:
+ * - The operator has not listed the allowed hosts.
+ * - The CA issued the certificate specifically for a node.
+ * - The host could not be known in advance. Either this node is joining and was given no hosts
+ *   to join, or the peer is a member that has moved. */
 static bool is_accepted_unlisted(const struct transport *transport, struct tls_session *session,
                                  const struct hello *theirs)
 {

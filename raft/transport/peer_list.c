@@ -6,10 +6,9 @@
  * still admitted.
  *
  * A non-member is added by peers_find_or_add after accept.c has validated its hello. It is dialed
- * back at the address in the hello, and removed when its last connection ends. Non-members are
- * needed because such a node may be a member, or even the leader, of a newer configuration
- * (dissertation, section 4.1), so this node must be able to reply to it. A joining node has only
- * non-member peers.
+ * back at the address in the hello, and removed when its last connection ends. This node must be
+ * able to reply to a non-member, because the non-member may belong to a newer configuration, or
+ * even be its leader (Raft dissertation, section 4.1). A joining node has only non-member peers.
  *
  * A member that has moved advertises its new address in its hello. If the configured address fails,
  * dial.c tries the two addresses alternately. The node that answers is identified by its id and

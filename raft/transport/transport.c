@@ -34,8 +34,8 @@ bool transport_admits(struct transport *transport, const struct hello *theirs,
                          " of cluster %016" PRIx64 "; stop it, because its id cannot be reused",
                          theirs->node_id, *removed_index, transport->self.cluster_id);
     }
-    /* Set a default reason in case the callback gives none, because an empty refusal means
-     * acceptance. */
+    /* Set a default reason in case the `admit` callback refuses without giving one. On the wire,
+     * an answer with an empty reason means that the connection is accepted. */
     error_set(why, "node %" PRIu64 " is not admitted", theirs->node_id);
     return transport->events.admit(transport->events.context, theirs->node_id, theirs->incarnation,
                                    why);
@@ -304,8 +304,8 @@ void transport_set_fenced(struct transport *transport, bool is_fenced)
 
 uint64_t transport_learn_predecessor(struct transport *transport)
 {
-    /* If this node does not know the cluster that its own was recovered from, take the id from the
-     * first peer that has reported one. */
+    /* The predecessor is the cluster from which this node's cluster was recovered. If this node
+     * does not know the predecessor's id, take it from the first peer that has reported one. */
     for (size_t i = 0; i < transport->peer_count && transport->self.predecessor_id == 0; i++) {
         transport->self.predecessor_id = transport->peers[i].predecessor_id;
     }

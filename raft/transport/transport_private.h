@@ -20,8 +20,8 @@
 #include "raft/transport.h"
 
 /* The maximum number of buffers in one vectored write. A write normally has at most
- * LIMIT_PEER_WRITE_PARTS. Its first frame is always included, however, and can have one buffer for
- * its header and one for each entry. */
+ * LIMIT_PEER_WRITE_PARTS buffers. The first frame of a write is exempt from that limit, and can
+ * need one buffer for each entry plus one for its header. */
 #define TRANSPORT_PARTS (LIMIT_PEER_WRITE_PARTS + LIMIT_APPEND_ENTRIES + 1)
 #define NO_DEADLINE     UINT64_MAX
 
@@ -48,6 +48,8 @@ struct bulk {
     struct connection *outgoing; /* NULL exactly in BULK_NONE */
     struct frame *request_frame; /* request to send once connected, or NULL */
 
+    /* The connection over which the peer fetches a checkpoint from this node, with the `session`
+     * and `connection` fields of its hello. */
     struct connection *incoming;
     uint64_t incoming_session;
     uint64_t incoming_number;
@@ -88,7 +90,8 @@ struct peer {
     bool keeps_marks;                              /* from the peer's answer to the hello */
     char last_reason[LIMIT_PEER_REASON_BYTES + 1]; /* last reported reason for a failure */
 
-    /* The incoming connection (accept.c). */
+    /* The incoming connection (accept.c), with the `session`, `connection` and `incarnation`
+     * fields of its hello. */
     struct connection *incoming;
     uint64_t incoming_session;
     uint64_t incoming_number;
@@ -114,7 +117,7 @@ struct transport {
     struct transport_events events;
     struct hello self;     /* this node's hello, without the per-connection fields */
     struct peer_mark mark; /* this node's last announced mark */
-    size_t send_bytes;
+    size_t send_bytes;     /* maximum size of one connection's send queue */
 
     uv_tcp_t listeners[LIMIT_LISTEN_ADDRESSES];
     size_t listener_count;
@@ -133,7 +136,7 @@ struct transport {
     /* Accepted connections that have not completed the handshake, ordered by deadline. */
     struct connection_list pending;
     size_t pending_count;
-    uint64_t report_window_ms;
+    uint64_t report_window_ms; /* start of the current rate-limit window for reports */
     unsigned reports_in_window;
     struct report reports[PEER_REPORTS_KEPT]; /* ring buffer of recent reports */
     size_t report_next;
@@ -206,8 +209,8 @@ const struct sockaddr *dial_connected_address(const struct peer *peer);
 
 /* marks.c */
 struct peer_mark marks_recall(const struct transport *transport, uint64_t peer_id);
-/* Passes the seen_mark of an accepted hello or answer to the owner, if this node announced that
- * mark in an earlier run. */
+/* Passes theirs->seen_mark to the `reminded` callback, if this node announced that mark in an
+ * earlier run. Call it after accepting a hello or an answer. */
 void marks_report_remembered(const struct peer *peer, const struct hello *theirs);
 void marks_learn(const struct peer *peer, const struct peer_mark *mark);
 void marks_announce(struct peer *peer);
