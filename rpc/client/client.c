@@ -10,7 +10,7 @@
  * - Until it ends, a request is in exactly one list: its session's, `waiting`, `refused` or
  *   `answered`.
  * - Requests are in `waiting` only while `current` is connecting.
- * - held_bytes is the sum over all requests.
+ * - The client's held_bytes is the sum of the held_bytes of all requests.
  */
 #include "rpc/client.h"
 
@@ -27,8 +27,8 @@
 #define READ_BUFFER_BYTES          (64u << 10)
 #define DEFAULT_CONNECT_TIMEOUT_MS 3000
 #define DEFAULT_KEEPALIVE_MS       5000
-/* The maximum length of the free list, and the maximum capacity of each buffer of a request in that
- * list. */
+/* Ended requests are kept on a free list for reuse. The list holds at most MAX_FREE_REQUESTS,
+ * and a buffer larger than MAX_RETAINED_BUFFER_BYTES is freed rather than kept. */
 #define MAX_FREE_REQUESTS         1024
 #define MAX_RETAINED_BUFFER_BYTES 4096
 /* The fixed memory charge of a request, so that empty requests count too. */
@@ -54,7 +54,7 @@ struct rpc_client {
     size_t held_bytes;
     struct rpc_request *free_requests;
     size_t free_count;
-    /* How many of the timer and the deferred-work queue are still open. */
+    /* Counts down from 2 as the timer and the deferred-work queue finish closing. */
     size_t open_resources;
     bool closing;
     void (*closed)(void *context);
@@ -338,8 +338,8 @@ static void ensure_connection(struct rpc_client *client)
         return;
     }
     if (client->config.tls != NULL) {
-        /* If reloading fails, the old certificates stay in use. Once they stop working, the
-         * connection reports the error. */
+        /* Reload the certificate files if they have changed. If that fails, the old certificates
+         * stay in use. Once they stop working, the connection reports the error. */
         struct error ignored;
         (void)tls_context_poll(client->config.tls, uv_now(client->host.loop), &ignored);
     }

@@ -448,13 +448,13 @@ static void resolve_address(struct client_connection *connection)
         .ai_flags = AI_NUMERICSERV | (numeric ? AI_NUMERICHOST : 0),
     };
     connection->lookup.data = connection;
-    /* Without a callback, uv_getaddrinfo runs synchronously. */
+    /* A numeric address is resolved synchronously, by passing no callback. That cannot block,
+     * and it avoids the thread pool, which may be busy with disk I/O. */
     int result = uv_getaddrinfo(host->loop, &connection->lookup, numeric ? NULL : on_lookup,
                                 host->address.host, port, &hints);
     assert(result == 0); /* the address is valid, and other errors go to on_lookup */
     if (numeric) {
-        /* A numeric address is resolved synchronously. That cannot block, whereas the thread pool
-         * may be busy with disk I/O. */
+        /* The lookup has already completed. */
         connection->addresses = connection->lookup.addrinfo;
         connection->address = connection->addresses;
         start_attempt(connection);
@@ -489,7 +489,7 @@ bool client_connection_submit(struct client_connection *connection, struct rpc_r
 {
     assert(connection->state == CONNECTION_READY);
     if (http2_client_session_request_count(connection->session) == 0) {
-        connection->last_input_ms = now_ms(connection); /* silence while idle does not count */
+        connection->last_input_ms = now_ms(connection); /* start the keepalive period now */
     }
     return http2_client_session_submit(connection->session, request, timeout_ms);
 }

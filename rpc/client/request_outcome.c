@@ -33,8 +33,9 @@ static enum rpc_status status_of_http(int http_status)
  * that header. Their errors are recognized by this phrase in the message, which no proxy uses. */
 #define UNMARKED_PROMISE "nothing was executed"
 
-/* Returns whether the status can be attributed to the server. Only UNAVAILABLE and
- * RESOURCE_EXHAUSTED need proof, because only they guarantee that nothing was executed. */
+/* Returns whether the status counts as the server's own, rather than a proxy's. UNAVAILABLE and
+ * RESOURCE_EXHAUSTED guarantee that nothing was executed, so these two need proof of their
+ * origin. Any other status counts as the server's without proof. */
 static bool is_from_server(const struct rpc_request *request, enum rpc_status status,
                            const char *message)
 {

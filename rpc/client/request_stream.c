@@ -3,9 +3,9 @@
  * requests.
  *
  * Invariants:
- * - Input is buffered only while no message is requested, or until the end of the loop iteration in
- *   which one was requested.
- * - The reader holds a partial message only while a message is requested.
+ * - Input is buffered only while the receiver wants no message. Once the receiver asks for one,
+ *   delivery resumes at the end of that loop iteration.
+ * - The reader (request->reply) holds a partial message only while the receiver wants a message.
  * - The server gets flow-control credit for exactly the bytes that were fed to the reader.
  *
  * A framing error, or exceeding the client's memory limit, ends the call.

@@ -81,6 +81,7 @@ static uint8_t *put(uint8_t *at, struct bytes text)
 
 static void append_field(struct buffer *out, struct bytes name, struct bytes value)
 {
+    /* The 4 extra bytes are ": " and CRLF. */
     uint8_t *at = buffer_reserve(out, name.len + value.len + 4);
     at = put(put(at, name), BYTES_LITERAL(": "));
     at = put(put(at, value), BYTES_LITERAL("\r\n"));
@@ -116,8 +117,8 @@ void http1_server_answer(struct server_session *base, int32_t stream_id,
         session->answer = HTTP1_PLAIN;
     }
     /* If the response starts before the request body has fully arrived, the rest of the body is
-     * discarded and the connection closes. The exception is a client stream that is still being
-     * received (call->intake). */
+     * discarded and the connection closes. A client stream (call->intake) is different: its body
+     * keeps arriving during the response. */
     session->discards_input = !session->body_complete && !keeps_receiving;
     session->will_close =
         session->will_close || session->discards_input || !session->keeps_alive || is_stream;
@@ -201,12 +202,13 @@ static size_t append_body_part(struct http1_server_session *session, struct buff
     return len;
 }
 
-/* Returns whether to keep an incomplete response open while it has no data to send. It normally
- * stays open. The exception is a stream whose client has half-closed the connection: the server
- * cannot tell whether that client still reads, so the stream ends, unless more output is
- * imminent. Output is imminent in two cases:
+/* Returns whether to keep an incomplete response open while it has no data to send. The server
+ * cannot tell whether a client that has half-closed the connection still reads, so an idle
+ * stream to that client is ended. The response stays open if any of these holds:
+ * - The response is not a stream.
+ * - The client has not half-closed the connection.
  * - The stream's task is queued, so the handler is about to resume.
- * - The client stream has fully arrived (the parser is paused), and the handler is still working
+ * - A client stream has fully arrived (the parser is paused), and the handler is still working
  *   through it. */
 static bool should_keep_open(const struct http1_server_session *session)
 {
@@ -233,6 +235,7 @@ static bool write_next_part(struct http1_server_session *session, struct buffer 
         if (is_complete && session->answer == HTTP1_CHUNKS) {
             buffer_append_bytes(out, BYTES_LITERAL("0\r\n\r\n"));
         }
+        /* The session is done with the call, whether or not the response is complete. */
         call_abandon(session->call);
     }
     http1_server_next_request(session);

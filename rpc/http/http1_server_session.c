@@ -38,15 +38,17 @@ static struct http1_server_session *session_of(llhttp_t *parser)
 }
 
 /* Answers the request with an error, and discards all further input. The message is
- * `status_message` followed by `detail`. A request without a call gets the call limit error
- * instead. Returns STOP. */
+ * `status_message` followed by `detail`. If the request has no call, because the call limit was
+ * reached, the answer is the call limit error and the arguments are ignored. Returns STOP. */
 static int refuse(struct http1_server_session *session, enum rpc_status status, int http_status,
                   const char *status_message, const char *detail)
 {
     session->will_close = true;
     bool has_client_stream = session->call != NULL && session->call->intake != NULL;
-    /* A call can report the error if its response has not started. A client stream can also do
-     * so later, because its response may be under way while the request is still arriving. */
+    /* Report the error through the call in two cases:
+     * - The response has not started.
+     * - The call is a client stream. Its response may have started while the request is still
+     *   arriving. */
     if ((session->answer == HTTP1_NO_ANSWER && session->call != NULL) || has_client_stream) {
         struct call_refusal why;
         call_refuse(&why, status, "%s%s", status_message, detail);
@@ -171,8 +173,9 @@ static int on_header_value_complete(llhttp_t *parser)
     while (value.len > 0 && strchr(" \t", value.data[value.len - 1]) != NULL) {
         value.len--;
     }
-    /* Both counters stop once they reach 2, which on_headers_complete refuses. An encoding other
-     * than chunked counts as 2, so that it is refused too. */
+    /* Count the Host and Transfer-Encoding headers. on_headers_complete refuses a count of 2 or
+     * more, so counting stops there. An encoding other than chunked adds 2, so that it is
+     * refused too. */
     if (bytes_equal(name, BYTES_LITERAL("host")) && session->host_headers < 2) {
         session->host_headers++;
     } else if (bytes_equal(name, BYTES_LITERAL("transfer-encoding")) &&
@@ -367,11 +370,11 @@ void http1_server_next_request(struct http1_server_session *session)
     }
 }
 
-/* Handles a client that has stopped sending (a TCP half-close). The first call only records
- * that. Each later call checks whether a client that awaits a response is still there, by
- * sending "100 Continue". If the client has closed completely, that write causes a TCP error.
- * Clients must tolerate this interim response even if they did not ask for it (RFC 9110, section
- * 15.2). */
+/* Handles a client that has stopped sending (a TCP half-close). The first invocation only
+ * records the half-close. Later invocations send "100 Continue" to a client that awaits a
+ * response, to check that the client is still there. If the client has closed completely, that
+ * write causes a TCP error. Clients must tolerate this interim response even if they did not ask
+ * for it (RFC 9110, section 15.2). */
 static void half_close(struct server_session *base)
 {
     struct http1_server_session *session = http1_server_of(base);

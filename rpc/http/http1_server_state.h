@@ -37,11 +37,11 @@ struct http1_server_session {
     bool discards_input;  /* further input is discarded */
     bool is_half_closed;  /* the client has half-closed the connection */
     uint8_t host_headers; /* number of Host headers in the current request */
-    /* The number of Transfer-Encoding headers. An unsupported encoding counts as two, so that a
-     * single check refuses both it and duplicates. */
+    /* The number of Transfer-Encoding headers. An unsupported encoding counts as two, so that
+     * one check refuses both unsupported and duplicate encodings. */
     unsigned transfer_encodings;
-    size_t head_bytes; /* size of the request's URL, headers and chunk extensions */
-    size_t name_len;
+    size_t head_bytes;        /* size of the request's URL, headers and chunk extensions */
+    size_t name_len;          /* length of the header name at the start of `text` */
     struct buffer text;       /* the header being parsed: its name, then its value */
     struct buffer pending;    /* pipelined input that is not parsed yet */
     struct buffer header_out; /* response headers waiting to be gathered */

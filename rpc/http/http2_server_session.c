@@ -88,8 +88,10 @@ static int on_data_chunk_recv(nghttp2_session *h2, uint8_t flags, int32_t stream
     struct rpc_call *call = call_of_stream(session, stream_id);
     session->latest = call;
     /* The connection's flow-control window is always replenished below. The stream's window is
-     * replenished too, except in three cases: the stream has no call, this data gets the call
-     * refused, or the call is a client stream. */
+     * replenished too, except in three cases:
+     * - The stream has no call.
+     * - call_take_body refuses the call because of this data.
+     * - The call is a client stream. */
     bool replenishes_stream = call != NULL;
     if (call != NULL && call->state == CALL_RECEIVING &&
         !call_take_body(call, bytes_of(data, len))) {
@@ -139,6 +141,7 @@ static int on_frame_recv(nghttp2_session *h2, const nghttp2_frame *frame, void *
     default:
         return 0;
     }
+    /* Only HEADERS and DATA frames get here. Either can end the request. */
     if ((frame->hd.flags & NGHTTP2_FLAG_END_STREAM) != 0) {
         struct rpc_call *call = call_of_stream(session, frame->hd.stream_id);
         if (call != NULL && call->state == CALL_RECEIVING) {
@@ -153,9 +156,9 @@ static int on_frame_recv(nghttp2_session *h2, const nghttp2_frame *frame, void *
 static int on_frame_send(nghttp2_session *h2, const nghttp2_frame *frame, void *user_data)
 {
     struct http2_server_session *session = user_data;
-    /* The shutdown PING must follow the GOAWAY notice, so that its acknowledgement proves that the
-     * client has read the notice. nghttp2 sends PINGs before other frames, so submit it only
-     * now. */
+    /* The shutdown PING must follow the GOAWAY notice. The PING's acknowledgement then proves
+     * that the client has read the notice. nghttp2 sends a queued PING ahead of other frames, so
+     * the PING is submitted only here, after the notice has been sent. */
     if (frame->hd.type == NGHTTP2_GOAWAY && session->is_shutting_down &&
         !session->sent_shutdown_ping) {
         session->sent_shutdown_ping = true;

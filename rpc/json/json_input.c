@@ -164,11 +164,14 @@ static size_t plain_len(struct bytes text, uint8_t *bits)
     return (size_t)(at - text.data);
 }
 
-/* Decodes the rest of a string that contains escapes. Decoding never makes text longer, so
- * reserving the size of the whole input guarantees that `decoded` is never reallocated. */
+/* Decodes the rest of a string that contains escapes. On entry, `text` is the part before the
+ * first escape. On return, it is the whole decoded string. */
 static bool take_escaped(struct json_input *input, struct bytes *text, uint8_t *bits)
 {
     struct buffer *decoded = &input->decoded;
+    /* Earlier strings point into `decoded`, so it must never be reallocated. Decoding never
+     * makes text longer, so the size of the whole input is enough. The extra 4 bytes are the
+     * space that append_character reserves for each character. */
     if (decoded->data == NULL) {
         buffer_reserve(decoded, input->all.len + 4);
     }

@@ -137,8 +137,8 @@ struct rpc_server_limits {
     size_t send_bytes_per_connection; /* unsent bytes above which the server stops reading */
     /* Time allowed for a connection's first bytes, and for the headers of an HTTP/1.1 request. */
     uint64_t preface_timeout_ms;
-    /* Time that a client may go without reading pending output (of the connection or of any
-     * stream), or without sending more of an incomplete request. */
+    /* Maximum time that a client may stall. A client stalls if it does not read the pending
+     * output of the connection or of a stream, or does not send more of an incomplete request. */
     uint64_t stall_timeout_ms;
     /* A client that has calls in flight and is silent for this long is pinged. It is disconnected
      * if it stays silent for the same time again. */
@@ -188,8 +188,8 @@ struct rpc_server_config {
      * only from the server's own machine (web_guard.c).
      *
      * Returning false with the status RPC_OK defers the decision. The hook then owns the call, and
-     * must later call rpc_call_admit or rpc_call_fail. It must not defer a request that would
-     * reach a method's handler, because the handler can do the waiting.
+     * must later call rpc_call_admit or rpc_call_fail. The hook must not defer a request that would
+     * reach a method's handler. It should admit that request, and leave any waiting to the handler.
      */
     bool (*admit)(void *context, struct rpc_call *call,
                   const struct rpc_request_target *request_target, struct rpc_denial *denial);
@@ -237,9 +237,9 @@ struct rpc_server *rpc_server_open(uv_loop_t *loop, const struct rpc_server_conf
 uint16_t rpc_server_port(const struct rpc_server *server);
 
 /* Sets the status that grpc.health.v1.Health reports for a service. "" means the whole server.
- * Every service in the method table starts as SERVING, and all become NOT_SERVING when the server
- * drains. Other names are NOT_FOUND unless this function adds them, which must happen before the
- * loop runs again after rpc_server_open. */
+ * Every service in the method table starts as SERVING, and all become NOT_SERVING when the
+ * server drains. Any other name is NOT_FOUND until this function adds it. Add names right after
+ * rpc_server_open, before the loop runs again. */
 void rpc_server_set_serving(struct rpc_server *server, const char *service, bool serving);
 
 /* Replaces the configured host_names. The string is copied. */
@@ -322,8 +322,8 @@ void *rpc_call_account(const struct rpc_call *call); /* NULL if no account is se
  * client gets `denial` instead of the validation error, and so learns nothing about the message.
  * The denial is copied, and its page is ignored.
  *
- * If the denial's status is RPC_OK, an invalid request makes the server call `admit` again instead.
- * The hook can then admit, deny or defer the call.
+ * A denial with the status RPC_OK is never sent. If the request message is invalid, the server runs
+ * the `admit` hook a second time, and the hook can then admit, deny or defer the call.
  */
 void rpc_call_set_fallback_denial(struct rpc_call *call, const struct rpc_denial *denial);
 /* Admits a call that the `admit` hook deferred, and sends its response. */
@@ -406,9 +406,12 @@ bool rpc_call_stream(struct rpc_call *call, void (*ready)(void *context, struct 
                      void *context);
 
 /* Copies a message into the stream's buffer. The message must not exceed LIMIT_REPLY_BYTES
- * (asserted). One larger than LIMIT_STREAM_MESSAGE_BYTES is accepted only when the buffer is empty.
- * Returns false if the buffer is full (wait for `ready`), or if the stream is cancelled, which
- * `cancelled` reports. */
+ * (asserted). A message larger than LIMIT_STREAM_MESSAGE_BYTES is accepted only when the buffer
+ * is empty.
+ *
+ * Returns false in two cases:
+ * - The buffer is full. Wait for the `ready` callback.
+ * - The stream is cancelled. The `cancelled` callback reports that. */
 bool rpc_call_send(struct rpc_call *call, struct bytes message);
 
 /* Ends the stream with OK after the buffered messages. The handler must not use the call again. */
@@ -427,8 +430,9 @@ void rpc_call_end(struct rpc_call *call);
  *
  * The handler may answer at any time, with one message or a stream. Further input is discarded once
  * the call is answered. The call counts as a stream from the start. If the server shuts down before
- * the client has finished sending, the call ends with UNAVAILABLE. So either execute nothing before
- * on_end, or report in the replies what has been executed.
+ * the client has finished sending, the call ends with UNAVAILABLE, which clients take to mean that
+ * nothing was executed. The handler must therefore either execute nothing before on_end, or report
+ * in its replies what it has executed.
  */
 void rpc_call_receive(struct rpc_call *call,
                       void (*on_message)(void *context, struct rpc_call *call,
