@@ -78,8 +78,8 @@ static bool parse_integer(struct bytes text, struct integer *integer)
 static const char *check_range(ProtobufCType type, struct integer integer)
 {
     bool is_negative = integer.is_negative && integer.magnitude > 0;
-    /* `max` is the largest magnitude. A signed type allows one more if the value is negative. The
-     * default is int32, which also applies to enums. */
+    /* `max` is the largest magnitude that fits. For a signed type, a negative value can have a
+     * magnitude that is larger by 1. The initial values are for int32, and also apply to enums. */
     uint64_t max = (uint64_t)INT32_MAX + (is_negative ? 1u : 0u);
     const char *range = "an integer from -2147483648 to 2147483647";
     switch (type) {

@@ -11,7 +11,7 @@
 
 #define PATH_BYTES 200
 #define KEY_BYTES  64
-#define LIST_BYTES 240 /* a list and a path together fit in a struct error */
+#define LIST_BYTES 240 /* limit of json_error_list_add; leaves space for a path in an error */
 
 /* Writes one step, such as ".key" or "[2]", and returns its length. */
 static size_t write_step(const struct json_path *location, char out[KEY_BYTES])

@@ -25,9 +25,10 @@ static struct bytes split_at(struct bytes *text, char end)
     return part;
 }
 
-/* Percent-decodes `text`, and replaces '+' with `plus`. A '+' means a space in a query
- * (url.spec.whatwg.org, application/x-www-form-urlencoded), but is literal in a path. Returns false
- * if a '%' is not followed by two hexadecimal digits. */
+/* Percent-decodes `text` into the buffer `decoded`, and points `out` at the result. Each '+' is
+ * replaced with `plus`: a '+' means a space in a query (url.spec.whatwg.org,
+ * application/x-www-form-urlencoded), but is literal in a path. Returns false if a '%' is not
+ * followed by two hexadecimal digits. */
 static bool decode(struct bytes text, uint8_t plus, struct buffer *decoded, struct bytes *out)
 {
     out->data = buffer_reserve(decoded, text.len);
@@ -61,8 +62,10 @@ static struct json_value value_of(ProtobufCType type, struct bytes text)
     return value;
 }
 
-/* Appends the value of one parameter. For a repeated field, a value that is not an array is a
- * single element. Any other value is the entire field, and null leaves the field absent. */
+/* Appends the value of one parameter. There are two cases:
+ * - The value is the entire field: a singular value, a map or a JSON array. null leaves the
+ *   field absent.
+ * - The value is one element of a repeated field, as in `sku=A&sku=B`. */
 static bool read_field_or_element(const struct decoder *decoder,
                                   const ProtobufCFieldDescriptor *field,
                                   const struct json_path *location, const struct json_value *value)

@@ -37,8 +37,9 @@ bool message_from_json(const ProtobufCMessageDescriptor *type, struct bytes json
 /* A field that needs an extra check in hand-written JSON. The check depends on the field:
  * - A number must be present, because an omitted number would silently become 0, which is a
  *   meaningful value.
- * - A list may be omitted, which means "all", but must not be empty. Protobuf cannot distinguish
- *   an empty list from an omitted one.
+ * - A list must not be empty. It may be omitted, which means "all". Protobuf cannot distinguish
+ *   an empty list from an omitted one, so [] would silently mean "all" too.
+ *
  * If `list` is NULL, `field` names a field of `type`. Otherwise `list` names a repeated field of
  * `type`, and `field` names a field of its elements, as in lines[].quantity. */
 struct json_requirement {

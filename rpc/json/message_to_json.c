@@ -30,8 +30,8 @@ static void put(struct buffer *out, char c)
     out->len++;
 }
 
-/* Appends a comma, unless the output ends with an opening bracket. No value ends with one, so a
- * bracket means that this is the first element or member. */
+/* Appends a comma, unless this is the first element or member of its container. That is the case
+ * exactly if the output ends with an opening bracket. */
 static void put_comma(struct buffer *out)
 {
     uint8_t last = out->data[out->len - 1];
@@ -47,7 +47,8 @@ static char *copy_name(char *out, const char *name)
     return out + text.len;
 }
 
-/* Appends a key and its colon: "onHand":, or "on_hand": in common JSON. */
+/* Appends a quoted key and a colon. The key is onHand in standard JSON, and on_hand in common
+ * JSON. */
 static void put_key(const struct encoder *encoder, const char *name)
 {
     struct buffer *out = encoder->out;

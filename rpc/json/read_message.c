@@ -48,8 +48,9 @@ static bool read_list(const struct decoder *decoder, const ProtobufCFieldDescrip
         if (!json_take_value(decoder->input, &value)) {
             break;
         }
-        /* Each element has its own tag, except in a packed list, whose elements share one
-         * length-delimited record. value_offset stays 0 unless such a record is begun. */
+        /* In an unpacked list, each element has its own tag. In a packed list, all elements
+         * share one length-delimited record, which the first element begins. value_offset is the
+         * start of that record, or 0 if there is none. */
         if (!is_packed || element.index == 0) {
             wire_put_tag(decoder->out, field->id,
                          is_packed ? WIRE_BYTES : wire_type_of(field->type));

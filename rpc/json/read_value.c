@@ -126,9 +126,9 @@ static bool read_nested_message(const struct decoder *decoder,
 
 #define INTEGER_TEXT_BYTES sizeof "-9223372036854775808"
 
-/* Returns the text for a string field, normalizing an integer to plain digits. Some programs store
- * all numbers as doubles, and send order 1001 as 1001.0 or 1.001E3. These must all identify the
- * same order. */
+/* Returns the text for a string field. In common JSON the value may be a number, and an integer
+ * is then normalized to plain digits. Some programs store all numbers as doubles, and send the
+ * order id 1001 as 1001.0 or 1.001E3. All three forms must identify the same order. */
 static struct bytes text_of(const struct json_value *value, char digits[INTEGER_TEXT_BYTES])
 {
     uint64_t bits;

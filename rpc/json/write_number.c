@@ -71,8 +71,8 @@ static void write_real(struct buffer *out, double value, bool is_float)
         return;
     }
     /* Try more and more digits until the text parses back exactly. max_digits is always enough.
-     * There is no need to start below min_digits, the type's guaranteed precision, because %g
-     * drops trailing zeros. */
+     * Starting at min_digits, the type's guaranteed precision, still gives short text for a
+     * value such as 0.5, because %g drops trailing zeros. */
     int min_digits = is_float ? 6 : 15;
     int max_digits = is_float ? 9 : 17;
     for (int digits = min_digits; digits <= max_digits; digits++) {

@@ -207,8 +207,8 @@ bool grpc_content_type_matches(struct bytes content_type)
            content_type.data[base.len] == ';' || content_type.data[base.len] == ' ';
 }
 
-/* Returns whether the non-empty suffix after "application/grpc" selects protobuf. It does if it
- * names no format, or if it is "+proto", optionally followed by parameters. */
+/* Examines the non-empty suffix after "application/grpc". Returns true if the suffix names no
+ * format (it does not start with '+'), or is "+proto" with optional parameters. */
 bool grpc_format_is_proto(struct bytes content_type)
 {
     struct bytes format = BYTES_LITERAL("+proto");

@@ -102,8 +102,8 @@ static bool append(const struct rpc_call *call, struct buffer *out, struct bytes
     return true;
 }
 
-/* Adds grpc-status. For an error, also adds grpc-message and RPC_SERVER_MARK. `storage` stores the
- * values. */
+/* Adds grpc-status. For an error, also adds grpc-message and RPC_SERVER_MARK. The header values
+ * point into `storage`. */
 static void add_status(struct answer_fields *fields, const struct call_registry *registry,
                        enum rpc_status status, const char *status_message, struct buffer *storage)
 {
@@ -131,7 +131,8 @@ void grpc_fill_failure(struct answer_fields *head, const struct call_registry *r
     add_status(head, registry, status, status_message, storage);
 }
 
-/* Adds grpc-status-details-bin if the call has error details. `storage` stores the value. */
+/* Adds grpc-status-details-bin if the call has error details. The header value points into
+ * `storage`. */
 static void add_details(struct answer_fields *fields, const struct rpc_call *call,
                         enum rpc_status status, const char *status_message, struct buffer *storage)
 {

@@ -174,8 +174,9 @@ void route_table_add(struct route_table *table, const struct rpc_route *route,
         assert(strcmp(table->routes[i].verb, added.verb) != 0 ||
                strcmp(table->routes[i].path, added.path) != 0);
     }
-    /* Keep the table sorted by the `fields` mask. A literal segment (bit 0) then sorts before a
-     * field (bit 1), so route_find's first match is the most specific one. */
+    /* Keep the table sorted by the `fields` mask, in which a literal segment is a 0 and a field
+     * is a 1. /stocks/low then sorts before /stocks/{sku}, so route_find's first match is the
+     * most specific one. */
     for (; at > 0 && table->routes[at - 1].fields > added.fields; at--) {
         table->routes[at] = table->routes[at - 1];
     }

@@ -140,9 +140,11 @@ struct call_work {
     struct buffer from; /* the input, moved out of the call during the conversion */
 };
 
-/* Keeps the input charged to the memory limit until the job is done, even if the call ends
- * first. A request is already charged to the call, so its charge moves to the job, and
- * uncharge_job moves it back. A reply has not been charged yet, so its charge is new. */
+/* Keeps the job's input charged to the memory limit until the job is done, even if the call ends
+ * first.
+ * - A request is already charged to the call. The charge moves to the job, and uncharge_job
+ *   moves it back.
+ * - A reply has not been charged yet. The job adds a new charge, and uncharge_job removes it. */
 static void charge_job(struct call_work *work, struct rpc_call *call)
 {
     work->registry = call->registry;

@@ -3,8 +3,9 @@
  * requests to the user's machine or private network, which the page's author cannot reach directly.
  * The server therefore refuses a request in these cases:
  * - Its host name is not known to belong to this server. An attacker could point their own name at
- *   this server, which would put it in their origin (DNS rebinding). Names that cannot be
- *   registered in public DNS are allowed, because only someone inside the network can control them.
+ *   this server, and browsers would then treat the server as part of the attacker's origin (DNS
+ *   rebinding). Names that cannot be registered in public DNS are allowed, because only someone
+ *   inside the network can control them.
  * - It comes from a page of another origin.
  * - It makes a change, comes from a browser on another machine, and the server has no
  *   authentication. If rpc_server_config.admit is set, that hook decides instead.
@@ -189,9 +190,12 @@ static bool check_origin(const struct rpc_call *call, struct call_refusal *why)
     return true;
 }
 
-/* Returns whether the browser runs on this machine. A loopback connection is not proof, because it
- * may come from a local proxy with a remote client. A proxy may also omit the forwarding headers,
- * so the Host must be a loopback name too. A remote browser would not send a loopback name. */
+/* Returns whether the browser runs on this machine. All three of these must hold:
+ * - The connection comes from a loopback address.
+ * - The request has no forwarding headers. A local proxy with a remote client also connects from
+ *   a loopback address.
+ * - The Host is a loopback name, which a remote browser would not send. This catches a proxy
+ *   that omits the forwarding headers. */
 static bool is_local(const struct rpc_call *call)
 {
     return call->session->is_local && is_loopback(host_of(authority_of(call))) &&

@@ -114,7 +114,8 @@ static bool check_target(const struct rpc_call *call, struct call_refusal *why)
 static bool is_type(const char *type, const char *wanted)
 {
     size_t len = strlen(wanted);
-    /* The type must be followed by a separator or end there: strchr also matches the NUL. */
+    /* The media type must be followed by a separator or by the end of the string. strchr covers
+     * both, because it also matches the terminating NUL. */
     return strncasecmp(type, wanted, len) == 0 && strchr("; \t", type[len]) != NULL;
 }
 
@@ -193,6 +194,8 @@ static bool choose_post_format(struct rpc_call *call, struct call_refusal *why)
         form_of(type, version != NULL, method->streams || method->client_streaming);
     bool lacks_envelopes =
         method->client_streaming && form != NULL && form->framing != WEB_ENVELOPES;
+    /* Refuse an unsupported content type, a client stream without envelopes to delimit its
+     * messages, and JSON for a method that supports only protobuf. */
     if (form == NULL || lacks_envelopes || (form->is_json && method->input == NULL)) {
         return refuse_type(call, type, why);
     }

@@ -22,8 +22,8 @@
 #include "protocols/grpc_protocol.h"
 #include "server_stream.h"
 
-/* The maximum length of the free list, and the maximum capacity of each buffer of a call in that
- * list. */
+/* Released calls are kept on a free list for reuse. The list holds at most MAX_FREE_CALLS, and a
+ * buffer larger than MAX_RETAINED_BUFFER_BYTES is freed rather than kept. */
 #define MAX_FREE_CALLS            1024
 #define MAX_RETAINED_BUFFER_BYTES 4096
 /* The fixed memory charge of a call. It covers our structs and nghttp2's, so that empty calls count
@@ -390,9 +390,9 @@ void call_notify_cancelled(struct rpc_call *call)
 
 void call_abandon(struct rpc_call *call)
 {
-    /* call->work is a JSON conversion in the thread pool. In HANDLED, it converts a request
-     * message if a client stream is being received. Otherwise it converts the reply, so the
-     * handler has already answered. */
+    /* A call stays in HANDLED while the thread pool converts its reply to JSON (call->work),
+     * although the handler has already answered. If a client stream is being received
+     * (call->intake), call->work converts a request message, and the handler has not answered. */
     bool is_answered = call->work != NULL && call->intake == NULL;
     if (call->state != CALL_HANDLED || is_answered) {
         call_end(call);
@@ -408,8 +408,8 @@ void call_abandon(struct rpc_call *call)
 
 /* ---- timeouts ---- */
 
-/* Progress postpones a timeout without updating the queue. The entry then fires early, and
- * call_registry_expire reschedules it. */
+/* This function only ever moves a queued entry to an earlier time. If progress has postponed the
+ * timeout, the entry fires early, and call_registry_expire reschedules it. */
 void call_update_timeout(struct rpc_call *call)
 {
     struct deadline_queue *deadlines = &call->registry->deadlines;

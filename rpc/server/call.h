@@ -98,8 +98,9 @@ struct rpc_call {
     void *account; /* see rpc_call_set_account; may be NULL */
     struct rpc_denial
         *fallback_denial; /* replaces a validation error (rpc_call_set_fallback_denial), or NULL */
-    /* If the `admit` hook has deferred its decision: the validation error to send once the call
-     * is admitted. NULL if the request is for a page, which is then sent instead. */
+    /* Used only while the `admit` hook has deferred its decision. This is the validation error
+     * to send once the call is admitted. If it is NULL, rpc_call_admit checks the headers again,
+     * and sends the requested page or an error. */
     struct call_refusal *refusal;
     void *trace; /* NULL if the call is not traced */
 };

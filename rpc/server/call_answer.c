@@ -61,9 +61,12 @@ bool call_answer_is_complete(struct rpc_call *call)
 
 /* ---- for protocols ---- */
 
-/* Charges the reply to the memory limit. The work is already done, so the reply is accepted even
- * over the limit. The exception is a client that is behind on reading its replies: then the call
- * ends, the session fails, and this function returns false. */
+/* Charges the reply to the memory limit. If the reply does not fit, the result depends on the
+ * client:
+ * - The client keeps up with its replies. The reply is accepted over the limit, because the work
+ *   is already done.
+ * - The client has left earlier replies unread. The call ends, the session fails, and this
+ *   function returns false. */
 static bool charge_reply(struct rpc_call *call)
 {
     struct server_session *session = call->session;

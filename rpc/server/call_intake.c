@@ -2,9 +2,9 @@
  * call_intake.c - splits a client stream into messages, at the pace that the handler requests.
  *
  * Invariants:
- * - Input is buffered only while no message is requested, a message is being converted from JSON
- *   in the thread pool (call->work), or the delivery task is queued.
- * - The reader holds a partial message only while a message is requested.
+ * - Input is buffered in only three situations: the handler wants no message, the thread pool is
+ *   converting a message from JSON (call->work), or the delivery task is queued.
+ * - The reader (call->message) holds a partial message only while the handler wants a message.
  * - The client gets flow-control credit for exactly the bytes that were fed to the reader.
  * - All buffered input counts against the server's memory limit for calls.
  *
@@ -150,8 +150,8 @@ static void run_task(struct stream_task *task)
     }
     size_t left = intake->waiting.len - intake->consumed;
     size_t used;
-    /* This task can run from within a handler, if that handler closes the server. The handler
-     * still uses the current message then, so the next one must not be read. */
+    /* If a handler closes the server, this task runs from within that handler. The handler is
+     * still using the current message, so the next message must not be read. */
     if (left == 0 || call->in_handler) {
         return;
     }

@@ -98,7 +98,7 @@ static bool parse_pseudo_header(struct rpc_call *call, struct bytes name, struct
     }
     if (IS(name, ":method")) {
         parse_method(call, value);
-        return !call->headers.is_post && !call->headers.is_get; /* routes need the other methods */
+        return !call->headers.is_post && !call->headers.is_get; /* stored for route lookup */
     }
     return IS(name, ":authority");
 }
@@ -249,8 +249,9 @@ void rpc_call_admit(struct rpc_call *call)
     assert(call->state == CALL_HANDLED && !call->in_handler);
     call->cancelled = NULL; /* the hook is done with the call */
     if (call->session != NULL && !call->session->disconnected) {
-        /* A deferred call never has a handler. It gets its saved validation error, or else its
-         * headers are checked again, which yields either the page or an error. */
+        /* A deferred call never reaches a handler. If it has a saved validation error, send
+         * that. Otherwise check its headers again: a valid request is for a page, and an invalid
+         * one gets an error. */
         if (call->refusal != NULL) {
             call_refuse_request(call, call->refusal);
         } else if (check_headers(call, &why)) {
@@ -263,14 +264,15 @@ void rpc_call_admit(struct rpc_call *call)
 }
 
 /* Runs the admission hooks. Returns false if the call was denied or deferred. The `admit` hook
- * defers a call by returning false with the status RPC_OK. A denied client learns nothing else, not
- * even whether the path exists. The hooks are skipped if the headers are too large, because the
- * credentials may have been dropped. Such a request is refused anyway. */
+ * defers a call by returning false with the status RPC_OK. A denied client gets only the denial,
+ * and does not even learn whether the path exists. */
 static bool run_admission(struct rpc_call *call)
 {
     struct call_registry *registry = call->registry;
     struct rpc_denial denial = {.status = RPC_OK};
     struct rpc_request_target request_target = request_target_of(call);
+    /* Skip the hooks, because the credentials may be among the dropped headers. The caller
+     * refuses this request anyway. */
     if (call->headers.too_large) {
         return true;
     }

@@ -6,9 +6,9 @@
 
 #include <stdlib.h>
 
-/* This enum only counts the statuses: STATUSES, its last member, is the number of status
- * columns. The verdict columns follow them. A verdict is the application's own result code. An
- * OK call with a verdict is recorded under its verdict only. */
+/* This enum exists only to count the statuses. Its last member, STATUSES, is the number of
+ * status columns. The verdict columns follow the status columns. A verdict is the application's
+ * own result code. An OK call with a verdict is recorded under its verdict only. */
 enum {
 #define X(name, number, http, text) PLACE_OF_##name,
     RPC_STATUSES(X)

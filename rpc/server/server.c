@@ -49,8 +49,8 @@ static struct rpc_server *server_of_shared(struct server_shared *shared)
 
 /* ---- shutdown ---- */
 
-/* Once all connections are gone, reports the end of a drain, or frees a closing server whose last
- * resource has closed. */
+/* Does nothing until all connections are gone. Then a draining server calls `drained`, and a
+ * closing server is freed if its last resource has closed. */
 static void continue_shutdown(struct rpc_server *server)
 {
     if (server->shared.connections != NULL) {

@@ -18,11 +18,15 @@
  * Closing a socket with unread input would reset it, which can destroy data that the client has not
  * read yet.
  *
- * Back-pressure: reading stops while a write is blocked and more than send_bytes_per_connection is
- * queued behind it. Reading also stops while the session has buffered too much input. If only the
- * client's flow-control windows are closed, reading continues, because the window updates must get
- * through; new calls are refused instead (call_request.c). A connection that makes no progress for
- * the stall timeout is closed (server_timeouts.c).
+ * Back-pressure: reading stops in two cases:
+ * - A write is blocked, and more than send_bytes_per_connection is queued behind it.
+ * - The session has buffered too much input.
+ *
+ * Output can also pile up because the client's flow-control windows are closed. Reading must then
+ * continue, so that the window updates get through. The server applies back-pressure by refusing
+ * new calls (call_request.c).
+ *
+ * A connection that makes no progress for the stall timeout is closed (server_timeouts.c).
  */
 #include <assert.h>
 #include <stdio.h>

@@ -37,8 +37,8 @@ struct server_connection {
     uint64_t opened_ms;   /* when the preface timeout started */
     uint64_t shutdown_ms; /* when the graceful shutdown started */
     uint64_t linger_ms;   /* when the connection entered LINGERING */
-    /* For detecting a stall: the count of output bytes at the last check, and when that count
-     * last changed or no output was waiting. */
+    /* For detecting a stall. `progress` is the count of output bytes at the last check.
+     * progress_ms is the last check at which that count had changed or no output was waiting. */
     uint64_t progress;
     uint64_t progress_ms;
     /* The start of the silence or idle timeout. It is the time of the last input, but is also

@@ -137,8 +137,9 @@ static void abort_now(struct rpc_call *call, enum rpc_status status, const char 
     call_abandon(call);
 }
 
-/* Ends a stream whose deadline has passed. A protocol without trailers sends its status in the
- * body, after the buffered messages, so the client gets a short time to read them. */
+/* Ends a stream whose deadline has passed. The stream ends at once if its protocol has trailers,
+ * or if its final status is already set. Otherwise the status must go in the body, after the
+ * buffered messages, and the client gets a short time to read them. */
 static void expire_deadline(struct rpc_call *call)
 {
     const char *status_message = rpc_status_text(RPC_DEADLINE_EXCEEDED);
@@ -323,6 +324,7 @@ bool rpc_call_send(struct rpc_call *call, struct bytes message)
     }
     size_t held = server_stream_held_bytes(stream);
     if (held != 0 && held + len > limit) {
+        /* Capped at `limit`, so that an oversized message gets `ready` once the buffer is empty. */
         stream->wanted_bytes = len < limit ? len : limit;
         return false;
     }

@@ -8,8 +8,8 @@
 #include "server_connection_state.h"
 #include "server_tls.h"
 
-/* How long to wait for the shutdown PING's acknowledgement before sending the final GOAWAY, and how
- * long a connection lingers. */
+/* SHUTDOWN_NOTICE_MS is the wait for the shutdown PING's acknowledgement, after which the final
+ * GOAWAY is sent anyway. LINGER_MS is the maximum time in CONNECTION_LINGERING. */
 #define SHUTDOWN_NOTICE_MS 1000
 #define LINGER_MS          1000
 

@@ -94,10 +94,11 @@ static bool client_disconnected(const struct server_connection *connection)
     return poll(&socket, 1, 0) == 1 && (socket.revents & (POLLRDHUP | POLLHUP | POLLERR)) != 0;
 }
 
-/* Returns whether the connection may run a handshake step now. If not, the connection is requeued,
- * or closed if its client is gone. Handshakes in progress have priority over new ones. Otherwise,
- * under load, clients would time out between two steps, and the first step's work would be
- * wasted. */
+/* Returns whether the connection may run a handshake step now. If not, the connection is
+ * requeued, or closed if its client is gone.
+ *
+ * Handshakes in progress have priority over new ones. Without that priority, clients would time
+ * out between two steps under load, and the work of their first step would be wasted. */
 static bool may_run_step(struct server_connection *connection)
 {
     struct server_shared *shared = connection->shared;
