@@ -83,8 +83,9 @@ static struct listed_table read_new_table(struct reader *in)
     return table;
 }
 
-/* Collects the tables that the fields add, sorted by number. Stops at the first unknown field.
- * Tables added after that field are verified by their checksums only. */
+/* Parses the MANIFEST's `fields`, and appends each table that they add to `tables`, sorted by
+ * number. Stops at the first unknown field. Tables added after that field are verified by their
+ * checksums only. */
 static void list_tables(struct bytes fields, struct buffer *tables)
 {
     struct reader in = reader_of(fields);

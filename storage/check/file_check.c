@@ -1,5 +1,5 @@
 /*
- * file_check.c - opens the file of a check and passes it to the function for its format.
+ * file_check.c - opens the file to be checked, and runs the check for its format (formats.h).
  */
 #include "storage/file_check.h"
 

@@ -5,8 +5,8 @@
  *
  * Every block is followed by a compression type (1 byte) and a checksum (4 bytes). The footer
  * locates the index and the metaindex, and these locate all other blocks. Only the index needs to
- * be decompressed. The footer has no checksum, but each of its bytes is either a constant or leads
- * to a block that has one.
+ * be decompressed. The footer has no checksum, but damage to it is still detected: each of its
+ * bytes either has a known value or is needed to find or verify a checksummed block.
  *
  * In tables that an earlier release (124d93f) wrote, the index and the filter are partitioned: the
  * block that the footer or the metaindex locates is itself an index of the partitions.
@@ -129,8 +129,8 @@ static bool verify_checksum(const struct table *table, struct handle handle, str
 
 static bool read_block(const struct table *table, struct handle handle, struct bytes *block)
 {
-    /* A damaged size could overflow if the trailer were added. Such a size exceeds the file, so it
-     * is passed on unchanged and the read reports the damage. */
+    /* Add the trailer only to a size that fits in the file, because a damaged size could
+     * overflow. A larger size is passed on unchanged, and the read reports the damage. */
     uint64_t len = handle.size < table->file->size ? handle.size + TRAILER_BYTES : handle.size;
     return direct_file_read(table->file, handle.offset, len, block);
 }
@@ -238,8 +238,9 @@ static bool load_entries(const struct table *table, struct handle handle, struct
     return is_loaded;
 }
 
-/* Checks a top-level index and the partitions that it lists. If `entries` is not NULL, the
- * partitions are index blocks, and their entries are appended to `entries`. */
+/* Checks a top-level index and the partitions that it lists. For a partitioned index, the
+ * partitions' entries are appended to `entries`. For a partitioned filter, `entries` is NULL,
+ * and only the checksums are verified. */
 static bool check_partitions(const struct table *table, struct handle top, struct buffer *entries)
 {
     struct buffer partitions = {0};
@@ -260,10 +261,13 @@ static bool check_partitions(const struct table *table, struct handle top, struc
 /* ---- meta blocks ---- */
 
 /* Checks the properties block, and notes whether the index is partitioned.
- * When RocksDB ingests a file, it overwrites one property, the sequence number, without updating
- * the checksum. The checksum is therefore verified on a copy in which that property has its
- * original value, zero. The stored value is checked separately: RocksDB refuses to open the
- * table unless it is zero or the table's sequence number. */
+ *
+ * When RocksDB ingests a file, it overwrites one property, the global sequence number, without
+ * updating the checksum. The checksum is therefore verified on a copy in which that property has
+ * its original value, zero.
+ *
+ * The stored value is checked separately. It must be zero or match the MANIFEST's sequence
+ * number for this table (last_sequence). RocksDB refuses to open the table with any other value. */
 static bool check_properties(struct table *table, struct handle handle)
 {
     struct bytes block;
