@@ -9,12 +9,12 @@
  * 2. Read the manifest, check that it belongs to this node, and rewrite both slots (manifest.h).
  * 3. Create log/, and remove all checkpoints and the state generations that are not current.
  *
- * A new manifest is written to a temporary file, synced and renamed. Any existing manifest was
- * therefore once valid in both slots.
+ * A new manifest is written to a temporary file, synced and renamed. A crash during its creation
+ * therefore cannot leave an incomplete manifest.
  *
  * Invariant: a state generation and its directory entry are durable before either slot names that
- * generation. A generation is removed only after both slots name another. The state that the
- * manifest names therefore exists after any crash.
+ * generation. A generation is removed only after both slots name a different generation. The state
+ * that the manifest names therefore exists after any crash.
  *
  * Opening fails if the directory contains foreign files, is locked or is not writable. It also
  * fails if the manifest is damaged, has a newer format, belongs to another node, or is missing
@@ -281,6 +281,7 @@ static void set_paths(struct data_directory *directory)
     free(directory->state_path);
     free(directory->staging_path);
     directory->state_path = directory_state_path(directory->path, generation);
+    /* A state from another node is received (staged) in the directory of the next generation. */
     directory->staging_path = directory_state_path(directory->path, generation + 1);
 }
 
@@ -586,7 +587,7 @@ static bool count_name(void *context, const char *name)
 }
 
 /* Checks that the staging directory is not empty, and makes its directory entry durable. The
- * receiver has already synced its contents. */
+ * checkpoint receiver has already synced the files in the staging directory. */
 static bool sync_staging(const struct data_directory *directory, struct error *error)
 {
     const struct file_system *files = &directory->files;
@@ -620,6 +621,7 @@ bool data_directory_install(struct data_directory *directory, const struct snaps
     struct manifest next = begin_manifest_update(directory);
     assert(snapshot->index > next.snapshot.index); /* only a newer snapshot is installed */
     next.snapshot = *snapshot;
+    /* The caller resets the log next, so an empty log no longer means that entries were lost. */
     next.log_begun = false;
     return store_staged(directory, &next, lineage, error);
 }

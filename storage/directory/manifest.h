@@ -25,14 +25,15 @@
  * program can distinguish a newer record from a damaged one. Format 1 had no snapshot and no `log
  * begun`. It is read as format 2 with zeros in those fields, and is rewritten as format 2.
  *
- * `log begun` is set once the log has held an entry since the node was created or the last snapshot
- * was installed (storage/log_store.h). If it is set, an empty log means that entries were lost.
+ * `log begun` is set when the log stores its first entry, and cleared when a snapshot is installed
+ * (storage/log_store.h). While the flag is set, an empty log means that entries were lost.
  *
  * An update writes and syncs slot 0, then writes and syncs slot 1, and is acknowledged only
  * afterwards. This has three consequences:
  * - One damaged slot is harmless. The other slot holds either the last acknowledged record or the
- *   unacknowledged one after it, and both are safe to use. Raft lets a node raise its term or vote
- *   without informing anyone, and a snapshot's data is durable before the manifest names it.
+ *   unacknowledged one after it. Even the unacknowledged record is safe to use: Raft lets a node
+ *   raise its term or cast a vote without informing anyone, and a snapshot's data is durable before
+ *   the manifest names it.
  * - A torn write need not be distinguished from later damage. If updates alternated between the
  *   slots, the difference would matter: falling back to the older slot could then lose a vote.
  * - Two damaged slots cannot result from a crash, so the node must not start.

@@ -164,17 +164,16 @@ unsigned log_mark_valid_slots(const struct log_mark *mark)
     return mark->valid_slots;
 }
 
-/*
- * A loss requires both a lower batch number and an earlier last entry, because either alone can be
- * harmless:
- * - A truncation can shorten the log before the mark is updated, but it raises the batch number.
- * - Batch numbers restart in an empty log, which an earlier release may have extended without
- *   updating the mark.
+/* Entries were lost only if the log's end has a lower batch number than the mark, and its last
+ * entry is also earlier than the mark's. Either sign alone can be harmless:
+ * - An earlier last entry: a truncation can shorten the log before the mark is updated. A
+ *   truncation raises the batch number, though.
+ * - A lower batch number: batch numbers restart in an empty log. An earlier release may then
+ *   have appended to that log without updating the mark.
  *
- * An empty log (end.batch == 0) never counts as a loss. It follows a snapshot that replaced the
- * marked entries. If it had lost them instead, it would have failed to open
- * (log_store_options.begun).
- */
+ * An empty log (end.batch == 0) never counts as a loss. Such a log follows a snapshot that
+ * replaced the marked entries. A log that is empty because it lost its entries fails to open
+ * (log_store_options.begun). */
 bool log_mark_shows_loss(struct log_end marked, struct log_end end)
 {
     bool is_behind = end.term != marked.term ? end.term < marked.term : end.index < marked.index;

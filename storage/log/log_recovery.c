@@ -14,10 +14,11 @@
  * and is dropped. Only the log mark can distinguish it from acknowledged batches that have been
  * zeroed (log_mark.h).
  *
- * Dropped bytes cannot reappear. A torn batch n has its only header at X, and the next batch n
- * overwrites that header. No header with a higher number exists. Recovery still zeroes and syncs
- * the torn bytes before the log is used, because the next recovery relies on every batch having
- * been written over zeros. A crash during the zeroing leaves a batch that still looks torn.
+ * Dropped bytes cannot reappear. Suppose that the torn batch has the number n. Its only header is
+ * at X. The next batch to be written gets the number n again, and overwrites that header. No header
+ * with a higher number exists. Recovery still zeroes and syncs the torn bytes before the log is
+ * used, because the next recovery relies on every batch having been written over zeros. A crash
+ * during the zeroing leaves a batch that still looks torn.
  *
  * The last batch is rewritten and synced. After a process crash, it may be complete in the page
  * cache but not on disk. After a failed sync, its pages may even be marked clean, so that another
@@ -35,16 +36,18 @@
  * the snapshot's last entry with the same term, or begins right after that entry. Otherwise the
  * manifest's `log begun` flag decides:
  * - If the flag is clear, the node stopped after it installed a snapshot and before it reset the
- *   log. The log is obsolete and is removed, newest segment first. After another crash, the
- *   remainder then still begins before the snapshot, and cannot be mistaken for its continuation.
+ *   log. The log is obsolete and is removed, newest segment first. If a crash interrupts the
+ *   removal, the remaining segments still begin before the snapshot, and cannot be mistaken for a
+ *   log that continues the snapshot.
  * - If the flag is set, entries have been lost. The same is true if the flag is set and the log is
  *   empty.
  *
  * Recovery makes one pass. It lists the segments, checks that their numbers have no gap, follows
  * the checksum chain through them, and passes each record to the visitor. It then removes any
- * segments after the tail, which were created before a crash but hold no batch. It fails on a read
- * error, a gap, damage, another cluster's log or a newer format. Nothing is changed on disk until
- * everything has been read and validated.
+ * segments after the tail, which is the end of the last valid batch. Those segments were created
+ * before a crash but hold no batch. Recovery fails on a read error, a gap, damage, another
+ * cluster's log or a newer format. Nothing is changed on disk until everything has been read and
+ * validated.
  */
 #include "log_recovery.h"
 
@@ -173,8 +176,8 @@ static bool accept_batch(struct recovery *recovery, const char *path, uint64_t s
         begin_chain(recovery, header);
     }
     if (offset == 0 && recovery->end.segment != 0 && header->number > tail->next_number) {
-        /* This segment's first batch skips batch numbers, so the end of the previous segment has
-         * been lost. */
+        /* This is a segment's first batch, an earlier segment has been read, and batch numbers
+         * are missing in between. So the end of the earlier segment has been lost. */
         return fail_damaged_mid_log(recovery, path, offset, error);
     }
     if (header->number != tail->next_number || header->previous_crc != tail->crc) {
@@ -581,6 +584,7 @@ static bool finish_recovery(const struct recovery *recovery, const struct log_se
         report_superseded(recovery, dropped);
         return discard_log(recovery, segments, error);
     }
+    /* If no valid batch was found, the log starts empty, right after the snapshot. */
     if (out->tail.segment == 0) {
         log_index_begin(&out->index, recovery->options->snapshot_index + 1);
         out->tail.next_number = 1;

@@ -70,8 +70,9 @@ bool log_segments_list(const struct file_system *files, const char *directory,
     return true;
 }
 
-/* Removes one segment. The file stays open until the removal is durable, so that `close` frees its
- * disk space only when a crash can no longer bring the file back. */
+/* Removes one segment, and adds its size to *bytes. The file stays open until the removal is
+ * durable, so that `close` frees its disk space only when a crash can no longer bring the file
+ * back. */
 static bool remove_segment(const struct file_system *files, const char *directory, uint64_t segment,
                            void (*close)(struct file *file), uint64_t *bytes, struct error *error)
 {

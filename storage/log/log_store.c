@@ -15,8 +15,9 @@
  * then makes the batch visible to readers. If the batch does not fit, the next segment is first
  * created, allocated and synced, as is its directory entry.
  *
- * Some writes append zeros after the batch, to initialize the blocks for later batches. Syncing a
- * block's first write costs twice as much, because the file system must also update its metadata.
+ * Some writes append zeros after the batch, to initialize the blocks for later batches. A sync
+ * costs twice as much if a block is written for the first time, because the file system must also
+ * update its metadata.
  *
  * If any of these system calls fails, the disk's contents are unknown: a failed fdatasync may have
  * dropped the pages. The store then rejects all further operations. The node must stop, and
@@ -144,6 +145,8 @@ struct log_store *log_store_open(const struct log_store_options *options, log_st
     assert(result == 0);
     result = pthread_mutex_init(&store->removal_lock, NULL);
     assert(result == 0);
+    /* The log can have entries while `begun` is still false, if the node stopped right after it
+     * synced the first batch. */
     if (!open_tail(store, error) || (store->index.count > 0 && !mark_begun(store, error))) {
         log_store_close(store);
         return NULL;
@@ -593,8 +596,9 @@ bool log_store_next_segment(struct log_store *store, uint64_t from,
     pthread_mutex_lock(&store->lock);
     bool found = index->count > 0 && from <= index->places[index->count - 1].segment;
     if (found) {
-        /* `last` is the last batch in or before segment `number`. If it is in an earlier
-         * segment, all batches of this segment have been superseded, and written_bytes is 0. */
+        /* `number` is the segment to describe. `last` is the last indexed batch in that segment
+         * or an earlier one. If `last` is in an earlier segment, all batches of segment `number`
+         * have been superseded, and written_bytes is 0. */
         uint64_t number = from > index->places[0].segment ? from : index->places[0].segment;
         size_t count = count_batches_up_to(index, number);
         const struct log_place *last = &index->places[count - 1];

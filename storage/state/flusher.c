@@ -3,7 +3,7 @@
  *
  * The file is synced in pieces, because one large sync at the end would delay the syncs of the log
  * on the same disk. RocksDB rereads the file during ingestion, and a read error at that point ends
- * the process. The file is still in the page cache then.
+ * the process. Such an error is unlikely, because the file is still in the page cache.
  */
 #include "flusher.h"
 
@@ -82,6 +82,7 @@ static bool begin_file(struct sorted_file *file)
                                       error_disk_advice(errno));
 }
 
+/* Syncs the file if it has grown by STATE_SYNC_BYTES since the last sync. */
 static bool sync_piece(struct sorted_file *file)
 {
     uint64_t size;
@@ -182,6 +183,7 @@ static bool write_part(struct sorted_file *file, const struct memtable_part *par
     return message == NULL || file_failed(file, message);
 }
 
+/* Adjusts the size of compaction's output files to the current size of the state. */
 static bool update_file_size(const struct flusher *flusher, struct error *error)
 {
     uint64_t bytes = 0;

@@ -80,8 +80,8 @@ enum overlay_found hot_records_find(struct hot_records *hot, const struct overla
     /* OVERLAY_UNCHANGED means that the overlay does not have the key. */
     if (found == OVERLAY_UNCHANGED) {
         found = overlay_find(shard->old, key, OVERLAY_NEWEST, value);
-        /* Do not swap a full overlay here: that would empty the old one, into which `value`
-         * points. */
+        /* Copy the record to the young overlay, unless that overlay is full. Making space would
+         * empty the old overlay, into which `value` points. */
         if (found == OVERLAY_PUT && !is_full(hot, shard)) {
             overlay_put(shard->young, key, *value);
         }

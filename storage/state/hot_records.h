@@ -5,8 +5,10 @@
  * A hit avoids searching the memtables and the files, and always gives the same result as that
  * search.
  *
- * Memory: two generations of `bytes` each. A record that is not used for a whole generation is
- * evicted. A value returned by hot_records_find is valid until the next call.
+ * Memory: the cache has a young and an old generation, each of up to `bytes` (see hot_records_new).
+ * When the young generation is full, it replaces the old one. This evicts the records that were not
+ * used while the young generation filled. A value returned by hot_records_find is valid until the
+ * next call.
  *
  * Threads: only the thread that commits may use the cache.
  */

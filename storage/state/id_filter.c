@@ -59,6 +59,7 @@ struct id_filter {
     pthread_mutex_t mutex;     /* guards the members below, and all changes to the sets */
     pthread_cond_t changed;    /* wakes the builder thread */
     struct id_set *next_set;   /* the set being built, or waiting to become active */
+    /* The previous active set, until the builder thread frees it. */
     struct id_set *retired;
     uint64_t next_initial_keys; /* number of keys in `next_set` when its build finished */
     uint64_t active_initial_keys;
@@ -159,7 +160,7 @@ static void prefetch_key(const struct id_set *set, uint64_t hash)
 static void set_bits(struct id_set *set, const struct id_filter_options *options, uint64_t hash)
 {
     if (!set->has_overflowed && has_key(set, hash)) {
-        return; /* already present, such as an updated order */
+        return; /* already in the filter, as when an existing order is updated */
     }
     set->keys++;
     if (set->capacity_left == 0 && !set->has_overflowed) {
@@ -203,11 +204,13 @@ static uint64_t hash_of(struct bytes kind_and_key)
 
 /* ---- building a set ---- */
 
-/* Returns true if a new set should be built. That is the case if there is none yet, or if too
- * many ids of the active set have been purged from the database, because their bits stay set.
- * The threshold is the number of keys that the set was built with, plus first_keys. A set that
- * has overflowed is useless, so only a quarter of its keys counts. Growth alone is no reason to
- * rebuild, because the result would be the same. The caller holds the mutex. */
+/* Returns true if a new set should be built. The caller holds the mutex.
+ *
+ * A set is built if there is none yet. It is rebuilt if too many ids have been purged from the
+ * database, because the bits of a purged id stay set. The tolerated number of purges is
+ * first_keys plus the number of keys that the set was built with. A set that has overflowed is
+ * useless, so it is rebuilt sooner: after first_keys plus a quarter of the keys that it was built
+ * with. Growth alone is no reason to rebuild, because the new set would hold the same keys. */
 static bool needs_rebuild(const struct id_filter *filter)
 {
     const struct id_set *active = filter->active;

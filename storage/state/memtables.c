@@ -1,13 +1,14 @@
 /*
  * memtables.c - the list of memtables, guarded by one mutex.
  *
- * The list and the contents of its first table change only in the owner thread's commits, which
+ * The list and the contents of its newest table change only in the owner thread's commits, which
  * hold the mutex. The owner can therefore look up keys without the mutex, while other threads must
  * take it.
  *
  * The list is ordered from newest to oldest. A full table is sealed, and takes no more changes. An
- * epoch is a version of one table's contents: overlay_freeze ends it, so that a view or a flush can
- * read that version while commits continue.
+ * epoch is a version of one table's contents. overlay_freeze ends the current epoch, so that a view
+ * or a flush can read that version while commits continue. A part is the set of changes that one
+ * flush writes (struct memtable_part).
  *
  * A table is retired once it has been flushed and no view holds it. Emptying a retired table takes
  * milliseconds, so the flusher thread does that work. The table and its memory are then reused for
@@ -22,8 +23,8 @@
 
 #include "stagger.h"
 
-/* Flushing becomes urgent when the next table is 1/URGENT_DIVISOR full, so that the flush finishes
- * before that table fills. */
+/* The flush of a sealed table becomes urgent when the newest table is 1/URGENT_DIVISOR full, so
+ * that the flush finishes before the newest table fills. */
 #define URGENT_DIVISOR 3u
 
 struct memtable {
@@ -148,7 +149,8 @@ struct memtables *memtables_new(size_t table_bytes, uint64_t node_id, uint64_t a
     pthread_cond_init(&memtables->flushed, NULL);
     begin_table(memtables);
     /* Even an empty table has a size, so only the rest is capacity for changes. The first table
-     * is sealed early by a node-specific amount, so that the nodes flush at different times. */
+     * after startup is sealed early by a node-specific amount, so that the nodes flush at different
+     * times. */
     size_t empty_bytes = overlay_bytes(memtables->newest.tables[0]->changes);
     size_t capacity = table_bytes > empty_bytes ? table_bytes - empty_bytes : 0;
     memtables->full_bytes = table_bytes - stagger_offset(capacity, node_id);
@@ -216,7 +218,8 @@ bool memtables_commit(struct memtables *memtables, const struct overlay *changes
             overlay_finish_sorting(table->changes);
             table->is_sealed = true;
             begin_table(memtables);
-            /* Only the first table is sealed early to stagger the flushes. */
+            /* Only the first table after startup is sealed early, to stagger the flushes. Later
+             * tables fill completely. */
             memtables->full_bytes = memtables->table_bytes;
             pthread_cond_signal(&memtables->work);
         }
@@ -283,7 +286,7 @@ static enum overlay_found find(const struct memtables_view *view, const struct o
 {
     enum overlay_found found = OVERLAY_UNCHANGED;
     for (size_t i = 0; i < view->count && found == OVERLAY_UNCHANGED; i++) {
-        /* Only the first table can have changed since the view was frozen. */
+        /* Only the view's newest table can have changed since the view was frozen. */
         uint32_t epoch = i == 0 ? view->epoch : OVERLAY_NEWEST;
         found = overlay_find(view->tables[i]->changes, key, epoch, value);
     }
@@ -347,7 +350,7 @@ static bool next_part(struct memtables *memtables, struct memtable_part *part)
             break;
         }
     }
-    /* Leave an unsealed table alone if no requested flush needs it, or if it has no unflushed
+    /* An unsealed table is flushed only if a requested flush needs it and it has an unflushed
      * commit. */
     if (!table->is_sealed && (memtables->requested_flush_index <= table->flushed_index ||
                               table->applied_index == table->flushed_index)) {

@@ -25,8 +25,8 @@
 struct memtables;
 struct memtable;
 
-/* `applied_index` is the database's current index. The first table is sealed early, by an amount
- * that depends on node_id, so that the nodes flush at different times (stagger.h). */
+/* `applied_index` is the database's current index. The first table after startup is sealed early,
+ * by an amount that depends on node_id, so that the nodes flush at different times (stagger.h). */
 struct memtables *memtables_new(size_t table_bytes, uint64_t node_id, uint64_t applied_index);
 /* All views must have been released, and the flusher must have stopped. */
 void memtables_free(struct memtables *memtables);

@@ -443,8 +443,8 @@ size_t overlay_fetch_some(struct overlay *overlay, struct overlay_range *range,
         }
         skipped++;
         /* After skipping many entries, return early with a narrowed range, so that the caller
-         * can release its lock. This is not possible at an empty key, because an empty `to`
-         * means no bound. */
+         * can release its lock. Do not stop at an empty key: a backward scan would use that key as
+         * `to`, and an empty `to` means no bound. */
         if (skipped == OVERLAY_MAX_SKIPPED && overlay_entry_key(entry).len > 0) {
             narrow_range(range, entry);
             *more = true;

@@ -16,15 +16,18 @@
 #include "overlay_entry.h"
 
 /* Maximum number of unsorted entries, and maximum combined size of two runs in a regular merge. */
-#define MAX_SORT_ITEMS           4096u
-#define INITIAL_CAPACITY         64u
+#define MAX_SORT_ITEMS   4096u
+#define INITIAL_CAPACITY 64u
+/* If the runs hold fewer items than this, the common prefix is chosen again (unsort_if_few). */
 #define MIN_ITEMS_TO_KEEP_PREFIX 256u
 /* A walk prefetches the entry this many positions ahead in the same run. */
 #define PREFETCH_DISTANCE 4
 
-/* Returns the key's sort prefix: the eight bytes after the order's common prefix, as a number.
- * Comparing these numbers decides most comparisons without reading the keys. A key that lacks
- * the common prefix gets 0 if it sorts before that prefix, and UINT64_MAX if it sorts after it. */
+/* Returns the key's sort prefix: the eight bytes that follow order->common, as a number.
+ * order->common is the common prefix, the bytes that most keys begin with. Comparing sort
+ * prefixes decides most comparisons without reading the keys. A key that does not begin with the
+ * common prefix gets 0 if it sorts before the common prefix, and UINT64_MAX if it sorts after
+ * it. */
 static uint64_t prefix_of(const struct overlay_order *order, struct bytes key)
 {
     size_t len = key.len < order->common_len ? key.len : order->common_len;
@@ -241,7 +244,9 @@ void order_add(struct overlay_order *order, const struct overlay_entry *entry)
         order_sort_pending(order);
     }
     run_reserve(unsorted, unsorted->count + 1);
-    /* Compute the prefix now, while the key is in the CPU cache. */
+    /* Compute the sort prefix now, while the key is in the CPU cache. Before the first run
+     * exists, there is no common prefix yet, so order_sort_pending computes the sort prefix
+     * later. */
     uint64_t prefix = order->run_count > 0 ? prefix_of(order, overlay_entry_key(entry)) : 0;
     unsorted->items[unsorted->count++] = (struct order_item){prefix, entry};
 }

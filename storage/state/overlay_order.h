@@ -2,10 +2,10 @@
  * overlay_order.h - a sorted index of an overlay's entries of one kind, designed to make insertion
  * nearly free.
  *
- * New entries are appended to an unsorted list. The list is sorted into a run when it has a few
- * thousand entries, or when a scan begins. Small runs of similar size are merged. A run whose keys
- * all follow those of the previous run is simply appended to it, which is typical for keys that
- * begin with a timestamp.
+ * New entries are appended to an unsorted list. The list is turned into a run, a sorted array, when
+ * it has a few thousand entries, or when a scan begins. Small runs of similar size are merged. A
+ * run whose keys all follow those of the previous run is simply appended to it, which is typical
+ * for keys that begin with a timestamp.
  *
  * Ownership: the entries belong to the overlay, and must outlive the index.
  *

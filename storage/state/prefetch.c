@@ -8,7 +8,8 @@
 
 #include "base/limits.h"
 
-/* Handing a part to another thread costs about as much as reading a few records. */
+/* A batch of fewer than MIN_KEYS keys is not prefetched, because handing a part to another
+ * thread costs about as much as reading a few records. */
 #define MIN_KEYS      4
 #define KEYS_PER_PART 32
 

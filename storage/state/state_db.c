@@ -38,8 +38,8 @@
  * after "Corruption: " if a table cannot be opened. */
 #define IO_ERROR "IO error: "
 
-/* Prefetching is enabled while more than MISS_WINDOW stock levels were read from the files in
- * roughly the last MISS_WINDOW commits. */
+/* Prefetching is enabled while commits average more than one stock cache miss each. The average
+ * covers roughly the last MISS_WINDOW commits. */
 #define MISS_WINDOW 256
 
 struct state_db {

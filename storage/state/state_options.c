@@ -12,14 +12,15 @@
 #define BLOOM_BITS   10
 #define TABLE_FORMAT 5
 #define BLOCK_BYTES  (8u << 10)
-/* The size limit of the base level, in write buffers. Up to one more buffer is added, depending
- * on the node id. Level-0 files are compacted when their total size reaches this limit. Under a
- * typical load of orders, a flushed file has a fifth of its write buffer's size, so the limit
- * amounts to ten to fifteen files. */
+/* Level-0 files are compacted into the base level. This is the size limit of the base level, in
+ * write buffers. Up to one more buffer is added, depending on the node id. Level-0 files are
+ * compacted when their total size reaches this limit. Under a typical load of orders, a flushed
+ * file has a fifth of its write buffer's size, so the limit amounts to ten to fifteen files. */
 #define BASE_LEVEL_BUFFERS 2
-/* Level-0 files are also compacted when there are this many, because each file adds a lookup to
- * every read. With a lower trigger, RocksDB under load would keep compacting into the base level,
- * and would never get to move that data further down. */
+/* Level-0 files are compacted when there are this many, even if their total size is below the base
+ * level's limit. The reason is that each file adds a lookup to every read. With a lower trigger,
+ * RocksDB under load would keep compacting into the base level, and would never get to move that
+ * data further down. */
 #define LEVEL0_TRIGGER_FILES 16
 /* At this number of level-0 files, RocksDB would make opening and checkpoints wait for a
  * compaction. Write throttling keeps the number of files below this value. */
@@ -53,8 +54,8 @@ _Static_assert(LEVEL0_TRIGGER_FILES < THROTTLE_SLOWDOWN_FILES,
 /* ---- Bloom filter keys ---- */
 
 /* Selects the keys for the Bloom filters: those that are looked up individually and are often
- * absent from a file. History rows qualify because a lookup checks every file that is newer than
- * the row's own. The other kinds have few records, or are only scanned. */
+ * absent from a file. History rows qualify because a lookup first checks every file that is newer
+ * than the file with the row. The other kinds have few records, or are only scanned. */
 static unsigned char is_filtered_key(void *context, const char *key, size_t len)
 {
     (void)context;
@@ -87,8 +88,10 @@ static void nothing_to_free(void *context)
 }
 
 /* RocksDB stores this name in each file, and ignores filters that were built under another name.
- * The name must change if a kind is added to the filter after a release has stored records of that
- * kind. Imports needed no change, because they were in the filter from their first release. */
+ * Change the name if you add a kind to is_filtered_key and a release has already stored records
+ * of that kind. Otherwise RocksDB would trust the filters of existing files, which lack those keys.
+ * The name does not mention imports, because no release has stored imports without filtering
+ * them. */
 static const char *filter_rule_name(void *context)
 {
     (void)context;

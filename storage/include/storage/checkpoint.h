@@ -66,7 +66,8 @@ struct checkpoint_reader *checkpoint_reader_open(const struct file_system *files
                                                  const struct checkpoint_list *list);
 void checkpoint_reader_close(struct checkpoint_reader *reader);
 /* Appends up to max_bytes of list->files[file], starting at `offset`. Returns false if the read
- * fails or the range does not exist. A peer may request such a range. */
+ * fails or the range does not exist. A nonexistent range is not a bug in the caller, because the
+ * range comes from a peer. */
 bool checkpoint_reader_read(struct checkpoint_reader *reader, size_t file, uint64_t offset,
                             size_t max_bytes, struct buffer *out, struct error *error);
 
@@ -83,8 +84,8 @@ struct checkpoint_receiver *checkpoint_receiver_open(const struct file_system *f
 /* Leaves the received files in place, so that a later receiver can resume. */
 void checkpoint_receiver_close(struct checkpoint_receiver *receiver);
 
-/* The range to request next. Each file is received in order, from beginning to end.
- * checkpoint_receiver_wants returns false once all files are complete. */
+/* The range to request next, as returned by checkpoint_receiver_wants. That function returns
+ * false once all files are complete. Each file is received in order, from beginning to end. */
 struct checkpoint_range {
     size_t file; /* index in the list */
     uint64_t offset;
@@ -97,7 +98,7 @@ uint64_t checkpoint_receiver_bytes(const struct checkpoint_receiver *receiver);
 
 enum checkpoint_taken {
     CHECKPOINT_TAKEN,
-    CHECKPOINT_WRONG,  /* wrong checksum or length; get the next range and request it again */
+    CHECKPOINT_WRONG,  /* wrong checksum or length; request the wanted range again */
     CHECKPOINT_FAILED, /* disk error */
 };
 /* Writes `data` at the start of the wanted range. The data may be shorter than the range. If it

@@ -7,17 +7,19 @@
  *   DIR/state.<generation>/   the state database, and the next generation while it is received
  *   DIR/checkpoint.<index>/   a temporary checkpoint of the state
  *
- * The manifest names the current state generation. A snapshot is installed by naming the next one.
- * Opening the directory removes all other generations and all checkpoints. It creates DIR if
- * necessary, but not DIR's parents.
+ * The manifest names the current state generation. To install a snapshot, the node receives it as
+ * the next generation, and then updates the manifest to name that generation. Opening the directory
+ * removes all other generations and all checkpoints. It creates DIR if necessary, but not DIR's
+ * parents.
  *
  * Threads: open and close must not overlap with other calls. All other functions may be called from
  * any thread. Manifest updates are serialized.
  *
  * Errors: opening fails if another process has locked the directory, if the directory is damaged,
  * or if it has another cluster id, node id or format. The error names the problem and the fix, and
- * the directory is left unchanged. A failed write or sync is fatal. The incarnation is not checked
- * here: it is registered in the log, and the peers reject a wrong one.
+ * the directory is left unchanged. A failed write or sync is fatal. Opening does not check the
+ * incarnation, the random number that identifies the directory. The incarnation is registered in
+ * the log, and the peers reject a node that has a wrong one.
  */
 #ifndef STORAGE_DATA_DIRECTORY_H
 #define STORAGE_DATA_DIRECTORY_H
@@ -85,7 +87,7 @@ const char *data_directory_state_path(const struct data_directory *directory);
 /* Each function below updates the manifest atomically, using two writes and two syncs. The update
  * is durable when the function returns true. */
 
-/* Stores the term and the vote (Raft rule 3). */
+/* Stores the term and the vote (docs/internals/replication.md, rule 3). */
 bool data_directory_store_hard_state(struct data_directory *directory, uint64_t term,
                                      uint64_t voted_for, struct error *error);
 bool data_directory_store_predecessor(struct data_directory *directory, uint64_t cluster_id,
@@ -141,8 +143,8 @@ const char *data_directory_staging_path(const struct data_directory *directory);
 bool data_directory_install(struct data_directory *directory, const struct snapshot *snapshot,
                             const struct lineage *lineage, struct error *error);
 /* Makes the staged state the current one for a repair, without changing the snapshot or the log.
- * The staged state's applied index must be at least the snapshot's index, and the log must hold
- * that entry. Call data_directory_remove_old afterwards. */
+ * The staged state's applied index must be at least the snapshot's index. The log must hold the
+ * entry at that applied index. Call data_directory_remove_old afterwards. */
 bool data_directory_replace_state(struct data_directory *directory, const struct lineage *lineage,
                                   struct error *error);
 /* Removes all earlier generations. This can be slow, because a state's files are large. */

@@ -2,9 +2,10 @@
  * file_check.h - verifies the checksums of a node's files as they are on the disk, bypassing the
  * page cache and RocksDB's block cache.
  *
- * RocksDB's files are parsed here rather than by RocksDB. Its C API cannot verify a file, and
- * iterating over a second instance would pin a checkpoint, decompress every block, and still skip
- * the filters. The formats are stable, and state_options.c pins the table format.
+ * RocksDB's files are parsed here rather than by RocksDB. The C API of RocksDB cannot verify a
+ * file. We could open a second database instance and iterate over its records, but that would pin a
+ * checkpoint, decompress every block, and still skip the filters. The formats are stable, and
+ * state_options.c pins the table format.
  *
  * A check keeps no state but an offset, so it can be paced, and resumed after a restart. Files may
  * be deleted while they are checked: the caller decides whether a damaged file is still in use.

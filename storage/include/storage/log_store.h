@@ -15,7 +15,8 @@
  *
  * The log need not begin at index 1. Segments that the manifest's snapshot covers
  * (data_directory.h) are trimmed. After a snapshot from another node is installed, the log restarts
- * right after it. The flag `begun` distinguishes a new log from one whose files were lost.
+ * right after it. The flag `begun` records that the log has held an entry. It distinguishes a new,
+ * empty log from a log whose files were lost.
  *
  * Ownership: appended entries are written to disk before the call returns.
  *
@@ -65,8 +66,8 @@ struct log_store_options {
 
 /* Called for each record in the order of writing, so that startup reads the log only once. A record
  * whose index is not above that of an earlier record supersedes all earlier records from that index
- * on. In the end, only the records between the opened log's first and last index are valid.
- * record->data is valid only during the call. */
+ * on. The visitor may also see records that do not end up in the log: only the records between the
+ * opened log's first and last index are valid. record->data is valid only during the call. */
 typedef bool (*log_store_visit)(void *context, const struct log_record *record,
                                 struct error *error);
 
@@ -75,9 +76,9 @@ typedef bool (*log_store_visit)(void *context, const struct log_record *record,
  * directory must exist.
  *
  * On success, the log is durable and continues the snapshot: its first index is at most
- * snapshot_index + 1, and its last index is at least snapshot_index. If a torn batch, or a log that
- * a snapshot superseded, was discarded, *dropped gets a message about it. Otherwise that message is
- * empty. `dropped` may be NULL.
+ * snapshot_index + 1, and its last index is at least snapshot_index. Opening may discard a torn
+ * batch, or a whole log that a snapshot has superseded. *dropped then describes what was discarded.
+ * If nothing was discarded, its message is empty. `dropped` may be NULL.
  */
 struct log_store *log_store_open(const struct log_store_options *options, log_store_visit visit,
                                  void *context, struct error *dropped, struct error *error);
@@ -134,7 +135,8 @@ char *log_store_segment_path(const struct log_store *store, uint64_t number);
  * opened. Otherwise *trimmed is false and nothing changes. Returns false if the disk fails. */
 bool log_store_trim_damaged(const struct log_store_options *options, bool *trimmed,
                             struct error *error);
-/* Stops appending to this segment, so that a trim can remove it after the next append. */
+/* Stops appending to this segment. The next append starts a new segment, after which a trim can
+ * remove this one. */
 void log_store_seal(struct log_store *store, uint64_t segment);
 /* Returns false if the log does not have this segment. Otherwise *next_index is the first entry in
  * a later segment, or 0 if there is none yet. */

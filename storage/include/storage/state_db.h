@@ -88,8 +88,9 @@ uint64_t state_db_slowed_us(const struct state_db *db);
 
 /* Prefetching reads stock levels on other threads before they are needed. A batch takes four
  * steps: state_db_prefetch_add for each key, state_db_prefetch_begin, state_db_prefetch_run for
- * each part, and state_db_prefetch_end. The store may be used meanwhile, but a commit causes the
- * results to be discarded. Closing the database waits for the parts to finish. */
+ * each part, and state_db_prefetch_end. A part is a share of the keys that one thread reads. The
+ * store may be used during a batch, but a commit causes the results to be discarded. Closing the
+ * database waits for the parts to finish. */
 /* Returns true if recent commits have missed the stock cache often enough to make prefetching
  * worthwhile. */
 bool state_db_should_prefetch(const struct state_db *db);
@@ -101,8 +102,8 @@ size_t state_db_prefetch_begin(struct state_db *db);
 void state_db_prefetch_run(struct state_db *db, size_t part); /* from any thread */
 /* Moves the results, if there are any, into the cache. */
 void state_db_prefetch_end(struct state_db *db);
-/* Return the number of stock levels read from the files since the database was opened: by
- * individual gets, and by prefetching. */
+/* These count the stock levels read from the files since the database was opened. The first
+ * counts those read by individual gets, and the second those read by prefetching. */
 uint64_t state_db_stock_misses(const struct state_db *db);
 uint64_t state_db_stock_prefetched(const struct state_db *db);
 
