@@ -145,7 +145,8 @@ enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, st
 /* Changes are fetched in batches. The first batch is small, because many scans need few records. */
 #define FIRST_FETCH 8u
 #define MAX_FETCH   64u
-#define SOURCES     (1 + STATE_WRITE_BUFFERS)
+/* The pending overlay and the memtables. */
+#define SOURCES (1 + STATE_WRITE_BUFFERS)
 
 /* A scan's position in one overlay, with the current batch of changes. */
 struct source {

@@ -61,8 +61,9 @@ struct state_range {
 bool state_reader_scan(struct state_reader *reader, const struct state_range *range,
                        store_visit visit, void *context, struct error *error);
 
-/* Sets an error with the directory, RocksDB's message and the remedy. Frees `message` and returns
- * false. */
+/* Sets an error of the form "the state database PATH cannot be WHAT: MESSAGE", followed by the
+ * remedy. `what` is a participle such as "read", and `message` comes from RocksDB. Frees
+ * `message` and returns false. */
 bool state_fail(struct error *error, const char *path, const char *what, char *message);
 
 #endif

@@ -8,9 +8,10 @@
 #include <stdlib.h>
 #include <time.h>
 
-/* Bytes per second allowed at THROTTLE_SLOWDOWN_FILES, which is more than a node can apply. Two
- * files below THROTTLE_STOP_FILES, the rate is 4 MiB, or about 7,000 orders, per second. A
- * compaction thus has half a minute to finish before the flusher must wait for it. */
+/* Bytes per second allowed when there are THROTTLE_SLOWDOWN_FILES level-0 files. This is more
+ * than a node can apply. With two files fewer than THROTTLE_STOP_FILES, the rate has fallen to 4
+ * MiB per second, or about 7,000 orders per second. A compaction thus has half a minute to
+ * finish before the flusher must wait for it. */
 #define INITIAL_RATE (UINT64_C(128) << 20)
 /* The number of files is queried once per this many committed bytes. */
 #define STEP_BYTES (64u << 10)
