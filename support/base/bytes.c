@@ -129,9 +129,9 @@ bool character_is_hidden(uint32_t character)
 }
 
 /* Returns true if the text is ASCII without NUL, which is the common case. A non-ASCII byte has
- * its top bit set, and a NUL gets its top bit set when 1 is subtracted. So this function ORs
- * together every byte and every byte minus one, and then tests the top bits. It handles eight
- * bytes at a time, and the last group may overlap the previous one. */
+ * its top bit set. A NUL gets its top bit set when 1 is subtracted. So for each byte b, this
+ * function ORs both b and b - 1 into `seen`, and then tests the top bits. It handles eight bytes
+ * at a time, and the last group may overlap the previous one. */
 static inline bool is_ascii_without_nul(struct bytes text)
 {
     const uint64_t ones = 0x0101010101010101;

@@ -33,6 +33,7 @@ enum first_bytes first_bytes_classify(struct bytes input)
     return letters > 0 && input.data[letters] == ' ' ? FIRST_BYTES_HTTP1 : FIRST_BYTES_OTHER;
 }
 
+/* Appends a 505 response. Its body is the message and a newline. A response to HEAD has no body. */
 static void refuse_http1(struct buffer *out, struct bytes input, const char *message)
 {
     buffer_printf(out,

@@ -17,8 +17,8 @@
 
 #include "base/address.h"
 
-/* Attempts with port 0. The port that the system chose for the first address may be in use on
- * another. */
+/* Maximum attempts to bind if port 0 was requested. The port that the system chose for the first
+ * address may be in use on another address. */
 #define PORT_TRIES 16
 
 struct endpoint {
@@ -74,7 +74,8 @@ static bool set_listen_error(const char *text, const struct endpoint *endpoint, 
 static int bind_one(const struct endpoint *endpoint, bool is_only_address)
 {
     int one = 1;
-    /* If there are other addresses, an IPv6 socket must leave IPv4 to their sockets. */
+    /* An IPv6 socket also accepts IPv4 only if it is the sole socket. Otherwise it could
+     * conflict with the IPv4 sockets. */
     int only_ipv6 = !is_only_address;
     int fd = socket(endpoint->address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0) {

@@ -31,8 +31,9 @@ static uint64_t read_limit(const char *path)
     return end != text ? limit : UINT64_MAX;
 }
 
-/* Returns the lowest limit of the group and all of its ancestors. A container may see its own group
- * as the root of the mount, although /proc names it by its path on the host. */
+/* Returns the lowest limit of the group and all of its ancestors, including the root of the
+ * mount. The root matters in a container: /proc may give the group's path on the host, while the
+ * container sees that group as the root of the mount. */
 static uint64_t lowest_limit(const char *root, const char *mount, const char *group,
                              const char *name)
 {

@@ -113,8 +113,8 @@ static bool split(struct config_file *file, char *line, const char **name, char 
                          "%s:%u: sections such as '%s' are not supported; use one file per %s",
                          file->path, file->line, line, file->program);
     }
-    /* The text before the separator is one long word, which may be a secret. This error
-     * therefore does not repeat it. */
+    /* If the text before the separator is one long word, it may be a secret. This error
+     * therefore does not repeat the text. */
     if (len >= MIN_SECRET_BYTES && strcspn(line, " \t") >= len) {
         return error_set(error,
                          "%s:%u: expected `name = value`, found what may be a token or a key; put "

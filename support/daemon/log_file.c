@@ -179,8 +179,8 @@ static void retire_current_file(void)
     if (file.old_fd < 0) {
         file.old_fd = file.fd;
     } else {
-        /* The thread has not taken over the previous file yet. These lines go to that file too,
-         * so the current one can be closed at once. */
+        /* The file was switched twice before the thread took over old_fd. The lines that were
+         * just moved go to old_fd too, so the current file can be closed at once. */
         close(file.fd);
     }
     pthread_cond_signal(&file.work);
@@ -230,7 +230,8 @@ bool log_file_check(const char *path, struct error *error)
         return access(path, W_OK) == 0 || fail_open(path, errno, error);
     }
     char *folder = folder_of(path);
-    /* A missing file is fine if it can be created. Otherwise errno is that of stat or access. */
+    /* A missing file is fine if it can be created. If it cannot, errno comes from whichever call
+     * failed last, stat or access. */
     bool can_create = errno == ENOENT && access(folder, W_OK | X_OK) == 0;
     int code = can_create ? 0 : errno;
     free(folder);

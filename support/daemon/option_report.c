@@ -23,7 +23,8 @@ static const char *effective_value(const struct raw_options *raw_options, int op
     uint64_t amount = row->initial;
     bool is_number = false;
     if (row->high > 0) { /* only numeric options have an upper bound */
-        /* An unset option uses its numeric default, if it has one. Otherwise parse the value. */
+        /* If the option is unset, use its numeric default, if it has one. If it is set, parse
+         * the value into `amount`. */
         is_number = value == NULL ? row->initial > 0 : option_number(row, value, &amount, &ignored);
     }
     if (is_number) {

@@ -1,8 +1,8 @@
 /*
  * service_manager.c - sends one datagram to the socket that NOTIFY_SOCKET names.
  *
- * If that fails, the service keeps running and logs a warning, because its manager may conclude
- * that it failed to start.
+ * If sending fails, the service keeps running. It logs a warning, because the service manager may
+ * conclude that the service failed to start.
  */
 #include "daemon/service_manager.h"
 

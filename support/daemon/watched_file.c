@@ -55,8 +55,9 @@ enum watched_file_status watched_file_poll(struct watched_file *file, uint64_t n
     }
     file->checked_ms = now_ms;
     (void)stat(file->path, &now); /* a missing file leaves zeros, which count as a change */
-    /* Read the file only if it is the same as at the previous check, so that it is no longer
-     * being written, and differs from the version that was last read. */
+    /* Read the file only if both of these hold:
+     * - It is the same as at the previous check, so it is no longer being written.
+     * - It differs from the version that was last read. */
     bool is_stable = is_same(&now, &file->last_checked);
     file->last_checked = now;
     if (!is_stable || is_same(&now, &file->last_read)) {

@@ -194,7 +194,8 @@ static int choose_protocol(SSL *ssl, const unsigned char **chosen, unsigned char
 }
 
 /* Ignores a session ticket if the client's certificate has expired. Each resumption issues a new
- * ticket, so without this check a client that reconnects hourly would never be verified again. */
+ * ticket, so without this check a client that reconnects at least hourly (TICKET_S) would never
+ * be verified again. */
 static SSL_TICKET_RETURN validate_ticket(SSL *ssl, SSL_SESSION *ticket,
                                          const unsigned char *key_name, size_t key_name_len,
                                          SSL_TICKET_STATUS status, void *unused)

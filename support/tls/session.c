@@ -238,9 +238,9 @@ bool session_note_issuer(struct tls_session *session, X509 *certificate, const X
     if (!has_separate_client_ca(session)) {
         return true;
     }
-    /* With separate CAs, a certificate from other_authorities identifies a client. One from
-     * `authorities` counts only as a node certificate. Between nodes, only the latter is
-     * accepted. */
+    /* With separate CAs, a certificate from other_authorities identifies a client. A certificate
+     * from `authorities` counts only as a node certificate. Connections between nodes accept
+     * only node certificates. */
     uint8_t uses =
         authorities_contain(trust->other_authorities, authority) ? MAY_IDENTIFY_CLIENT : 0;
     if (authorities_contain(trust->authorities, authority) && certificate_is_of_node(certificate)) {
@@ -281,9 +281,9 @@ static bool continue_handshake(struct tls_session *session, struct error *error)
     return true;
 }
 
-/* Decrypts records until the input is consumed. The loop tests for remaining input instead of
- * reading until OpenSSL has none, because that last, empty read would cost as much as reading a
- * record. */
+/* Decrypts records until the input is consumed. The loop stops as soon as no input remains. It
+ * does not wait for a read to return nothing, because that empty read would cost as much as
+ * reading a record. */
 static bool read_all(struct tls_session *session, struct buffer *plain, struct error *error)
 {
     do {

@@ -42,6 +42,7 @@ struct tracer {
     struct buffer resource; /* the encoded Resource that describes this process */
     struct buffer scope;
     char *collector; /* NULL if tracing is disabled */
+    /* A call is sampled if a random number of SAMPLE_BITS bits is below this. */
     uint64_t sample_threshold;
     struct random random;
     struct random ids[2]; /* one generator for each 64-bit half of a trace id */

@@ -55,8 +55,8 @@ size_t bytes_character_len(struct bytes text);
 uint32_t bytes_character(struct bytes text, size_t *len);
 
 /* Returns true for invisible characters, which may alter how the surrounding text is displayed:
- * control characters, line separators, directional marks and zero-width spaces. Joiners are not
- * included, because some languages need them. All of them are below U+10000. */
+ * control characters, line separators, directional marks and zero-width spaces. All of these are
+ * below U+10000. Joiners do not count as hidden, because some languages need them. */
 bool character_is_hidden(uint32_t character);
 
 /* Returns true if the text is well-formed UTF-8 (RFC 3629), without surrogates, overlong forms or

@@ -66,15 +66,18 @@
  * lines, up to LIMIT_LINES. */
 #define LIMIT_ENTRY_LINES 4000
 /* An atomic Execute cannot be split across entries, so it may touch LIMIT_BATCH_ENTRIES times
- * LIMIT_ENTRY_LINES lines. Beyond that, its next command is refused. This allows 10,000 commands
- * with one order line each. Without the limit, a few hundred kB of commands for one large order
- * could exhaust every node's memory, and do so again after each restart. */
+ * LIMIT_ENTRY_LINES lines. Once it has touched that many, its next command is refused. The limit
+ * allows 10,000 commands with one order line each. Without the limit, a few hundred kB of
+ * commands for one large order could exhaust every node's memory, and do so again after each
+ * restart. */
 #define LIMIT_BATCH_ENTRIES 10
-/* The event loop starts applying no further entry once an iteration has taken this long. */
+/* Once an event-loop iteration has taken this long, the remaining entries wait for the next
+ * iteration. */
 #define LOOP_APPLY_BUDGET_MS 10
 /* Until an Execute's reply reaches this size, each result lists all of its failed and placed
- * lines. After that, a result lists only its first failed line, and lists a placed line only if
- * it has exactly one. This keeps the reply within the size that clients accept. */
+ * lines. Later results are shortened, to keep the reply within the size that clients accept. A
+ * shortened result lists only its first failed line. It lists its placed line if it has exactly
+ * one, and no placed lines otherwise. */
 #define LIMIT_BATCH_REPLY_LINES_BYTES (2u << 20)
 /* Maximum failed lines in all results of one entry. Beyond that, each command lists only one. */
 #define LIMIT_ENTRY_FAILED_LINES 20000
@@ -101,11 +104,11 @@
 /* Maximum failed lines in the result that is stored for retries. The first reply lists all of them.
  * A refused command that has no lines of its own stores only one. */
 #define LIMIT_STORED_FAILED_LINES 100
-/* Maximum and minimum number of history rows that a CHANGES record, the unit of the change feed,
- * refers to. The maximum keeps a record within 67 kB, because the feed reads one record at a
- * time. At the end of an entry, a record is written only if the minimum has been reached. Until
- * then, the rows' keys are kept in the ledger's clock record. That is cheaper, because the clock
- * record is rewritten anyway. */
+/* A CHANGES record, the unit of the change feed, refers to several history rows. These are the
+ * maximum and minimum number of rows. The maximum keeps a record within 67 kB, because the feed
+ * reads one record at a time. At the end of an entry, a CHANGES record is written only if the
+ * minimum has been reached. Until then, the rows' keys are kept in the ledger's clock record.
+ * That is cheaper, because the clock record is rewritten anyway. */
 #define LIMIT_CHANGES_PER_RECORD 256
 #define MIN_CHANGES_PER_RECORD   16
 /* Maximum lines of a stock count that one entry trims. A count can have 100,000 lines, and the
@@ -117,15 +120,18 @@
 #define LIMIT_WAITING_ADJUSTMENTS 1000
 /* Maximum encoded size of a command that waits for approval. */
 #define LIMIT_WAITING_COMMAND_BYTES (64u << 10)
-/* Maximum people who add to one line of a count. None of them may approve it. */
+/* Maximum people who add to one line of a count. None of them may approve that line. */
 #define LIMIT_COUNT_CONTRIBUTORS 16
-/* A complete feed is an import that sets every SKU that it omits to 0. The ledger stores a
- * cutoff for each one. These are the maximum cutoffs for a warehouse, and for one SKU prefix in
- * it. */
+/* A complete feed is an import that lists all stock levels of a warehouse, or of a SKU prefix in
+ * it. Any SKU that the feed omits is set to 0. For each complete feed, the ledger stores a
+ * record called a cutoff (ledger/commands/stock/cutoffs.h). These are the maximum cutoffs for a
+ * warehouse, and for one SKU prefix in a warehouse. */
 #define LIMIT_CUTOFFS            256
 #define LIMIT_CUTOFFS_PER_PREFIX 4
-/* Lower bound of the allowance for unmatched units while approvals are off. Unmatched units are
- * those whose departure and arrival do not both change the books (docs/guides/adjustments.md). */
+/* Two steps that belong together, such as a departure and an arrival, create or destroy stock if
+ * only one of them changes the books. The units involved are called unmatched
+ * (docs/guides/adjustments.md). Each stock level has an allowance for unmatched units. While
+ * approvals are turned off, that allowance is at least this large. */
 #define LIMIT_SMALLEST_ALLOWANCE 100
 /* An as_of or occurred_at up to this far ahead of ledger time is treated as the current time. */
 #define LIMIT_TIME_AHEAD_MS 10000
@@ -145,14 +151,15 @@
 /* Maximum concurrent reads of a frozen view. They share the thread pool with large entries and
  * snapshots. */
 #define LIMIT_VIEW_READS 2
-/* A page of sums ends after this many rows, once its current stock level is complete. This takes
- * some seconds in the thread pool. */
+/* Once a page of sums has covered this many history rows, it finishes the current stock level
+ * and ends. This takes some seconds in the thread pool. */
 #define LIMIT_SUMMED_ROWS 1000000
 /* Maximum rows in a page of a report. Each page repeats the scan, so pages are larger than in
  * lists. */
 #define LIMIT_REPORT_ROWS 5000
-/* Maximum changes of one stock level that a report by time of occurrence keeps in memory, at up to
- * 72 bytes each. Also the maximum expected arrivals or lines of counts, at 16 bytes each. */
+/* Maximum records that a report keeps in memory. The limit applies to:
+ * - The changes of one stock level in a report by time of occurrence, at up to 72 bytes each.
+ * - Expected arrivals or lines of counts, at 16 bytes each. */
 #define LIMIT_REPORT_RECORDS 4000000
 /* Maximum period of a report, and maximum lead time in the reorder report. */
 #define LIMIT_REPORT_DAYS    3660
@@ -203,11 +210,13 @@
 #define LIMIT_STREAMS_PER_CONNECTION 1024
 #define LIMIT_CALLS                  16384
 #define LIMIT_CALL_BYTES             (128u << 20)
-/* Maximum open streams on a node, in both directions, and the buffer of each stream for a slow
- * reader. The buffers take 64 MiB if all readers are slow. A history row has at most about 2 KiB.
- * If a message exceeds the buffer, the excess counts against LIMIT_CALL_BYTES. */
-#define LIMIT_STREAMS              1024
-#define LIMIT_STREAM_BYTES         (64u << 10)
+/* Maximum open streams on a node, in both directions, and the size of the buffer that each
+ * stream has for a slow reader. The buffers take 64 MiB if all readers are slow. A history row
+ * has at most about 2 KiB. If a message exceeds the buffer, the excess counts against
+ * LIMIT_CALL_BYTES. */
+#define LIMIT_STREAMS      1024
+#define LIMIT_STREAM_BYTES (64u << 10)
+/* The largest message that fits in the buffer, after the 5 bytes of its gRPC prefix. */
 #define LIMIT_STREAM_MESSAGE_BYTES (LIMIT_STREAM_BYTES - 5)
 /* During shutdown, a stream is dropped if its reader makes no progress for this long. The reader
  * should resume on another node rather than delay the shutdown. */
@@ -302,9 +311,10 @@
 #define LIMIT_WAITING_READS      16384
 #define LIMIT_WAITING_READ_BYTES (32u << 20)
 
-/* Maximum unapplied entries with which a follower still answers linearizable reads itself. This is
- * more than a leader has in flight, and about one iteration's work (LIMIT_APPLY_ITERATION_ENTRIES).
- * A follower that is catching up after a restart forwards reads to the leader. */
+/* A follower answers linearizable reads itself only if it has at most this many unapplied
+ * entries. Otherwise it forwards reads to the leader, as when it is catching up after a restart.
+ * The number is more than a leader has in flight, and about one iteration's work
+ * (LIMIT_APPLY_ITERATION_ENTRIES). */
 #define LIMIT_READ_LAG 256
 
 /* Limits for Watch:
@@ -324,8 +334,8 @@
 /* ---- replication ---- */
 
 #define LIMIT_NODES 9
-/* Maximum nodes in a state's lineage (lineage.h). A state is unlikely to be copied through more
- * nodes than a cluster has before it is verified. */
+/* Maximum nodes in a state's lineage (lineage.h). This equals LIMIT_NODES, because a state is
+ * unlikely to be copied more often than that before it is verified. */
 #define LIMIT_LINEAGE 9
 /* Maximum peers that a replica tracks: the members, plus some former and future ones. */
 #define LIMIT_PEERS_KNOWN 18
@@ -338,12 +348,13 @@
  * until it has caught up. */
 #define LIMIT_TRANSFER_LAG 1000
 /* A follower starts an election after this time without a message from the leader. The timeout must
- * span several heartbeats, because a leader may delay one to align the followers' timers, and
- * others may be late (docs/internals/replication.md, rule 14). */
+ * span several heartbeats, because a leader may delay a heartbeat to align the followers' timers,
+ * and further heartbeats may be late (docs/internals/replication.md, rule 14). */
 #define DEFAULT_ELECTION_TIMEOUT_MS     300
 #define HEARTBEATS_PER_ELECTION_TIMEOUT 4
 /* Maximum size of an entry, enough for a full Execute and its framing. Group commit stops adding
- * commands at either target, but a single command may be larger. */
+ * commands when the entry reaches TARGET_ENTRY_BYTES or TARGET_ENTRY_LINES. A single command may
+ * exceed those targets. */
 #define LIMIT_ENTRY_BYTES  (6u << 20)
 #define TARGET_ENTRY_BYTES (512u << 10)
 #define TARGET_ENTRY_LINES 1000
@@ -450,8 +461,8 @@
  * voters agrees on. NTP keeps machines within a tenth of that. */
 #define LIMIT_CLOCK_SKEW_MS 1000
 /* If ledger time differs from the majority's time by more than LIMIT_CLOCK_STEP_MS, the
- * difference is a step, and ledger time follows it only after CLOCK_STEP_WAIT_MS. A smaller
- * difference is corrected gradually, within ten minutes. */
+ * difference counts as a clock step. Ledger time follows a step only after waiting for
+ * CLOCK_STEP_WAIT_MS. A smaller difference is corrected gradually, within ten minutes. */
 #define LIMIT_CLOCK_STEP_MS 60000
 #define CLOCK_STEP_WAIT_MS  900000
 /* The leader of a new cluster waits at most this long for the other initial members to report their
@@ -475,8 +486,8 @@
 
 /* ---- memory ---- */
 
-/* The range of --memory, and the value at which buffers and queues reach the sizes in this file.
- * With less memory, they shrink in proportion (node/config/memory_plan.h). */
+/* The range of --memory, and the memory at which buffers and queues reach the sizes in this file.
+ * With less memory, the buffers and queues shrink in proportion (node/config/memory_plan.h). */
 #define MIN_MEMORY_BYTES          (UINT64_C(256) << 20)
 #define MAX_MEMORY_BYTES          (UINT64_C(1) << 40)
 #define FULL_BUFFERS_MEMORY_BYTES (UINT64_C(1) << 30)
@@ -555,8 +566,9 @@
 #define SNAPSHOT_LOG_ENTRIES 200000
 #define SNAPSHOT_LOG_BYTES   (UINT64_C(256) << 20)
 /* No snapshot is taken while another node is fetching a checkpoint, because that node needs the log
- * entries after the checkpoint. The delay ends when the log reaches either size. At 100,000 orders
- * per second, that takes a minute and a half, which is enough to send 6 GiB of state. */
+ * entries after the checkpoint. Snapshots resume when the log reaches either of these sizes. At
+ * 100,000 orders per second, that takes a minute and a half, which is enough to send 6 GiB of
+ * state. */
 #define HELD_LOG_BYTES         (UINT64_C(1) << 30)
 #define LIMIT_HELD_LOG_ENTRIES 1000000
 /* Maximum archivers for which a node retains log entries at once, within the two limits above. */
@@ -603,9 +615,9 @@
  * are slightly apart still have an index in common. */
 #define DIGEST_INTERVAL_ENTRIES 1000
 #define DIGEST_NOTES            16
-/* After the first digest for an index arrives, the others are awaited for DIGEST_UPKEEPS
- * maintenance ticks (about a second). A node whose digest differs is notified again at the same
- * interval, up to DIGEST_REPEATS times. */
+/* After the first digest for an index arrives, the other nodes' digests are awaited for
+ * DIGEST_UPKEEPS maintenance ticks (about a second in total). A node whose digest differs is
+ * notified again at the same interval, up to DIGEST_REPEATS times. */
 #define DIGEST_UPKEEPS 20
 #define DIGEST_REPEATS 10
 /* An audit at an index that has not been applied yet waits this many maintenance ticks (30 s). A
@@ -632,7 +644,8 @@
 /* The default address on which a node listens for clients, and to which clients connect. */
 #define DEFAULT_CLIENT_ADDRESS "127.0.0.1:7070"
 /* Maximum endpoints that a program may configure, and maximum endpoints with a connection. The
- * latter also include leaders that nodes have named, and nodes that were asked for their status. */
+ * second limit is higher because a client also connects to leaders that nodes redirect it to,
+ * and to nodes whose status it requests. */
 #define LIMIT_CLIENT_GIVEN_ENDPOINTS 16
 #define LIMIT_CLIENT_ENDPOINTS       32
 /* Maximum watches of one client. They share a connection with its calls. */

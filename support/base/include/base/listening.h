@@ -3,7 +3,8 @@
  * localhost is both ::1 and 127.0.0.1, and a client may try either.
  *
  * [::] also accepts IPv4 connections, regardless of the system's default. 0.0.0.0 accepts only
- * IPv4. Addresses that are not assigned to this machine are skipped, provided that at least one is.
+ * IPv4. Addresses that are not assigned to this machine are skipped. At least one address must
+ * remain.
  *
  * The caller owns the opened sockets. An error names the address that failed, and the reason.
  */

@@ -2,16 +2,17 @@
  * quantities.h - the table of the quantities of a stock level.
  *
  * The ledger's records, its postings and the API's messages use these names for their members. Code
- * that treats all quantities alike expands the table, so a new quantity needs only its row here,
- * its place in the stored formats and the API, and the rules that change it.
+ * that treats all quantities alike is generated from the table (an X macro). To add a quantity, add
+ * its row here, give it a place in the stored formats and the API, and write the rules that change
+ * it.
  *
  * Each table calls X(name, argument).
  */
 #ifndef BASE_QUANTITIES_H
 #define BASE_QUANTITIES_H
 
-/* The parts of on_hand that are marked as unsellable. If a stock count finds fewer units than these
- * quantities add up to, they are reduced in the order listed here. */
+/* The parts of on_hand that are marked as unsellable. If a stock count finds fewer units than the
+ * sum of these parts, the parts are reduced in the order listed here. */
 #define STOCK_MARKS(X, argument) X(damaged, argument) X(inspection, argument)
 
 /* The quantities that postings change. A history row records each of them before and after the

@@ -26,9 +26,10 @@ static inline uint64_t random_next(struct random *random)
     return z ^ z >> 31;
 }
 
-/* Returns the independent generator number `n` for this seed. Both the seed and `n` go through the
- * mixing function. Using seed + n would make neighboring seeds share sequences, and advancing the
- * counter would only give a shifted copy of the same sequence. */
+/* Returns the nth generator for this seed. The generators are independent, because both the seed
+ * and `n` go through the mixing function. Two simpler methods would fail: using seed + n would
+ * make neighboring seeds share sequences, and advancing the counter would only give a shifted
+ * copy of the same sequence. */
 static inline struct random random_sequence(uint64_t seed, uint64_t n)
 {
     struct random mixed = {seed};

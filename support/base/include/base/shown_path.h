@@ -4,9 +4,13 @@
 
 #include <stdbool.h>
 
-/* Returns true only if the value is clearly a path: the file or the path's first directory exists,
- * the name has an extension, or it is an absolute path that is too short for a token. Preserves
- * errno. */
+/* Returns true only if the value is clearly not a secret. That is the case if any of these
+ * holds:
+ * - Its first path component exists, as a file or a directory.
+ * - It has a file extension.
+ * - It is an absolute path that is too short to be a token.
+ * - It is empty.
+ * Preserves errno. */
 bool path_may_be_shown(const char *path);
 
 /* Returns `path` if it may be shown, and otherwise a text that explains why it is hidden. Preserves

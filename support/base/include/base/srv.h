@@ -5,8 +5,9 @@
  *     srv:_holdfast._tcp.shop.example               queries the system's resolver
  *     srv:holdfast.service.consul@127.0.0.1:8600    queries this IPv4 server (default port: 53)
  *
- * SRV records contain host names. An explicit server may know names that the system's resolver does
- * not. In that case, each name is replaced by its IP address if the response includes one.
+ * SRV records contain host names. A server given after the @ may know names that the system's
+ * resolver does not. With such a server, each name is therefore replaced by its IP address, if the
+ * response includes one.
  *
  * At most LIMIT_CLIENT_GIVEN_ENDPOINTS endpoints are returned, in order of priority. Weights are
  * ignored. These functions may be called from any thread.

@@ -29,7 +29,7 @@ struct log_field {
 #define LOG_NUMBER(name, value) ((struct log_field){(name), NULL, (uint64_t)(value)})
 
 /* Sets the minimum level and the node id, and may be called at any time. The id is included in
- * every line, unless it is 0 because it is not known yet. */
+ * every line. Pass 0 while the id is not known; it is then omitted. */
 void log_configure(enum log_level level, uint64_t node_id);
 /* Returns true if this level is enabled. Use it to avoid building expensive lines. */
 bool log_has(enum log_level level);

@@ -2,12 +2,13 @@
  * option_value.h - parses the raw text of an option from the command line, the environment or a
  * file.
  *
- * Surrounding white space and quotes are removed. In a file, # starts a comment, except inside
- * quotes. In a path, a # is also literal if it has non-blank characters on both sides.
+ * Surrounding white space and quotes are removed. In a file, # starts a comment. A # is literal in
+ * two cases: inside quotes, and in a path if it has non-blank characters on both sides, as in
+ * /data/node#1.
  *
  * The first release kept quotes as part of a path, and always treated # in a file as a comment.
- * Existing nodes may therefore have their data under such a path, which node/config/data_path.h
- * finds.
+ * An existing node may therefore have its data under a path that was parsed the old way.
+ * node/config/data_path.h finds that path.
  */
 #ifndef DAEMON_OPTION_VALUE_H
 #define DAEMON_OPTION_VALUE_H

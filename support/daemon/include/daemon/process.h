@@ -14,9 +14,9 @@ struct signals {
     void *context;
 };
 
-/* Starts calling the two callbacks from the loop for each signal. Call it before creating any
+/* Starts delivering signals to the two callbacks, on the loop. Call it before creating any
  * thread, because threads inherit the signal mask. The signals stay blocked permanently, so that
- * one that arrives at the end of a shutdown cannot change the exit status. */
+ * a signal at the end of a shutdown cannot change the exit status. */
 bool signals_watch(struct signals *signals, uv_loop_t *loop, void (*on_terminate)(void *context),
                    void (*on_reload)(void *context), void *context);
 /* Stops watching for signals, and closes the loop's handle. */

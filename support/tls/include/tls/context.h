@@ -35,9 +35,9 @@ struct tls_config {
     /* A PEM file with the CAs that may sign the peer's certificate. If it is NULL, a client uses
      * the system's trust store, and a server does not request client certificates. */
     const char *authorities;
-    /* An optional PEM file with further CAs, which do not issue node certificates. If a server has
-     * this file, only certificates from these CAs identify clients. A certificate from
-     * `authorities` is then accepted only as a node certificate. */
+    /* An optional PEM file with further CAs, which do not issue node certificates. On a server,
+     * this file separates the two roles: a certificate from other_authorities identifies a
+     * client, and a certificate from `authorities` is accepted only as a node certificate. */
     const char *other_authorities;
     /* Makes client certificates optional on a server. An invalid certificate is still rejected. */
     bool is_client_cert_optional;
@@ -56,9 +56,10 @@ enum tls_reload_result {
  * Reloads the files if they have changed. Call it periodically; it checks at most once per second.
  * Existing connections are not affected.
  *
- * A server waits until two consecutive checks find the same files, because they are replaced one at
- * a time. A client reloads immediately, because it may connect only once a day. If its files do not
- * match yet, they are rejected, and a later check loads them.
+ * A server waits until two consecutive checks find the same files, because the files are replaced
+ * one at a time. A client reloads immediately, because it may connect, and thus check, only once a
+ * day. If the client's certificate and key do not match yet, they are rejected, and a later check
+ * loads them.
  */
 enum tls_reload_result tls_context_poll(struct tls_context *context, uint64_t now_ms,
                                         struct error *why);
