@@ -45,7 +45,8 @@ static hf_verdict get_stock(hf_client *client, const char *sku, json_t **reply)
 {
     hf_stock_list *list;
     hf_verdict verdict = hf_get_stock(client, sku, 1, NULL, &list);
-    if (hf_ok(verdict)) { /* without the check, an unknown SKU would look sold out */
+    /* Check the verdict first. An unknown SKU has 0 available, so it would look sold out. */
+    if (hf_ok(verdict)) {
         json_int_t available = list->items[0].stock.available;
         *reply = json_pack("{s:s, s:I}", "sku", sku, "available", available);
     }
@@ -176,6 +177,7 @@ static unsigned status_of(hf_verdict verdict)
     if (verdict < 0) {
         return verdict == HF_INVALID_ARGUMENT ? MHD_HTTP_BAD_REQUEST : MHD_HTTP_SERVICE_UNAVAILABLE;
     }
+    /* Reply 404 for an unknown route, SKU or order, and 409 for every other refusal. */
     bool is_missing =
         verdict == HF_VERDICT_UNSPECIFIED || strstr(hf_verdict_name(verdict), "_NOT_FOUND") != NULL;
     return is_missing ? MHD_HTTP_NOT_FOUND : MHD_HTTP_CONFLICT;

@@ -157,9 +157,10 @@ static void invoke_callback(const struct program_callback *callback, void *objec
     }
 }
 
-/* Passes the reply object to the waiting thread or the callback, which then owns it. Releases the
- * call's slot first, so that an application that keeps exactly max_waiting calls in flight is never
- * refused. */
+/* Passes the reply object to the waiting thread or the callback, which then owns the object.
+ *
+ * The call is first subtracted from the calls in flight. An application that keeps exactly
+ * max_waiting calls in flight can therefore start its next call without being refused. */
 static void on_call_ended(struct call *call)
 {
     struct background *client = call->owner;
@@ -231,8 +232,8 @@ static bool refuse(struct request *request, hf_verdict verdict)
     return false;
 }
 
-/* Removes the request from the client's `preparing` count, unless that is already done.
- * hf_client_close waits for this count, so the client may be freed afterwards. */
+/* Removes the request from the client's `preparing` count, unless that is already done. Do not use
+ * the client afterwards: hf_client_close frees it once the count is 0. */
 static void end_preparing(struct request *request)
 {
     if (!request->preparing) {

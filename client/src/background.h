@@ -8,9 +8,9 @@
  *          wait              <--semaphore--    wake_waiter
  *
  * Invariants:
- * - A call is queued only while the client is not closing. One lock protects `closing` and the
- *   queue, and uv_async_send is called with that lock held. The loop therefore never receives a
- *   call after the loop has begun to close.
+ * - A call is queued only while the client is not closing. One lock protects both the queue and
+ *   the `closing` flag. uv_async_send is called with that lock held. The loop therefore never
+ *   receives a call after the loop has begun to close.
  * - hf_client_close waits for all threads that have called request_begin and have not yet queued
  *   their call. `preparing` counts these threads.
  * - A thread that waits for a reply touches only its own memory, so the client may be freed

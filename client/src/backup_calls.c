@@ -13,9 +13,9 @@
 
 #define REPLY_ARENA_BYTES 512
 
-/* Packs `message` into the request. The caller has already stored backup_id in it; the id is passed
- * here only to be checked for NULL. An oversized message is reported as an overlong id, because no
- * other field has an unbounded size. */
+/* Packs `message` into the request. Fails if backup_id is NULL or the message is too large. The
+ * caller must already have stored backup_id in `message`. A message that is too large is reported
+ * as "backup_id is too long", because no other field has an unbounded size. */
 static bool encode(struct request *request, const char *backup_id, const ProtobufCMessage *message)
 {
     struct buffer *out = &request->call->request;

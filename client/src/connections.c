@@ -38,7 +38,7 @@ size_t connections_find_or_add(struct connections *connections, const char *addr
         }
         return index;
     }
-    /* The address is already known. This call returns the same index, but also upgrades the entry's
-     * origin if the new one is more trusted. */
+    /* The address is already known, so endpoints_find_or_add returns the same index. It is called
+     * only to update the entry's origin, in case `origin` is more trusted. */
     return endpoints_find_or_add(&connections->endpoints, address, origin, now_ms, &dropped);
 }

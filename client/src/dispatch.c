@@ -143,10 +143,12 @@ static void on_timer(uv_timer_t *timer)
     }
 }
 
-/* Decides from a reply whether reads may be batched. A node marks its reply if the user has rate
- * limits. That user's reads are not batched, because the node would count many GetStock calls as
- * one BatchGetStock call. Replies to delegated calls (call->guest) are ignored, because each
- * delegated caller has its own limits. */
+/* Decides from a reply whether this client's reads may be batched. They may not if the user has
+ * rate limits, because the node would count many GetStock calls as one BatchGetStock call. The node
+ * reports that the user has limits by adding RPC_LIMITED_MARK to its reply.
+ *
+ * Replies to delegated calls (call->guest) are ignored, because each delegated caller has its own
+ * limits. */
 static void update_read_batching(const struct call *call, const struct rpc_outcome *outcome)
 {
     if (call->gathered_as != GATHERED_NEVER && call->guest == NULL) {
@@ -186,8 +188,11 @@ static void retry_or_end(struct call *call, struct attempt_end last, const char 
                          const char *cause)
 {
     struct dispatch *dispatch = call->dispatch;
-    /* There is no retry after a permanent error, for a call to one specific node, if a retry could
-     * repeat an at-most-once call, or if the application wants overload to fail immediately. */
+    /* The call is not retried in four cases:
+     * - The error is permanent.
+     * - The call goes to one specific node.
+     * - The call must run at most once, and may have been executed.
+     * - The node is overloaded, and the application has set fail_when_overloaded. */
     bool final = last.class == ATTEMPT_REFUSED || call->only_endpoint != NULL ||
                  (call->at_most_once && call->may_have_executed) ||
                  (last.class == ATTEMPT_OVERLOADED && dispatch->fail_when_overloaded);
@@ -208,8 +213,9 @@ static void retry_or_end(struct call *call, struct attempt_end last, const char 
     end_after_attempt(call, last, node_address, cause);
 }
 
-/* Returns true if the attempt timed out without a specific reason. That includes a
- * DEADLINE_EXCEEDED reply from the node whose message is empty or only repeats the status. */
+/* Returns true if the attempt timed out, and there is no message that explains why. Either the node
+ * did not reply, or it replied DEADLINE_EXCEEDED with a message that is empty or only repeats the
+ * status. */
 static bool ran_out_of_time(const struct rpc_outcome *outcome)
 {
     return outcome->status == RPC_DEADLINE_EXCEEDED &&
@@ -455,6 +461,8 @@ void dispatch_flush(struct dispatch *dispatch)
     }
 }
 
+/* A single command may always be batched. A stock read may be batched only if it is not delegated
+ * and the user has no rate limits; see update_read_batching. */
 static bool is_batchable(const struct call *call)
 {
     return call->gathered_as == GATHERED_COMMANDS ||

@@ -39,11 +39,12 @@ enum endpoint_origin {
 struct endpoint {
     char address[LIMIT_ADDRESS_BYTES + 1];
     enum endpoint_origin origin;
-    /* True if the endpoint is reachable. An endpoint from a hint must also have the expected
-     * identity. */
+    /* True once the endpoint is known to be reachable. For an endpoint from a leader hint, a probe
+     * must also have confirmed that the node has the identity below. */
     bool is_verified;
     bool is_probing; /* true while a probe is in flight */
-    /* The identity that a leader hint gave for this address, or "". */
+    /* Identifies the node that a leader hint says is at this address. It begins with the cluster
+     * id. "" if no hint has given one. */
     char identity[ENDPOINT_IDENTITY_BYTES + 1];
     uint32_t failures; /* number of consecutive failures */
     uint64_t failed_at_ms;

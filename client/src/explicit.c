@@ -50,8 +50,8 @@ static bool copy_request(hf_request *copy, const hf_request *request, struct err
     return true;
 }
 
-/* Checks two things. The command must be of a kind that applies either to given lines or, if there
- * are none, to all lines. And it must not have lines yet. */
+/* Checks that the command has no lines yet, and that its kind selects lines. A kind selects lines
+ * if it applies to the given lines, and to all lines when none are given. Deduct is an example. */
 static bool check_selects_lines(const hf_command *command, struct error *error)
 {
     hf_command_kind kind = command->kind;

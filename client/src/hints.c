@@ -213,8 +213,8 @@ static void follow_hint(struct hints *hints, size_t source, const struct rpc_out
     }
     struct endpoint *entry = entry_at(hints, index);
     const char *identity = read_id(outcome, RPC_LEADER_ID, ENDPOINT_IDENTITY_BYTES);
-    /* Unless the address is configured, it must be verified again if the hint gives it a different
-     * identity. */
+    /* An address that is not configured stays verified only if the hint gives the same identity as
+     * before, or none. Otherwise, store the new identity for the next probe to check. */
     bool is_known =
         entry->is_verified && (identity[0] == '\0' || strcmp(identity, entry->identity) == 0);
     if (entry->origin != ENDPOINT_CONFIGURED && !is_known) {
@@ -231,7 +231,8 @@ static void probe_earlier_hints(struct hints *hints, size_t failed)
 {
     for (size_t i = 0; i < hints->connections->endpoints.count; i++) {
         if (i != failed && entry_at(hints, i)->identity[0] != '\0') {
-            /* The identity is known, so the probe needs no separate source. */
+            /* Pass the target as its own source. A probe contacts the source only to learn the
+             * expected identity, which is already known here. */
             probe_if_due(hints, i, i);
         }
     }
@@ -257,8 +258,9 @@ void hints_learn(struct hints *hints, size_t index, const struct rpc_outcome *ou
     retire(hints, read_id(outcome, RPC_PREDECESSOR, CLUSTER_ID_DIGITS));
     follow_hint(hints, index, outcome);
     if (has_failed) {
-        /* The endpoint stays verified if its error includes the cluster id. Such an error comes
-         * from the expected node, for example during an election. */
+        /* An error without a cluster id may not come from the expected node, so the endpoint must
+         * be verified again. An error with a cluster id does come from that node, for example
+         * during an election. */
         if (cluster[0] == '\0') {
             entry->is_verified = false;
         }

@@ -18,7 +18,7 @@
  * configured endpoint needs only step 2, as a test of reachability.
  *
  * A cluster that was restored from another one reports the old cluster's id. The client then sends
- * that id as "retired" with every call, so that any surviving node of the old cluster refuses it.
+ * that id as "retired" with every call, so that surviving nodes of the old cluster refuse the call.
  *
  * Used only on the loop thread. Each endpoint has at most one probe in flight, and is not probed
  * while it is suspect.

@@ -109,11 +109,12 @@ typedef struct hf_registration {
 /* An earlier cluster from which this one descends through a restore or recovery. */
 typedef struct hf_ancestor {
     const char *cluster_id;
-    uint64_t known_index; /* the ancestor's last log index that the recovery knew of */
-    int64_t left_at_ms;   /* time of the recovery that replaced this cluster; 0 if unknown */
+    /* The highest index of the ancestor's log that was known at the time of the recovery. */
+    uint64_t known_index;
+    int64_t left_at_ms; /* time of the recovery that replaced this cluster; 0 if unknown */
 } hf_ancestor;
 
-/* The members are described in ReadLogResponse (cluster.proto). */
+/* The fields are described in ReadLogResponse (cluster.proto). */
 typedef struct hf_log {
     hf_verdict verdict;
     const char *message;

@@ -75,20 +75,24 @@ typedef struct hf_tls {
 /* Like hf_client_open, but connects with TLS 1.2 or 1.3. If `tls` is NULL, uses plaintext. */
 HF_API HF_MUST_CHECK hf_client *hf_client_open_tls(const hf_options *options, const hf_tls *tls);
 
-/* Sets the token for all later attempts: one from `holdfast user token add`, or a JWT. NULL clears
- * it. May be called at any time. Returns HF_OK, or HF_INVALID_ARGUMENT if the token exceeds 8,192
- * bytes or has invalid characters; the previous token is then kept. Returns HF_CLOSED if `client`
- * is NULL. See hf_last_error. */
+/* Sets the token for all later attempts. The token comes from `holdfast user token add`, or is a
+ * JWT. NULL clears the token. May be called at any time.
+ *
+ * Returns HF_OK on success, and HF_CLOSED if `client` is NULL. Returns HF_INVALID_ARGUMENT, and
+ * keeps the previous token, if the new one exceeds 8,192 bytes or has invalid characters. See
+ * hf_last_error. */
 HF_API HF_MUST_CHECK hf_verdict hf_client_set_token(hf_client *client, const char *token);
 
 /*
  * Turns leader hints on (the default) or off, for all calls that begin afterwards.
  *
- * A follower forwards a command and reports the leader's address. With hints on, the client
- * verifies in the background that the leader is reachable at this address, and then calls it
- * directly. With hints off, the client calls only its configured endpoints. Followers do not
- * forward membership changes, leadership transfers or ledger upgrades, so with hints off these
- * calls work only if the leader is a configured endpoint.
+ * A follower forwards a command to the leader, and includes the leader's address in its reply. That
+ * address is a leader hint. With hints on, the client verifies in the background that the leader is
+ * reachable there, and then calls the leader directly.
+ *
+ * With hints off, the client calls only its configured endpoints. Membership changes, leadership
+ * transfers and ledger upgrades then work only if the leader is a configured endpoint, because
+ * followers do not forward these calls.
  *
  * The setting is shared with the delegated clients that hf_client_for creates from this one.
  */
@@ -100,8 +104,8 @@ HF_API void hf_client_set_leader_hints(hf_client *client, bool follow);
 HF_API void hf_client_close(hf_client *client);
 
 /* Returns the error message of this thread's last call to hf_client_open, hf_submit*, an iterator
- * or hf_test_node_start, or "" if there is none. A blocking call also sets it if the library
- * rejects the call without sending it. The string is valid until the thread's next call. */
+ * or hf_test_node_start, or "" if there is none. The message is also set when the library rejects a
+ * blocking call without sending it. The string is valid until the thread's next call. */
 HF_API const char *hf_last_error(void);
 
 /* Frees any object returned by the library. Accepts NULL. */

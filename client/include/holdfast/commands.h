@@ -48,10 +48,11 @@ typedef struct hf_stock {
 
 /* The fields of a stock level that hf_stock lacks. hf_v1_stock (messages.h) has every field. */
 typedef struct hf_stock_details {
-    int64_t safety_stock;  /* units withheld from sale */
-    bool retired;          /* no longer sold */
-    int64_t incoming;      /* units in transit */
-    int64_t overcommitted; /* reserved units in excess of the sellable units */
+    int64_t safety_stock; /* units withheld from sale */
+    bool retired;         /* no longer sold */
+    int64_t incoming;     /* units in transit */
+    /* The number of reserved units that exceed the sellable units. */
+    int64_t overcommitted;
     /* The time of the last count, or of the last SetStock that changed on_hand. 0 if there was
      * none. */
     int64_t counted_at_ms;
@@ -71,8 +72,9 @@ typedef struct hf_result {
     uint32_t attempts;       /* the number of attempts */
 
     /* The remaining fields are set only with positive verdicts. */
-    bool replayed;      /* this is an earlier command's result; nothing was executed */
-    uint64_t log_index; /* (log_index, log_position) is the order of commands in the log */
+    bool replayed; /* this is an earlier command's result; nothing was executed */
+    /* Commands are ordered in the log by log_index, and then by log_position. */
+    uint64_t log_index;
     uint32_t log_position;
     /* The order's current state. After a replayed HF_OK, the order may already be closed. */
     hf_order_state order_state;
@@ -179,9 +181,12 @@ HF_API HF_MUST_CHECK hf_verdict hf_adjust_stock(hf_client *client, const char *s
  * `results` and must free it with hf_free, immediately or later. */
 typedef void (*hf_results_callback)(void *user, hf_results *results);
 
-/* The asynchronous form of hf_execute. A single command is not sent as a batch. Returns 0 if
- * accepted; the callback may run before this returns. Otherwise returns HF_INVALID_ARGUMENT,
- * HF_OVERLOADED or HF_CLOSED and does not call the callback; see hf_last_error. */
+/* The asynchronous form of hf_execute. Returns 0 if the submission is accepted. The callback may
+ * then run even before hf_submit returns. If the submission is refused, returns
+ * HF_INVALID_ARGUMENT, HF_OVERLOADED or HF_CLOSED and does not call the callback; see
+ * hf_last_error.
+ *
+ * If `count` is 1, the command is sent as a single command instead of a batch. */
 HF_API HF_MUST_CHECK int hf_submit(hf_client *client, const hf_command *commands, size_t count,
                                    const hf_call_options *options, hf_results_callback callback,
                                    void *user);

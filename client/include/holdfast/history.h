@@ -53,8 +53,10 @@ typedef enum hf_history_op {
     HF_OP_LOST = 35,    /* units in transit were written off */
     HF_OP_QUOTA = 36,   /* a quota was put or removed, started or ended */
     HF_OP_UNUSUAL = 37, /* follows a change that exceeds the setting unusual_units */
-    /* Undoes an import, or cancels out a movement that was reported late and that an observed
-     * quantity already included. */
+    /* Has two causes:
+     * - An import was undone.
+     * - A movement was reported late, after a SetStock whose quantity already included that
+     *   movement. The correction offsets the movement, so that it is not counted twice. */
     HF_OP_CORRECTION = 13,
     HF_OP_BACKORDER = 11, /* units were backordered */
     HF_OP_COVER = 12      /* backordered units arrived and were reserved */
@@ -132,10 +134,11 @@ typedef struct hf_history_filter {
 
 #define HF_HISTORY_FILTER {sizeof(hf_history_filter), NULL, 0, NULL, NULL, 0, 0, false}
 
-/* Lists changes by SKU, order, time and actor; all of them if `filter` is NULL. Returns HF_OK,
- * HF_SKU_NOT_FOUND or HF_ORDER_NOT_FOUND. Paginated like hf_list_stock. For a few minutes after the
- * upgrade to ledger version 2, queries without a SKU miss earlier changes; see
- * incomplete_until_ms. */
+/* Lists the changes that match the filter, or all changes if `filter` is NULL. Returns HF_OK,
+ * HF_SKU_NOT_FOUND or HF_ORDER_NOT_FOUND. Paginated like hf_list_stock.
+ *
+ * For a few minutes after the upgrade to ledger version 2, a query without a SKU misses changes
+ * from before the upgrade. See hf_history.incomplete_until_ms. */
 HF_API HF_MUST_CHECK hf_verdict hf_find_history(hf_client *client, const hf_history_filter *filter,
                                                 uint32_t page_size, const char *page_token,
                                                 const hf_call_options *options, hf_history **out);
@@ -175,8 +178,8 @@ typedef struct hf_history_sums {
 
 /* Totals the changes by operation, for one SKU or for every SKU. The filter must not set order_id
  * or newest_first. The call may take seconds, and returns HF_OVERLOADED if the node is already
- * running too many. Paginated like hf_list_stock. To keep all pages consistent, set until_ms to a
- * time in the past. */
+ * running too many sums. Paginated like hf_list_stock. To keep all pages consistent, set until_ms
+ * to a time in the past. */
 HF_API HF_MUST_CHECK hf_verdict hf_sum_history(hf_client *client, const hf_history_filter *filter,
                                                uint32_t page_size, const char *page_token,
                                                const hf_call_options *options,

@@ -59,9 +59,9 @@ typedef struct hf_leadership {
     const char *leader_client_address; /* "" if unknown */
 } hf_leadership;
 
-/* Transfers leadership to a voter. If node_id is 0, the most up-to-date voter is chosen. The
- * library then does not retry an attempt that may have been executed, because a retry would
- * transfer leadership a second time. */
+/* Transfers leadership to a voter. If node_id is 0, the most up-to-date voter is chosen. With
+ * node_id 0, the library does not retry an attempt that may have been executed, because a retry
+ * would transfer leadership a second time. */
 HF_API HF_MUST_CHECK hf_verdict hf_transfer_leadership(hf_client *client, uint64_t node_id,
                                                        const hf_call_options *options,
                                                        hf_leadership **out);

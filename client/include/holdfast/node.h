@@ -79,8 +79,8 @@ typedef struct hf_status {
     uint64_t applied_index;
     uint64_t last_index;
     uint64_t transferring_to; /* the target of a leadership transfer in progress, or 0 */
-    /* 0 unless the node was removed from the cluster. The removal is then at or before this log
-     * index. */
+    /* If the node was removed from the cluster: a log index at or after the removal. Otherwise
+     * 0. */
     uint64_t removed_index;
     const char *digest; /* digest of the state at applied_index, as 32 hexadecimal digits */
     int64_t ledger_time_ms;
@@ -97,8 +97,8 @@ typedef struct hf_status {
     int64_t snapshot_time_ms;    /* 0: none taken or installed since the node started */
     const hf_fetching *fetching; /* NULL unless it is receiving a snapshot */
     /* Leader only: the result of the last comparison of the members' digests. The index is 0 if
-     * there has been no comparison. digest_alarm is "" unless the digests differ and none of them
-     * has a majority. */
+     * there has been no comparison. digest_alarm holds a message if the digests differ and no
+     * digest is shared by a majority. Otherwise it is "". */
     uint64_t digest_compared_index;
     bool digests_agree;
     const char *digest_alarm;

@@ -82,7 +82,8 @@ typedef struct hf_command {
     /* Reserve, Extend: the minimum duration of the hold, from now. For Reserve, 0 means default_ttl
      * (30 minutes) for a new order, and no change for an existing one. */
     int64_t ttl_ms;
-    bool add_lines; /* Reserve: add lines to an existing order; identical lines count as a retry */
+    /* Reserve: add lines to an existing order. Sending the same lines again counts as a retry. */
+    bool add_lines;
     bool final;     /* Deduct with lines: release the rest */
     bool reacquire; /* Deduct: sell the units of an expired or released hold, if available */
     /* SetStock, AdjustStock, SetPolicy, RetireSku. PutWarehouse also uses `warehouse`. */
@@ -140,7 +141,8 @@ typedef struct hf_call_limit {
     uint32_t at_once;    /* concurrent calls; 0: unlimited */
 } hf_call_limit;
 
-/* A limit on the units that all orders with the same key and end time may hold or buy. */
+/* Limits the total units that a group of orders may hold or buy. Orders belong to the same group if
+ * their limits have the same `key` and until_ms. */
 typedef struct hf_purchase_limit {
     const char *key; /* 1 to 128 bytes, such as a hash of customer and product; no personal data */
     int64_t maximum;
@@ -201,7 +203,8 @@ typedef struct hf_request {
      * add_lines. */
     bool set_lines;
     /* Reserve, DeductNow */
-    /* Another order, such as a cart, to release in the same step. Its units count as available. */
+    /* The id of another order, such as a cart, to release in the same step. The units that the
+     * released order held are available to the new order. */
     const char *replaces;
     /* Up to 16 warehouses, in order of preference. Lines without a warehouse are placed in the
      * first source that can supply all of those lines. See hf_placed_lines. */
@@ -230,10 +233,12 @@ typedef struct hf_request {
     /* SetStock, MarkStock: apply the change even if it leaves fewer sellable units than are
      * reserved. See hf_stock_details.overcommitted.
      *
-     * From ledger version 5 on, `force` can also record a movement that has already happened, even
-     * if the units are held, withheld as safety stock, or missing. This applies to AdjustStock,
-     * Transfer, ShipTransfer, Deduct, DeductNow, Reserve with `confirm`, and ReturnOrder with
-     * hold_again. */
+     * From ledger version 5 on, `force` can also record a movement that has already happened. The
+     * movement is recorded even if the units are held, withheld as safety stock, or missing. This
+     * applies to:
+     * - AdjustStock, Transfer, ShipTransfer, Deduct and DeductNow;
+     * - Reserve, if `confirm` is set;
+     * - ReturnOrder, if hold_again is set. */
     bool force;
     /* OpenCount, SubmitCount, PostCount, CancelCount. The lines of these commands have no
      * warehouse. For OpenCount and PostCount, the lines have no quantity either, and omitting them

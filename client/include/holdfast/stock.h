@@ -141,8 +141,9 @@ typedef struct hf_stock_place {
     const hf_stock *stock;
     const hf_stock_details *details;
     bool disabled; /* the warehouse is disabled; nothing here is available */
-    /* The next three fields divide the incoming units by their expected time. They are set only if
-     * hf_sum_stock was called with a promise_by_ms. */
+    /* `arriving`, `overdue` and `undated` group the incoming units by their expected time. They are
+     * set only if hf_sum_stock was called with promise_by_ms, the time by which the units are
+     * needed. */
     int64_t arriving;   /* expected between now and promise_by_ms */
     int64_t overdue;    /* expected before now */
     int64_t undated;    /* no expected time */
@@ -179,8 +180,9 @@ typedef struct hf_stock_sums {
 
 /* Returns the totals of 1 to 1,000 SKUs across warehouses. HF_OK means that the read succeeded;
  * each item has its own verdict.
- * promise_by_ms is 0, or the time by which you need the units. The reply then also lists the
- * expected arrivals. The stock levels and arrivals of all the SKUs may total at most 10,000. */
+ *
+ * promise_by_ms is the time by which you need the units, or 0. If it is not 0, the reply also lists
+ * the expected arrivals. A reply holds at most 10,000 stock levels and arrivals in total. */
 HF_API HF_MUST_CHECK hf_verdict hf_sum_stock(hf_client *client, const char *const *skus,
                                              size_t count, int64_t promise_by_ms,
                                              const hf_call_options *options, hf_stock_sums **out);

@@ -19,7 +19,7 @@ typedef struct hf_test_node hf_test_node;
 
 /*
  * Starts an empty single-node cluster on a free port, and waits until it is ready. The node logs
- * its errors to standard error, and exits when this process exits if it was not stopped earlier.
+ * its errors to standard error, and exits at the latest when this process exits.
  *
  * The program that is run is $HOLDFASTD, or else holdfastd on the PATH. `options` is NULL, or a
  * NULL-terminated list of at most 64 additional arguments. Returns NULL if the node does not start;

@@ -44,8 +44,10 @@ typedef struct hf_user_list {
     const char *next_page_token; /* as in hf_stock_list */
 } hf_user_list;
 
-/* Lists users and their grants. Paginated like hf_list_stock. hf_grant has no channel, so use
- * hf_v1_list_users to read grants that you will write back. */
+/* Lists users and their grants. Paginated like hf_list_stock.
+ *
+ * A grant may be limited to a sales channel, but hf_grant has no field for that. If you will write
+ * the grants back with SetUser, read them with hf_v1_list_users, or the channel is lost. */
 HF_API HF_MUST_CHECK hf_verdict hf_list_users(hf_client *client, uint32_t page_size,
                                               const char *page_token,
                                               const hf_call_options *options, hf_user_list **out);

@@ -36,7 +36,7 @@ typedef struct hf_warehouse_list {
 } hf_warehouse_list;
 
 /* Reads a warehouse into items[0]. Returns HF_OK, or HF_WAREHOUSE_NOT_FOUND if it was never created
- * with PutWarehouse. Such a warehouse still accepts holds. */
+ * with PutWarehouse. A warehouse accepts holds even if it was never created. */
 HF_API HF_MUST_CHECK hf_verdict hf_get_warehouse(hf_client *client, uint32_t warehouse,
                                                  const hf_call_options *options,
                                                  hf_warehouse_list **out);

@@ -1,6 +1,6 @@
 /*
  * decode.h - decodes replies into the objects of the public API. A `struct reply_shape` describes
- * one type of object and how it is filled. A reply of the ledger is decoded in three steps:
+ * one type of object and how it is filled. A reply from the ledger is decoded in three steps:
  *
  * 1. protobuf-c unpacks the bytes into the object's arena.
  * 2. The result is converted to an hf_v1_* struct, the generated C form of the protobuf message.
@@ -51,8 +51,8 @@ struct reply_shape {
      * completed by another attempt or by set_failure. */
     hf_verdict (*decode)(void *object, struct bytes reply, uint32_t attempts, struct error *error);
     void (*set_failure)(void *object, const struct reply_failure *failure);
-    /* True for ledger commands. If an attempt of such a call may have been executed, its retries
-     * set the request's `resent` field. See encode_resent. */
+    /* True for ledger commands. If an attempt to send a command may have been executed, all later
+     * attempts set the request's `resent` field. See encode_resent. */
     bool marks_resent;
     /* Ledger reads use the following members instead of `decode` and `set_failure`. */
     const struct response_type *response;

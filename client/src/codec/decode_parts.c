@@ -143,8 +143,8 @@ hf_verdict decode_reply(const struct reply_shape *shape, void *object, struct by
         return HF_VERDICT_UNSPECIFIED;
     }
     complete(shape, object, response, &head);
-    /* Every public object begins with its verdict. Return that one instead of head.verdict, because
-     * `fill` may have changed it. */
+    /* Every public object begins with its verdict. Return the object's verdict instead of
+     * head.verdict, because shape->fill may have changed the verdict in the object. */
     return *(const hf_verdict *)object;
 }
 

@@ -201,7 +201,8 @@ static bool check_availability(const void *object, const void *source, struct er
         return error_set(error, "the reply has available: %s, but %zu failed lines",
                          response->available ? "true" : "false", response->failed_lines_count);
     }
-    /* A valid reason is a refusal by the ledger, and those are the verdicts above HF_OK. */
+    /* The first failed line's reason becomes the call's verdict, so it must be a refusal. The
+     * ledger's refusals are the verdicts greater than HF_OK. */
     return response->available || (int)response->failed_lines[0]->reason > HF_OK ||
            error_set(error, "the reply has a failed line without a reason");
 }

@@ -40,7 +40,8 @@ enum value_type {
     VALUE_SETTINGS,
     VALUE_GRANTS, /* const hf_grant *, with grant_count */
     VALUE_LIMITS, /* const hf_call_limit *, with limit_count */
-    VALUE_LIST,   /* the count of a generated list; put_list writes the list */
+    /* A list whose row in FIELDS is generated. The row refers to the list's count. See put_list. */
+    VALUE_LIST,
 };
 
 /* The fields of a command. The columns are:
@@ -136,8 +137,8 @@ enum {
     NUMBER_RESENT = 17,
 };
 
-/* ExecuteRequest uses the same numbers for request_id, requested_at and resent, and adds this
- * field. */
+/* The number of ExecuteRequest.atomic. For request_id, requested_at and resent, ExecuteRequest uses
+ * the same numbers as the commands above. */
 enum { NUMBER_ATOMIC = 2 };
 
 /* The size of `schemas`, which is indexed by hf_command_kind. Each kind equals the field number of
@@ -204,6 +205,8 @@ static void build_schemas(void)
             field_set bit = (field_set)1 << field;
             schema->numbers[field] = number;
             if (number != 0) {
+                /* ChangeSettings must have at least one setting, although no single one is
+                 * required. */
                 bool is_needed =
                     field == FIELD_settings || is_required(&commands->fields[i], number);
                 schema->accepted |= bit;
@@ -307,6 +310,8 @@ static bool check_settings(const hf_request *request, struct error *error)
     return true;
 }
 
+/* Validates every list in the generated table GENERATED_LISTS. The macro expands to
+ * `encode_check_list(...) && encode_check_list(...) && true`. */
 static bool check_lists(const hf_request *request, struct error *error)
 {
 #define X(member, kind)                                                                            \
@@ -497,6 +502,7 @@ static void put_limits(struct message *message, uint32_t number, const hf_reques
     }
 }
 
+/* Returns the value that belongs to a has_* flag, such as safety_stock for has_safety_stock. */
 static uint64_t optional_value(const hf_request *request, size_t field)
 {
     switch (field) {
@@ -654,8 +660,8 @@ bool encode_commands(struct buffer *out, const struct given_commands *given,
             put_command(&message, &request, defaults, &results[i]);
             break;
         }
-        /* In a batch, each request is nested twice: in a Command message, and there in the field
-         * for its kind. */
+        /* In a batch, each request has two wrappers. The outer one is a Command message. The inner
+         * one is the field of Command for this kind of request. */
         size_t command_began = begin_part(&message, 1); /* ExecuteRequest.commands */
         size_t member_began = begin_part(&message, (uint32_t)request.command.kind);
         put_command(&message, &request, defaults, given->atomic ? NULL : &results[i]);

@@ -3,9 +3,10 @@
  * because one getrandom call per id would take a fifth of a busy caller's time.
  *
  * A copy of the process must not reuse the cached bytes, or both copies would generate the same
- * ids. The child of a fork therefore discards the cache. Cloning a virtual machine also copies
- * the process. That takes longer than a millisecond, so the cache is used only during the
- * millisecond in which it was filled.
+ * ids. A process can be copied in two ways:
+ * - By fork. The child discards the cache.
+ * - By cloning its virtual machine. The cache is valid only during the millisecond in which it was
+ *   filled. Cloning takes longer than that, so the clone finds the cache expired.
  */
 #include "request_id.h"
 

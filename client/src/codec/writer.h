@@ -121,7 +121,8 @@ static inline void put_lines(struct message *message, uint32_t number, const hf_
     }
 }
 
-/* Writes a repeated field unpacked, including its zeros. */
+/* Writes a repeated field with one tag for each value, which protobuf calls "unpacked". Unlike
+ * put_number, it also writes zeros. */
 static inline void put_u32s(struct message *message, uint32_t number, const uint32_t *values,
                             size_t count)
 {
