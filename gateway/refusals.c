@@ -41,8 +41,12 @@ void job_refuse(struct job *job, hf_verdict verdict, const char *message)
     job_fail(job, status_of(verdict), "%s", message);
 }
 
-/* Returns the error message for a result. The ledger's message for a pending adjustment is
- * replaced, because it mentions ledger settings that the shop's services do not know. */
+/* Returns the error message for a result. This is usually the ledger's own message, with two
+ * exceptions:
+ * - A pending adjustment gets a different text, because the ledger's message mentions settings
+ *   that the shop's services do not know.
+ * - An order conflict with failed lines (`conflicts`) gets the verdict's generic text, to which
+ *   the caller appends the lines. */
 static const char *message_of(const hf_result *result, bool conflicts)
 {
     if (result->verdict == HF_AWAITS_APPROVAL) {

@@ -64,6 +64,7 @@ static hf_verdict send_line(struct job *job, hf_request request, const struct sh
     const hf_line ledger_line = {.sku = line->sku, .quantity = line->quantity};
     const char *operation = request.command.kind == HF_DEDUCT ? "deduct" : "release";
     request.command.order_id = line->order_id;
+    /* An empty SKU means the whole order, so the command then has no lines. */
     if (line->sku[0] != '\0') {
         request.command.lines = &ledger_line;
         request.command.line_count = 1;
@@ -124,9 +125,11 @@ static bool is_already_closed(hf_command_kind kind, const hf_order_line *line)
     return line->released > 0 && line->deducted == 0;
 }
 
-/* Returns the quantity to deduct or release, or 0 for a retry. If no units are open and the call is
- * not a retry, returns the original quantity, so that the ledger refuses the command with the right
- * reason. */
+/* Returns the quantity to deduct or release:
+ * - If the line still holds units (`open`), returns their number.
+ * - If the call is a retry, returns 0.
+ * - Otherwise returns the quantity that was first reserved, so that the ledger refuses the
+ *   command with the right reason. */
 static int64_t quantity_to_close(hf_command_kind kind, const hf_order_line *line)
 {
     if (line->open > 0) {

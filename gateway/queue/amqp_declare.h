@@ -14,9 +14,9 @@
  * below. */
 bool amqp_declare_begin(amqp_connection_state_t connection, struct error *error);
 
-/* Creates the queue if it does not exist. With `single_consumer`, an existing queue is refused if
- * it is found to lack x-single-active-consumer. Sets *is_idle if the queue has neither messages nor
- * consumers. */
+/* Creates the queue if it does not exist. If `single_consumer` is true, the queue must have the
+ * argument x-single-active-consumer, and the call fails if it detects an existing queue without
+ * that argument. Sets *is_idle if the queue has neither messages nor consumers. */
 bool amqp_ensure_queue(amqp_connection_state_t connection, const char *name, bool single_consumer,
                        bool *is_idle, struct error *error);
 

@@ -53,8 +53,9 @@ struct broker_binding {
     const char *key;
 };
 
-/* The exchanges and queues that a connection uses. Those that belong to the gateway are created if
- * they are missing. Those that belong to the shop are never created. */
+/* The exchanges and queues that a connection uses. Some belong to the gateway, and are created
+ * if they are missing. The rest belong to the shop (the application that sends the events), and
+ * are never created. */
 struct broker_topology {
     const char *exchange; /* the gateway's exchange to publish to, or NULL */
     /* The one stream of `exchange` that the connection needs (BROKER_ANSWERS or BROKER_CHANGES), or
@@ -86,9 +87,9 @@ bool broker_queue_was_idle(const struct broker *broker);
  * drop a message that was redelivered too often. */
 bool broker_expires_deliveries(const struct broker *broker);
 
-/* Sets *has_published if any gateway has published changes to this broker before. The answer comes
- * from a marker that survives even if the messages in `queue` are lost. Only for a connection that
- * publishes changes. */
+/* Sets *has_published if any gateway has published changes to this broker before. The broker
+ * keeps a marker for this purpose, which survives even if the messages in topology->queue are
+ * lost. Call this only on a connection that publishes changes. */
 bool broker_has_published(struct broker *broker, const struct broker_topology *topology,
                           bool *has_published, struct error *error);
 /* Creates the marker for broker_has_published. Does nothing on brokers where the published changes

@@ -31,6 +31,8 @@ char *broker_url_decode(struct bytes text)
     for (size_t i = 0; i < text.len && ok; i++) {
         char character = (char)text.data[i];
         if (character == '%') {
+            /* A % must be followed by two hexadecimal digits. `low` is -1 if either digit is
+             * missing or invalid. */
             int high = i + 2 < text.len ? hex_digit_value((char)text.data[i + 1]) : -1;
             int low = high >= 0 ? hex_digit_value((char)text.data[i + 2]) : -1;
             bool is_nul = high == 0 && low == 0;
@@ -57,6 +59,8 @@ struct bytes broker_url_split(struct bytes text, char separator, struct bytes *r
     return bytes_of(text.data, len);
 }
 
+/* Validates a comma-separated list of hosts and stores it in address->host. Appends the default
+ * `port` to each host that has no port. */
 static bool parse_hosts(struct broker_address *address, struct bytes hosts, const char *port,
                         struct error *error)
 {

@@ -4,8 +4,8 @@
  *
  * Each event gets a request id, so that the ledger recognizes duplicates from any sender. An order
  * is created, canceled or closed only once, so for those events the id consists of the event name
- * and the order id. For events that can occur several times, the id also includes the event's own
- * id, or else its lines and time.
+ * and the order id. For an event that can occur several times, the request id also includes the
+ * event's own id. If the event has no id, its lines and its time are used.
  */
 #include "event_reader.h"
 
@@ -210,6 +210,8 @@ static bool parse_time(struct event *event, const json_t *root, int64_t *time_ms
         event->row->fields[EVENT_TIME] != NULL ? TIME_REQUIRED : event->row->action->time;
     const json_t *value = find_in_message(event, root, EVENT_TIME);
     *time_ms = 0;
+    /* A `time=` mapping has made the rule TIME_REQUIRED. So TIME_IF_MAPPED here means that there
+     * is no mapping, and the time is ignored. */
     if (time_rule == TIME_IF_MAPPED || value == NULL) {
         return time_rule != TIME_REQUIRED ||
                error_set(error, "the event has no %s", name_of(event, EVENT_TIME));
@@ -249,8 +251,10 @@ static bool parse_condition(struct event *event, const json_t *data, struct erro
     return parse_warehouse(event, EVENT_DESTINATION, value, &request->destination, error);
 }
 
-/* ---- observations ---- */
+/* ---- observations: `set` events, which report the quantity on hand ---- */
 
+/* Reads the number of units that are marked as damaged or in inspection, depending on `which`.
+ * Sets *is_stated if the row maps that field. A mapped field is required. */
 static bool parse_stated_mark(const struct event *event, const json_t *data, enum event_field which,
                               bool *is_stated, int64_t *units, struct error *error)
 {
@@ -272,13 +276,16 @@ static bool parse_orders_until(struct event *event, const json_t *root, struct e
     return event_time_parse(key, id_text(event, value), &event->request.orders_until_ms, error);
 }
 
-/* Reads what a `set` event states beside its quantity. */
+/* Validates the quantity of a `set` event. Then fills in the request's net-of options, its
+ * orders-until time, and its damaged and inspection units. */
 static bool parse_observation(struct event *event, const json_t *root, struct error *error)
 {
     const json_t *data = unwrap_envelope(root);
     hf_request *request = &event->request;
-    /* A cluster below ledger version 5 would keep such an event, and all behind it, waiting. */
     assert(event->lines != NULL);
+    /* A negative quantity is valid only with net-of=backordered. Reject it here rather than in
+     * the cluster: below ledger version 5, the cluster would keep this event and all later
+     * events waiting. */
     if (event->lines->quantity < 0 && !event->row->net_of_backordered) {
         return error_set(error,
                          "%s is negative. If it leaves out backorders, set net-of=backordered",
@@ -372,7 +379,8 @@ static bool build_stock_command(struct event *event, const json_t *data, int64_t
     return true;
 }
 
-/* Builds a CompleteImport. Its feed's time and its warehouse identify it. */
+/* Builds a CompleteImport, which ends an import made of `set` events. row->feed is the name of
+ * those events. The request id includes the import's time and the warehouse. */
 static bool build_completion(struct event *event, const json_t *root, struct error *error)
 {
     hf_request *request = &event->request;
@@ -433,6 +441,8 @@ static bool build_request(struct event *event, const struct event_source *source
     bool has_condition = action->kind == HF_RETURN_ORDER || action->kind == HF_MARK_STOCK;
     int64_t time_ms;
     event->request = (hf_request)HF_REQUEST(action->kind);
+    /* Each "hold" event adds its lines to the order's hold. A "hold-paid" event has the whole
+     * order. */
     event->request.command.add_lines = action->kind == HF_RESERVE && !action->confirms;
     event->request.command.actor = event->row->actor;
     event->request.confirm = action->confirms;

@@ -213,7 +213,9 @@ static bool parse_force(struct event_row *row, const char *value, struct error *
            error_set(error, "invalid value '%s' for force. Use yes or no", value);
 }
 
-/* Checks the options that describe a feed, which only the actions set and complete take. */
+/* Checks the options for a stock feed, which is a series of `set` events that report quantities
+ * on hand. Only the action `set` takes orders-until=, damaged= and inspection=. Only the action
+ * `complete` takes feed= and sku-prefix=. */
 static bool check_feed_options(const struct event_rows *rows, const struct event_row *row,
                                struct error *error)
 {
@@ -245,6 +247,8 @@ static bool check_options(const struct event_row *row, struct error *error)
     hf_request request = HF_REQUEST(row->action->kind);
     bool is_mark = row->action->kind == HF_MARK_STOCK;
     bool is_return = row->action->kind == HF_RETURN_ORDER;
+    /* `request` is a throwaway, used only to test whether the command accepts a time and whether
+     * the `as` condition is valid. */
     bool takes_time = event_time_set(&request, 0);
     bool takes_condition = is_mark || is_return;
     const char *unused = NULL;

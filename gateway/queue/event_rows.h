@@ -21,8 +21,8 @@ struct event_action {
     bool may_repeat;      /* an order may have several such events, each with its own lines */
     const char *done;     /* name of the event to publish on success */
     const char *failed;   /* name of the event to publish on refusal; NULL to publish none */
-    /* Whether the event's time is read. A `time=` mapping in the row always makes it required.
-     * Without one, TIME_IF_MAPPED ignores the time. */
+    /* Whether the event's time is ignored (TIME_IF_MAPPED), optional or required. This applies
+     * only to a row without a `time=` mapping. With such a mapping, the time is always required. */
     enum event_time { TIME_IF_MAPPED, TIME_OPTIONAL, TIME_REQUIRED } time;
     bool is_on_stock; /* the event applies to one stock level rather than to an order */
     bool confirms;    /* the command also confirms the hold that it creates */
@@ -39,7 +39,8 @@ enum event_field {
     EVENT_CONDITION,
     EVENT_FROM,
     EVENT_DESTINATION,
-    /* These have no default keys. They are read only if the row maps them, and then required. */
+    /* The remaining fields have no default keys. If the row maps one of them, every event must
+     * contain it. Otherwise the field is not read. */
     EVENT_ORDERS_UNTIL,
     EVENT_DAMAGED,
     EVENT_INSPECTION,
@@ -54,9 +55,10 @@ struct event_row {
     char *fields[EVENT_FIELDS]; /* JSON key of each field; NULL for the default keys */
     char *as;                   /* default condition for events that have none, or NULL */
     char *actor;                /* the actor of the commands, or NULL */
-    char *feed;                 /* complete: the name of the events that are the feed's rows */
-    char *sku_prefix;           /* complete: the prefix of the SKUs that the feed covers, or NULL */
+    char *feed;                 /* action `complete`: the name of the `set` events that it ends */
+    char *sku_prefix;           /* action `complete`: prefix of the imported SKUs, or NULL */
     bool force;
+    /* Action `set`: the kinds of units that the event's quantity does not include */
     bool net_of_confirmed;
     bool net_of_backordered;
     bool net_of_unsellable;

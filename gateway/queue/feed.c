@@ -16,9 +16,12 @@
  * be acknowledged before the broker's consumer timeout or retention removes it.
  *
  * If the broker connection is lost, the old position is redelivered to some gateway, which
- * publishes the changes after it again. If the cluster is unreachable, the feed waits. If the
- * position is lost, the changes after it were purged, or the ledger was restored, the feed reports
- * a gap and continues from the oldest retained change.
+ * publishes the changes after it again. If the cluster is unreachable, the feed waits.
+ *
+ * In these cases, the feed reports a gap and continues from the oldest retained change:
+ * - The position is lost.
+ * - The changes after the position were purged.
+ * - The ledger was restored from a backup.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -124,9 +127,10 @@ static bool wait_for_position(struct feed *feed, struct error *error)
     return outcome == BROKER_DONE;
 }
 
-/* Appends a copy of the position to the queue, with a unique id as a marker, and consumes the queue
- * up to that marker. If the position is empty, it is replaced by the first non-empty one that is
- * consumed. Sets *number to the marker's message number. */
+/* Consumes the position queue up to its current end. To recognize the end, this first publishes
+ * a copy of feed->position with a unique message id, the marker. Sets *number to the marker's
+ * message number. If feed->position is empty, it is replaced by the first non-empty position
+ * that is consumed. */
 static bool read_to_end(struct feed *feed, uint64_t *number, struct error *error)
 {
     struct timespec now;
@@ -244,9 +248,11 @@ static bool is_position(const struct broker_message *message, const char *positi
 }
 
 /* Acknowledges old positions. Once a confirmed position has been delivered back, all messages
- * before it are obsolete. Comparing a delivery with the newest position alone is not enough,
- * because under steady load a newer position is always stored before the delivery arrives. So each
- * delivery is also compared with `awaited_position`. */
+ * before it are obsolete.
+ *
+ * Each delivery is compared with both `position` and `awaited_position`. Under steady load,
+ * `position` has always moved on by the time its message is delivered, so it would never match.
+ * `awaited_position` stays the same until its message arrives. */
 static bool acknowledge_old_positions(struct feed *feed, struct error *error)
 {
     struct broker_message *message;
@@ -287,7 +293,8 @@ static bool open_watch(struct feed *feed, struct error *error)
 
 static bool handle_watch_event(struct feed *feed, const hf_event *event, struct error *error)
 {
-    /* An event without a change is skipped, unless it gives the feed its first usable position. */
+    /* An event without a change has only a position. That position is recorded only if the feed
+     * has no usable position yet, neither confirmed nor pending. */
     bool is_first =
         (*feed->position == '\0' || feed->is_after_gap) && feed->pending_position.len == 0;
     if (!outgoing_is_change(event) && (!is_first || *event->position == '\0')) {
@@ -412,6 +419,7 @@ static bool run_iteration(struct feed *feed, struct error *error)
         !acknowledge_old_positions(feed, error)) {
         return false;
     }
+    /* Report progress only if a node responded and the feed has a usable position. */
     if (!feed->watch_responded || *feed->position == '\0' || feed->is_after_gap) {
         return true;
     }

@@ -32,8 +32,8 @@
 
 struct intake {
     struct worker *worker;
-    struct broker *source;
-    struct broker *target;
+    struct broker *source; /* the connection that consumes events */
+    struct broker *target; /* the connection that publishes results and dead letters */
     /* The current batch: the received messages, and the events and requests parsed from them */
     struct broker_message *messages[EVENT_BATCH];
     size_t message_count;
@@ -179,8 +179,8 @@ static bool read_events(struct intake *intake, struct error *error)
 
 /* ---- executing a batch ---- */
 
-/* Returns true if the ledger decided every command. A negative verdict is an error of the call
- * instead. */
+/* Returns true if the ledger decided every command. A negative value in `verdict` is not a
+ * decision but a client error, such as HF_UNREACHABLE. */
 static bool all_have_verdicts(const hf_results *results)
 {
     for (size_t i = 0; i < results->count; i++) {

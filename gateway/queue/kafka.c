@@ -14,10 +14,10 @@
  * Kafka orders messages only within a partition. A message that is sent directly to a queue, such
  * as the feed position, therefore waits until all earlier messages are confirmed.
  *
- * A message must never be stored after an earlier one has failed, because consumers would skip the
- * earlier one as a duplicate when it is republished. To ensure this, messages never time out in
- * librdkafka, and the first failure is fatal to the producer. Messages are also held back until
- * broker_confirm, so that those of one partition are sent together.
+ * If a message fails, no later message may be stored. Otherwise the failed message would be
+ * republished after a newer one, and consumers would skip it as a duplicate. So messages never time
+ * out in librdkafka, and the first failure is fatal to the producer. Messages are also held back
+ * until broker_confirm, so that those of one partition are sent together.
  *
  * librdkafka reconnects automatically. Even so, the connection is reported as lost when no broker
  * is reachable, so that the outage is logged.
@@ -234,10 +234,11 @@ static struct broker_message *wrap_message(struct kafka *kafka, rd_kafka_message
     return &kafka_message->message;
 }
 
-/* Records that access to a topic was denied. With ACLs, Kafka gives the same error for a topic that
- * does not exist, and most shops have only some of the default event topics. A denial is therefore
- * usually tolerated. Returns false only if the topic is the one named after the consumer group (the
- * first in the list), or if none of the shop's topics remains readable. */
+/* Records that access to a topic was denied. A denial is usually tolerated: with ACLs, Kafka
+ * also reports it for a topic that does not exist, and most shops have only some of the default
+ * event topics. Returns false in two cases:
+ * - The denied topic is the first in kafka->topics, which is named after the consumer group.
+ * - None of the shop's topics remains readable. */
 static bool record_topic_denial(struct kafka *kafka, const char *topic, struct error *error)
 {
     int readable = 0;
@@ -328,6 +329,7 @@ static bool acknowledge(struct broker *broker, uint64_t number, struct error *er
             found =
                 rd_kafka_topic_partition_list_add(commit_offsets, topic, pending_offset->partition);
         }
+        /* A committed offset is the offset of the next message to read. */
         found->offset = pending_offset->offset + 1;
     }
     rd_kafka_resp_err_t status = done > 0 ? kafka_commit(kafka->consumer, commit_offsets) : 0;
@@ -562,9 +564,9 @@ static bool open_producer(struct kafka *kafka, const struct broker_address *addr
     return kafka->producer != NULL && kafka_topics_create(kafka->producer, topology, error);
 }
 
-/* Checks access to each topic before the group is initialized. The check guards against missing
- * ACLs at the first start: a topic that becomes readable only later is read from its beginning,
- * which would replay all of the shop's old orders. */
+/* Checks access to each topic before the group is initialized, to catch missing ACLs at the
+ * first start. A denied topic gets no initial offset. If access were granted later, the topic
+ * would be read from its beginning, and all of the shop's old orders would be replayed. */
 static bool check_access(struct kafka *kafka, struct error *error)
 {
     for (int i = 0; i < kafka->topics->cnt; i++) {

@@ -12,6 +12,7 @@
 
 bool kafka_address_parse(struct broker_address *address, const char *url, struct error *error)
 {
+    /* The configuration is built only to validate the URL's properties. */
     rd_kafka_conf_t *trial_conf =
         broker_url_parse(address, url, PORT, error) ? kafka_conf(address, error) : NULL;
     if (trial_conf != NULL) {

@@ -163,8 +163,8 @@ static int send_request(BIO *bio, size_t api, struct bytes field, char text[REPL
         return -1;
     }
     /* The reply's fields, with their sizes in bytes: correlation id (4), error code (2), nullable
-     * error message (2 + n), SASL message (4 + n). */
-    /* The fixed-size parts total 12 bytes. A length of UINT16_MAX means a null message. */
+     * error message (2 + n), SASL message (4 + n). So the text of the SASL message starts after 12
+     * bytes plus the text of the error message. A length of UINT16_MAX means no error message. */
     const size_t message_len = get_number(reply + 6, 2);
     const size_t start = 12 + (message_len == UINT16_MAX ? 0 : message_len);
     text[0] = '\0';
@@ -204,6 +204,8 @@ static bool append_client_first(struct buffer *out, const char *user)
     return true;
 }
 
+/* Appends SCRAM's client proof, ",p=PROOF". In the terms of RFC 5802, `salted` is
+ * SaltedPassword, `key` is ClientKey, `stored` is StoredKey and `transcript` is AuthMessage. */
 static bool append_proof(struct buffer *out, const struct settings *settings, struct bytes salt,
                          int iterations, struct bytes transcript)
 {

@@ -348,10 +348,10 @@ static bool commit_start_offsets(rd_kafka_t *consumer, const rd_kafka_topic_part
     return status == 0 || has_other_member(status);
 }
 
-/* Initializes the group at the current end of its topics. Another gateway may initialize the group
- * concurrently and start accepting events. Committing end offsets that were fetched after that
- * moment would skip those events. So this checks again that the group is uninitialized before it
- * commits the offsets. */
+/* Initializes the group at the current end of its topics. Meanwhile, another gateway may
+ * initialize the group and start accepting events. The end offsets fetched here could then lie
+ * beyond events that are not processed yet. So this commits the offsets only if the group is
+ * still uninitialized after they were fetched. */
 static bool init_at_end(rd_kafka_t *consumer, const struct broker_topology *topology,
                         struct error *error)
 {

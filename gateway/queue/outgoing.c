@@ -274,8 +274,9 @@ static void outgoing_from_warehouse(struct outgoing *outgoing, const hf_event *e
     write_body(outgoing, subject, change->time_ms, data, cloud_events);
 }
 
-/* A gap message also includes the standard keys of a stock change. Its log_index is 0, so consumers
- * that skip old log indexes ignore it. */
+/* A gap message includes the standard keys of a stock change, for consumers that read those keys
+ * without checking the type. Its log_index is 0, so consumers that skip old log indexes ignore
+ * it. */
 void outgoing_from_gap(struct outgoing *outgoing, const char *reason, bool cloud_events)
 {
     struct timespec now;

@@ -45,8 +45,8 @@ uint64_t worker_now_ms(void)
     return uv_hrtime() / 1000000;
 }
 
-/* Returns true if the worker is connected and is not flapping. After a failure, the worker must
- * first process a message or stay connected for BROKER_TIMEOUT_MS. */
+/* Returns true if the worker is connected and has recovered from its last failure, if any. It
+ * has recovered once it has processed a message or has stayed connected for BROKER_TIMEOUT_MS. */
 static bool is_stable(const struct worker *worker)
 {
     return worker->is_connected &&
@@ -142,6 +142,8 @@ void worker_back_off(struct worker *worker, const struct error *error)
     const char *broker = worker->options->broker->text;
     const uint64_t now_ms = worker_now_ms();
     uv_mutex_lock(&queues->lock);
+    /* If the worker had recovered from its last failure, this is a new outage, so start again
+     * with the shortest delay. */
     if (is_stable(worker) || !worker->is_recovering) {
         worker->pause_ms = BROKER_PAUSE_MIN_MS;
         worker->logged_ms = now_ms;

@@ -48,9 +48,9 @@ uint64_t worker_now_ms(void);
 bool worker_is_stopping(struct worker *worker);
 /* Sleeps for `ms` milliseconds, or until the gateway begins to stop. */
 void worker_pause(struct worker *worker, uint64_t ms);
-/* Waits until `broker` has confirmed all published messages. Keeps the connection `other` alive
- * meanwhile, unless it is NULL. Returns false if a connection is lost, or if the gateway is
- * stopping and the wait exceeds BROKER_TIMEOUT_MS. */
+/* Waits until `broker` has confirmed all published messages. `other` is a second connection to
+ * keep alive during the wait, or NULL. Returns false if a connection is lost. Once the gateway
+ * is stopping, also returns false after BROKER_TIMEOUT_MS. */
 bool worker_confirm(struct worker *worker, struct broker *broker, struct broker *other,
                     struct error *error);
 

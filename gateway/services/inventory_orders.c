@@ -43,6 +43,7 @@ static char *lock_message(struct job *job, const hf_result *result, hf_verdict *
         return NULL;
     }
     job_set_http_status(job, *verdict == HF_OK ? 200 : 409);
+    /* If shop_order_verdict changed the verdict, the ledger's message no longer applies. */
     return job_text(job, "%s",
                     *verdict == result->verdict ? result->message : hf_verdict_text(*verdict));
 }

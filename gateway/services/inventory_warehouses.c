@@ -7,9 +7,11 @@
  * placeholder succeeds for only one of the calls. The same batch retires the placeholder, so users
  * never see it.
  *
- * With an idempotency key, the batch's request id consists of the key and the number. A retry does
- * not know the number, so it first sends the batch for each warehouse of the same name that has a
- * placeholder. The ledger replays the batch that created one of them, and refuses the others.
+ * With an idempotency key, the batch's request id consists of the key and the warehouse number. A
+ * retry does not know which number the first attempt chose. So a call with a key first tries the
+ * numbers of the existing warehouses that have the requested name and a placeholder. If the first
+ * attempt created one of those warehouses, the ledger recognizes the request id and replays the
+ * result. For any other number, the ledger refuses the batch, because the placeholder exists.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -103,7 +105,7 @@ static bool visit_warehouses(struct job *job,
 struct existing_warehouses {
     const char *name;
     uint32_t last_number;
-    uint32_t *namesakes; /* the numbers of those that have `name`, in ascending order */
+    uint32_t *namesakes; /* numbers of the warehouses called `name`, in ascending order */
     size_t namesake_count;
 };
 
@@ -143,8 +145,10 @@ static hf_verdict try_create(struct job *job, const Inventory__WarehouseInfo *in
     return verdict;
 }
 
-/* Like try_create, for a warehouse that exists. Returns HF_OK if an earlier call with the same key
- * created it. Without a placeholder, the batch would overwrite the warehouse, so it is not sent. */
+/* Checks whether an earlier call with the same idempotency key created the existing warehouse
+ * `number`, by sending the batch again. Returns HF_OK if so, and HF_ALREADY_EXISTS if not. After
+ * any other error, fails the job. The batch is sent only if the warehouse has a placeholder,
+ * because it would otherwise succeed and overwrite the warehouse. */
 static hf_verdict try_replay(struct job *job, const Inventory__WarehouseInfo *in, uint32_t number)
 {
     const hf_stock_key placeholder = {PLACEHOLDER_SKU, number};
@@ -170,6 +174,7 @@ void inventory_create_warehouse(struct job *job, const void *input)
         free(existing.namesakes);
         return;
     }
+    /* A call with an idempotency key may be a retry. See the top of this file. */
     size_t candidates = job_key(job) != NULL ? existing.namesake_count : 0;
     while (verdict == HF_ALREADY_EXISTS && candidates > 0) {
         number = existing.namesakes[--candidates];

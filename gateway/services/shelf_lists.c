@@ -134,7 +134,7 @@ static const char *operation_of(const hf_history_row *row, int64_t *quantity)
     case HF_OP_DEDUCT:
         *quantity = -row->on_hand_change;
         return "deduct";
-    case HF_OP_CORRECTION: /* it has the reason of its command, but is never a delivery */
+    case HF_OP_CORRECTION: /* never a restock, even if its reason is "RECEIVE" */
         *quantity = row->on_hand_change;
         return "adjust";
     default:

@@ -122,7 +122,9 @@ static void on_batch_checked(struct job *job, const hf_stock_list *stocks)
     out.all_available = true;
     out.n_items = stocks->count;
     out.items = job_alloc(job, stocks->count * sizeof(Shelf__CheckResponse *));
-    for (size_t i = 0; i < stocks->count; i++) { /* an unknown product has zero stock */
+    /* `stocks` has the products of `items` first, then those of `product_ids`, which have no
+     * quantity. An unknown product is not an error: it has zero stock. */
+    for (size_t i = 0; i < stocks->count; i++) {
         int64_t quantity = i < in->n_items ? quantities[i] : 0;
         fill_check(job, &stocks->items[i].stock, quantity, &items[i]);
         out.all_available = out.all_available && items[i].available;

@@ -137,9 +137,10 @@ static hf_request return_request(struct rollback *rollback, const hf_line *line)
     return request;
 }
 
-/* Sends a return command for each line, and records the lines that the ledger refuses. Does nothing
- * if an earlier line has failed. If the commands cannot be executed, fails the job and returns
- * false. `sold` holds the quantity to report as sold for each refused line; NULL reports 0. */
+/* Sends a return command for each line, and records the lines that the ledger refuses. If
+ * lines[i] is refused, sold[i] is reported as its quantity sold, or 0 if `sold` is NULL. Does
+ * nothing if the rollback already has a failed line. If the commands cannot be executed, fails
+ * the job and returns false. */
 static bool return_lines(struct rollback *rollback, const hf_line *lines, const int64_t *sold,
                          size_t count)
 {
@@ -181,9 +182,10 @@ static bool return_lines(struct rollback *rollback, const hf_line *lines, const 
  * quantity sold. If the commands cannot be executed, fails the job and returns false. */
 static bool return_outstanding_lines(struct rollback *rollback, const hf_order *order)
 {
-    /* With an idempotency key, a line that exceeds the quantity sold may be a retry. Only the
+    /* A line that exceeds the quantity sold is normally an error. With an idempotency key,
+     * however, it may be a retry of a return that has already reduced that quantity. Only the
      * ledger can tell, so such lines are sent first. The ledger answers a retry with HF_OK and
-     * refuses the others, and changes no stock in either case. */
+     * refuses any other excessive line. It changes no stock in either case. */
     hf_line *possible_retries =
         job_alloc(rollback->job, rollback->count * sizeof *possible_retries);
     int64_t *possible_retry_sold =
@@ -194,6 +196,7 @@ static bool return_outstanding_lines(struct rollback *rollback, const hf_order *
         const hf_line line = rollback->lines[i];
         const hf_order_line *order_line = bsearch(&line, order->lines, order->line_count,
                                                   sizeof *order->lines, compare_order_lines);
+        /* `sold` counts only the units that have not been returned yet. */
         int64_t sold = order_line != NULL ? order_line->deducted - order_line->returned : 0;
         bool may_be_retry = order_line != NULL && order_line->returned >= line.quantity;
         /* Skip a line of which nothing was sold. Without a key, a SKU is returned only once, so

@@ -1,9 +1,11 @@
 /*
  * rocketmq.c - implements broker.h for RocketMQ, using its remoting protocol.
  *
- * A queue in broker.h is a consumer group here. The oldest member of the group consumes all
- * messages. A broker removes a member as soon as its connection ends, and the next member resumes
- * from the committed offsets.
+ * A queue in broker.h is a consumer group here. In RocketMQ's own terms, a queue is a partition
+ * of a topic, and a broker is one of the servers that store the queues.
+ *
+ * The oldest member of the group consumes all messages. A broker removes a member as soon as its
+ * connection ends, and the next member resumes from the committed offsets.
  *
  * A broker may store separate requests in any order, even if they arrive on one connection. To
  * preserve order, each of a topic's queues has at most one batch in flight, and messages with the
@@ -28,8 +30,8 @@
 static bool dispatch_frame(struct rocketmq *mq, size_t server, const struct rocketmq_frame *frame,
                            struct error *error)
 {
-    /* Ignore requests from the broker. Request numbers start at 1, so a response with the number 0
-     * must not match a `ping` or `pull` that is unset. */
+    /* Ignore requests from the broker. Also ignore a response with the number 0: no request has
+     * that number, and it would match a `ping` or `pull` field that is unset. */
     if (!frame->is_response || frame->number == 0) {
         return true;
     }
@@ -140,9 +142,10 @@ static bool connect_name_server(struct rocketmq *mq, struct error *error)
     return mq->name_server != NULL;
 }
 
-/* Looks up or creates a stream's topic, but only if this connection publishes to it. Other
- * connections leave the topic alone because it is created one broker at a time. A connection that
- * looked it up during creation would see only some of its queues until the next reconnect. */
+/* Looks up or creates a stream's topic. Does nothing if this connection does not publish to the
+ * stream, to avoid a race between connections. A topic is created on one broker at a time, and a
+ * connection that looked it up meanwhile would see only some of its queues until the next
+ * reconnect. */
 static bool open_stream(struct rocketmq *mq, const struct broker_topology *topology,
                         const char *stream, struct error *error)
 {
@@ -188,10 +191,13 @@ static bool publish_init_marker(struct rocketmq *mq, size_t own_topic, struct er
     return ok && rocketmq_confirm_all(&mq->broker, error);
 }
 
-/* Initializes a new consumer group at the current end of its topics, because the shop has already
- * processed the older events. Another gateway may initialize the group concurrently and start
- * accepting events. Committing end offsets that were fetched after that moment would skip those
- * events. So this checks again for the marker before it commits the offsets. */
+/* Initializes a new consumer group at the current end of its topics, because the shop has
+ * already processed the older events.
+ *
+ * Meanwhile, another gateway may initialize the group and start accepting events. The end
+ * offsets fetched here could then lie beyond events that are not processed yet. So this commits
+ * the offsets only if `own_topic`, the topic named after the group, still has no marker after
+ * they were fetched. */
 static bool init_group(struct rocketmq *mq, size_t own_topic, struct error *error)
 {
     int64_t markers = 0;

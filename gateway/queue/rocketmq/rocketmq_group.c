@@ -199,9 +199,9 @@ static bool init_source_offset(struct rocketmq *mq, struct source *source, struc
     return true;
 }
 
-/* Starts consuming the position queue. Once written, that queue should always hold an
- * unacknowledged message, but brokers delete old messages. If that has happened, this publishes the
- * invalid position LOST, which makes the feed report a gap. */
+/* Starts consuming the position queue. After its first message, that queue should always hold an
+ * unacknowledged position. But brokers delete old messages, so the position may be gone. In that
+ * case this publishes the invalid position LOST, which makes the feed report a gap. */
 static bool begin_position_queue(struct rocketmq *mq, struct error *error)
 {
     struct source *source = &mq->sources[0];

@@ -73,9 +73,11 @@ bool rocketmq_link_send(struct rocketmq_link *link, enum rocketmq_code code, jso
 enum broker_outcome rocketmq_link_receive(struct rocketmq_link *link, int timeout_ms,
                                           struct rocketmq_frame *frame, struct error *error);
 
-/* Sends a request and waits for its response. Other frames are discarded, so do not use this on a
- * link where other responses are needed. A response code other than ROCKETMQ_DONE or `expected` is
- * an error. Pass 0 to accept only ROCKETMQ_DONE, or ROCKETMQ_ANY_RESPONSE to accept any code. */
+/* Sends a request and waits for its response. Any other frame that arrives is discarded, so do
+ * not use this while another response is awaited on the link.
+ *
+ * The response code ROCKETMQ_DONE is always accepted. `expected` is one more code to accept:
+ * pass 0 for none, or ROCKETMQ_ANY_RESPONSE to accept every code. Any other code is an error. */
 bool rocketmq_link_call(struct rocketmq_link *link, enum rocketmq_code code, json_t *fields,
                         struct bytes body, enum rocketmq_response_code expected,
                         struct rocketmq_frame *response, struct error *error);

@@ -105,8 +105,9 @@ char *rocketmq_format_number(int64_t number);
 /* Adds a topic to mq->topics unless it is already there, and returns its index. `key` is the name
  * used in broker.h. */
 size_t rocketmq_add_topic(struct rocketmq *mq, const char *key, bool is_consumed);
-/* Fetches a queue's first, end or committed offset, depending on `code`. Sets *offset to -1 if
- * there is no such offset. */
+/* Fetches one of a queue's offsets. `code` selects the first offset (ROCKETMQ_GET_BEGIN), the
+ * end offset (ROCKETMQ_GET_END) or the committed offset (ROCKETMQ_GET_OFFSET). Sets *offset to
+ * -1 if there is no such offset. */
 bool rocketmq_fetch_offset(struct rocketmq *mq, enum rocketmq_code code, size_t server,
                            size_t topic, int queue, int64_t *offset, struct error *error);
 bool rocketmq_set_offset(struct rocketmq *mq, const struct source *source, int64_t offset,

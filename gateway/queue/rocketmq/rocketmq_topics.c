@@ -177,10 +177,10 @@ bool rocketmq_has_published(struct rocketmq *mq, bool *has_published, struct err
     return true;
 }
 
-/* Checks that the position topic may be created. Returns false if changes were published before. In
- * that case the topic probably still exists, because the name server omits a topic while its only
- * broker is down. Recreating the topic on another broker would yield an empty one, as if nothing
- * had ever been published. */
+/* Checks that the position topic, which the name server does not list, may be created. That is
+ * safe only if no changes were ever published. Otherwise the topic probably still exists on a
+ * broker that is down, since the name server omits such topics. Creating the topic on another
+ * broker would hide the stored position, as if nothing had ever been published. */
 static bool check_is_first_start(struct rocketmq *mq, size_t topic, struct error *error)
 {
     bool has_published = false;
