@@ -14,9 +14,11 @@ struct pager {
 };
 
 /* Initializes the pager, and copies the application's request `given` into `copy`, a zeroed struct
- * of `size` bytes. The request's first member is its own size, which differs from `size` if the
- * application was built with another release. has_visitor tells whether the application passed a
- * callback for the items. Returns false if it did not, or if the request is invalid. */
+ * of `size` bytes. The first member of `given` holds the size of `given`. That differs from `size`
+ * if the application was built with another release.
+ *
+ * has_visitor is true if the application passed a callback for the items. Returns false if there is
+ * no callback, or if the request is invalid. */
 bool pager_begin(struct pager *pager, void *copy, size_t size, const void *given,
                  const hf_call_options *options, bool has_visitor);
 

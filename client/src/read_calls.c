@@ -43,7 +43,8 @@ static const char *encode_keys(struct request *request, const hf_stock_key *keys
         decode_prepare_stocks(request->object, keys, count);
     }
     /* Allow a read of one key to be combined with other calls into a batch (gather.h). A batch is
-     * always linearizable and has no min_log_index, so the read must be the same. */
+     * always linearizable and has no min_log_index, so only reads with those options may join
+     * one. */
     if (count == 1 && (options == NULL ||
                        (options->consistency == HF_LINEARIZABLE && options->min_log_index == 0))) {
         request->call->gathered_as = GATHERED_STOCKS;

@@ -127,8 +127,8 @@ static hf_event *take_event(struct hf_watch *watch, uint32_t timeout_ms)
     hf_event *event = watch->events[watch->first];
     watch->first = (watch->first + 1) % WATCH_AHEAD;
     watch->count--;
-    /* Ask for more events once the buffered and the already requested ones fill at most half of the
-     * buffer. */
+    /* Ask for more events once at least half of the buffer is free. Events that were requested but
+     * have not arrived yet count as using space. */
     if (watch->count + watch->requested <= WATCH_AHEAD / 2) {
         (void)queue_task(watch);
     }

@@ -146,8 +146,10 @@ static void on_done(void *context, const struct rpc_outcome *outcome)
     const char *cause =
         outcome->message[0] != '\0' ? outcome->message : rpc_status_text(outcome->status);
     watch->call = NULL;
-    /* A stream that is rejected because the reader is too slow, or because the node has too many
-     * streams, does not count as a failure of the node. */
+    /* The end of the stream counts as a failure of the node, except in three cases:
+     * - This client ended the stream (STREAM_ENDED).
+     * - The node refused the request with a permanent error (ATTEMPT_REFUSED).
+     * - The reader is too slow, or the node has too many streams (ATTEMPT_OVERLOADED). */
     bool has_failed = watch->state != STREAM_ENDED && last.class != ATTEMPT_REFUSED &&
                       last.class != ATTEMPT_OVERLOADED;
     if (watch->state != STREAM_ENDED) {
@@ -266,8 +268,9 @@ void watch_stream_run(struct task *task)
     watch->is_task_queued = false;
     bool is_closed = watch->is_closed;
     pthread_mutex_unlock(&watch->lock);
-    /* Start a new stream, end one that the application has closed, or request events for the space
-     * that has become free. A watch that was closed before it started has nothing to end. */
+    /* The branches below start a new stream, end a stream that the application has closed, and
+     * request more events if buffer space has become free. No branch applies to a watch that was
+     * closed while STREAM_NEW, because it has no stream to end. */
     if (watch->state == STREAM_NEW && !is_closed) {
         begin(watch);
     } else if (watch->state != STREAM_NEW && watch->state != STREAM_ENDED && is_closed) {
