@@ -29,11 +29,12 @@
 #include "output/table.h"
 #include "playground/playground_program.h"
 
-/* The timeout of a status request, the total time for which a failed download request is retried,
- * and the pause between those retries. */
+/* The timeout of a status request. */
 #define STATUS_TIMEOUT_MS 5000
-#define RETRY_TIMEOUT_MS  15000
-#define RETRY_PAUSE_MS    200
+/* A failed download request is retried for up to RETRY_TIMEOUT_MS, with RETRY_PAUSE_MS between the
+ * attempts. */
+#define RETRY_TIMEOUT_MS 15000
+#define RETRY_PAUSE_MS   200
 
 /* The error with which a node failed to provide a backup. */
 struct node_failure {

@@ -83,9 +83,12 @@ static void read_count(char *line, const char *name, uint64_t *count)
     }
 }
 
-/* Parses holdfastd's output into `summary`, and stores a reported corruption in `corruption`. A
- * restore from an archive may skip an unusable base backup and fall back to an older one. If that
- * happens and may_fall_back is false, stops reading and returns false. */
+/* Parses holdfastd's output into `summary`. If holdfastd reports corruption, stores its message in
+ * `corruption`.
+ *
+ * A restore from an archive may skip an unusable base backup and fall back to an older one. If
+ * holdfastd reports a fallback and may_fall_back is false, this function stops reading and returns
+ * false. */
 static bool read_summary(FILE *output, const atomic_bool *cancelled, bool may_fall_back,
                          struct backup_summary *summary, struct error *corruption)
 {

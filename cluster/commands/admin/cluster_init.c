@@ -188,9 +188,10 @@ static const char *create_cluster(struct cli *cli, struct survey *founders)
 
 /* ---- the result ---- */
 
-/* Returns true if every founder follows the same leader, and has reached the newest ledger version
- * that all of them support (ledger_version_ready, which is 0 until the leader knows it). From then
- * on, any node accepts any command. */
+/* Returns true if the cluster is ready, which means that any node accepts any command. Every
+ * founder must follow the same leader, and must have reached the leader's ledger_version_ready.
+ * That field is the newest ledger version that all members support, or 0 until the leader knows
+ * that version. */
 static bool is_ready(const struct nodes *nodes, size_t founder_count)
 {
     const hf_status *leader = nodes_leader(nodes);

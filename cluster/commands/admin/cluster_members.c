@@ -30,12 +30,14 @@
 #define POLLS_BEFORE_NOTICE 10
 /* The timeout of a status request. It is short so that a hung node does not delay the poll. */
 #define POLL_TIMEOUT_MS 1000
-/* Before a promotion, the command asks the standby whether it is remote or is still applying
- * entries, which the leader does not know. The standby's client port may be unreachable from here,
- * so it is promoted anyway after this many unanswered polls. */
+/* Before a promotion, the command asks the standby for two things that the leader does not know:
+ * whether it is remote (at another site), and whether it is still applying entries. The standby's
+ * client port may be unreachable from here, so the standby is promoted anyway after this many
+ * unanswered polls. */
 #define UNANSWERED_POLLS 5
-/* The largest lag, in entries, at which a standby counts as caught up. It is half of the leader's
- * limit, so that the standby is still within that limit when the request arrives. */
+/* The largest lag, in entries, at which a standby counts as caught up. The leader refuses a
+ * promotion if the lag exceeds LIMIT_PROMOTION_LAG. Using half of that leaves a margin for the lag
+ * to grow before the request arrives. */
 #define MAX_LAG_ENTRIES (LIMIT_PROMOTION_LAG / 2)
 /* The most entries that a caught-up standby may still have to apply. The number is small because
  * one entry of an import takes tens of milliseconds to apply. */
@@ -300,8 +302,9 @@ static bool wait_until_caught_up(struct cli *cli, uint64_t id, uint64_t end_ms, 
             return false;
         }
         if (standby == STANDBY_READY && !has_answered) {
-            /* The leader considers the standby ready, but the standby itself has not answered. Poll
-             * again, unless less time is left than four status requests may take. */
+            /* The leader considers the standby ready, but the standby itself has not answered. Give
+             * it up to UNANSWERED_POLLS polls. Stop waiting earlier if the deadline is less than
+             * four poll timeouts away. The standby is then promoted without its answer. */
             unanswered++;
             if (unanswered < UNANSWERED_POLLS &&
                 now_ms() + UINT64_C(4) * POLL_TIMEOUT_MS <= end_ms) {
@@ -331,9 +334,9 @@ static bool wait_until_caught_up(struct cli *cli, uint64_t id, uint64_t end_ms, 
     }
 }
 
-/* Requests the promotion. Returns false, and prints nothing, if the leader refuses and `may_retry`
- * is set. Otherwise prints the result or the error, and returns true to say that there is nothing
- * more to try. */
+/* Requests the promotion, and returns true if the command is finished. In that case the result or
+ * the error has been printed. Returns false if the caller should retry: the leader refused, and
+ * `may_retry` is set. Nothing is printed then. */
 static bool promote(struct cli *cli, uint64_t id, bool may_retry)
 {
     hf_membership *membership;
@@ -411,9 +414,9 @@ static void print_leader(struct cli *cli, const hf_leadership *leadership)
     }
 }
 
-/* Chooses the new leader if the operator named none. Sending an explicit id makes the request safe
- * to retry. Stores 0 in `*to` if no candidate is known. The leader then chooses one itself, or
- * explains why it cannot. */
+/* Chooses the new leader if the operator named none. The choice is made here because a request with
+ * an explicit id is safe to retry. Stores 0 in `*to` if no candidate is known. The current leader
+ * then chooses its successor, or explains why it cannot. */
 static bool choose_leader(struct cli *cli, uint64_t *to)
 {
     struct nodes nodes;

@@ -64,8 +64,9 @@ static bool remove_member(struct cli *cli, uint64_t id)
     return verdict == HF_OK;
 }
 
-/* Adds a prepared node as a standby and starts it. JSON output shows only the final membership. It
- * is therefore printed here only if no promotion follows, as `is_last_step` indicates. */
+/* Adds a prepared node as a standby and starts it. `is_last_step` is true if no promotion follows.
+ * With JSON output, the membership is printed only in that case, because only the final membership
+ * is shown. */
 static bool add_prepared(struct cli *cli, const struct surveyed *node, bool is_last_step)
 {
     const hf_enrollment *plan = node->answer;
@@ -202,8 +203,11 @@ static bool is_interrupted_replacement(const struct replacement *replacement,
            answer->replaces_node_id == replacement->id;
 }
 
-/* Returns true if the node is empty and is meant to replace the member: an interrupted run prepared
- * it for that, --node names it, or it has the old member's peer or client address. */
+/* Returns true if the node is empty and is meant to replace the member. Any one of these shows that
+ * intent:
+ * - An interrupted run prepared the node to replace this member.
+ * - --node names the node.
+ * - The node has the old member's peer address or client address. */
 static bool is_replacement(const struct replacement *replacement, const struct surveyed *node)
 {
     const hf_enrollment *answer = node->answer;
@@ -295,7 +299,8 @@ static void replace_with(struct cli *cli, const struct replacement *replacement,
     plan.standby =
         replacement->old != NULL ? replacement->old->role != HF_ROLE_VOTER : node->answer->standby;
     if (plan.node_id == replacement->id) {
-        /* The member to replace is this same node, which was added but never started. */
+        /* An earlier run added this empty node but never started it, and the operator now replaces
+         * that very member. The id is about to be removed, so the node needs a new one. */
         plan.node_id = replacement->leader_enrollment->next_node_id;
     }
     if (!check_address_free(cli, node, leader, replacement->id) ||

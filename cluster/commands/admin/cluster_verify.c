@@ -9,8 +9,10 @@
  * members. Each member's violations are reported too.
  *
  * If a member has already passed the target index, all members are asked again at a later index,
- * unless a problem has already been found. Without a leader, nothing can be written, so each member
- * verifies at its current index. Only members at the same index are then compared.
+ * unless a problem has already been found.
+ *
+ * Without a leader, the log cannot advance to a target index. Each member then verifies at its
+ * current index, and only members at the same index are compared.
  *
  * Exit status:
  * - 1: a member failed verification, or members differ. This takes precedence over 3.
@@ -191,6 +193,7 @@ static bool can_ask_again(const struct verified_node *node)
 static void verify_node(void *item)
 {
     struct verified_node *node = item;
+    /* If the user gave --timeout, make only one call. Otherwise call again after each timeout. */
     unsigned calls_left = node->run->cli->timeout_given ? 1 : MAX_CALLS;
     node->was_resumed = false;
     if (node->endpoint[0] != '\0') {
@@ -209,8 +212,10 @@ static void verify_node(void *item)
 /* Returns true if some node had already passed the target index, so that a later index is worth
  * trying. Such a node replies INVALID_ARGUMENT. The index is the only argument, so the reply
  * normally has no other cause.
- * The exception is a call that was repeated after a timeout (was_resumed). Older releases cannot
- * resume a verification and always reply INVALID_ARGUMENT, so a later index would not help. */
+ *
+ * A node that was asked again after a timeout (was_resumed) is ignored. If it runs an older
+ * release, it cannot resume the verification and always replies INVALID_ARGUMENT. A later index
+ * would not help. */
 static bool any_is_past_target(const struct verify_run *run)
 {
     for (size_t i = 0; i < run->count; i++) {
@@ -366,6 +371,8 @@ static void compare_digests(struct verify_run *run)
             continue;
         }
         count_matching_digests(run, node, &comparable, &equal);
+        /* A node counts as checked if another node was at the same index, or if it is the only
+         * member. */
         node->is_checked = comparable > 1 || run->count == 1;
         /* This node's digest does not have a majority. */
         if (equal * 2 <= comparable) {

@@ -145,7 +145,8 @@ static const char *client_address_of(const struct nodes *nodes, const hf_member 
     return address;
 }
 
-/* Adds an entry for each member in `authority` that has none yet. */
+/* `authority` is the status with the most reliable member list; see nodes_most_current. Adds an
+ * entry to `nodes` for each member in that list that has no entry yet. */
 static void add_members(struct nodes *nodes, const hf_status *authority)
 {
     for (size_t i = 0; i < authority->member_count && nodes->count < NODES_MAX; i++) {
@@ -159,8 +160,9 @@ static void add_members(struct nodes *nodes, const hf_status *authority)
     }
 }
 
-/* Drops the entries from position `first` on whose nodes neither answered nor are current members.
- * Such an entry can come from the outdated member list of a removed node. */
+/* Drops each entry whose node did not answer and is not a current member. Such an entry can come
+ * from the outdated member list of a removed node. The entries before position `first` are always
+ * kept. */
 static void drop_former_members(struct nodes *nodes, size_t first)
 {
     const hf_status *authority = nodes_most_current(nodes);
@@ -178,10 +180,11 @@ static void drop_former_members(struct nodes *nodes, size_t first)
     nodes->count = kept;
 }
 
-/* Requests the status of the newly discovered members, from position `first` on. Seen from this
- * machine, a member's advertised address may belong to a node of another cluster. Such an answer is
- * changed to HF_UNREACHABLE, so that the node is neither chosen for a backup nor mistaken for the
- * leader. */
+/* Requests the status of the newly discovered members, from position `first` on.
+ *
+ * From this machine, a member's advertised address may lead to a node of another cluster. An answer
+ * from another cluster is changed to HF_UNREACHABLE, so that the node is neither chosen for a
+ * backup nor mistaken for the leader. */
 static void ask_members(struct nodes *nodes, size_t first, const char *cluster_id,
                         hf_client *client, uint32_t timeout_ms)
 {

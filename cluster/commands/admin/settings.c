@@ -111,9 +111,9 @@ static bool parse_switch(const char *name, const char *text, int64_t *value, str
     return on || off || error_set(error, "%s must be yes or no, not \"%s\"", name, text);
 }
 
-/* Parses a duration, and requires a unit unless the value is 0. In other options a bare number
- * means seconds. For a setting the user probably means minutes or days, and reading the number as
- * seconds would affect all orders. */
+/* Parses a duration, and requires a unit unless the value is 0. Command-line options read a bare
+ * number as seconds. That would be risky for a setting: the user probably means minutes or days,
+ * and the mistake would affect all orders. */
 static bool parse_duration_setting(const hf_setting *setting, const char *text, int64_t *value,
                                    struct error *error)
 {
@@ -176,15 +176,18 @@ static bool parse_change(const hf_settings *settings, char *word, hf_setting_val
     return parse_value(setting, equals + 1, &change->value, error);
 }
 
-/* If the change shortens history_retention, reports that --remove-history is required and returns
- * false, because older history would be deleted immediately and permanently. */
+/* Returns false if the change shortens history_retention, and reports that --remove-history is
+ * required. The confirmation is needed because older history would be deleted immediately and
+ * permanently. */
 static bool check_history_kept(struct cli *cli, const hf_settings *settings,
                                const hf_setting_value *change)
 {
     for (size_t i = 0; i < settings->count; i++) {
         const hf_setting *setting = &settings->items[i];
-        /* Comparing the name pointers finds the changed setting, because parse_change took its
-         * pointer from this list. A retention of 0 means forever, so any other value is shorter. */
+        /* parse_change took change->name from this list, so comparing the pointers finds the
+         * changed setting.
+         * A retention of 0 means forever. A change to 0 is therefore never shorter, and a change
+         * from 0 to another value always is. */
         bool is_shorter = strcmp(change->name, "history_retention") == 0 &&
                           setting->name == change->name && change->value != 0 &&
                           (setting->value == 0 || change->value < setting->value);

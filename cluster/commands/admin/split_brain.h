@@ -11,9 +11,9 @@
 
 /* Reports each node whose cluster id differs from the one in nodes_most_current. */
 bool split_brain_print_other_clusters(const struct nodes *nodes, const char *prefix);
-/* Reports the same nodes as split_brain_print_other_clusters, and one more case. A recovery
- * replaces an old cluster with a new one, and only one of them should run. This function also
- * reports each node that is in contact with the other cluster of such a pair. */
+/* Like split_brain_print_other_clusters, but also detects a cluster that still runs after a
+ * recovery has replaced it. It reports each node of the old cluster that is in contact with the new
+ * one, and vice versa. */
 bool split_brain_print(const struct nodes *nodes, const char *prefix);
 
 #endif

@@ -17,12 +17,12 @@
 /* A token's id consists of this many leading digits of its hash. */
 #define TOKEN_SHOWN_DIGITS 8
 
-/* Parses a grant. Modifies `word` in place: the SKU prefix, `*warehouse` and `*channel` point into
- * it. Each is NULL if the grant has no such limit. */
+/* Parses a grant. Modifies `word` in place: grant->sku_prefix, `*warehouse` and `*channel` point
+ * into it. Each of the three is NULL if the grant omits that part. */
 bool parse_grant(char *word, hf_grant *grant, const char **warehouse, const char **channel,
                  struct error *error);
-/* Appends a list such as "sell, stock@2:TEA", or "none" if there are no grants. `channels` is
- * as hf_request.grant_channels. */
+/* Appends a list such as "sell, stock@2:TEA", or "none" if there are no grants. `channels` is NULL,
+ * or holds the sales channel of each grant, like hf_request.grant_channels. */
 void append_grants(struct buffer *out, const hf_grant *grants, const char *const *channels,
                    size_t count);
 

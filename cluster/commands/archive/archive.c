@@ -97,8 +97,8 @@ static void run_threads(int signals, const struct listening *listening)
         serve_until_stopped(signals, listening);
     }
     archiver_stop(&archiver);
-    /* Give the log thread time to store its last segment. It is the first thread, so it exists if
-     * `started` is not 0. */
+    /* Give the log thread time to store its last segment. That thread is started first, so it
+     * exists if `started` is not 0. */
     int64_t until_ms = archiver_now_ms() + LAST_SEGMENT_MS;
     while (started > 0 && !atomic_load(&archiver.has_stream_ended) &&
            archiver_now_ms() < until_ms) {

@@ -151,6 +151,8 @@ static void check_archive(struct cli *cli, struct archive_store *store,
         return;
     }
     if (!has_passed) {
+        /* An ERROR_ARGUMENT from the trial restore is a usage error. All other failures count as a
+         * failed check. */
         cli_fail(cli,
                  is_chosen && error.kind == ERROR_ARGUMENT ? EXIT_CODE_USAGE : EXIT_CODE_REFUSED,
                  "%s", error.text);

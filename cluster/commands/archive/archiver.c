@@ -50,8 +50,8 @@ void archiver_unlock(struct archiver *archiver)
 {
     struct archiver_state *state = &archiver->state;
     /* durable_index is the last index that a restore would reach. It is 0 if the timeline has
-     * disappeared from the archive. It follows the end of the archived log only while a base backup
-     * connects to that log without a gap. */
+     * disappeared from the archive. It advances to the end of the archived log only if the archive
+     * has a base backup and every entry after that backup. */
     if (state->is_lost) {
         state->durable_index = 0;
     } else if (archiver_has_base(state)) {
@@ -158,8 +158,9 @@ bool is_other_cluster(const struct identity *identity, uint64_t known_index, con
     if (cluster_id_of(log->cluster_id) != identity->timeline) {
         return true;
     }
-    /* A re-created cluster can have the same id. The archive therefore stores one node's id and
-     * random incarnation as a witness, which the cluster must have too. */
+    /* A re-created cluster can have the same id. To tell the two apart, the archive stores the id
+     * and the random incarnation of one node, called the witness. In the archived cluster, the node
+     * with that id has that incarnation. */
     for (size_t i = 0; i < log->registration_count; i++) {
         if (log->registrations[i].node_id == identity->witness_node_id) {
             return log->registrations[i].incarnation != identity->witness_incarnation;

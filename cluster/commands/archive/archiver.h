@@ -42,9 +42,10 @@ struct sources {
     size_t count;
 };
 
-/* Identifies the cluster that is being archived. A re-created cluster can have the same id, so one
- * node serves as a witness: its random incarnation differs in any other cluster. See also struct
- * archive_timeline. */
+/* Identifies the cluster that is being archived. The cluster id is not enough, because a re-created
+ * cluster can have the same id. One node therefore serves as a witness. Every node has a random
+ * number called its incarnation, so the witness's incarnation differs in any other cluster. See
+ * also struct archive_timeline. */
 struct identity {
     uint64_t timeline; /* 0 until a timeline is chosen */
     uint64_t witness_node_id;
@@ -74,7 +75,9 @@ struct archiver_state {
     uint64_t first_written_index; /* the first entry that this process archived, or 0 */
     /* The latest base backup. Its index is 0 if there is none, or if it is incomplete. */
     struct archive_base base;
-    int64_t base_seen_ms; /* monotonic time when `base` was taken, ignoring downtime */
+    /* The monotonic time from which the age of `base` is measured. Time during which no archiver
+     * ran does not count toward that age (archive/ages.h). */
+    int64_t base_seen_ms;
 
     /* How far the archive can be restored. A restore needs a base backup and every entry after it.
      * The durable_* members therefore advance with the run only if archiver_has_base is true. */
@@ -140,6 +143,8 @@ void archiver_task_succeeded(struct archiver *archiver, enum task task);
 /* Returns true if the end of the log can be restored from the latest base backup. */
 static inline bool archiver_has_base(const struct archiver_state *state)
 {
+    /* A restore replays the log from base.index + 1, so the run must begin at or before that
+     * entry. */
     return state->run_first_index != 0 && state->base.index != 0 &&
            state->base.index + 1 >= state->run_first_index;
 }
@@ -160,9 +165,9 @@ uint64_t timeline_run_first_index(const struct archive_timeline *timeline);
 uint64_t cluster_id_of(const char *text);
 /* Returns true if the node's cluster descends from `timeline` through one or more recoveries. */
 bool descends_from(const hf_log *log, uint64_t timeline);
-/* Returns true if the reply comes from a cluster other than `identity`. A node that does not know
- * the witness may merely lag behind. It counts as another cluster only if it has already applied
- * `known_index`. */
+/* Returns true if the reply comes from a cluster other than `identity`. If the replying node has no
+ * registration for the witness, it may merely lag behind. Its cluster then counts as different only
+ * if the node has already applied `known_index`. */
 bool is_other_cluster(const struct identity *identity, uint64_t known_index, const hf_log *log);
 /* Sets `error` for a failed call to a node. Always returns false. */
 bool node_call_failed(const char *endpoint, hf_verdict verdict, const char *message,

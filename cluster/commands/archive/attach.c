@@ -69,8 +69,8 @@ static bool is_acceptable(const struct archiver *archiver, const struct archive_
         return !is_other_cluster(&identity, timeline->last_index + 1, log) ||
                refuse_other_cluster(archiver, log_query->endpoint, log, true, error);
     }
-    /* A node without registrations has not applied its first entries, so it does not know yet which
-     * clusters its own descends from. */
+    /* A node without registrations has not applied its first log entries. It therefore does not
+     * know the ancestors of its cluster yet. */
     if (log->registration_count == 0) {
         return error_set(error, "%s: the cluster has not elected its first leader yet",
                          log_query->endpoint);
@@ -83,7 +83,8 @@ static bool is_acceptable(const struct archiver *archiver, const struct archive_
 }
 
 /* Returns the reply of the acceptable node with the highest applied index, or NULL if no node is
- * acceptable. This prefers a restored cluster, which has higher indexes than its predecessor. */
+ * acceptable. A restored cluster has higher indexes than its predecessor, so it wins if both
+ * answer. */
 static const hf_log *choose_node(const struct archiver *archiver,
                                  const struct archive_catalog *catalog,
                                  const struct log_query *queries, struct error *error)
@@ -123,13 +124,16 @@ static bool store_fork(struct archiver *archiver, const struct archive_catalog *
     int64_t left_ms = log->ledger_time_ms;
     for (size_t i = 0; i < count; i++) {
         const hf_ancestor *ancestor = &log->ancestors[i];
-        /* An ancestor without a time gets the time of the one before it in the list. */
+        /* The list runs from the newest ancestor to the oldest. An ancestor without a time gets the
+         * time of the previous list entry, which is an upper bound. */
         if (ancestor->left_at_ms != 0) {
             left_ms = ancestor->left_at_ms;
         }
         ancestors[i] = (struct archive_ancestor){cluster_id_of(ancestor->cluster_id),
                                                  ancestor->known_index, left_ms};
     }
+    /* This cluster was created by the latest recovery, which is the one in ancestors[0]. If there
+     * is no ancestor, left_ms is still the current ledger time. */
     bool stored =
         archive_fork_store(archiver->log_store, catalog, cluster_id_of(log->cluster_id),
                            count > 0 ? ancestors[0].left_ms : left_ms, ancestors, count, error);
@@ -191,6 +195,7 @@ static bool resume_timeline(struct archiver *archiver, const struct archive_time
         attachment->run_first_index = timeline_run_first_index(timeline);
         return true;
     }
+    /* A damaged last entry is not a failure, because archiving can start a new run. */
     if (error->kind == ERROR_DAMAGED) {
         archiver_found_damage(archiver, error, "continuing with a new base backup");
     }

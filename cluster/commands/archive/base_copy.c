@@ -215,8 +215,9 @@ static void mark_shared_files(struct copy_attempt *copy_attempt, bool is_verifie
     }
 }
 
-/* Clears the identities of unverified files in the previous manifest, so that the next attempt
- * copies those files from the node instead of sharing them. */
+/* Finds the files that are still unverified, and clears the identities of the same files in the
+ * previous manifest. The next attempt then copies those files from the node instead of sharing
+ * them. */
 static void stop_sharing_damaged_files(const struct copy_attempt *copy_attempt)
 {
     struct archive_manifest *previous = copy_attempt->copy->previous;

@@ -3,7 +3,7 @@
  *
  * A base backup is a full copy of a node's database files, which the archive stores in chunks.
  *
- * Each file has an identity, which identifies its contents. If the previous base backup has a file
+ * Each file has an identity, a fingerprint of its contents. If the previous base backup has a file
  * with the same identity, the two backups share that file, and it is not read from the node. Of
  * the other files, only chunks that the archive lacks are uploaded. All files, shared or not, are
  * then read back from the archive and verified. The base backup exists only once its manifest is

@@ -60,8 +60,9 @@ static void advance_ages(struct bases *bases)
     bases->ages_advanced_ms = now_ms;
 }
 
-/* Loads the ages of timeline `id` if it is not the timeline of the previous review. Otherwise
- * advances the ages in memory and stores them. */
+/* Updates bases->ages, which records how long archivers have known each object (archive/ages.h). At
+ * the first review of timeline `id`, loads the ages from the archive. At later reviews, advances
+ * the ages in memory and stores them. */
 static bool update_ages(struct bases *bases, uint64_t id, struct error *error)
 {
     struct archiver *archiver = bases->archiver;
@@ -189,9 +190,10 @@ static bool review(struct bases *bases, struct error *error)
         return false;
     }
     const struct archive_timeline *timeline = archive_catalog_find(&bases->catalog, id);
-    /* If the timeline was deleted during an upload, that one segment may remain. A timeline with
-     * neither an origin record (its sequence is then 0) nor a base backup therefore counts as
-     * deleted. */
+    /* Check whether the timeline was deleted. A segment that was being uploaded during the deletion
+     * may remain, and keep the timeline in the catalog. So a timeline also counts as deleted if it
+     * has no base backup and no origin record. A sequence of 0 means that the origin record is
+     * missing. */
     if (timeline == NULL || (timeline->sequence == 0 && timeline->base_count == 0)) {
         return error_refuse(error, ERROR_DAMAGED,
                             "timeline %016" PRIx64 " has disappeared from %s; restart the archiver",
@@ -208,8 +210,9 @@ static bool review(struct bases *bases, struct error *error)
     note_divergence(bases, timeline);
     warn_of_other_archiver(bases, timeline);
     uint64_t run_first_index = timeline_run_first_index(timeline);
-    /* If the archive ends before the last entry that was stored, its last segments are lost. The
-     * gapless run can then begin only with the next entry. */
+    /* If the archive ends before the last entry that this archiver stored, the newest segments are
+     * lost. That leaves a gap, so the current run begins with the next entry that will be
+     * stored. */
     if (timeline->last_index < bases->state.run_last_index) {
         run_first_index = bases->state.run_last_index + 1;
     }
@@ -281,13 +284,13 @@ static void note_base(struct bases *bases, const struct base_copy *copy)
 static bool take_base(struct bases *bases, struct error *error)
 {
     const struct sources *sources = &bases->state.sources;
-    /* If this is true and the previous node fails, give up for now instead of trying the other
-     * nodes. See SAME_NODE_WAIT_MS. */
+    /* The "same node" is the one that provided the previous base backup. If it fails while this
+     * flag is true, give up for now instead of trying the other nodes. See SAME_NODE_WAIT_MS. */
     bool waits_for_same_node = archiver_has_base(&bases->state) &&
                                (bases->failing_since_ms == 0 ||
                                 archiver_now_ms() - bases->failing_since_ms < SAME_NODE_WAIT_MS);
     error_set(error, "no node is reachable");
-    /* Go through the sources twice: first for the previous node only, then for all others. */
+    /* Go through the sources twice: first for the same node only, then for all other nodes. */
     for (size_t i = 0; i < 2 * sources->count && !atomic_load(&bases->archiver->is_stopping); i++) {
         const struct source *source = &sources->items[i % sources->count];
         bool is_same = source->node_id == bases->previous_node_id;
@@ -408,7 +411,8 @@ void *bases_run(void *argument)
         next_ms = archiver_now_ms() + POLL_MS;
         archiver_copy_state(archiver, &bases.state);
         /* Wait until the log is being copied, a first segment is stored, and a node has responded.
-         * Nodes that responded are sorted first. */
+         * Nodes that responded have a nonzero id and are sorted first, so checking items[0] is
+         * enough. */
         bool is_ready = state->is_following && state->run_first_index != 0 &&
                         state->sources.items[0].node_id != 0;
         if (!is_ready || (!is_base_due(archiver, state) && archiver_now_ms() < review_ms)) {

@@ -17,9 +17,10 @@ static int64_t time_after(const struct entry_times *times, const hf_log *log,
         return has_previous ? times->last_ms : log->ledger_time_ms;
     }
     /* A lower timestamp normally leaves ledger time unchanged, because it may come from a new
-     * leader with a slower clock. Ledger time follows it down only if an operator set the time
-     * back. The signs of that are a drop within one term, or a drop in the ledger time that the
-     * node reports. */
+     * leader with a slower clock. Ledger time goes back only if an operator set it back. Either of
+     * two signs shows that:
+     * - The timestamps drop within one term, that is, under the same leader.
+     * - The ledger time that the node reports has dropped. */
     bool has_stamp_dropped =
         has_previous && entry->term == times->stamp_term && entry->time_ms < times->stamp_ms;
     bool is_set_back = has_stamp_dropped || has_node_time_dropped;

@@ -49,8 +49,8 @@ struct stream {
     int64_t trimmed_since_ms;
 
     struct archive_batch batch; /* entries that have been read but not yet stored */
-    /* True if the batch ends just before a step's entry, or consists of that entry. No more entries
-     * are added to such a batch. */
+    /* True if no more entries may be added to the batch because of a step. Either the next entry is
+     * a step, or the batch consists of a step. */
     bool ends_at_step;
     struct entry_times times;
     /* A monotonic time. Every entry that was committed before this time has been read. */
@@ -97,8 +97,9 @@ static enum outcome check_reply(const struct stream *stream, const char *endpoin
         node_call_failed(endpoint, log->verdict, log->message, error);
         return READ_FAILED;
     }
-    /* The reply describes the entry before from_index, unless previous_term is 0. That entry must
-     * be the last one that was read. */
+    /* previous_term and previous_checksum describe the node's entry before from_index. They must
+     * match the last entry that was read. previous_term is 0 if the node does not have that
+     * entry. */
     bool differs = last->index != 0 && log->previous_term != 0 &&
                    (log->previous_term != last->term || log->previous_checksum != last->crc);
     if (differs || is_other_cluster(&attachment->identity, known_index + 1, log)) {
@@ -131,8 +132,9 @@ static struct hash128 parse_digest(const char *text)
 }
 
 /* Adds the reply's entries to the batch. An entry that sets ledger time back (a step) gets a
- * segment of its own, which is never merged. The segment names then reveal the step even if the
- * step object is lost. */
+ * segment of its own, which is never merged. store_steps also records each step as a separate
+ * object in the archive. If that object is lost, the names of the segments still reveal the
+ * step. */
 static void add_entries(struct stream *stream, uint64_t from_index, const hf_log *log)
 {
     for (size_t i = 0; i < log->entry_count && !stream->ends_at_step; i++) {
@@ -168,8 +170,9 @@ static enum outcome process_reply(struct stream *stream, const char *endpoint, u
         /* The span of ledger time that is still unread. It is negative if ledger time was set back
          * among the unread entries. */
         int64_t unread_ms = stream->is_caught_up ? 0 : log->ledger_time_ms - stream->times.last_ms;
-        /* The node's state was age_ms old, and the entries read so far end unread_ms before that
-         * state. */
+        /* Go back from the time of the request by two amounts: the staleness of the node's state
+         * (age_ms), and the time that the unread entries span. Everything committed before the
+         * result has been read. */
         int64_t complete_ms = requested_ms - (int64_t)log->age_ms - llabs(unread_ms);
         if (complete_ms > stream->complete_ms) {
             stream->complete_ms = complete_ms;
@@ -233,9 +236,10 @@ static void start_new_run(struct stream *stream)
     archiver_unlock(stream->archiver);
 }
 
-/* Called when a node has trimmed the next entry. Returns true if it is time to give up on that
- * entry: all entries read so far are stored, and either all nodes have trimmed it or GAP_WAIT_MS
- * has passed. The first call starts the wait. */
+/* Called when a node has trimmed the next entry. The first call starts a wait of GAP_WAIT_MS.
+ * Returns true if it is time to give up on that entry, which requires both of these:
+ * - All entries that were read so far are stored.
+ * - All nodes have trimmed the entry, or the wait is over. */
 static bool should_accept_gap(struct stream *stream, bool have_all_answered)
 {
     if (stream->trimmed_since_ms == 0) {
@@ -272,7 +276,8 @@ static bool read_from_any(struct stream *stream, struct error *error)
             stream->has_streamed = true;
             return true;
         }
-        /* A single bit is greater than the mask only if it is above every bit in the mask. */
+        /* Keep the error of the highest outcome. An outcome's bit is greater than the whole mask
+         * exactly if that outcome is higher than all outcomes seen so far. */
         bool is_highest_so_far = bit_of(outcome) > seen;
         if (is_highest_so_far) {
             *error = why;
@@ -286,9 +291,11 @@ static bool read_from_any(struct stream *stream, struct error *error)
     if ((seen & bit_of(READ_OTHER_CLUSTER)) != 0) {
         stream->needs_attach = true;
     }
-    /* All nodes have answered if READ_TRIMMED is the only outcome, and the list of nodes is
-     * complete. The list may be incomplete until a node has responded to sources.c, which discovers
-     * the other members. A node that has responded is sorted first, and has a nonzero id. */
+    /* have_all_answered means that every node of the cluster reported the entry as trimmed. That
+     * requires two things:
+     * - READ_TRIMMED is the only outcome.
+     * - The list of nodes is complete. sources.c completes it as soon as any node responds. Nodes
+     *   that responded have a nonzero id and are sorted first, so checking items[0] is enough. */
     bool have_all_answered = seen == bit_of(READ_TRIMMED) && state.sources.items[0].node_id != 0;
     if ((seen & bit_of(READ_TRIMMED)) != 0 && should_accept_gap(stream, have_all_answered)) {
         start_new_run(stream);
@@ -369,6 +376,7 @@ static bool store_batch(struct stream *stream, struct error *error)
     }
     struct archiver_state *state = archiver_lock(stream->archiver);
     if (batch->count > 0) {
+        /* A batch without a preceding entry starts a new run. */
         if (batch->previous.index == 0) {
             state->run_first_index = batch->first_index;
         }
