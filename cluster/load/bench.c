@@ -2,19 +2,20 @@
  * bench.c - `holdfast bench`: measures the throughput and latency of orders.
  *
  * First, every SKU is given a large stock. Then each of --clients clients keeps --inflight calls in
- * flight until the time is up. A call is a Reserve of one unit, or with --batch B an Execute of B
- * such Reserves. With --reads, that percentage of the calls read the same number of stock levels
- * instead. Each sequence of calls is a struct caller, which runs in callbacks on the client
+ * flight until the time is up. A call is a Reserve of one unit. With --batch B, it is an Execute of
+ * B such Reserves. With --reads P, P percent of the calls are reads, each of B stock levels.
+ *
+ * Each sequence of calls is a struct caller, which runs in callbacks on the client
  * library's thread and needs no thread of its own.
  *
  * With --workload checkout, a Reserve has three lines and a random UUID, and a second call then
  * deducts or releases most orders. The two calls count as one operation.
  *
- * With --rate, each call has a scheduled start time. A caller that is early waits in a queue, and
- * the main thread sends its call on time.
+ * With --rate, each call has a scheduled start time. A caller that is ready before that time waits
+ * in a queue, and the main thread sends its call on time.
  *
  * Latency is measured per call, from hf_submit to the callback. With --rate it is measured from the
- * scheduled time, so that it includes any wait for a stalled caller.
+ * scheduled time, so that a call that starts late because its caller was still busy counts as slow.
  *
  * Every refused or failed command counts as an error, and the first error is printed. The exit code
  * is 3 if the cluster does not answer during setup. If no command succeeds, it is the exit code of
@@ -212,6 +213,7 @@ static size_t order_lines(const struct bench *bench)
     return bench->workload == WORKLOAD_CHECKOUT ? CHECKOUT_LINES : 1;
 }
 
+/* Formats the SKU with this zero-based rank in the distribution. Rank 0 is bench-0000001. */
 static void format_sku(char sku[SKU_BYTES], size_t rank)
 {
     snprintf(sku, SKU_BYTES, "bench-%07zu", rank + 1);

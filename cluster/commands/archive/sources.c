@@ -1,7 +1,7 @@
 /*
  * sources.c - the thread that periodically asks all nodes, in parallel, for their log position. The
- * same call renews the archiver's request to retain the log (the log hold). Every node receives it,
- * so that any node can take over as the source.
+ * same call renews the archiver's request to retain the log (the log hold). Every node receives
+ * that request, so that any node can become the source from which the archiver reads the log.
  *
  * The thread discovers members only from nodes of the archived cluster. If no node responds, it
  * keeps the previous list of members.
@@ -90,9 +90,10 @@ static enum rank rank_of(const struct source *source)
     return source->is_leader ? RANK_LEADER : RANK_FOLLOWER;
 }
 
-/* Rebuilds the list of sources from the probes, ordered by rank. The member with the highest commit
- * index supplies the membership. A node that is not a member is dropped, unless the user
- * configured its endpoint. */
+/* Rebuilds the list of sources from the probes, ordered by rank. The membership comes from
+ * `newest_status`, the status of the member with the highest commit index. A node that is not a
+ * member is dropped, unless the user configured its endpoint. If no member responded, no node is
+ * dropped. */
 static void update_sources(struct archiver_state *state, struct probe *probes, size_t count)
 {
     const hf_status *newest_status = NULL;
@@ -101,6 +102,7 @@ static void update_sources(struct archiver_state *state, struct probe *probes, s
         const hf_log *log = probe->log;
         bool is_ours =
             log != NULL && !is_other_cluster(&state->identity, state->run_last_index, log);
+        /* A node of another cluster is treated like one that did not respond: its node_id is 0. */
         probe->source.node_id = is_ours ? log->node_id : 0;
         probe->source.is_leader = is_ours && probe->status->state == HF_SERVER_LEADER;
         /* A successor is a cluster that was restored from the archived one. Only an endpoint that

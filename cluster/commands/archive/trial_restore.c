@@ -23,11 +23,13 @@
 #include "playground/playground_program.h"
 
 #define DIRECTORY_PREFIX "holdfast-trial-"
-/* Headroom is the disk space that must stay free during an unattended trial. It is the larger of
- * two amounts. HEADROOM_BYTES protects the disk reserve of a node on the same file system. A sixth
- * of the usable space avoids eviction by Kubernetes, which may evict pods when less than 15% is
- * free. The sixth does not apply on the archive's own file system: old backups are pruned only
- * after a trial, so refusing the trial would fill that disk. */
+/* Headroom is the disk space that must stay free during an unattended trial. It is at least
+ * HEADROOM_BYTES, which protects the disk reserve of a node on the same file system.
+ *
+ * It is also at least a sixth of the file system's usable space, because Kubernetes may evict pods
+ * when less than 15% is free. This second minimum is not used on the file system that holds the
+ * archive. Old backups are pruned only after a trial, so refusing trials there would fill the disk.
+ */
 #define HEADROOM_BYTES   (2 * DISK_RESERVE_BYTES)
 #define HEADROOM_DIVISOR 6
 /* The number of directories that nftw may keep open at once. */
@@ -206,12 +208,12 @@ static bool restore_into(struct trial_restore *trial, const struct archive_point
     char *const argv[] = {
         program,  "--restore", destination, "--timeline", timeline,         "--until",        until,
         "--data", directory,   "--id",      "1",          "--peer-address", "127.0.0.1:7071", NULL};
-    /* Ctrl-C stops holdfastd, but this process must survive it, to remove the copy of the ledger.
-     * An empty handler is used because holdfastd would inherit SIG_IGN. */
+    /* Ctrl-C stops holdfastd. This process must survive the signal, so that it can remove the copy
+     * of the ledger. An empty handler is used because holdfastd would inherit SIG_IGN. */
     void (*previous_handler)(int) = signal(SIGINT, ignore_signal);
-    /* If the base backup is damaged, holdfastd can fall back to an earlier one. Forbid that when
-     * headroom is required: it was checked for this base backup only, and an earlier one may be
-     * larger. */
+    /* If the base backup is damaged, holdfastd can fall back to an earlier one. Forbid the fallback
+     * when headroom is required. The free space was checked for this base backup only, and an
+     * earlier one may be larger. */
     bool may_fall_back = !trial->needs_headroom;
     bool restored =
         backup_run_holdfastd(argv, trial->cancelled, may_fall_back, &trial->summary, error);

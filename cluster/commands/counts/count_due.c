@@ -28,7 +28,7 @@ struct level {
     int64_t set_at_ms; /* the last count or SetStock, or else the creation */
     /* Set by classify and select_due */
     enum abc_class abc_class;
-    int64_t counted_at_ms; /* 0 if it was not counted within the retention of counts */
+    int64_t counted_at_ms; /* the last posted count; 0 if the ledger retains none */
     int64_t due_at_ms;
 };
 
@@ -129,18 +129,22 @@ static bool classify(struct cli *cli, struct warehouse_plan *warehouse)
     return ok;
 }
 
+/* Returns the time at which the stock level is due for its next count, or 0 if it has been due
+ * since an unknown time. */
 static int64_t due_time_ms(const struct level *level)
 {
     int64_t interval = interval_ms[level->abc_class];
     if (level->counted_at_ms != 0) {
         return level->counted_at_ms + interval;
     }
-    /* No count of it is kept. That proves it overdue, unless the interval exceeds the retention. */
+    /* The ledger retains no count of this stock level, so any count is older than
+     * COUNT_RETENTION_MS. With an interval no longer than that, the level is certainly overdue.
+     * With a longer interval, the best available starting point is set_at_ms. */
     return interval <= COUNT_RETENTION_MS ? 0 : level->set_at_ms + interval;
 }
 
-/* Moves the stock levels to count to the front, most overdue first, and sets `count` to their
- * number. */
+/* Sorts the warehouse's stock levels, most overdue first. Then reduces warehouse->count so that it
+ * covers only the levels that are due, and no more than --limit. */
 static void select_due(const struct plan *plan, struct warehouse_plan *warehouse)
 {
     uint32_t number = warehouse->levels[0].warehouse;
@@ -151,6 +155,7 @@ static void select_due(const struct plan *plan, struct warehouse_plan *warehouse
         struct counted_level counted = recent_counts_of(&plan->counts, level->sku, number);
         level->counted_at_ms = counted.counted_at_ms;
         level->due_at_ms = due_time_ms(level);
+        /* Skip a level that is already being counted. INT64_MAX sorts it last. */
         if (level->due_at_ms <= plan->now_ms && counted.is_in_open_count) {
             level->due_at_ms = INT64_MAX;
             in_open_counts++;
@@ -246,7 +251,8 @@ static void write_rows(struct report_output *output, void *plan)
     }
 }
 
-/* The id has the date, so a schedule that runs twice on one day opens only one count. */
+/* Opens the count for one warehouse. The count id contains the date, so a scheduled job that runs
+ * twice on one day opens only one count. */
 static void open_count(const struct plan *plan, const struct warehouse_plan *warehouse)
 {
     uint32_t number = warehouse->levels[0].warehouse;

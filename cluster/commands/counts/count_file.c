@@ -6,8 +6,8 @@
  * needs a time, because a recount with the same quantities would otherwise look like a retry.
  *
  * The exit status is 2 if the file is invalid, and nothing is sent. It is 1 if the count is not
- * open, or if some SKUs are refused while the others are submitted. It is 3 or 4 if the cluster
- * does not answer.
+ * open, or if any SKU is refused. A refused SKU does not keep the others from being submitted. It
+ * is 3 or 4 if the cluster does not answer.
  */
 #include "count_file.h"
 
@@ -119,6 +119,8 @@ static bool fits_last_part(const struct run *run, size_t row)
            run->list.rows[last->first].counted_at_ms == run->list.rows[row].counted_at_ms;
 }
 
+/* Sorts the rows by time and groups them into parts. The arrays get one spare element, so that
+ * their size is never 0. */
 static void make_parts(struct run *run)
 {
     if (run->list.row_count > 1) {
@@ -137,6 +139,8 @@ static void make_parts(struct run *run)
     }
 }
 
+/* Builds the SubmitCount command for one part. Returns the hash from which its request id is
+ * derived (see import_send.h). */
 static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
 {
     struct run *run = user;
@@ -175,9 +179,12 @@ static void drop_line(struct run *run, struct part *part, size_t at, const char 
     run->list.rows[at].line = run->list.rows[last].line;
 }
 
-/* Drops the lines that the ledger refused. The result has only one message, which explains stale
- * lines only if the verdict is HF_COUNT_STALE. The first failed line is always dropped, so that
- * each retry makes progress. */
+/* Drops the lines that the ledger refused, so that the rest of the part can be sent again.
+ *
+ * A stale line (HF_COUNT_STALE) is best explained by result->message. But that message is about
+ * stale lines only if the verdict of the whole result is HF_COUNT_STALE too. With any other
+ * verdict, stale lines stay in the part, and a later attempt gets their message. The first failed
+ * line is dropped in any case, so that each attempt makes progress. */
 static void drop_failed(struct run *run, struct part *part, const hf_result *result)
 {
     for (size_t i = 0; i < result->failed_line_count; i++) {
@@ -228,6 +235,7 @@ static bool drop_ambiguous_lines(struct run *run)
     return answered;
 }
 
+/* Returns true if the part is finished, or false to have it sent again. */
 static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
     struct run *run = user;

@@ -68,7 +68,8 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
         return false;
     }
     row.sku = id_table_add(&list->skus, sku);
-    /* SKUs are numbered in the order of `rows`, so this SKU already has a row. Merge into it. */
+    /* A SKU's number is also its index in `rows`. A number below row_count therefore means that the
+     * SKU appeared earlier in the file. Merge this row into the earlier one. */
     if (row.sku < list->row_count) {
         struct count_row *first = &list->rows[row.sku];
         if (row.warehouse != 0 && first->warehouse != 0 && row.warehouse != first->warehouse) {

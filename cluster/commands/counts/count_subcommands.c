@@ -113,7 +113,8 @@ static bool check_counted_time(struct cli *cli)
     if (request.counted_at_ms == 0) {
         return true;
     }
-    /* A line of `holdfast batch` is only collected, so it cannot query the ledger. */
+    /* A collector is set when this command is a line of `holdfast batch`. The request is then only
+     * built, to be sent later, so the stock levels cannot be checked here. */
     if (cli->collector != NULL) {
         return !counted_time_is_minute(request.counted_at_ms) ||
                cli_fail(cli, EXIT_CODE_USAGE,
@@ -124,6 +125,7 @@ static bool check_counted_time(struct cli *cli)
         return false;
     }
     hf_verdict verdict = CLI_CALL(cli, hf_get_count(cli->client, request.count_id, NULL, &list));
+    /* A positive verdict is HF_OK or a refusal. A negative one is a failed call. */
     bool is_valid = verdict > 0;
     if (verdict < 0) {
         cli_fail_call(cli, verdict, list->message, NULL);
@@ -185,7 +187,8 @@ static void submit(struct cli *cli)
 
 static void run_submit(struct cli *cli)
 {
-    /* This comes first, because --zone and --dates also apply to --counted-at. */
+    /* Set up the input even without a file, because its options --zone and --dates also apply to
+     * --counted-at. */
     if (table_input_begin(&input, cli, path != NULL ? path : "")) {
         submit(cli);
     }
@@ -244,8 +247,9 @@ static bool find_missing(struct cli *cli, const char *id, struct missing_skus *m
     return verdict > 0;
 }
 
-/* Returns true if posting may proceed. Posting without SKUs closes the count and leaves uncounted
- * stock levels unchanged, so --incomplete is required if there are any. */
+/* Returns true if posting may proceed. Posting without a list of SKUs closes the count, and leaves
+ * the uncounted stock levels unchanged. If any stock level is uncounted, the user must accept that
+ * with --incomplete. */
 static bool check_uncounted(struct cli *cli, bool incomplete, struct missing_skus *missing)
 {
     char number[READABLE_BYTES];
@@ -273,7 +277,8 @@ static void post(struct cli *cli)
     const char *given = cli->request_id;
     char id[LIMIT_ID_BYTES + 16];
     unsigned step = 1;
-    /* The commands after the first get the request ids ID-2, ID-3 and so on. */
+    /* Repeat until the count is fully posted. A request that lists SKUs is sent only once. With
+     * --request-id ID, the commands after the first get the ids ID-2, ID-3 and so on. */
     while (change_run_request(cli, &request).is_unfinished && request.command.line_count == 0) {
         if (given != NULL) {
             snprintf(id, sizeof id, "%s-%u", given, ++step);

@@ -1,6 +1,7 @@
 /*
  * counted_time.c - see counted_time.h. To detect a change, the stock levels are read as of the
- * start and the end of the period. This takes two calls for every 1,000 lines.
+ * start and the end of the period in which they may have been counted. This takes two calls for
+ * every 1,000 lines.
  *
  * If the history of that period has been purged, no change is detected, and the ledger refuses the
  * lines with its own message.
@@ -68,8 +69,10 @@ bool counted_time_find_moved(struct cli *cli, int64_t time_ms, int64_t opened_ms
 {
     hf_stock_key keys[LIMIT_PAGE_ROWS];
     bool is_minute = counted_time_is_minute(time_ms);
-    /* A time with seconds covers that whole second, so the period starts at the end of the
-     * second. */
+    /* Choose the period in which the stock levels must not have changed. For a time such as 14:05,
+     * it is that whole minute. A time such as 14:05:30 is taken as exact, and stands for the last
+     * millisecond of that second, so its period is empty. In both cases, the period is extended to
+     * the opening of the count if that is later. */
     int64_t from_ms = is_minute ? time_ms : time_ms + SECOND_MS - 1;
     int64_t to_ms = is_minute ? time_ms + MINUTE_MS - 1 : from_ms;
     if (opened_ms > to_ms) {

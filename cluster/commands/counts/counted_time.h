@@ -5,8 +5,11 @@
  * People usually record only the minute. A sale in that minute may have happened before or after
  * the shelf was counted, and a wrong guess makes the count wrong by the units sold. A time on the
  * full minute therefore means that whole minute, and is accepted only for stock levels that did not
- * change during it. If the time is before the count was opened, a ledger before version 5 uses
- * the opening time instead, so the level must also be unchanged until then.
+ * change during it.
+ *
+ * The time may also be earlier than the opening of the count. Ledger versions below 5 replace such
+ * a time with the opening time. The stock level must therefore not have changed between the two
+ * times.
  */
 #ifndef CLUSTER_COUNTED_TIME_H
 #define CLUSTER_COUNTED_TIME_H
@@ -18,6 +21,7 @@
  * false after reporting an error. */
 bool take_counted_time(struct cli *cli, const char *text, int64_t *time_ms);
 
+/* Returns true if the time is on a full minute, such as 14:05:00. */
 bool counted_time_is_minute(int64_t time_ms);
 
 /* Sets moved[i] if the stock level of lines[i] changed during the period in which it may have been

@@ -14,7 +14,7 @@ static void add_line(struct recent_counts *counts, const hf_count *count,
 {
     uint32_t known = counts->keys.count;
     uint32_t number = stock_keys_add(&counts->keys, bytes_of_string(line->sku), count->warehouse);
-    if (number == known) {
+    if (number == known) { /* the stock level is new, and got the next number */
         buffer_append(&counts->levels, &(struct counted_level){0}, sizeof(struct counted_level));
     }
     struct counted_level *level = level_at(counts, number);
@@ -26,7 +26,8 @@ static void add_line(struct recent_counts *counts, const hf_count *count,
     }
 }
 
-/* A count that was purged since it was listed is refused, and then adds no lines. */
+/* Adds the lines of a count that `which` selects. If the count was purged after it was listed, the
+ * ledger refuses the query and no lines are added. */
 static void add_lines(struct recent_counts *counts, struct cli *cli, const hf_count *count,
                       hf_count_lines which)
 {

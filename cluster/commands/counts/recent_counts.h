@@ -1,7 +1,9 @@
 /*
- * recent_counts.h - what the counts that the ledger still keeps say about each stock level.
+ * recent_counts.h - finds when each stock level was last counted, and whether it is in an open
+ * count. The source is the counts (stocktakes) that the ledger still retains.
  *
- * A stock level's own counted_at is not enough to plan counts, because a feed sets it too.
+ * A stock level's own counted_at field is not enough to plan counts, because SetStock sets it too,
+ * for example when another system sends its quantities.
  */
 #ifndef CLUSTER_RECENT_COUNTS_H
 #define CLUSTER_RECENT_COUNTS_H
@@ -16,7 +18,7 @@ struct counted_level {
 
 /* Initialize it to zero. */
 struct recent_counts {
-    struct id_table ids;
+    struct id_table ids;  /* the count ids */
     struct id_table keys; /* see stock_keys.h */
     struct buffer levels; /* a struct counted_level for each key */
 };

@@ -39,8 +39,8 @@ bool export_can_write(const struct export *export)
 hf_stock_filter export_filter = HF_STOCK_FILTER;
 
 /* Reads one page of stock levels. A node of an older release rejects hf_list_all_stock with
- * HF_INVALID_ARGUMENT. Such a node has no retired stock levels, so hf_list_stock returns all that
- * it has. */
+ * HF_INVALID_ARGUMENT. The function then falls back to hf_list_stock, which omits retired stock
+ * levels. Nothing is lost, because such a node has none. */
 static hf_verdict list_stocks(struct export *export, const char *page_token, hf_stock_list **page)
 {
     hf_client *client = export->cli->client;

@@ -16,8 +16,8 @@
 #include "output/readable.h"
 
 /* Several threads fetch histories, because parallel calls take about as long as a single one. The
- * first page of each history is limited to FIRST_PAGE_ROWS, because these rows are kept in memory
- * for a whole page of stock levels, at about 300 bytes each. */
+ * threads fetch only the first FIRST_PAGE_ROWS rows of each history. The limit saves memory: the
+ * rows take about 300 bytes each, and are held for all stock levels of a page at once. */
 #define FETCH_THREADS   16
 #define FIRST_PAGE_ROWS 100
 _Static_assert(FETCH_THREADS <= NODES_MAX, "all threads must be able to run at once");
@@ -72,7 +72,8 @@ struct history_export {
     bool done;
     const char *after;                /* the earlier export to continue from, or NULL */
     struct history_position position; /* the last change in `after`, or all zero */
-    /* Changes after `position` were purged up to this time; 0 if none were. */
+    /* If changes newer than `position` were purged, the time up to which they are gone. Otherwise
+     * 0. */
     int64_t purged_until_ms;
 };
 
@@ -297,7 +298,8 @@ static bool read_position(struct export *export)
            cli_fail(export->cli, EXIT_CODE_USAGE, "%s", error.text);
 }
 
-/* A spreadsheet may have dropped the seconds from the file's times. */
+/* The length of the period that is searched for a change, starting at its time in the file. The
+ * time may be up to a minute early, because a spreadsheet may have dropped the seconds. */
 #define TIME_TOLERANCE_MS 60000
 
 enum position_search { POSITION_KEEP_SEARCHING, POSITION_FOUND, POSITION_PURGED, POSITION_MISSING };
@@ -322,9 +324,9 @@ static enum position_search search_page(const struct history_position *position,
     return *page->next_page_token != '\0' ? POSITION_KEEP_SEARCHING : POSITION_MISSING;
 }
 
-/* Checks that the ledger has the last change of the --after file, which a restore may have lost.
- * Looking for the change itself also detects repeated restores, and files from other clusters.
- * Returns false after reporting a failure. */
+/* Checks that the ledger still has the last change of the --after file. A restore from a backup may
+ * have lost that change. Searching for the change itself works even after several restores, and
+ * also detects a file from another cluster. Returns false after reporting a failure. */
 static bool check_position(struct export *export)
 {
     const struct history_export *state = export->user;
@@ -332,6 +334,7 @@ static bool check_position(struct export *export)
     hf_call_options options = export->cli->reading.options;
     hf_history_filter filter = HF_HISTORY_FILTER;
     hf_history *page = NULL;
+    /* A log index of 0 means that there is no earlier change to look for. */
     enum position_search search =
         position->log_index != 0 ? POSITION_KEEP_SEARCHING : POSITION_FOUND;
     /* A lagging node must not answer, because the change would appear to be missing. */

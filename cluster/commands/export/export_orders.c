@@ -3,7 +3,7 @@
  *
  * The export lists all orders by id, and filters out the closed ones itself. The list of open
  * orders would be shorter, but it is sorted by expiry time. An order that is extended during the
- * export could appear in it twice, and an import would then hold its units twice.
+ * export could be listed twice there, and an import would then hold the order's units twice.
  *
  * The exit status is 3 if the cluster does not answer.
  */

@@ -24,7 +24,8 @@ static char *copy_text(struct bytes text)
     return copy;
 }
 
-/* Adds the limit to `terms`, unless it has ended. Returns false if it is invalid. */
+/* Parses one purchase limit and adds it to `terms`. A limit that has already ended is skipped.
+ * Returns false if the limit is invalid. */
 static bool add_limit(struct hold_terms *terms, json_t *object, int64_t now_ms)
 {
     const char *key;
@@ -33,6 +34,7 @@ static bool add_limit(struct hold_terms *terms, json_t *object, int64_t now_ms)
     json_int_t maximum;
     int64_t until_ms;
     struct error ignored;
+    /* In the format, "s?s" makes the SKU optional, and "!" rejects unknown members. */
     if (json_unpack(object, "{s:s, s:I, s:s, s?s !}", "key", &key, "maximum", &maximum, "until",
                     &until, "sku", &sku) != 0 ||
         !cell_time(bytes_of_string(until), &until_ms, &ignored)) {
@@ -137,6 +139,7 @@ void hold_terms_describe(const struct hold_terms *terms, struct buffer *out)
     buffer_printf(out, "\nchannel %s", terms->channel);
     for (size_t i = 0; i < terms->limit_count; i++) {
         const hf_purchase_limit *limit = &terms->limits[i];
+        /* The key's length shows where the key ends and the SKU begins. */
         buffer_printf(out, "\nlimit %" PRId64 " %" PRId64 " %zu %s%s", limit->maximum,
                       limit->until_ms, strlen(limit->key), limit->key, limit->sku);
     }

@@ -10,7 +10,7 @@
 
 #include "files/table_file.h"
 
-/* In all functions, NULL stands for the terms of an order without a channel and limits. */
+/* In all functions, NULL terms mean that the order has neither a channel nor limits. */
 struct hold_terms;
 
 /* The indexes of the two columns in the file's layout. */
@@ -32,7 +32,8 @@ void hold_terms_free(struct hold_terms *terms);
 void hold_terms_apply(const struct hold_terms *terms, hf_request *reserve);
 /* Appends a text that identifies the terms, for the hash of a request id. */
 void hold_terms_describe(const struct hold_terms *terms, struct buffer *out);
-/* Returns true if an existing order has the channel and each of the limits. */
+/* Returns true if an existing order has the channel of `terms` and each of its limits. NULL terms
+ * match every order. */
 bool hold_terms_match(const struct hold_terms *terms, const hf_v1_order *order);
 
 #endif

@@ -3,6 +3,8 @@
 
 #include "cli/moment.h"
 
+/* Parses --limit-until, which must include a date. The two checks only give specific errors for
+ * text without a date. parse_time_argument handles everything else. */
 static bool parse_until(struct cli *cli, const char *text, int64_t *until_ms)
 {
     struct error ignored;
@@ -84,7 +86,8 @@ bool limit_options_apply(struct cli *cli, struct limit_options *options, hf_requ
         if (!parse_limit((char *)options->texts[i], limit, &error)) {
             return cli_usage_error(cli, error.text);
         }
-        /* The limit is valid, because a later edit may add the SKU. But it may be a typo. */
+        /* A limit may name a SKU that is not in the order, because a later edit may add that SKU.
+         * It may also be a typo, so print a note. */
         if (limit->sku != NULL && !has_sku(&order->command, limit->sku)) {
             cli_note(cli, "--limit names the SKU %s, which is in none of these lines", limit->sku);
         }

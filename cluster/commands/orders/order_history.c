@@ -3,9 +3,9 @@
  * stock levels.
  *
  * The command first queries the ledger-wide history for the order id. That history can be
- * incomplete: rows from ledger version 1 are added to it only some time after an upgrade. If the
- * reply reports such a gap, the command also searches the history of each of the order's SKUs,
- * which does have those rows.
+ * incomplete: after an upgrade from ledger version 1, the old rows take some time to appear in it.
+ * If the reply reports such a gap, the command also searches the history of each of the order's
+ * SKUs, which does have those rows.
  */
 #include <assert.h>
 #include <stdlib.h>

@@ -224,8 +224,9 @@ const struct subcommand order_deduct_subcommand = {
 /* --unseen: accept the id of an order that the ledger does not know. */
 static bool unseen;
 
-/* In interactive use, refuses to release or cancel an unknown order without --unseen. The ledger
- * would accept the command and block the order id. A release of specific lines is not checked. */
+/* Guards against a mistyped id in `order release` and `order cancel`. The ledger would accept an
+ * unknown order id and block it, so this function checks that the order exists. The check is
+ * skipped with --unseen, in non-interactive use, and when specific lines are released. */
 static bool check_unseen_option(struct cli *cli)
 {
     return request.command.line_count > 0 || unseen || !cli_is_interactive(cli) ||
@@ -340,7 +341,8 @@ static void print_backorders(const hf_v1_order *order)
     print_order_field("pending", units > 0 ? text : NULL);
 }
 
-/* The end time is exact to the millisecond, because it is part of the counter's identity. */
+/* Prints one purchase limit. The end time is shown to the millisecond, because orders share a
+ * limit's counter only if their end times are exactly equal. */
 static void print_limit(const hf_v1_purchase_limit *limit)
 {
     char number[READABLE_BYTES];

@@ -4,8 +4,10 @@
 
 #include "abc_ranking.h"
 
-/* Writes the rows that report_options select. If `listed` is not NULL, a table has all rows, and
- * each SKU that has a stock level is added to `listed`. Returns false after reporting an error. */
+/* Writes the rows that report_options select. Returns false after reporting an error.
+ *
+ * `listed` may be NULL. Otherwise it receives each written SKU that has a stock level, and a table
+ * is not cut to its default number of rows. */
 bool abc_by_value_show(struct cli *cli, const struct abc_costs *source, struct id_table *listed);
 
 #endif

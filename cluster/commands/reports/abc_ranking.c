@@ -7,12 +7,15 @@
 #include "output/readable.h"
 #include "report_pages.h"
 
-/* The total is multiplied by percentages, so it must leave room for that. */
+/* The largest total value that can be multiplied by 100 without overflow, as classify_by_value
+ * does. */
 #define MAX_TOTAL_VALUE (~(money)0 / 100)
 
 const char *const abc_class_names[] = {"A", "B", "C", NULL};
 
-/* As in the node, a SKU is in a class if the SKUs above it account for less than this share. */
+/* The class boundaries, which are the same as in the node. A SKU is in class A if the SKUs ranked
+ * above it make up less than 80% of the total. Otherwise it is in class B if they make up less than
+ * 95%, and else in class C. */
 static const unsigned percent_before_next_class[] = {[ABC_A] = 80, [ABC_B] = 95};
 
 bool abc_costs_read(struct abc_costs *source, struct cli *cli)
@@ -139,7 +142,7 @@ static void classify_by_value(struct abc_ranking *ranking)
         qsort(ranking->skus, ranking->count, sizeof *ranking->skus, compare_by_value);
     }
     enum abc_class current = ABC_A;
-    money above = 0;
+    money above = 0; /* the total value of the SKUs ranked above this one */
     for (size_t i = 0; i < ranking->count; i++) {
         struct abc_sku *sku = &ranking->skus[i];
         /* SKUs of equal value share the higher class. */

@@ -35,7 +35,7 @@ struct abc_sku {
     enum abc_class abc_class;
     int64_t net_sold;
     int64_t on_hand;
-    bool has_stock_level; /* one that is not retired */
+    bool has_stock_level; /* true if the SKU has a stock level that is not retired */
     bool has_cost;
     money value; /* net_sold times the unit cost; 0 without a cost or without net sales */
 };

@@ -62,9 +62,10 @@ static int64_t units_taken(struct transit_search *search, const hf_v1_transfer_o
 {
     const struct transit_filter *filter = search->filter;
     struct cli *cli = search->cli;
-    /* The query selects rows by booking time. A change can be booked after it occurred, so with
-     * by_occurred the search runs until the transfer was closed. For an open transfer that time is
-     * 0, which means no limit. */
+    /* The query selects rows by booking time. With by_occurred, a change that occurred by at_ms may
+     * have been booked later, so the search continues until the transfer was closed. An open
+     * transfer has a closed_at_ms of 0, which means no limit. The query's until_ms is exclusive,
+     * hence the + 1. */
     int64_t last_ms = filter->by_occurred ? transfer->closed_at_ms : filter->at_ms;
     hf_v1_list_history_request query = {.size = sizeof query,
                                         .sku = sku,
@@ -84,6 +85,7 @@ static int64_t units_taken(struct transit_search *search, const hf_v1_transfer_o
         bool is_read = pages_accept(&pages, verdict, page);
         for (size_t i = 0; is_read && i < page->count; i++) {
             const hf_v1_history_row *row = page->items[i];
+            /* Use the time of occurrence if the row has one, and otherwise the booking time. */
             int64_t time_ms = row->occurred_at_ms != 0 ? row->occurred_at_ms : row->time_ms;
             /* The history row of a transfer has the transfer id in order_id. */
             if ((row->op == HF_OP_TRANSFER_OUT || row->op == HF_OP_TRANSFER_IN) &&

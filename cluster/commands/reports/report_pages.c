@@ -5,6 +5,7 @@
 
 #include "output/readable.h"
 
+/* The number of rows that a table shows without --limit. */
 enum { TABLE_ROWS = 20 };
 
 const char *const report_time_bases[] = {"booked", "occurred", NULL};

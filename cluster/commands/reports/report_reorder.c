@@ -188,8 +188,8 @@ static bool check(struct cli *cli)
         if (*end != '\0' || !(percent >= 50 && percent <= 99.99)) {
             return cli_usage_error(cli, "--service-level must be a percentage from 50 to 99.99");
         }
-        /* 99.99 / 100 could be rounded to just above the maximum of 0.9999, so that case uses the
-         * literal. */
+        /* The maximum service level is 0.9999. In floating point, 99.99 / 100 could come out
+         * slightly above it, so the maximum is written as a literal. */
         report_options.request.service_level = percent < 99.99 ? percent / 100 : 0.9999;
     }
     return report_check_period(cli);

@@ -2,8 +2,8 @@
  * report_value.c - `holdfast report value`: multiplies the units on hand by unit costs from a file.
  * The ledger holds no prices, so this report is computed here rather than in the node.
  *
- * Units in transit belong to their destination. They have their own columns, and in a table their
- * own line below the total.
+ * Units in transit are counted at their destination warehouse, in separate columns. A table shows
+ * their sum in a separate row below the total.
  */
 #include <inttypes.h>
 
@@ -166,6 +166,8 @@ static void add_page_by_occurrence(struct valuation *sum, struct pages *pages)
     }
 }
 
+/* Writes a row of totals. In a table, the units in transit get a row of their own, so the last two
+ * cells stay empty. In CSV and JSON, those cells hold the total in transit. */
 static void write_total(const struct valuation *sum, const char *label, struct amount total)
 {
     struct report_output *output = sum->output;
@@ -211,8 +213,9 @@ static void add_levels(struct valuation *sum, bool by_occurred)
             table_flush(output->table);
         }
     }
-    /* Add the stock levels that have units in transit but were not on any page. For those that
-     * were, add_level has already taken the units in transit, so this call does nothing. */
+    /* Add the stock levels that have units in transit but were not on any page. The loop also
+     * visits the levels that were on a page, but add_level skips them: their units in transit have
+     * already been taken, and are now 0. */
     for (uint32_t i = 0; i < sum->transit.levels.count && output->cli->exit_code == EXIT_CODE_DONE;
          i++) {
         hf_stock_key key = stock_keys_at(&sum->transit.levels, i);

@@ -59,12 +59,14 @@ static struct bytes without_exponent(struct bytes text, char plain[MONEY_TEXT_BY
         value >= 10) {
         return text;
     }
+    /* Keep extra decimal places, so that read_cost does the rounding. */
     snprintf(plain, MONEY_TEXT_BYTES, "%.*f", 2 * DECIMALS, value);
     return bytes_of_string(plain);
 }
 
-/* Checks a cost such as "1,234" or "1.234", whose separator may also mark thousands. A point is
- * decimal unless the file's decimal mark is the comma. */
+/* Checks a cost such as "1,234" or "1.234", whose separator could be a decimal mark or a thousands
+ * separator. Only the file's decimal mark is accepted. If that mark is unknown, a point is accepted
+ * and a comma is refused as ambiguous. */
 static bool check_separator(const struct table_file *file, uint8_t separator, struct error *error)
 {
     enum decimal_mark mark = table_file_decimal_mark(file, COLUMN_COST);
@@ -95,7 +97,9 @@ static bool read_cost(const struct table_file *file, uint64_t *cost, struct erro
                                  "is not a cost; write it like 1234.50, without a sign, a "
                                  "currency or thousands separators");
     }
-    /* In "0,234" and "1234,567", the separator cannot mark thousands. */
+    /* The separator could mark thousands only if it has one to three digits before it, without a
+     * leading zero, and exactly three after it. So "1,234" needs the check, but "0,234" and
+     * "1234,567" do not. */
     if (decimals == 3 && whole >= 1 && whole <= 3 && text.data[0] != '0' &&
         !check_separator(file, text.data[whole], error)) {
         return false;

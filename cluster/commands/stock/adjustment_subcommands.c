@@ -104,11 +104,13 @@ static bool continue_undo(struct cli *cli, const char *import_id)
 static void run_approve(struct cli *cli)
 {
     char import_id[LIMIT_ID_BYTES + 1] = "";
-    /* A collector means that this is a line of `holdfast batch`, which needs no lookup. */
+    /* Find out whether the adjustment is the undo of an import. Skip this lookup for a line of
+     * `holdfast batch`, which sets a collector. */
     if (cli->collector == NULL && !(cli_connect(cli) && find_undone_import(cli, import_id))) {
         return;
     }
-    /* Send the approval. Only the undo of a large import can be unfinished afterwards. */
+    /* Send the approval. Usually that completes the work. Only the undo of a large import is left
+     * unfinished, and continue_undo then finishes it. */
     if (!change_run_request(cli, &request).is_unfinished ||
         (import_id[0] != '\0' && continue_undo(cli, import_id))) {
         return;

@@ -51,8 +51,9 @@ static bool check_mark(struct cli *cli)
     if (!has_condition && !request.discard) {
         return cli_usage_error(cli, "--as or --discard is required");
     }
-    /* With --discard, request.condition is unspecified, so this covers both --discard and `--as
-     * sellable`. */
+    /* --from defaults to sellable only when units are marked as damaged or in inspection. It is
+     * required with `--as sellable`, and with --discard, which leaves request.condition
+     * unspecified. */
     if (from_choice < 0 && request.condition <= HF_V1_CONDITION_SELLABLE) {
         return cli_usage_error(cli, "--from is required with --as sellable and with --discard: "
                                     "specify the units' current condition");

@@ -221,7 +221,8 @@ static void run_get(struct cli *cli)
     if (at_ms != 0) {
         show_past_stocks(cli, at_ms, keys, count, NULL);
     } else if (all_warehouses) {
-        /* The time 0 selects the current quantities. */
+        /* Show the sums for the SKU operands. A promise_by_ms of 0 selects the current quantities.
+         */
         show_stock_sums(cli, 0);
     } else {
         get_stocks(cli, keys, count);

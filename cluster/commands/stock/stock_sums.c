@@ -34,6 +34,7 @@ static void render_sum(struct json *json, const hf_v1_stock_sum *sum,
  * The last column has remarks and no title. */
 static const char *const sum_headings[] = {"SKU",        ">WAREHOUSE", ">ON HAND", ">RESERVED",
                                            ">AVAILABLE", "~",          NULL};
+/* For `stock promise`. The PROMISED column holds the backordered units. */
 static const char *const promise_headings[] = {
     "SKU", ">WAREHOUSE", ">AVAILABLE NOW", ">ARRIVING", "?>PROMISED", ">PROMISABLE", "~", NULL};
 

@@ -1,4 +1,5 @@
-/* transfer_subcommands.c - `holdfast transfer ship|receive|cancel|list`: manages goods in transit.
+/*
+ * transfer_subcommands.c - `holdfast transfer ship|receive|cancel|list`: manages goods in transit.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -89,9 +90,10 @@ static void run_receive(struct cli *cli)
     if (!cli_connect(cli)) {
         return;
     }
-    /* If a closed transfer has the same id, this receipt may be a duplicate, which deserves a
-     * warning. Look for that transfer before sending the receipt, because a complete receipt
-     * replaces its record. */
+    /* Transfer ids can be reused. If an earlier, closed transfer has the same id, this receipt may
+     * be a duplicate of that transfer's receipt, so the user gets a warning. Look for the closed
+     * transfer first: if this receipt closes the current transfer, it overwrites the earlier
+     * record. */
     const hf_v1_get_transfer_request get = {
         .size = sizeof get, .transfer_id = request.transfer_id, .closed = true};
     hf_v1_get_transfer_response *earlier;

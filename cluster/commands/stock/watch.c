@@ -92,8 +92,9 @@ static void tabulate_warehouse_change(struct table *table, const hf_v1_watch_eve
     table_texts(table, (const char *[]){"whole warehouse", change->reason, change->remark, NULL});
 }
 
-/* Records the position and prints the event. A message may also carry only a position, from which a
- * consumer can resume. Such a message is printed only as JSON, and only if the position is new. */
+/* Records the feed position and prints the event. The feed also sends messages that have no event,
+ * only a position from which a consumer can resume. Those are printed only in JSON output, and only
+ * if the position has changed. */
 static void show(struct watch_run *run, const hf_event *event)
 {
     const hf_v1_watch_event *message = hf_event_message(event);
@@ -133,8 +134,9 @@ static void show(struct watch_run *run, const hf_event *event)
 static bool keep_waiting(struct watch_run *run, const hf_event *event)
 {
     uint64_t waited_ms = (clock_now_ns() - run->outage_start_ns) / 1000000;
-    /* The position is empty until a node has answered. After that, an outage is reported once it
-     * has lasted a second, and never ends the command. */
+    /* The position is empty until a node has answered for the first time. Until then, the command
+     * fails when the timeout passes. A later outage never ends the command. It is reported when it
+     * has lasted a second. */
     if (run->position[0] == '\0' && waited_ms >= (uint64_t)run->cli->timeout_ms) {
         cli_fail_call(run->cli, event->verdict, event->message, NULL);
         return false;
