@@ -1,7 +1,7 @@
 /*
  * fill.c - partial orders. With `fill`, the refused lines of a new order are dropped, or reduced to
- * their available units. The checks then run again, because a line that one check has refused was
- * not seen by the later ones. What remains is an ordinary order.
+ * their available units. The checks then run again, because the later checks skip a line that an
+ * earlier check has refused. What remains is an ordinary order.
  */
 #include <assert.h>
 

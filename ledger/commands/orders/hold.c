@@ -44,8 +44,9 @@ static int64_t confirmed_of(const struct order_slot *order, struct own_units uni
     return order != NULL && order->record.confirmed_ms != 0 ? units.held : 0;
 }
 
-/* Refuses the line if too few units are present to confirm it. `own` is the number of its units
- * that are already confirmed. Those are accepted even if they are missing. */
+/* Refuses the line if too few units are present to confirm it. `own` is the number of units that
+ * this order, or the order that it replaces, has already confirmed. Those units are accepted even
+ * if they are missing. */
 static void check_presence(struct summed_line *line, int64_t own)
 {
     const struct stock_record *stock = &line->stock->record;
@@ -72,6 +73,7 @@ void ledger_check_line_for_order(const struct order_context *context, struct sum
         ledger_check_line_hold(line, sum_of(freed, kept));
         return;
     }
+    /* If the replaced order has a channel, this order has the same one (terms.c). */
     bool is_same_channel =
         context->replaced != NULL && context->replaced->record.terms.channel.len != 0;
     ledger_check_line_in_quotas(context->ledger, line, context->terms.channel, sum_of(freed, kept),

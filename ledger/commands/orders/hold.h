@@ -15,10 +15,10 @@
  * - the confirmation time of the open order that it replaces
  * - the current time, if the command confirms the order */
 int64_t ledger_confirmation_ms(const struct order_context *context);
-/* Loads the stock levels, and sets a refusal reason on each line that is not available. Units of
- * the replaced order count as available, and so do those of `edited`, which may be NULL.
- * `may_backorder` allows backorders. If context->confirmed_ms is set, the units to hold must also
- * be physically present. */
+/* Loads the stock levels, and sets a refusal reason on each line that is not available. The units
+ * of the replaced order count as available. So do the units of `edited`, which is the order being
+ * edited, or NULL. `may_backorder` allows backorders. If context->confirmed_ms is set, the units to
+ * hold must also be physically present. */
 void ledger_check_availability(struct order_context *context, struct order_slot *edited,
                                bool may_backorder);
 /* Like ledger_check_line_hold, under the stock level's quotas. `freed` are the replaced order's
@@ -37,7 +37,8 @@ bool ledger_order_has_lines(const struct order_context *context, bool whole);
 void ledger_drop_known_lines(const struct order_context *context);
 /* Returns true if the command extends the hold of an existing order. */
 bool ledger_extends_hold(const struct order_context *context);
-/* Returns true if the command extends or confirms an existing order, or replaces another. */
+/* Returns true if the command extends or confirms an existing order, changes its purchase limits,
+ * or must release a replaced order. */
 bool ledger_changes_hold(const struct order_context *context);
 
 /* Adds the lines to the order, with no units yet. The order must not have any of them. */
@@ -74,9 +75,9 @@ void line_change_reacquire(struct line_change *change, const struct order_line *
 
 /* ---- fill.c ---- */
 
-/* Call it after the checks of a new order with `fill`. If some of the lines are refused and some
- * units are not, reduces context->lines to those units and returns true. The caller must then check
- * the lines again. */
+/* Reduces context->lines to the units that can be granted. Call it after checking a new order that
+ * has `fill`. Returns true if it reduced the lines, and the caller must then check them again.
+ * Returns false if no line was refused, or if no units can be granted. */
 bool ledger_reduce_to_granted(const struct order_context *context);
 
 /* ---- placement.c ---- */

@@ -155,6 +155,7 @@ static uint32_t store_order(struct ledger *ledger, struct order_slot *order)
     return (uint32_t)value->len;
 }
 
+/* Encodes the value of the order's purge row: the hash and the size of the order's record. */
 static struct bytes summary_of(struct ledger *ledger, const struct order_slot *order,
                                uint32_t bytes)
 {
@@ -245,9 +246,9 @@ static int64_t confirmed_row_ms(const struct ledger *ledger, int64_t confirmed_m
     return ORDER_CONFIRMED_ROWS_MS + time_to_stored(&ledger->times, confirmed_ms);
 }
 
-/* Called when a confirmed order's expiry row is added or removed. If the order may be the oldest
- * confirmed one, keeps first_confirmed_ms a lower bound, and flags it so that its exact value is
- * looked up later. */
+/* Called when a confirmed order's expiry row is added or removed. first_confirmed_ms must remain a
+ * lower bound on the confirmation times of open orders. If this order may be the oldest confirmed
+ * one, updates the bound, and sets a flag so that the exact value is looked up later. */
 static void update_first_confirmed(struct ledger *ledger, int64_t row_ms)
 {
     int64_t confirmed_ms = row_ms - ORDER_CONFIRMED_ROWS_MS;

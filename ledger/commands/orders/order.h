@@ -42,7 +42,8 @@ void ledger_save_closed_order(struct ledger *ledger, struct order_slot *order);
 /* Saves the order. If no unit is open any longer, closes it first with the state `closed_state`. */
 void ledger_settle_order(struct ledger *ledger, struct order_slot *order,
                          enum order_state closed_state);
-/* Like ledger_settle_order, after a Release or Cancel. Also records when the hold ended. */
+/* Like ledger_settle_order, after a Release or Cancel. If a backdated command closes a confirmed
+ * order, also stores the command's time in released_ms. */
 void ledger_settle_released_order(const struct order_context *context);
 /* Saves an unknown order as released, so that a Reserve that arrives late holds nothing. */
 void ledger_leave_tombstone(struct ledger *ledger, struct order_slot *order,
@@ -108,7 +109,8 @@ enum order_state ledger_reported_state(const struct ledger *ledger,
                                        const struct order_record *order);
 int64_t ledger_reported_expiry_ms(const struct ledger *ledger, const struct order_record *order);
 /* Stores the order's state and expiry in the result. On success, also stores the placed lines if
- * the command lists sources, and the backordered lines if it can leave backorders. */
+ * the command has sources or `fill`, and the backordered lines if the command can leave
+ * backorders. */
 void ledger_report_hold(const struct order_context *context);
 
 #endif

@@ -30,7 +30,8 @@ static void update_line(struct order_line *line, const struct line_change *chang
     assert(line->backordered >= 0 && order_line_held(line) >= 0);
 }
 
-/* Records when the units of a sale left. `earlier_units` were deducted before. */
+/* Records that sold units left at time_ms. `earlier_units` is the number of units that the line had
+ * sold before this sale. */
 static void note_departure(struct departure *departure, int64_t earlier_units, int64_t time_ms)
 {
     if (earlier_units == 0 || time_ms < departure->first_ms) {
@@ -58,8 +59,6 @@ static inline void describe_order(const struct ledger *ledger, const struct orde
     }
 }
 
-/* Posts returned units. `away` is the number of sold units that were still out before this return.
- * line->returned already includes the return, so its units (change.on_hand) are added back. */
 /* Counts the change in the order's quota and purchase limits. Selling held units changes neither.
  */
 static void count_under_terms(struct ledger *ledger, const struct order_terms *terms,
@@ -75,6 +74,8 @@ static void count_under_terms(struct ledger *ledger, const struct order_terms *t
     }
 }
 
+/* Posts returned units. `away` is the number of sold units that were still out before this return.
+ * line->returned already includes the return, so its units (change.on_hand) are added back. */
 static void post_return(struct ledger *ledger, struct order_line *line,
                         const struct posting *posting)
 {

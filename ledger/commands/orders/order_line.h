@@ -24,9 +24,9 @@ struct line_change {
     /* An extra delta for the stock level's `confirmed`. Changes to the held units of a confirmed
      * order are counted automatically. */
     int64_t confirmed;
-    /* The next two are optional. The first is the confirmation time of the order that `confirmed`
-     * belongs to. The second is the time of a hold that is booked late. */
+    /* Optional: the confirmation time of the order that `confirmed` belongs to. */
     int64_t confirmed_ms;
+    /* Optional: when the hold began, if it is booked late. */
     int64_t occurred_ms;
     bool more_follows; /* as in struct posting */
 };

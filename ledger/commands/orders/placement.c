@@ -7,7 +7,8 @@
  * - The first source that has all of the lines supplies them, so that the order ships in one
  *   parcel.
  * - Otherwise, with `split`, each SKU comes from the first source that has its full quantity.
- * - Otherwise, with `allow_backorder`, both rules are tried again, counting backorders.
+ * - Otherwise, with `allow_backorder`, the two rules above are tried again, and units that can be
+ *   backordered count as available.
  * - Any remaining line is assigned to the first source, and is refused there.
  *
  * With `split_lines`, a line that no single source can supply is divided. The sources first supply

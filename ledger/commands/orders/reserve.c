@@ -2,16 +2,16 @@
  * reserve.c - Reserve: holds the lines of an order, all or nothing.
  *
  * An order stores the request that created it. A retry of that request is OK and replayed, in any
- * state of the order. For any other request, OK means that the order has exactly these units, and
- * holds them for at least the ttl. ADD_LINES adds the lines that the order lacks, and SET_LINES
- * edits the order (set_lines.c). The order does not store these later requests, so their results
- * are stored under their request ids.
+ * state of the order. If another request names an existing order, OK means that the order has
+ * exactly these units, and holds them for at least the ttl. ADD_LINES adds the lines that the order
+ * lacks, and SET_LINES edits the order (set_lines.c). The order does not store these later
+ * requests, so their results are stored under their request ids.
  *
  * With `allow_backorder`, missing units may be backordered (backorder.c). Without it, backordered
  * units do not satisfy a line. A refusal leaves the order unchanged, and does not use up its id.
  *
  * With `force`, a paid order holds its units even if that overcommits the stock level. Confirmed
- * orders ship first, so it displaces unconfirmed holds.
+ * orders ship first, so the forced order displaces unconfirmed holds.
  */
 #include <assert.h>
 

@@ -110,8 +110,8 @@ static void note_sellable_units(const struct order_context *context)
     }
 }
 
-/* Returns whether the returned units can be held again. They must all have become sellable, unless
- * the command has `force`. Otherwise records that a limit was exceeded, which makes the ledger roll
+/* Returns whether the returned units can be held again. Without `force`, they must all have become
+ * sellable. If they cannot be held, records that a limit was exceeded, which makes the ledger roll
  * the command back (stock/limits.h). */
 static bool can_hold_again(const struct order_context *context)
 {

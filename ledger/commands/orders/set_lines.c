@@ -3,10 +3,10 @@
  * are exactly the listed lines. On refusal, nothing changes. Sold, released and expired units stay
  * recorded in the order. A line with no units of any kind is dropped.
  *
- * An edit is never refused for units that the order already holds. With `allow_backorder`, the
- * order also keeps its backorders and may add more. Without it, the order keeps its backorders but
- * cannot add any. (Before ledger version 4, all units must then be in stock.) Reducing a quantity
- * removes backordered units first.
+ * An edit is never refused for units that the order already holds. The order also keeps its
+ * backorders, but it can add more only with `allow_backorder`. (Before ledger version 4, an edit
+ * without `allow_backorder` needs all of its units in stock.) Reducing a quantity removes
+ * backordered units first.
  */
 #include <assert.h>
 

@@ -7,6 +7,7 @@
 
 #include "commands/allocation/purchase_limits.h"
 
+/* `which` names an order in the message, and `channel` is that order's channel. */
 static enum ledger_verdict refuse_channel(const struct order_context *context, const char *which,
                                           struct bytes channel)
 {
@@ -25,7 +26,9 @@ static enum ledger_verdict refuse_channel(const struct order_context *context, c
     return LEDGER_ORDER_CONFLICT;
 }
 
-/* The units of an order without a channel are public, so an order of any channel can replace it. */
+/* Sets the channel of a new order, and refuses a command that would move units to another channel.
+ * `inherited` is the channel of the replaced order. If that order has no channel, its units are
+ * public, and an order of any channel can replace it. */
 static enum ledger_verdict resolve_channel(struct order_context *context, struct bytes inherited)
 {
     struct bytes *channel = &context->terms.channel;
@@ -91,8 +94,10 @@ enum ledger_verdict ledger_merge_terms(struct order_context *context)
     return verdict == LEDGER_OK ? resolve_limits(context, inherited.limits) : verdict;
 }
 
-/* Plans what the command does to the counters apart from its lines. It releases the replaced order,
- * and the order's existing units count under its new limits. */
+/* Adds to the purchase plan the counter changes that do not come from the command's lines:
+ * - The open units of the replaced order are released.
+ * - The order's existing units move from its old limits to its new limits. In an edit, only the
+ *   sold units move, because the command's lines replace the open units. */
 static void plan_existing_units(const struct order_context *context, bool is_edit)
 {
     struct ledger *ledger = context->ledger;
@@ -166,7 +171,8 @@ void ledger_check_purchase_limits(const struct order_context *context, bool is_e
             is_complete = is_complete && lines->items[i].reason == LEDGER_VERDICT_UNSPECIFIED;
             i++;
         } while (i < lines->count && !line_set_begins_sku(lines, i));
-        /* fill.c drops all parts of an incomplete line, so they leave the limit to other SKUs. */
+        /* fill.c drops all parts of an incomplete line. Take the granted parts out of the plan, so
+         * that other SKUs can use that allowance. */
         if (!is_complete && command->fill == LEDGER_FILL_LINES && command->split_lines) {
             ledger_plan_purchase(ledger, limits, lines->items[i - 1].sku, -granted);
         }

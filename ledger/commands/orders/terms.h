@@ -2,18 +2,21 @@
  * terms.h - an order's channel and purchase limits (struct order_terms).
  *
  * An order keeps its terms, so that commands without them still count in the right quotas and
- * counters. An order that replaces it, or that holds its returned units again, inherits them. The
- * channel never changes. Later commands can add limits, and change their maximums.
+ * counters. A new order inherits the terms of the order that it replaces, or whose returned units
+ * it holds again. The channel never changes. Later commands can add limits, and change their
+ * maximums.
  */
 #ifndef LEDGER_COMMANDS_ORDERS_TERMS_H
 #define LEDGER_COMMANDS_ORDERS_TERMS_H
 
 #include "commands/orders/order.h"
 
+/* The slow path of ledger_resolve_terms. Call that function instead. */
 enum ledger_verdict ledger_merge_terms(struct order_context *context);
 
-/* Sets context->terms to the terms that the order will have after the command. Refuses another
- * channel, and limits that are too many or have a wrong end. Load the replaced order first. */
+/* Sets context->terms to the terms that the order will have after the command. Refuses a change of
+ * channel, too many limits, and a limit whose end is in the past or too far ahead. Load the
+ * replaced order first. */
 static inline enum ledger_verdict ledger_resolve_terms(struct order_context *context)
 {
     const struct ledger_command *command = context->command;
@@ -23,7 +26,7 @@ static inline enum ledger_verdict ledger_resolve_terms(struct order_context *con
     return may_change ? ledger_merge_terms(context) : LEDGER_OK;
 }
 
-/* Returns whether the command gives an order other purchase limits. */
+/* Returns whether the command changes the order's purchase limits. */
 static inline bool ledger_changes_limits(const struct order_context *context)
 {
     return !bytes_equal(context->terms.limits, context->order->record.terms.limits);

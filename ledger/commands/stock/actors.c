@@ -11,15 +11,21 @@ static unsigned read_lowercase(struct reader *name)
 {
     unsigned c = read_u8(name);
     if ((c & 0xe0) != 0xc0) {
+        /* ASCII, or one byte of a longer character. Such a byte is shifted, so that it cannot equal
+         * the code point of a two-byte character. */
         return c >= 'A' && c <= 'Z' ? c + 0x20 : c < 0x80 ? c : c << 16;
     }
     c = (c & 0x1f) << 6 | (read_u8(name) & 0x3fu);
+    /* Latin-1, Greek and basic Cyrillic: the lowercase letter is 0x20 higher. */
     if ((c >= 0xc0 && c <= 0xde) || (c >= 0x391 && c <= 0x3ab) || (c >= 0x410 && c <= 0x42f)) {
         return c + 0x20;
     }
+    /* Latin Extended-A has pairs of letters. In these two ranges, the capital is the odd one. */
     if ((c >= 0x139 && c <= 0x148) || (c >= 0x179 && c <= 0x17e)) {
         return c + (c & 1);
     }
+    /* In its other pairs, the capital is the even one. The Cyrillic capitals from 0x400 to 0x40f
+     * are 0x50 below their lowercase letters. */
     return c >= 0x100 && c <= 0x177 ? c | 1 : c >= 0x400 && c <= 0x40f ? c + 0x50 : c;
 }
 

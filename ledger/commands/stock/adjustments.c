@@ -94,8 +94,9 @@ static bool collect_number(void *context, struct bytes key, struct bytes value)
     return true;
 }
 
-/* Lists the numbers of the stock level's pending adjustments, or of all if `level` is NULL. Those
- * from before ledger version 4 are not in the index. The list lives in the record cache. */
+/* Lists the numbers of the stock level's pending adjustments. If `level` is NULL, lists those of
+ * all stock levels. Adjustments from before ledger version 4 are not in the index, and are omitted.
+ * The list lives in the record cache. */
 static struct reader list_pending(struct ledger *ledger, const struct stock_key *level)
 {
     struct buffer numbers = {0};
@@ -116,7 +117,7 @@ static struct reader list_pending(struct ledger *ledger, const struct stock_key 
     return list;
 }
 
-/* Loads the next adjustment of such a list. Returns NULL at its end. */
+/* Loads the next adjustment of a list from list_pending. Returns NULL at the end of the list. */
 static struct adjustment_slot *next_pending(struct ledger *ledger, struct reader *list)
 {
     if (reader_left(list) == 0) {
@@ -207,7 +208,7 @@ static void close_pending(struct ledger *ledger, const struct adjustment_slot *s
     totals.record.waiting--;
     save_totals(ledger, &totals);
     store_outcome(ledger, slot, outcome);
-    if (record->from.index != 0) {
+    if (record->from.index != 0) { /* adjustments from before ledger version 4 are not indexed */
         ledger_remove_row(ledger, ledger_key_pending(&key, STOCK_KEY_OF(record), slot->number));
     }
 }
@@ -242,10 +243,11 @@ static void supersede(struct ledger *ledger, struct adjustment_slot *slot, struc
                &slot->hash);
 }
 
-/* Returns whether a later observation makes the adjustment pointless. A SetStock or AdjustStock
- * only changes the quantity, which the observation replaces. A write-off without a time may not
- * have happened yet. The other commands also change marks, a transfer or an import, so they stay
- * pending, and are booked as late movements. */
+/* Returns whether a later observation ends the pending adjustment. That depends on its command:
+ * - SetStock and AdjustStock end. They change only the quantity, which the observation replaces.
+ * - A MarkStock without a time ends, because its write-off may not have happened yet.
+ * - All other commands stay pending, because they also change marks, a transfer or an import. If
+ *   approved, they are booked as late movements. */
 static bool ends_with_observation(struct ledger *ledger, const struct adjustment_record *record)
 {
     struct ledger_command_lines lines = {0};

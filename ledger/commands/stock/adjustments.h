@@ -35,18 +35,21 @@ struct adjustment_outcome {
 
 void ledger_remove_adjustment(struct ledger *ledger, struct adjustment_slot *slot,
                               struct adjustment_outcome outcome);
-/* Removes the pending observations of an import, unless only_count is set. Returns their number. */
+/* Removes the pending observations of an import, and returns their number. With only_count, counts
+ * them and removes nothing. */
 uint32_t ledger_withdraw_pending(struct ledger *ledger, struct bytes import_id, bool only_count);
 
 extern const char ADJUSTMENT_SUPERSEDED[]; /* the message for a superseded adjustment */
-/* Ends the stock level's pending adjustments that are dated no later than time_ms, the time of the
- * command's observation, apart from transfers, undos and dated marks. If only_feed_rows is set,
- * only adjustments that came from a feed are ended. Set it if the command is a feed row that made
- * no correction. */
+/* Ends the stock level's pending adjustments that are dated no later than time_ms, which is the
+ * time of the command's observation. Transfers, undos and MarkStocks that state a time stay
+ * pending.
+ *
+ * If only_feed_rows is set, only adjustments that came from a feed are ended. Set it if the command
+ * is a feed row that made no correction. */
 void ledger_supersede_pending(struct ledger *ledger, struct stock_slot *level, int64_t time_ms,
                               bool only_feed_rows, const struct ledger_command *command);
 
-/* The part of a pending SetStock that its command does not tell. */
+/* The data of a pending SetStock that is not in its command. */
 struct approved_observation {
     int64_t time_ms;
     struct row_link from; /* as in struct observation */

@@ -68,6 +68,8 @@ static enum ledger_verdict check_set(struct approval *approval)
         observation->difference = record->change - sums.net;
         return approval->result->message == NULL ? LEDGER_OK : LEDGER_TIME_OUT_OF_RANGE;
     }
+    /* The adjustment predates ledger version 4. It is stale if the stock level was created, set or
+     * counted after the request. Version 0 means that the level did not exist at the request. */
     if (record->version == 0 ? level->found : record->version < level->record.counted_version) {
         approval->result->message =
             "the stock level was set or counted after this adjustment was requested; "
@@ -108,12 +110,14 @@ static void load_requested_command(struct approval *approval)
         !ledger_adjustment_command(ledger, record, &ledger->command_lines, requested)) {
         *requested = legacy_command_of(record); /* after a storage error, nothing is applied */
     }
-    /* The times come from the record, because only those follow a correction of ledger time. */
+    /* Take the times from the record. If ledger time is corrected, the record's times are corrected
+     * too, but those in the encoded command are not. */
     if (record->is_set) {
         requested->as_of_ms = record->given_ms;
         requested->orders_until_ms = record->orders_until_ms;
     } else if (requested->kind != LEDGER_UNDO_IMPORT) {
-        /* A forced MarkStock needs its time, even one that is not in the past (mark_stock.c). */
+        /* Keep a stated time that is earlier than the request, and drop any other. A MarkStock gets
+         * the time of the request instead of none, because `force` needs a time (mark_stock.c). */
         bool needs_time = requested->kind == LEDGER_MARK_STOCK && record->given_ms != 0;
         requested->occurred_at_ms = record->given_ms < record->asked_ms ? record->given_ms
                                     : needs_time                        ? record->asked_ms

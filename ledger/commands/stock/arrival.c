@@ -15,8 +15,8 @@ static void remove_unmatched(struct departure *departure, int64_t units)
     departure->owed = smaller(departure->owed, departure->unmatched);
 }
 
-/* Returns the unmatched units that are not on the source's books. Units that became a shortfall are
- * on them, until an observation replaces that shortfall. */
+/* Returns the unmatched units whose departure the source's books do not show. The books do show the
+ * units that became a shortfall (`owed`), but only until an observation replaces that shortfall. */
 static int64_t units_off_the_books(const struct departure *departure,
                                    const struct stock_record *source)
 {
@@ -33,7 +33,8 @@ void ledger_count_destroyed(struct ledger *ledger, const struct ledger_command *
     limits_count_adjustment(ledger, command, source, exempt - units);
 }
 
-/* The two rows cancel each other, so they neither repay a shortfall nor need a time. */
+/* Posts discarded units as two rows: an arrival of damaged units, and their write-off. The rows
+ * cancel each other, so they neither repay a shortfall nor need a time. */
 static void post_discarded(struct ledger *ledger, struct posting posting, int64_t units)
 {
     posting.occurred_ms = 0;
@@ -63,8 +64,9 @@ struct match {
     int64_t created;            /* units that arrive on the books, but never left them */
     int64_t destroyed;          /* units that left the books, but do not arrive on them */
     int64_t marked;             /* other offset units that make sellable units unsellable */
-    /* Returned units that are dated before the order's last departure. An observation between the
-     * two times may still arrive. It would offset only the return, and destroy them. */
+    /* Returned units that are dated before the order's last departure. An observation that is dated
+     * between the return and that departure may still be reported. It would offset the return but
+     * not the sale, and so destroy these units. */
     int64_t early;
     /* Returned marks beyond on_hand, which would make the next deliveries unsellable. */
     int64_t hidden;
@@ -90,6 +92,8 @@ static struct match match_with_departure(struct ledger *ledger, const struct arr
         /* Only an observation offsets a sale, so an undo has put any offset units on the books. */
         match.departure.owed = match.departure.unmatched;
     }
+    /* Of the arriving units, `added` raise the quantity, and `offset` do not. `left_the_books`
+     * counts the units still away whose departure lowered the source's quantity. */
     int64_t units = arrival->posting.change.on_hand;
     int64_t added = clamp(plan->effect.quantity, 0, units);
     int64_t offset = units - added;
@@ -110,8 +114,9 @@ static struct match match_with_departure(struct ledger *ledger, const struct arr
     match.destroyed = only_arrival_offset - match.explained;
     match.marked = larger(smaller(plan->effect.marked, offset) - only_arrival_offset, 0);
 
-    /* So are units that repay the shortfall which their own departure caused. Unless an observation
-     * has replaced that shortfall, it does not matter whether other arrivals repaid it first. */
+    /* Units are also matched if they repay the shortfall that their own departure caused. Other
+     * arrivals may have repaid that shortfall first. This matters only if the source has been
+     * observed since the departure: then only its current shortfall can be repaid. */
     int64_t repayable = is_observed ? stock->observed.shortfall : added;
     int64_t repaid = is_at_source(arrival) ? smaller(added, repayable) : 0;
     repaid = smaller(repaid, match.departure.owed);
@@ -132,7 +137,8 @@ static struct match match_with_departure(struct ledger *ledger, const struct arr
     return match;
 }
 
-/* Each stock level's allowance pays for the change of its own books. */
+/* Charges the unmatched units to the allowance of the stock level whose books they change:
+ * destroyed units to the source, and all others to the target. */
 static void count_match(struct ledger *ledger, const struct arrival *arrival,
                         const struct match *match)
 {

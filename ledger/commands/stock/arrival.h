@@ -2,8 +2,9 @@
  * arrival.h - booking the units of an order or a transfer that arrive at a stock level. They may be
  * sellable, damaged or in inspection, or be discarded on arrival.
  *
- * An arrival is the second of two steps. It is compared with the departure of the same units, to
- * find those that are unmatched (limits.h).
+ * Each arrival is compared with the departure of the same units. If only one of the two steps
+ * changed the recorded quantity ("the books"), the units are unmatched (limits.h). A step is
+ * "offset" if an observation already includes it, so that it does not change the books.
  */
 #ifndef LEDGER_COMMANDS_STOCK_ARRIVAL_H
 #define LEDGER_COMMANDS_STOCK_ARRIVAL_H
@@ -16,7 +17,9 @@ struct arrival {
     /* The members below are unset for a delivery from outside. */
     struct departure *departure;
     struct stock_key source;
-    int64_t away; /* the document's units that have left the source and not arrived, with these */
+    /* The units of the order or transfer line that have left the source and not yet arrived. This
+     * includes the units of this arrival. */
+    int64_t away;
 };
 
 /* Returns the warehouse that receives the units: the command's destination, or else `planned`. */

@@ -16,7 +16,8 @@ struct cutoffs_slot {
     struct cutoff items[LIMIT_CUTOFFS];
 };
 
-/* Returns NULL if the warehouse has no cutoffs. The slot is large, so it is not cached then. */
+/* Returns NULL if the warehouse has no cutoffs. In that case no slot is cached, because slots are
+ * large. */
 static struct cutoffs_slot *load_cutoffs(struct ledger *ledger, const struct ledger_key *key)
 {
     struct bytes value;
@@ -43,7 +44,9 @@ static bool is_in_force(struct ledger *ledger, const struct cutoff *cutoff)
 
 /* ---- the row of a stock level that a feed left out ---- */
 
-/* The importer decides about the stock levels that existed when the cutoff was booked. */
+/* Returns whether the ledger must supply the feed's row for this stock level. It does so only for
+ * levels that did not exist when the cutoff was booked. The importer sends the rows for the
+ * rest. */
 static bool left_out(const struct ledger *ledger, const struct cutoff *cutoff,
                      const struct stock_slot *level)
 {
@@ -93,7 +96,8 @@ struct cutoff_list {
     struct cutoff items[LIMIT_CUTOFFS + 1];
 };
 
-/* Older cutoffs of a prefix matter only if the newer ones are undone, so a few are enough. */
+/* Appends the cutoff, unless it has `prefix` and the list already has the maximum for that prefix.
+ * Older cutoffs of a prefix matter only if the newer ones are undone, so a few are enough. */
 static void append(struct cutoff_list *list, const struct cutoff *cutoff, struct bytes prefix)
 {
     bool has_prefix = bytes_equal(cutoff->sku_prefix, prefix);

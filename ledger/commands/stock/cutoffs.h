@@ -2,13 +2,14 @@
  * cutoffs.h - complete feeds. CompleteImport declares that a feed listed every stock level of a
  * warehouse, or of a SKU prefix in it. The ledger stores that declaration as a "cutoff".
  *
- * The sender must send a row with 0 units for each existing stock level that the feed left out. A
- * stock level that does not exist yet gets that row from the ledger, when an older report first
- * names it. From then on the ordinary rules apply: the older observation is stale, an older
- * movement is offset, and undoing the import withdraws the row.
+ * The sender must send a row with 0 units for each existing stock level that the feed left out. For
+ * a stock level that does not exist yet, the ledger adds that row itself. It does so when the level
+ * is first named by a report that is older than the feed. From then on the ordinary rules apply:
+ * the older observation is stale, an older movement is offset, and undoing the import withdraws the
+ * row.
  *
- * A cutoff counts while its import exists and has not been undone. A warehouse keeps
- * LIMIT_CUTOFFS of them, and LIMIT_CUTOFFS_PER_PREFIX for one prefix; older ones are dropped.
+ * A cutoff counts while its import exists and has not been undone. A warehouse keeps LIMIT_CUTOFFS
+ * of them, and LIMIT_CUTOFFS_PER_PREFIX for one prefix; older ones are dropped.
  */
 #ifndef LEDGER_COMMANDS_STOCK_CUTOFFS_H
 #define LEDGER_COMMANDS_STOCK_CUTOFFS_H

@@ -156,9 +156,10 @@ struct import_record ledger_import_of(struct ledger *ledger, const struct ledger
     return import.record;
 }
 
-/* Keeps the state before a removed level record in the record that follows it, so that an undo can
- * still go back past the removed one. If several records in a row were removed, only the state
- * before the first is kept, and its skipped_ms tells that the others are unknown. */
+/* `removed` is a level record that is being removed, and `imported` is the next one for the same
+ * stock level. Copies the "before" state of `removed` into `imported`, so that an undo can still
+ * restore it. If several consecutive records are removed, only the state before the first is kept.
+ * Its skipped_ms then shows that the later states are lost. */
 static void inherit_removed_record(struct imported_level *imported,
                                    const struct imported_level *removed)
 {
@@ -275,10 +276,13 @@ void ledger_note_imported_policy(struct ledger *ledger, const struct ledger_comm
     bool changes = false;
     for (int i = 0; i < STOCK_POLICIES; i++) {
         int64_t *owner = &stock->policy_import[i];
+        /* *owner is the tag of the import that last set this policy. Skip the policy if the command
+         * does not set it, or if this import has already saved its previous value. */
         if (!is_set[i] ||
             (*owner == tag && (tag == 0 || (slot.record.flags & IMPORTED_POLICY << i) != 0))) {
             continue;
         }
+        /* There is nothing to undo if the command has no import or keeps the value. */
         if (tag == 0 || *stock_policy(stock, i) == values[i]) {
             *owner = 0;
             continue;
@@ -343,6 +347,7 @@ void ledger_purge_import(struct ledger *ledger, int64_t when_ms, struct bytes id
     if (reader_left(&in) > 0) {
         import_set_next(&import, read_bytes16(&in));
         ledger_save_import(ledger, &import);
+        /* Tell the caller that records remain for the next log entry. */
         *bytes_left = -1;
     } else {
         ledger_remove(ledger, ledger_key_import(&key, import.tag), import.hash);

@@ -4,8 +4,8 @@
  *
  * An import has one record of its own, and one "level record" for each stock level that it touched.
  * All are keyed by the import's tag, a hash of its id. They are purged order_retention after the
- * import's first command. A stock level carries the tag of the import that last observed it or set
- * a policy, until another command observes it or sets that policy.
+ * import's first command. A stock level stores the tag of the import that last observed it, until
+ * another command observes it. It stores a tag for each of its policies in the same way.
  */
 #ifndef LEDGER_COMMANDS_STOCK_IMPORTS_H
 #define LEDGER_COMMANDS_STOCK_IMPORTS_H
@@ -54,8 +54,8 @@ uint32_t ledger_list_imported(struct ledger *ledger, const struct import_slot *i
 /* Moves the import's cursor to the level record with this key. */
 void import_set_next(struct import_slot *import, struct bytes key);
 
-/* Returns the record of the command's import, without its keys. Returns a zeroed record if there
- * is no import. */
+/* Returns the record of the command's import, with `next` and `largest_level` cleared. Returns a
+ * zeroed record if there is no import. */
 struct import_record ledger_import_of(struct ledger *ledger, const struct ledger_command *command);
 /* These two functions record a stock level's previous state for undo. Call them before the command
  * changes the stock level. `slot` is the import's existing level record, if any.

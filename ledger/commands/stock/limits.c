@@ -98,7 +98,8 @@ void limits_count_movement(struct ledger *ledger, const struct posting *posting,
     struct departure *departure = posting->departure;
     int64_t offset = plan->effect.quantity - posting->change.on_hand;
     int64_t seen_ms = plan->movement.time_ms;
-    if (posting->change.on_hand == 0) { /* no observation saw an order end before it began */
+    /* An observation cannot have seen an order end before the order was confirmed. */
+    if (posting->change.on_hand == 0) {
         seen_ms = larger(seen_ms, posting->confirmed_ms);
     }
     int64_t explained = limits_explained_units(stock, -offset, seen_ms);
@@ -123,8 +124,9 @@ void limits_renew_allowance(struct stock_slot *level, const struct observation *
     struct stock_allowance *allowance = &stock->allowance;
     allowance->observed = clamp(observation->found, 0, LIMIT_QUANTITY);
     if (level->found && observation->signed_change != 0) {
-        /* The unmatched units already explain their part of the difference. Otherwise each
-         * correction of them would let more of them back in. */
+        /* Subtract the unmatched units (`used`), which already explain part of the difference.
+         * Without this, an observation that corrects unmatched units would allow as many to be
+         * booked again. */
         int64_t units =
             clamp(llabs(observation->signed_change) - allowance->used, 0, LIMIT_QUANTITY);
         allowance->unexplained = observation->signed_change < 0 ? -units : units;

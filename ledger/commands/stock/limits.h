@@ -4,10 +4,11 @@
  * With approvals on, largest_adjustment limits the units that one command creates or destroys in a
  * stock level. Sales, returns and transfers only move units, and are exempt.
  *
- * Two such steps still create or destroy stock if only one of them changes the books, for example a
- * sale that an observation offsets and its return. These units are "unmatched". They are matched
- * after all as far as they explain the difference that an observation found. Each stock level has a
- * cumulative allowance for the rest, which each observation renews (struct stock_allowance).
+ * A departure and an arrival can still create or destroy stock, if only one of the two changes the
+ * recorded quantity. For example, a backdated sale changes nothing if an observation already
+ * includes it, but its return adds units. Such units are "unmatched". Units that explain the
+ * difference that an observation found do not count as unmatched. Each stock level has a cumulative
+ * allowance for unmatched units, and each observation renews it (struct stock_allowance).
  *
  * The effect is known only once the postings are made. A command that may exceed a limit therefore
  * runs under the undo log. Its postings count their effect here, and if one exceeds a limit, the
@@ -20,7 +21,8 @@
 #include "commands/stock/movement.h"
 #include "commands/stock/observation.h"
 
-/* Returns whether approvals are on, and limit the effect of every command. */
+/* Returns whether largest_adjustment applies to the effect of every command. This requires that
+ * approvals are enabled. */
 static inline bool ledger_limits_effects(const struct ledger *ledger)
 {
     const struct ledger_settings *settings = &ledger->state.settings;
@@ -50,29 +52,33 @@ static inline bool ledger_may_exceed_limits(const struct ledger *ledger,
     }
 }
 
-/* Executes such a command, and rolls it back if it exceeds a limit (limit_guard.c). */
+/* Executes a command for which ledger_may_exceed_limits is true. Rolls the command back if it
+ * exceeds a limit (limit_guard.c). */
 void ledger_execute_within_limits(struct ledger *ledger, const struct ledger_command *command,
                                   struct ledger_result *result);
 
-/* Makes the current command fail because of `change` in the stock level. The largest one is
- * reported. `allowed` is the number of units that would have been accepted. */
+/* Makes the current command fail because of `change` in the stock level. If this is called several
+ * times, the largest change is reported. `allowed` is the number of units that would have been
+ * accepted. */
 void limits_note_excess(struct ledger *ledger, enum excess_kind kind, struct stock_key level,
                         int64_t change, int64_t allowed);
 /* Counts units that the command creates (a positive change) or destroys in the stock level. */
 void limits_count_adjustment(struct ledger *ledger, const struct ledger_command *command,
                              struct stock_key level, int64_t change);
 
-/* Returns the unmatched units that the command may still book in the stock level. */
+/* Returns how many unmatched units the command may still book in the stock level, or INT64_MAX if
+ * there is no limit. */
 int64_t limits_allowance_left(const struct ledger *ledger, const struct ledger_command *command,
                               const struct stock_record *stock);
 /* Counts unmatched units that raise or lower the stock level. The caller saves the stock level. */
 void limits_count_unmatched(struct ledger *ledger, const struct ledger_command *command,
                             struct stock_slot *level, int64_t change);
-/* Returns how many units of an offset change, which occurred at time_ms, explain the difference
- * that an observation found. */
+/* An "offset change" is a late change that an observation already includes. Returns how many of its
+ * units explain the difference that the observation found. The change occurred at time_ms. */
 int64_t limits_explained_units(const struct stock_record *stock, int64_t offset_change,
                                int64_t time_ms);
-/* Makes such units unavailable to other movements. */
+/* Subtracts `units` from the unexplained difference, so that no other movement can explain them
+ * again. */
 void limits_use_explanation(struct stock_record *stock, int64_t units);
 
 /* Counts a movement other than an arrival (arrival.h), before it is written. The unmatched units of
@@ -80,8 +86,9 @@ void limits_use_explanation(struct stock_record *stock, int64_t units);
 void limits_count_movement(struct ledger *ledger, const struct posting *posting,
                            const struct movement_plan *plan);
 
-/* Call it while the stock level still has the times of its previous observation. The observation
- * that creates a stock level finds no difference, because there are no books to differ from. */
+/* Renews the allowance for a new observation. Call it while the stock level still has the times of
+ * its previous observation. An observation that creates the stock level leaves no difference to
+ * explain, because there was no earlier quantity. */
 void limits_renew_allowance(struct stock_slot *level, const struct observation *observation);
 
 #endif

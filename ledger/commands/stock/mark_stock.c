@@ -31,7 +31,9 @@ static int64_t units_to_take(const struct stock_record *stock, const struct ledg
     int mark =
         command->from_condition == LEDGER_DAMAGED ? STOCK_MARK_damaged : STOCK_MARK_inspection;
     const struct mark_state *state = &stock->observed.marks[mark];
-    if (!command->discard) { /* a forced sale can leave marks that have no units to write off */
+    /* A forced sale can leave hidden marks, which have no units on hand. They can change condition,
+     * but they cannot be written off. */
+    if (!command->discard) {
         units += state->hidden;
     }
     if (command->occurred_at_ms != 0 && command->occurred_at_ms <= stock->observed.assumed_ms) {

@@ -90,7 +90,8 @@ static struct stock_quantities with_physical(struct stock_quantities current,
     return current;
 }
 
-/* Returns the nearest quantities at or above `base` to which the change can be applied. */
+/* Raises the marks and on_hand of `base` just enough that `change` makes no mark and no sellable
+ * quantity negative. Returns the raised quantities. */
 static struct stock_quantities raised_for(struct stock_quantities base,
                                           struct stock_quantities change)
 {
@@ -103,8 +104,10 @@ static struct stock_quantities raised_for(struct stock_quantities base,
     return base;
 }
 
-/* Chooses the quantities at which the movement's own row starts. Every row must begin and end with
- * valid quantities. One correction is enough if possible, and one that adds units comes first. */
+/* Chooses the quantities at which the movement's own row starts. One correction may lead from
+ * `before` to that start, and another from the end of the row to `after`. Every row must begin and
+ * end with valid quantities. If possible, only one correction is used. A correction that adds units
+ * goes before the movement. */
 static struct stock_quantities start_of_row(struct stock_quantities before,
                                             struct stock_quantities change,
                                             struct stock_quantities after)
@@ -150,8 +153,8 @@ void ledger_write_movement(struct ledger *ledger, const struct posting *posting,
     row.more_follows = true;
     write_correction(ledger, row, quantities_subtract(start, before), time_ms);
     row.more_follows = posting->more_follows || !quantities_are_zero(rest);
-    /* A release that is taken back is always dated, because the audit lets only such a hold
-     * overcommit. */
+    /* A RESERVE row here takes back a release. It is always dated, because the audit accepts a hold
+     * that overcommits only if its row is dated. */
     bool is_taken_back = posting->op == HISTORY_RESERVE;
     row.occurred_ms = plan->movement.is_late || is_taken_back ? time_ms : 0;
     ledger_apply_posting(ledger, &row);

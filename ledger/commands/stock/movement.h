@@ -25,8 +25,9 @@ static inline bool ledger_is_backdated(const struct ledger *ledger,
            (command->pending_since_ms != 0 || command->occurred_at_ms < ledger_now_ms(ledger));
 }
 
-/* Returns the time of a step that was booked at booked_ms, and after the stock level's newest
- * observation. If both share a millisecond, the step counts as a millisecond later. */
+/* Returns the time to use for a step that was booked at booked_ms. The step must come after the
+ * observation that on_hand is based on. If both have the same millisecond, the step therefore
+ * counts as one millisecond later. */
 static inline int64_t stock_time_after_observation(const struct stock_record *stock,
                                                    int64_t booked_ms)
 {

@@ -3,8 +3,8 @@
  *
  * The sum starts with the confirmed units at orders_until, which the history shows. It then follows
  * the later history rows of those orders, which carry their order's confirmation time. The history
- * does not show which backorders were confirmed, so those are summed from today's queue, and the
- * changes since are taken back.
+ * does not show which backorders belong to confirmed orders. Those backorders are therefore summed
+ * from the current queue, and their changes since orders_until are subtracted.
  *
  * An edit after orders_until may lower the sum, but never raises it, because the sender cannot have
  * known the added units.
@@ -43,8 +43,9 @@ static int64_t change_of(const struct order_units *sum, const struct history_rec
     return change.confirmed + (sum->has_backorders ? change.backordered : 0);
 }
 
-/* A plain SetStock may have cut such a row from the chain of dated rows, so add_later_row counts
- * it. */
+/* Returns whether a row that follows until_ms was booked by the time of the observation.
+ * add_later_row counts these rows, and add_dated_row skips them. The reason is that a plain
+ * SetStock (observation.c) may have cut them from the chain of dated rows. */
 static bool is_before_observation(const struct order_units *sum, const struct history_record *row)
 {
     return row->time_ms <= sum->time_ms && sum->until_ms < sum->time_ms;
@@ -75,6 +76,8 @@ static bool add_later_row(void *context, const struct history_record *row)
     }
     int64_t change = change_of(sum, row);
     if (is_before_observation(sum, row)) {
+        /* An edit must not raise the sum. A row may add only the units that known orders released
+         * earlier in the same log entry. */
         if (row->occurred_ms == 0 && row->op != HISTORY_COVER) {
             change = smaller(change, sum->released);
             sum->released -= row->op == HISTORY_DEDUCT ? 0 : change;

@@ -66,6 +66,7 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
     }
     observed.time_ms = is_unchanged_feed_row ? stock_observed_ms(stock) : time_ms;
     observed.newest_ms = larger(observed.newest_ms, time_ms);
+    /* newest_ms and basis_ms are stored only if they are later than time_ms. */
     observed.newest_ms = observed.newest_ms > observed.time_ms ? observed.newest_ms : 0;
     observed.basis_ms = observed.basis_ms > observed.time_ms ? observed.basis_ms : 0;
     assert(observed.shortfall >= 0);

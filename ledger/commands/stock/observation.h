@@ -28,8 +28,9 @@ struct observation {
     /* The measurement. The signed quantity will be today's on_hand plus `difference`. */
     int64_t difference; /* observed minus expected */
     int64_t found;      /* the units at time_ms, including those that a net figure leaves out */
-    /* The figure is 0 and net of confirmed orders, which exceed the expected quantity. Many systems
-     * report 0 for a negative figure, so it does not show that the missing units have arrived. */
+    /* True if the reported figure is 0 and net of confirmed orders, and those orders exceed the
+     * expected quantity. Many systems report 0 for a negative figure. This figure therefore does
+     * not prove that the missing units have arrived. */
     bool is_inconclusive;
 
     /* The plan. */
@@ -81,17 +82,18 @@ const char *ledger_measure_observation(struct ledger *ledger, const struct stock
 /* Sets the plan of a measured observation that does not overflow. */
 void ledger_plan_observation(struct ledger *ledger, const struct stock_slot *level,
                              const struct ledger_command *command, struct observation *observation);
-/* A backdated sale and its return change nothing, until an observation between the two is booked.
- * It then offsets only the sale, and creates the returned units. Returns a message that refuses the
- * planned observation if those units are many, whoever sends it, and NULL otherwise. */
+/* Guards against an observation that is dated between a backdated sale and its return. The sale and
+ * the return cancel out. But the observation would offset only the sale, so the return would create
+ * units. Returns a refusal message if it would create too many, and NULL otherwise. The check
+ * applies to every sender. */
 const char *ledger_check_later_returns(struct ledger *ledger, const struct stock_slot *level,
                                        const struct observation *observation);
 /* Posts the planned correction, creating the stock level if necessary, and ends the pending
  * adjustments that the observation supersedes. The amounts of `correction` are filled in here. */
 void ledger_observe(struct ledger *ledger, const struct observation *observation,
                     struct posting correction);
-/* Remembers that a report of time_ms was dropped because of a newer one, so that an undo of the
- * newer one can name the stock level. */
+/* Records that a report dated time_ms was dropped because a newer one exists. If the newer report
+ * is undone, the undo then lists the stock level as incomplete. */
 void ledger_note_stale_report(struct ledger *ledger, struct stock_slot *level, int64_t time_ms);
 
 /* Extends a correction to reduce the marks if they would exceed on_hand. This is the rule of ledger

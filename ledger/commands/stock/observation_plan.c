@@ -52,6 +52,7 @@ const char *ledger_measure_observation(struct ledger *ledger, const struct stock
     if (refusal != NULL) {
         return refusal;
     }
+    /* The sender may have reported 0 in place of a negative figure (see is_inconclusive). */
     bool may_be_clamped =
         command->quantity == 0 && left_out != 0 && (observation->net_of & NET_OF_BACKORDERED) == 0;
     if ((observation->net_of & NET_OF_UNSELLABLE) != 0) {
@@ -78,8 +79,8 @@ struct mark_plan {
     int64_t found;                  /* its units at that time */
 };
 
-/* If the history no longer tells the marks at the time of the observation, they are compared with
- * the quantity as of now. */
+/* Sets plan->then and plan->found. If the history no longer shows the marks at the time of the
+ * observation, uses the current marks and quantity. */
 static void find_past_marks(struct ledger *ledger, const struct stock_slot *level,
                             struct mark_plan *plan)
 {
@@ -97,6 +98,7 @@ static void find_past_marks(struct ledger *ledger, const struct stock_slot *leve
     }
 }
 
+/* Applies each mark that the observation states, unless a newer observation has stated it. */
 static void state_marks(struct mark_plan *plan)
 {
     for (int i = 0; i < STOCK_MARK_COUNT; i++) {
@@ -142,7 +144,8 @@ static int64_t remove_missing_marks(struct mark_plan *plan)
     return removed;
 }
 
-/* Gives up to `units` that a feed has found again the marks that earlier feeds removed. */
+/* Restores marks that earlier feeds removed because units were missing. `units` is the number of
+ * units that this feed has found again, and at most that many are marked. */
 static void restore_marks(struct mark_plan *plan, int64_t units)
 {
     struct stock_observed *observed = &plan->stock->observed;
@@ -245,6 +248,8 @@ const char *ledger_check_later_returns(struct ledger *ledger, const struct stock
 {
     int64_t allowance = larger(observation->found, LIMIT_SMALLEST_ALLOWANCE);
     int64_t expected = observation->found - observation->signed_change;
+    /* Read the history only if it can matter, for example if the expected quantity is far below
+     * 0. */
     bool is_suspect = expected < -allowance;
     /* Sales that were booked while the observation waited must not enlarge the approved change. */
     int64_t limit = ledger->state.settings.largest_adjustment;

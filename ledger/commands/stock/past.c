@@ -45,6 +45,8 @@ static void add_dated(struct dated_sums *sums, const struct dated_range *range,
     }
 }
 
+/* Returns whether all sums are far from overflowing. The bitwise OR of their magnitudes is at least
+ * as large as each of them, so one comparison tests them all. */
 static bool is_within_bounds(const struct dated_sums *sums)
 {
 #define X(name, unused) | llabs(sums->corrections.name)
@@ -156,6 +158,7 @@ static const char *find_first_after(struct ledger *ledger, const struct stock_sl
     }
     ledger_touch(ledger, SEARCH_LINES);
     scan_rows(ledger, level, (struct row_link){0}, true, visit_later_row, search);
+    /* If all RECENT_ROWS rows are later than time_ms, find the first later row by binary search. */
     if (search->rows_left == 0 && !ledger_failed(ledger)) {
         struct time_bounds place = ledger_time_bounds(ledger, time_ms + 1);
         ledger_narrow_by_stock(ledger, level->key, &place, &ledger->error);

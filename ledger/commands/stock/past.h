@@ -30,6 +30,7 @@ static inline bool row_is_before(struct row_link a, struct row_link b)
     return a.index < b.index || (a.index == b.index && a.sub < b.sub);
 }
 
+/* Returns whether a running sum is small enough that adding to it cannot overflow. */
 static inline bool is_within_expected(int64_t sum)
 {
     return sum > -LIMIT_EXPECTED / 2 && sum < LIMIT_EXPECTED / 2;
@@ -61,8 +62,8 @@ struct booked_stock {
     struct stock_quantities quantities;
     struct row_link next_row; /* the first row after that time; its index is 0 if there is none */
 };
-/* If `from` is set, the rows from that position on count as later than time_ms, even if they were
- * booked in the same millisecond. */
+/* Finds the stock level as it was booked at time_ms. If `from` is set, the rows from that position
+ * on count as later than time_ms, even if they were booked in the same millisecond. */
 const char *ledger_booked_at(struct ledger *ledger, const struct stock_slot *level, int64_t time_ms,
                              struct row_link from, struct booked_stock *booked);
 /* Computes today's quantities without the movements that occurred after time_ms. They may be

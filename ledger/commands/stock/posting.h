@@ -42,6 +42,8 @@ static inline enum posting_kind posting_kind(const struct posting *posting)
                                                                                   : POSTING_HOLD;
 }
 
+/* Returns whether no quantity is negative, on_hand and reserved are within LIMIT_QUANTITY, and the
+ * marks do not exceed on_hand. A bitwise OR is negative if any operand is. */
 static inline bool quantities_are_valid(struct stock_quantities quantities)
 {
 #define X(name, unused) | quantities.name

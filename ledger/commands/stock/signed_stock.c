@@ -2,10 +2,10 @@
  * signed_stock.c - see signed_stock.h.
  *
  * A mark minus its `assumed` part is always the exact sum of the mark's movements since an
- * observation last stated it. The ledger assumes a change when that sum is impossible: it is
- * negative, or an observation found fewer units than were marked. A report must then be missing.
- * When it arrives, it replaces the assumption instead of changing the mark again. True reports
- * therefore give the same marks in any order.
+ * observation last stated it. That sum can be impossible: it may be negative, or exceed the units
+ * that an observation found. A report must then be missing, so the ledger changes the mark by
+ * assumption. When the missing report arrives, it replaces the assumption and does not change the
+ * mark again. True reports therefore give the same marks in any order.
  */
 #include "commands/stock/signed_stock.h"
 
@@ -81,7 +81,8 @@ static void assume(struct signed_stock *stock, int mark, int64_t change)
 }
 
 /* Withdraws the assumptions that a late movement explains. `changes` have been added to the marks.
- * An observation does not say which marks were missing, so the rest is distributed again. */
+ * An observation does not say which marks were missing, so the units that are still missing are
+ * distributed over the marks again. */
 static void explain_assumptions(struct signed_stock *stock, const int64_t *changes)
 {
     int64_t missing = signed_stock_missing_marks(stock);
@@ -146,8 +147,9 @@ static int64_t move_marks(struct signed_stock *stock, const struct movement *mov
     return marked_units(stock) - before;
 }
 
-/* Returns the change of the quantity by a movement that the observation includes. The observed
- * figure stays, so only the units that the ledger added to a net figure can change. */
+/* Returns how much the quantity changes if the observation already includes the movement. The
+ * observed figure itself stays the same. Only the units that the ledger added to a net figure can
+ * change. */
 static int64_t change_of_added_units(const struct stock_observed *observed, int64_t basis_ms,
                                      const struct movement *movement, int64_t marked)
 {
@@ -197,7 +199,8 @@ static void cap_marks(struct signed_stock *stock, int64_t now_ms, struct stock_q
     bool has_assumptions = false;
     (void)raise_negative_marks(stock);
     observed->assumed_ms = smaller(observed->assumed_ms, now_ms);
-    /* The first marks are the first to be reduced, so the last ones get their units first. */
+    /* If on_hand cannot cover all marks, the marks that come first in enum stock_mark are reduced
+     * first. The loop therefore assigns units from the last mark to the first. */
     for (int i = STOCK_MARK_COUNT - 1; i >= 0; i--) {
         struct mark_state *state = &observed->marks[i];
         int64_t shown = smaller(stock->marks[i], unmarked);

@@ -38,8 +38,8 @@ void ledger_check_line_available(struct summed_line *line, int64_t available);
 struct own_units {
     int64_t held;
     int64_t backordered; /* backordered */
-    /* How much less than stock_record.quota_remaining is withheld from this order. It is negative
-     * if more is withheld (allocation/quotas.c). */
+    /* The part of stock_record.quota_remaining that is not withheld from this order. It is negative
+     * if more than quota_remaining is withheld (allocation/quotas.c). */
     int64_t unprotected;
 };
 /* Checks the line against the units that would be available if `own` were released. A retired SKU

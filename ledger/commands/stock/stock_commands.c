@@ -148,8 +148,9 @@ static enum ledger_verdict evaluate(struct stock_command *set,
     if (observation_overflows(observation, &level->record)) { /* the plan may add assumed marks */
         return LEDGER_OVERFLOW;
     }
-    /* Replacing a shortfall creates units, but is not the typing error that the limit guards
-     * against while approvals are off. */
+    /* With approvals on, the limit applies to the signed change, because replacing a shortfall
+     * creates units too. With approvals off, the limit only guards against typing errors, so it
+     * applies to the change of on_hand. */
     set->size =
         ledger_limits_effects(ledger) ? observation->signed_change : observation->change.on_hand;
     set->result->message = ledger_check_later_returns(ledger, level, observation);
@@ -225,8 +226,9 @@ static void apply_set(struct stock_command *set)
     explain_observation(set);
 }
 
-/* A stale SetStock that is not older than the stock level's observation is older than a pending
- * one, which may belong to an import too. */
+/* Returns whether the observation that made this SetStock stale may belong to an import. That
+ * observation is either the stock level's own, whose import is known, or a pending one, which may
+ * belong to any import. */
 static bool may_be_stale_because_of_import(const struct stock_command *set)
 {
     const struct stock_record *stock = &set->posting.stock->record;
@@ -243,6 +245,7 @@ void ledger_set_stock(struct ledger *ledger, const struct ledger_command *comman
     set.observation = observation_of(ledger, command, approved);
     result->existed = command->import_id.len != 0 && level->found;
     if (has_signed_stock && !is_undone && set.observation.time_ms < ledger_now_ms(ledger)) {
+        /* The + 1 selects only complete feeds that are strictly newer than this observation. */
         ledger_observe_cutoff(ledger, level, set.observation.time_ms + 1);
     }
     result->verdict = is_undone ? LEDGER_IMPORT_UNDONE : check_set(&set, approved);
@@ -251,7 +254,8 @@ void ledger_set_stock(struct ledger *ledger, const struct ledger_command *comman
     } else if (result->verdict == LEDGER_COUNT_STALE && may_be_stale_because_of_import(&set)) {
         ledger_note_stale_report(ledger, level, set.observation.time_ms);
     } else if (set.observation.is_inconclusive && set.observation.import != 0) {
-        /* The row has no record, so only an undo of its import keeps a retry from being applied. */
+        /* An inconclusive row gets no level record, so a retry is evaluated again. Create the
+         * import's record, so that the import can be undone, which then refuses the retry. */
         ledger_begin_import(ledger, set.observation.import);
     }
     finish(&set, has_signed_stock ? set.size : set.observation.difference);

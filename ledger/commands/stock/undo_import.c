@@ -107,8 +107,10 @@ static void report_level(struct undo *undo, struct stock_key key, const struct s
 {
     struct undo_totals *totals = &undo->import.record.undo;
     bool corrects = !quantities_are_zero(withdrawal->change);
-    /* A feed row that changed nothing, and was observed again, is not worth reporting. But if that
-     * observation was an older one that agreed with it, the row still offsets late movements. */
+    /* Do not report a failure for a feed row that changed nothing, if the stock level has been
+     * observed again. The exception is a row that is still the basis of on_hand, because it still
+     * offsets late movements. That happens if the other observation was older and agreed with
+     * it. */
     bool is_still_basis = ledger_has(undo->ledger, FEATURE_COMPLETE_UNDO) &&
                           stock_basis_ms(stock) == imported->as_of_ms;
     bool has_failed = withdrawal->verdict != LEDGER_OK &&
@@ -188,7 +190,8 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
         if (withdrawal.verdict == LEDGER_OK) {
             restore_observation(undo, level, &withdrawal);
         }
-    } else if ((imported.flags & IMPORTED_CHANGE) != 0) { /* it may have replaced a pending one */
+        /* The import's SetStock was only pending, but it may have replaced another pending one. */
+    } else if ((imported.flags & IMPORTED_CHANGE) != 0) {
         withdrawal.is_incomplete = before.observed.stale_ms >= stock_observed_ms(&before);
     }
     bool corrects = !quantities_are_zero(withdrawal.change);
@@ -314,6 +317,7 @@ static void explain(const struct undo *undo)
                              "for approval");
     }
     if (text.len != 0) {
+        /* Skip the leading "; ". */
         snprintf(ledger->message, sizeof ledger->message, "%.*s", (int)text.len - 2,
                  (const char *)text.data + 2);
         undo->result->message = ledger->message;

@@ -1,10 +1,10 @@
 /*
  * withdrawal.c - see withdrawal.h.
  *
- * The level record has the stock level's `observed` state before the import, and the position of
- * its history at that time. Since then, ordinary movements have had the same effect with and
- * without the import. All other rows are dated. The corrections among them are taken back, and the
- * late movements are applied again, against the earlier observation.
+ * The import's level record (imports.h) stores the stock level's `observed` state before the
+ * import, and the position in the history at that time. Since then, ordinary movements have had the
+ * same effect with and without the import. All other rows are dated. The corrections among them are
+ * taken back, and the late movements are applied again, against the earlier observation.
  */
 #include "commands/stock/withdrawal.h"
 
@@ -55,8 +55,8 @@ static bool load_earlier(struct ledger *ledger, const struct stock_slot *level,
            !row_is_before(imported->from, earlier->from);
 }
 
-/* Goes back to the oldest observation that must be withdrawn. Returns the time of the newest feed
- * row on the way whose record is lost. */
+/* Moves withdrawal->oldest back to the oldest observation that must be withdrawn. It may pass feed
+ * rows whose level records are lost. Returns the time of the newest such row, or 0. */
 static int64_t find_oldest(struct ledger *ledger, const struct stock_slot *level,
                            struct withdrawal *withdrawal)
 {
@@ -151,10 +151,12 @@ static bool is_within_bounds(const struct signed_stock *stock)
     return is_within;
 }
 
-/* Two steps that were both offset have used no allowance (limits.h). If the undo makes only one of
- * them count, it creates or destroys their units. An approval of the undo covers the transfers that
- * were booked before its request. It never covers returns, which users without the role `stock`
- * can book. */
+/* Returns whether the undo would create or destroy too many units. A departure and an arrival that
+ * were both offset have used no allowance (limits.h). If the undo stops offsetting only one of the
+ * two, it creates or destroys their units.
+ *
+ * An approval of the undo covers the transfers that were booked before the undo was requested. It
+ * never covers returns, because users without the role `stock` can book those. */
 static bool exceeds_allowance(const struct ledger *ledger, const struct dated_rows *rows,
                               int64_t quantity)
 {
