@@ -25,10 +25,10 @@
  *
  *   total length u32, then for each field in ascending order: number u8, value
  *
- * The reader uses that length to skip a command with an unknown kind, field or enum value. The
- * program knows everything in the entry's ledger version (ledger_begin_version checks that), so
- * such a command must belong to a later version than its entry. Every release therefore agrees that
- * the command is malformed.
+ * The reader uses the total length to skip a command with an unknown kind, field or enum value.
+ * ledger_begin_version has checked that this program supports the entry's ledger version. An
+ * unknown command must therefore belong to a later version than its entry, and every release agrees
+ * that the command is malformed.
  *
  * Reading fails with an error if the bytes are truncated, too long, invalid or in a newer format.
  * The commands themselves are validated in command.c.

@@ -232,9 +232,9 @@ static void execute(struct ledger *ledger, const struct ledger_command *command,
 }
 
 /* Validates the command and checks that the ledger version supports it. Returns the refusal, or
- * LEDGER_VERDICT_UNSPECIFIED if the command is valid. Such a refusal need not be stored for
- * retries: an invalid command fails again on every retry, and admission keeps commands of a later
- * version out of the log. */
+ * LEDGER_VERDICT_UNSPECIFIED if the command is valid. The refusal need not be stored for retries.
+ * An invalid command fails again on every retry, and admission keeps commands of a later version
+ * out of the log. */
 static enum ledger_verdict validate_command(const struct ledger *ledger,
                                             const struct ledger_command *command)
 {
@@ -349,9 +349,10 @@ static void store_clock_and_digest(struct ledger *ledger)
     ledger_store_digest(ledger);
 }
 
-/* Expires and purges due records, in proportion to how many records the entry can create. From
- * version 2 on, that estimate is capped and based on the entry's size, because a batch counts as
- * one command but may contain thousands. */
+/* Expires and purges due records. The amount of work is proportional to an estimate of how many
+ * records the entry can create. From version 2 on, the estimate is capped, and is based on the
+ * entry's size. The command count would be too low, because a batch counts as one command but may
+ * contain thousands. */
 static void sweep(struct ledger *ledger, const struct ledger_entry_reader *reader,
                   size_t entry_bytes)
 {

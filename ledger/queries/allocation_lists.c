@@ -27,10 +27,12 @@ static void continue_after(struct record_walk *walk, struct bytes cursor)
 {
     buffer_clear(&walk->from);
     buffer_append_bytes(&walk->from, key_of(cursor));
+    /* Appending a NUL gives the smallest key after the cursor's key. */
     write_u8(&walk->from, 0);
 }
 
-/* Starts after the cursor, or at `first` if that is later or the cursor is empty. */
+/* Starts the walk after the cursor. Starts at `first` if the cursor is empty or lies before
+ * `first`. */
 static bool begin_walk(struct record_walk *walk, struct bytes first, struct bytes cursor,
                        struct error *error)
 {

@@ -104,7 +104,8 @@ static void store_changes(struct ledger *ledger)
     ledger->state.changes_count = 0;
     ledger->state.changes_loaded = 0;
     ledger->state.changes_hash = (struct hash128){0};
-    /* Purging never removes the newest record, so it may have been waiting for this one. */
+    /* Purging never removes the newest CHANGES record. If it stopped for that reason, it can
+     * continue now that there is a newer record. */
     if (ledger->awaits_changes) {
         ledger->history_due_ms = 0;
     }

@@ -172,7 +172,8 @@ struct line_list {
 static bool collect_sku(void *context, struct bytes key, struct bytes value)
 {
     struct line_list *list = context;
-    /* A stock key overwrites the warehouse. A count line's key has none, and keeps this one. */
+    /* Parsing a stock key overwrites level.warehouse. A count line's key has no warehouse, so the
+     * count's warehouse is the default. */
     struct stock_key level = {.warehouse = list->count.warehouse};
     (void)value;
     bool is_valid_key = list->scans_stock_levels ? ledger_key_read_stock(key, &level)

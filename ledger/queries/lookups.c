@@ -149,7 +149,8 @@ bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *rese
                error_refuse(error, ERROR_ARGUMENT, "%s", result->message);
     }
     ledger_check_availability(&check, NULL, reserve->allow_backorder);
-    ledger_check_purchase_limits(&check, false); /* those of the replaced order */
+    /* The only purchase limits here are those inherited from the replaced order. */
+    ledger_check_purchase_limits(&check, false);
     for (uint32_t i = 0; i < check.lines->count; i++) {
         struct summed_line *line = &check.lines->items[i];
         /* Duplicate lines have added up to more than the limit. */

@@ -147,8 +147,9 @@ static int64_t promisable(const struct ledger *ledger, const struct ledger_stock
         return stock_available(&then);
     }
     /* Simulate the arrival on a copy, with the same rules as a real one (signed_stock.h). A
-     * shortfall is the amount by which the stock is below zero. Whatever remains of it is passed to
-     * signed_stock_cap, which computes the quantities that readers would see. */
+     * shortfall is the amount by which the stock is below zero. The shortfall that remains after
+     * the arrival is passed to signed_stock_cap, which computes the quantities that readers would
+     * see. */
     const struct movement arrival = {.change.on_hand = place->arriving, .time_ms = by_ms};
     struct signed_stock level = signed_stock_of(&then);
     struct stock_quantities after = stock_quantities_of(&then);

@@ -111,8 +111,8 @@ bool purchase_limit_check(const struct purchase_limit *limit, struct error *erro
     return ledger_text_check("sku", limit->sku, error);
 }
 
-/* Returns how many limits of the list apply to the SKU. An empty SKU counts the limits that apply
- * to all lines. */
+/* Returns how many limits of the list apply to the SKU. If `sku` is empty, counts only the limits
+ * that apply to all lines. */
 static uint32_t count_limits_of(struct bytes list, struct bytes sku)
 {
     struct reader in = reader_of(list);

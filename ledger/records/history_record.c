@@ -65,7 +65,8 @@ static void write_fixed(struct buffer *out, const struct history_record *row)
 static void read_fixed(struct reader *in, uint8_t format, struct history_record *row)
 {
     row->op = (enum history_op)read_enum(in, HISTORY_SET, HISTORY_REJECTED);
-    /* The operations between these two were added with the sparse format. */
+    /* The operations between COVER and LOW_STOCK were added with format 4, so they are invalid
+     * here. */
     in->failed |= row->op > HISTORY_COVER && row->op < HISTORY_LOW_STOCK;
     row->on_hand_before = read_quantity(in);
     row->on_hand_after = read_quantity(in);

@@ -2,12 +2,14 @@
  * import_record.c - encodes and decodes the records of imports (record.c has the general rules).
  *
  *   import    flags u8 (1: undone, 2: the undo is done, 4: purging, 8: the undo is approved),
- *             purge i64, restored, skipped u64, next. With the flag 8, then approved_undo_index
- * u64. format 2  format 1, then largest_change i64, largest_level
+ *             purge i64, restored, skipped u64, next.
+ *             If flag 8 is set, approved_undo_index u64 follows.
+ *   format 2  format 1, then largest_change i64, largest_level
  *
  *   level     `numbers` as sparse numbers (sparse.h)
- *   format 2  format 1, then the extension of `before` (stock_parts.h). With the flag
- *             IMPORTED_REPLACED_RECORD, then replaced.from (index i64, sub u32), replaced.before.
+ *   format 2  format 1, then the extension of `before` (stock_parts.h).
+ *             If IMPORTED_REPLACED_RECORD is set, replaced.from (index i64, sub u32) and
+ *             replaced.before follow.
  *
  *   cutoffs   for each: as_of, booked i64, sku_prefix, import_id
  */

@@ -100,8 +100,9 @@ static bool has_request(const struct order_record *order)
 }
 
 /* Flags in the tombstone byte. It holds either ORDER_TOMBSTONE alone, or flags for the record's
- * optional parts (see the layout above). Only a closed order has released_last and only an open
- * order has backorders, so those two flags are never set together. */
+ * optional parts (see the layout above). ORDER_RELEASED_LAST and ORDER_BACKORDERED are never set
+ * together, because only a closed order has released_last, and only an open order has
+ * backorders. */
 enum {
     ORDER_TOMBSTONE = 1,
     ORDER_RELEASED_LAST = 2,
@@ -410,9 +411,9 @@ void request_record_encode(struct buffer *out, const struct request_record *requ
 {
     assert(request->failed_line_count <= LIMIT_STORED_FAILED_LINES);
     uint8_t stock_format = request->has_stock ? stock_fields_format(&request->stock) : 0;
-    /* Format 4 (APPROVAL_FORMAT) is also used without an approval, if the stock level is in format
-     * 3. Only format 4 stores the stock level's format separately. In request formats 1 and 2, the
-     * stock level has the same format number as the request. */
+    /* Only request format 4 (APPROVAL_FORMAT) stores the stock level's format separately. Request
+     * formats 1 and 2 imply the stock format with the same number. A stock level in stock format 3
+     * therefore needs request format 4, even if there is no approval. */
     bool stores_stock_format =
         request->adjustment != 0 || stock_format == STOCK_FORMAT_OBSERVATIONS;
     if (request->owner != 0) {

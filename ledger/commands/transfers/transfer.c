@@ -1,5 +1,6 @@
 /*
- * transfer.c - Transfer: moves all lines to another warehouse at once, or none.
+ * transfer.c - Transfer: moves the lines to another warehouse immediately. Either all lines move,
+ * or none does.
  *
  * Each line writes two consecutive history rows, and creates the destination's stock level if there
  * is none. A refusal lists every line whose stock level is missing, has too few units available, or
@@ -17,8 +18,8 @@
 static void check_source(const struct ledger *ledger, const struct ledger_command *command,
                          struct summed_line *line)
 {
-    /* The conditions after SELLABLE are DAMAGED and INSPECTION. Only units in that condition
-     * count. */
+    /* The conditions after SELLABLE are DAMAGED and INSPECTION. For those two, only the units in
+     * from_condition can be transferred. */
     if (command->from_condition > LEDGER_SELLABLE) {
         ledger_check_line_available(line,
                                     condition_units(&line->stock->record, command->from_condition));

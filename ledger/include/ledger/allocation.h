@@ -14,8 +14,8 @@
 /* ---- quotas ---- */
 
 struct quota {
-    /* The position of the history row that began the quota. It tells a quota from an earlier one of
-     * the same channel. */
+    /* The position of the history row that created the quota. It distinguishes this quota from an
+     * earlier quota of the same channel. */
     struct row_link id;
     uint8_t channel_len;
     uint8_t channel[LIMIT_CHANNEL_BYTES];
@@ -31,7 +31,8 @@ struct quota {
 /* The quotas of one stock level, in the order in which they are served: by descending priority, and
  * then oldest first. */
 struct quota_table {
-    /* The time as of which stock_record.quota_remaining counts the active quotas. */
+    /* The time at which the quotas were last evaluated. stock_record.quota_remaining counts the
+     * quotas that were active at this time. */
     int64_t evaluated_ms;
     uint32_t count;
     struct quota quotas[LIMIT_QUOTAS];
@@ -59,10 +60,12 @@ int64_t quota_table_remaining(const struct quota_table *table);
 /* Returns the first time after evaluated_ms at which a quota starts or ends, or 0 if there is
  * none. */
 int64_t quota_table_next_change_ms(const struct quota_table *table);
-/* Returns the last such time up to evaluated_ms, or 0. */
+/* Returns the last time up to evaluated_ms at which a quota started or ended, or 0 if there is
+ * none. */
 int64_t quota_table_last_change_ms(const struct quota_table *table);
 
-/* How the units that would be available without quotas are divided at one time. */
+/* The division of a stock level's units among its quotas and the public, at one point in time. The
+ * units to divide are those that would be available without quotas. */
 struct quota_shares {
     int64_t shares[LIMIT_QUOTAS];    /* in the order of the table */
     int64_t available[LIMIT_QUOTAS]; /* to a new order of each quota's channel */
@@ -83,7 +86,8 @@ bool ledger_list_quotas(struct ledger *ledger, struct bytes sku, struct bytes cu
 
 /* ---- purchase limits ---- */
 
-/* Commands and orders hold a list of these as bytes, one purchase_limit_write after another. */
+/* Commands and orders store their purchase limits as bytes. purchase_limit_write appends one limit
+ * to those bytes. */
 struct purchase_limit {
     struct bytes key;
     struct bytes sku; /* empty if all lines of the order count */
@@ -116,7 +120,8 @@ struct pool_record {
     uint32_t warehouses[LIMIT_POOL_WAREHOUSES]; /* in order of preference */
 };
 
-/* Reads and validates a list of warehouses as PutPool has it: one u32 for each. */
+/* Reads and validates a list of warehouses in the format of PutPool, which is one u32 for each
+ * warehouse. */
 bool pool_from_list(struct bytes list, struct pool_record *pool, struct error *error);
 bool pool_record_decode(struct bytes value, struct pool_record *pool, struct error *error);
 

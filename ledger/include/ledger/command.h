@@ -173,7 +173,8 @@ struct ledger_command {
     bool strict;
     int64_t counted_at_ms; /* 0 means now */
     bool add;              /* add to the quantities already counted */
-    /* Record what has happened, even if orders hold the units or the units are missing */
+    /* Record an event that has already happened, even if orders hold the units or the units are
+     * missing. */
     bool force;
     /* ApproveAdjustment, RejectAdjustment: the number of the pending adjustment */
     uint64_t adjustment;
@@ -285,9 +286,9 @@ unsigned ledger_choice_since(unsigned field_number, unsigned value);
 
 /* What the leader knows about the clocks. All 0 below LEDGER_VERSION_CLOCKS. */
 struct ledger_entry_clocks {
-    /* The total by which ledger time has been set back, according to the leader. The sum of time_ms
-     * and rewound_ms never decreases. If rewound_ms exceeds the total in the ledger's state, the
-     * entry sets ledger time back. */
+    /* The total number of milliseconds by which ledger time has been set back, according to the
+     * leader. The sum of time_ms and rewound_ms never decreases. If rewound_ms exceeds the total in
+     * the ledger's state, the entry sets ledger time back. */
     int64_t rewound_ms;
     int64_t wall_offset_ms; /* the voters' clocks minus time_ms after a clock step; otherwise 0 */
     bool is_confirmed;      /* the outage credit is a clock step that an operator confirmed */

@@ -127,8 +127,8 @@ int64_t ledger_time_ms(const struct ledger *ledger);
  * whether ledger time can be set back again. */
 int64_t ledger_rewound_ms(const struct ledger *ledger);
 bool ledger_can_rewind(const struct ledger *ledger);
-/* If ledger time is ahead of the clients' clocks, the ledger makes an allowance so that it still
- * accepts their requests. Returns that allowance, or 0 if there is none. */
+/* If ledger time is ahead of the clients' clocks, the ledger tolerates that lead so that it still
+ * accepts their requests. Returns the tolerated lead, or 0 if there is none. */
 int64_t ledger_accepted_lead_ms(const struct ledger *ledger);
 /* Returns order_retention minus request_retention, or 0 if that is negative. */
 int64_t ledger_order_spare_ms(const struct ledger *ledger);
@@ -194,8 +194,8 @@ uint64_t ledger_users_changed(const struct ledger *ledger);
 bool ledger_get_transfer(struct ledger *ledger, struct bytes transfer_id, bool closed,
                          struct transfer_record *transfer, bool *found, struct error *error);
 
-/* Gets a pending adjustment. If there is none, *has_ended is true if an earlier adjustment had this
- * number. Numbers are never reused. */
+/* Gets a pending adjustment. If it is not found, *has_ended is true if the adjustment once existed
+ * and has ended. Numbers are never reused. */
 bool ledger_get_adjustment(struct ledger *ledger, uint64_t number,
                            struct adjustment_record *adjustment, bool *found, bool *has_ended,
                            struct error *error);
@@ -212,7 +212,8 @@ struct ledger_import_test {
     bool (*accept)(void *context, struct bytes sku, uint32_t warehouse);
     void *context;
     uint32_t records_left; /* the test fails if it would have to read more records */
-    /* The result. An import that is unknown, or has nothing to undo, fails unless it was undone. */
+    /* The result. The test fails for an import that is unknown or has nothing to undo. However, an
+     * empty import passes if it has already been undone. */
     bool is_accepted;
 };
 bool ledger_test_import(struct ledger *ledger, struct bytes import_id,
@@ -306,9 +307,9 @@ bool ledger_list_adjustments(struct ledger *ledger, struct bytes cursor,
 bool ledger_list_stock(struct ledger *ledger, struct bytes prefix, struct bytes cursor,
                        ledger_stock_visit visit, void *context, struct error *error);
 /* Like ledger_list_stock, but for a caller that needs only the `wanted` warehouse. To bound the
- * work for each SKU, the function may skip stock levels of other warehouses. The visitor still
- * receives those that are not skipped, so it must filter them itself, and may end a page at any of
- * them. */
+ * work for each SKU, the function may skip stock levels of other warehouses. It does not skip all
+ * of them, so the visitor must check the warehouse itself. The visitor may end a page at any stock
+ * level that it receives. */
 bool ledger_list_warehouse_stock(struct ledger *ledger, struct bytes prefix, uint32_t wanted,
                                  struct bytes cursor, ledger_stock_visit visit, void *context,
                                  struct error *error);
@@ -492,10 +493,10 @@ bool ledger_get_change(struct ledger *ledger, struct ledger_position at, struct 
                        uint32_t warehouse, struct history_record *row, bool *found,
                        struct error *error);
 /* Finds the other warehouse of an immediate Transfer, from the position of one of its two history
- * rows. A Transfer writes the rows of its source and then those of its destination, and none names
- * the other warehouse. If `is_inbound` is true, the given row is the destination's, and *other
- * receives the source. Otherwise *other receives the destination. *other is 0 if the row is not yet
- * in the change feed. */
+ * rows. A Transfer writes the rows of its source and then those of its destination, and no row
+ * names the other warehouse. If `is_inbound` is true, the given row is the destination's, and
+ * *other receives the source. Otherwise *other receives the destination. *other is 0 if the row is
+ * not yet in the change feed. */
 bool ledger_find_other_end(struct ledger *ledger, struct ledger_position at, struct bytes sku,
                            uint32_t warehouse, bool is_inbound, uint32_t *other,
                            struct error *error);

@@ -71,11 +71,11 @@ enum { NET_OF_CONFIRMED = 1, NET_OF_UNSELLABLE = 2, NET_OF_BACKORDERED = 4, NET_
 
 /* The bookkeeping of one mark, such as `damaged` (commands/stock/signed_stock.h). */
 struct mark_state {
-    /* The sum of the mark's movements minus the quantity that readers see. It is not 0 if that sum
-     * is negative, or exceeds the units on hand. */
+    /* The part of the mark that readers do not see, because it exceeds the units on hand. */
     int64_t hidden;
-    /* The change that observations have made to the mark without stating it, because it did not fit
-     * the observed quantity. A late movement can still explain that change. */
+    /* The change that the ledger has made to the mark by assumption. It is negative if an
+     * observation found too few units for the mark, and positive if the mark would otherwise have
+     * been negative. A late movement can still explain the change. */
     int64_t assumed;
     int64_t stated_ms; /* the newest observation that stated the mark; 0 if none did */
 };
@@ -102,9 +102,8 @@ struct stock_observed {
     /* The time of the newest observation that was dropped because a newer one existed. If that
      * newer one is undone, the stock level is missing the dropped one. */
     int64_t stale_ms;
-    /* Set by an undo that had to go back past a feed row, because that row had made no correction
-     * and was no longer recorded. It is the time of the newest such row
-     * (commands/stock/imports.c). */
+    /* The time of the newest feed row that an undo had to skip. An undo skips a row whose record
+     * was removed because the row made no correction (commands/stock/imports.c). */
     int64_t skipped_ms;
     struct mark_state marks[STOCK_MARK_COUNT];
     int64_t assumed_ms;       /* the newest observation that changed mark_state.assumed */
@@ -118,10 +117,10 @@ struct stock_allowance {
     /* The signed difference that the newest correcting observation found, less the part that late
      * movements have explained since. */
     int64_t unexplained;
-    /* A late movement can explain the difference only if it occurred between two observations.
-     * unexplained_ms is the time of the observation that found the difference (inclusive), and
-     * unexplained_since_ms that of the previous one, if any (exclusive). Both are 0 once nothing is
-     * unexplained. */
+    /* A late movement can explain the difference only if it occurred after unexplained_since_ms and
+     * no later than unexplained_ms. unexplained_ms is the time of the observation that found the
+     * difference. unexplained_since_ms is the time of the previous observation, if any. Both are 0
+     * once nothing is unexplained. */
     int64_t unexplained_ms;
     int64_t unexplained_since_ms;
     int64_t used; /* the unmatched units since the newest observation */
@@ -281,7 +280,8 @@ struct quota_draw {
     int64_t units;
 };
 
-/* What an order is counted in (commands/orders/terms.h). Both members may be empty. */
+/* The sales channel and the purchase limits that an order's units count against
+ * (commands/orders/terms.h). Both members may be empty. */
 struct order_terms {
     struct bytes channel;
     struct bytes limits; /* a list of purchase limits (allocation.h) */
@@ -804,8 +804,8 @@ struct import_record {
 
 enum {
     IMPORTED_STOCK = 1, /* the import observed the stock level */
-    /* The import made an observation other than a feed row that merely confirmed the quantity. If
-     * IMPORTED_STOCK is not set, that observation had to wait for approval. */
+    /* The import made an observation, and it was not just a feed row that confirmed the quantity.
+     * If this flag is set without IMPORTED_STOCK, the observation had to wait for approval. */
     IMPORTED_CHANGE = 2,
     IMPORTED_REVIVAL = 4,
     IMPORTED_POLICY = 8, /* shifted left by enum stock_policy */
@@ -880,8 +880,8 @@ struct count_line {
     uint64_t version; /* the stock level's version then; 0 if it is no longer comparable */
     int64_t counted_ms;
     struct bytes actor;
-    /* Used only if count_record.observes is set. `expected` does not yet include the dated history
-     * rows from this position on. With `observes`, `expected` may be negative. */
+    /* Used only if count_record.observes is set. `from` is the history position from which dated
+     * rows are not yet included in `expected`. In such a count, `expected` may be negative. */
     struct row_link from;
     /* If the quantity was submitted in several parts, the time at which the last part was
      * counted. */

@@ -1,7 +1,7 @@
 /*
  * settings.h - the ledger settings, which are the configurable parameters of the rules. They are
- * part of the replicated state, and change only through ChangeSettings (settings.c). A node with
- * its own values would reach different verdicts than its peers.
+ * part of the replicated state, and change only through ChangeSettings (settings.c). If a node had
+ * its own values, it would reach different verdicts than its peers.
  *
  * Each setting is also a field of ChangeSettings, under the same name (command_table.h).
  */
