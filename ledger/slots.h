@@ -24,8 +24,9 @@ struct stock_slot {
     bool in_stock;
     bool to_cover;            /* it has a TO_COVER row (cover.c) */
     bool is_queue_head_exact; /* record.waits_index is exact, not only a lower bound */
-    /* The change of record.quota_remaining that the next history row applies. The row then shows
-     * `available` before and after both its own change and this one. */
+    /* A pending change of record.quota_remaining, which is applied when the next history row is
+     * written. The `available` values in that row reflect both the row's own change and the
+     * quota change. */
     int64_t quota_change;
     int64_t unusual_change; /* a change that the command's last posting reports as UNUSUAL */
     struct hash128 hash;

@@ -88,6 +88,7 @@ struct ledger {
     bool is_id_taken; /* another user's request has the current command's request id */
     /* The work budget of an entry, in lines, from ledger version 2 on. See ledger_apply. */
     uint32_t entry_lines;
+    /* The newest ledger version that this node can apply. */
     uint16_t version_known;
     struct clock_record clock; /* in ledger time; the stored record adds rewound_ms */
     bool clock_stored;
@@ -101,14 +102,17 @@ struct ledger {
      * one extra scan. */
     int64_t first_expiry_hold_ms;
     int64_t first_purge_ms;
-    int64_t first_quota_ms; /* the same for the first start or end of a quota, in ledger time */
-    int64_t last_quota_ms;  /* an upper bound of the last one that has been applied */
+    /* A lower bound on the time of the next start or end of a quota, in ledger time. */
+    int64_t first_quota_ms;
+    /* An upper bound on the time of the last start or end of a quota that has been applied. */
+    int64_t last_quota_ms;
     /* When the oldest open confirmed order was confirmed, in stored time, or INT64_MAX if there is
      * none. It is exact between entries, but only a lower bound while first_confirmed_changed is
      * set. */
     int64_t first_confirmed_ms;
     bool first_confirmed_changed;
-    /* The values of the three times above when ledger_try began, for ledger_reopen. */
+    /* The values of first_expiry_hold_ms, first_purge_ms and first_confirmed_ms when ledger_try
+     * began. ledger_reopen restores them. */
     struct {
         int64_t expiry_hold_ms;
         int64_t purge_ms;
@@ -123,10 +127,12 @@ struct ledger {
         bool found;
         struct buffer value;
     } cached_import;
-    /* To "cover" a backorder is to allocate free units to it. has_to_cover is true if any stock
-     * level has such units, and is exact between entries. to_cover_from is the first TO_COVER key
-     * left by earlier entries, or empty. to_cover holds the length-prefixed keys of the stock
-     * levels that gained units in this entry. */
+    /* To "cover" a backorder is to allocate free units to it.
+     * - has_to_cover is true if any stock level has free units for its backorders. It is exact
+     *   between entries.
+     * - to_cover_from is the first TO_COVER key left by earlier entries, or empty.
+     * - to_cover holds the length-prefixed keys of the stock levels that gained units in this
+     *   entry. */
     bool has_to_cover;
     struct ledger_key to_cover_from;
     struct buffer to_cover;
@@ -152,7 +158,7 @@ struct ledger {
     const struct ledger_command *sent;
     uint32_t touched;     /* lines, as ledger_try counts them */
     uint32_t max_touched; /* the limit of ledger_try; 0 for none */
-    bool gave_up;
+    bool gave_up;         /* the entry exceeded max_touched */
 
     /* Reused from command to command. */
     struct ledger_command_lines command_lines;

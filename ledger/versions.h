@@ -33,7 +33,8 @@ enum ledger_feature {
     FEATURE_ORDER_TIMES = 2,
     /* Replies showed the action that closed an order, even if a part of the order had been sold. */
     FEATURE_ORDER_OUTCOME = 2,
-    /* A closed order kept its expiry in hold time, so later outages still moved it. */
+    /* The expiry of a closed order was stored in hold time, so later outages still moved the
+     * expiry. */
     FEATURE_FIXED_EXPIRY = 2,
     /* A retried Reserve was compared with the units originally ordered, including units that had
      * been released in the meantime. A conflict listed no lines. */

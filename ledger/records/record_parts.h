@@ -15,7 +15,8 @@
 
 #define RECORD_FORMAT 1 /* the first format of every record type */
 
-/* Reads the format byte. Returns 0 and sets `error` unless the format is between 1 and `newest`. */
+/* Reads and returns the format byte. If the format is not between 1 and `newest`, sets `error`
+ * and returns 0. `what` names the record type in the message. */
 static inline uint8_t read_format_up_to(struct reader *in, const char *what, uint8_t newest,
                                         struct error *error)
 {
@@ -66,6 +67,7 @@ static inline uint8_t read_enum(struct reader *in, int first, int last)
     return value;
 }
 
+/* Reads an i64, and fails the reader unless it is between 0 and `maximum` inclusive. */
 static inline int64_t read_within(struct reader *in, int64_t maximum)
 {
     int64_t value = read_i64(in);

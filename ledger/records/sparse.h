@@ -71,6 +71,7 @@ static inline void sparse_read(struct reader *in, void *record, const struct spa
                                size_t count)
 {
     uint64_t mask = read_u32(in);
+    /* Reject a bit that has no member in the table. */
     in->failed = in->failed || mask >> count != 0;
     /* Visit the set bits from lowest to highest. Each iteration clears the lowest one. */
     for (; mask != 0 && !in->failed; mask &= mask - 1) {

@@ -8,8 +8,8 @@
 #include "base/codec.h"
 #include "ledger/record.h"
 
-/* The members of struct stock_observed that ledger version 4 has. The order of both lists is part
- * of the format, so only append. */
+/* The members of struct stock_observed that exist in ledger version 4. The order of the members
+ * is part of the format, so only append to this list and to the next one. */
 #define OBSERVED_NUMBERS(X)                                                                        \
     X(time_ms, 0, LIMIT_TIME_MS)                                                                   \
     X(newest_ms, 0, LIMIT_TIME_MS)                                                                 \
@@ -39,7 +39,7 @@ static inline bool observed_has_extension(const struct stock_observed *observed)
 
 void observed_extension_write(struct buffer *out, const struct stock_observed *observed);
 void observed_extension_read(struct reader *in, struct stock_observed *observed);
-/* These two encode all members. */
+/* These two functions write and read all members, including the extension. */
 void observed_write(struct buffer *out, const struct stock_observed *observed);
 void observed_read(struct reader *in, struct stock_observed *observed);
 

@@ -54,6 +54,8 @@ static const struct sparse_number numbers[] = {
 #undef X
 };
 
+/* Format 4. The "signed" in its name refers to signed stock (FEATURE_SIGNED_STOCK in
+ * versions.h). */
 enum { STOCK_FORMAT_SIGNED = 4 };
 
 /* The flags of format 4. */
@@ -210,6 +212,8 @@ static void read_signed_format(struct reader *in, struct stock_record *stock)
     uint8_t format = flags & STOCK_EARLIER_FORMAT;
     flags -= format;
     stock_fields_read(in, format, stock);
+    /* The encoder uses format 4 only if there is a flag, and sets a flag only for a nonzero
+     * value. Anything else is invalid. */
     bool is_valid = format != 0 && format <= STOCK_FORMAT_OBSERVATIONS && flags != 0;
     if ((flags & STOCK_SINCE) != 0) {
         allowance->unexplained_since_ms = read_time(in);

@@ -203,6 +203,7 @@ void ledger_remove(struct ledger *ledger, const struct ledger_key *key, struct h
     ledger->state.digest = hash128_subtract(ledger->state.digest, before);
 }
 
+/* Returns the constant value of an index row, whose information is all in its key. */
 static struct bytes row_mark(void)
 {
     return bytes_of(ledger_row_mark, sizeof ledger_row_mark);

@@ -32,8 +32,8 @@ void ledger_put(struct ledger *ledger, const struct ledger_key *key, const struc
 /* Like ledger_put, for a record that was not loaded. Reads the old record first to get its hash. */
 void ledger_overwrite(struct ledger *ledger, const struct ledger_key *key, struct bytes value);
 void ledger_remove(struct ledger *ledger, const struct ledger_key *key, struct hash128 before);
-/* These functions write and remove an index row, which is a record whose key holds all its
- * information. */
+/* These functions write and remove an index row. An index row is a record that has all its
+ * information in its key. */
 void ledger_put_row(struct ledger *ledger, const struct ledger_key *key);
 void ledger_remove_row(struct ledger *ledger, const struct ledger_key *key);
 /* Schedules a record to be purged at when_ms, in retention time (due.c). */

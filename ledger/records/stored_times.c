@@ -138,7 +138,9 @@ void stored_order_encode(const struct time_record *times, struct buffer *out,
     struct order_line *lines = memory_alloc(record->line_count * sizeof *lines);
     convert_order(times, time_to_stored, &stored, lines);
     if (stored.state == ORDER_ACTIVE && stored.confirmed_ms != 0) {
-        /* Keep the confirmation time consistent with the key of the order's expiry row. */
+        /* The key of a confirmed order's expiry row contains expires_hold_ms, which is the
+         * confirmation time plus ORDER_CONFIRMED_ROWS_MS. Derive the stored confirmation time
+         * from expires_hold_ms, so that the record and the key agree. */
         stored.confirmed_ms = stored.expires_hold_ms - ORDER_CONFIRMED_ROWS_MS;
     }
     order_record_encode(out, &stored);

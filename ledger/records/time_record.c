@@ -100,9 +100,10 @@ int64_t time_from_stored(const struct time_record *record, int64_t stored_ms)
     return stored_ms;
 }
 
-/* The inverse of time_from_stored: takes back the rewinds, newest first. A rewind's step is added
- * only if the time is at or after its pivot, and the sum is past its gap. Otherwise
- * time_after_rewind would not subtract the step again. The additions stop at LIMIT_TIME_MS. */
+/* The inverse of time_from_stored: undoes the rewinds, newest first. A rewind's by_ms is added
+ * only if time_after_rewind would subtract it again. For that, the time must be at or after
+ * pivot_ms, and the sum must be at or after gap_end_ms. The additions never raise a time above
+ * LIMIT_TIME_MS. */
 int64_t time_to_stored(const struct time_record *record, int64_t time_ms)
 {
     int64_t max_ms = time_ms > LIMIT_TIME_MS ? time_ms : LIMIT_TIME_MS;

@@ -14,6 +14,8 @@
 #define TIMELINE_KEY "timeline"
 #define ANCESTRY_KEY "ancestry"
 
+/* Appends an ancestor, or drops it if the list is full. Ancestors are added newest first, so the
+ * oldest ones are dropped. */
 static void add_ancestor(struct ledger_timeline *timeline, struct ledger_ancestor ancestor)
 {
     if (timeline->ancestor_count < TIMELINE_ANCESTORS) {

@@ -99,6 +99,8 @@ bool transfer_record_decode(struct bytes value, struct transfer_record *transfer
     transfer->closed_ms = transfer->has_progress ? read_time(&in) : 0;
     transfer->purge_ms = transfer->has_progress ? read_time(&in) : 0;
     uint32_t count = read_u32(&in);
+    /* A transfer needs a destination and at least one line, and the lines must fit in the
+     * remaining bytes. */
     if (count == 0 || count > reader_left(&in) / LEDGER_LINE_MIN_BYTES ||
         transfer->to_warehouse == 0) {
         in.failed = true;

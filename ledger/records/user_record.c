@@ -85,6 +85,9 @@ bool ledger_grants_read(const struct ledger_grants *grants,
     return grants->count <= LIMIT_GRANTS && reader_finished(&in);
 }
 
+/* Returns the first ledger version that supports all the grants, or 0 if none of them uses a
+ * newer feature. Channels and the RECORD role need the highest version, so either ends the
+ * search. */
 unsigned ledger_grants_since(const struct ledger_grants *grants)
 {
     struct reader in = reader_of(grants->encoded);

@@ -47,8 +47,9 @@ bool abc_classify(struct abc *abc, struct report_class classes[REPORT_CLASSES], 
     for (size_t i = 0; i < count; i++) {
         total += (double)sales[i];
     }
-    /* Find the lowest sales in classes A and B. Go down from the best seller for as long as the
-     * SKUs before the current one account for less than the class's share of the total. */
+    /* Find the lowest sales in class A (k = 0) and in class B (k = 1). Start at the best seller,
+     * and add up the sales in `before`. The class ends once that sum reaches the class's
+     * percentage of the total. */
     for (int k = 0; k < REPORT_CLASSES - 1; k++) {
         double before = 0;
         abc->minimum[k] = INT64_MAX;

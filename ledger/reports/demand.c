@@ -2,7 +2,8 @@
  * demand.c - computes a stock level's weekly demand from its history. demand.h has the rules.
  *
  * A history row does not say whether a sale had been backordered, or when returned units were sold.
- * The rows are therefore collected as steps, and the steps are grouped by order.
+ * Only the order's other rows show that. Each relevant row is therefore saved as a "step" (a
+ * backorder, sale, release or return), and the steps are then grouped by order.
  */
 #include "reports/demand.h"
 
@@ -24,7 +25,8 @@ struct demand_day {
 enum step_kind { STEP_NONE, STEP_BACKORDER, STEP_SALE, STEP_RELEASE, STEP_RETURN };
 
 struct order_step {
-    uint64_t order; /* a hash of its id */
+    /* A hash of the order's id. */
+    uint64_t order;
     int64_t units;
     uint32_t position; /* in the history; keeps an order's steps in sequence when sorting */
     uint16_t day;      /* day_count if the step occurred before the period */
@@ -46,6 +48,8 @@ static uint32_t day_of(const struct demand *demand, int64_t time_ms)
 void demand_init(struct demand *demand, int64_t since_ms, int64_t until_ms)
 {
     uint32_t days = (uint32_t)((until_ms - since_ms + SETTING_DAY_MS - 1) / SETTING_DAY_MS);
+    /* The extra week is for a partial week. The extra day, days[day_count], collects the demand
+     * from before the period. */
     *demand = (struct demand){
         .weeks = memory_zalloc((days / WEEK_DAYS + 1) * sizeof *demand->weeks),
         .since_ms = since_ms,
@@ -57,6 +61,7 @@ void demand_init(struct demand *demand, int64_t since_ms, int64_t until_ms)
 
 void demand_begin(struct demand *demand)
 {
+    /* If the previous stock level had no steps, `days` is still all zero. */
     if (demand->step_count > 0) {
         memset(demand->days, 0, (demand->day_count + 1) * sizeof *demand->days);
     }
@@ -139,8 +144,9 @@ static int64_t take(int64_t *balance, int64_t units)
     return taken;
 }
 
-/* Adds the demand of one order to the days. The start of `steps` is reused as a stack of the steps
- * that added demand, so that the newest demand is the first to be taken back. */
+/* Adds the demand of one order to demand->days. steps[0] to steps[kept - 1] are reused as a
+ * stack of the steps that added demand. A return or a release subtracts from the top of the
+ * stack, which is the newest demand. */
 static void add_order(struct demand *demand, struct order_step *steps, uint32_t count)
 {
     int64_t backordered = 0; /* counted as demand, and neither sold nor given up yet */
@@ -174,7 +180,9 @@ static void add_order(struct demand *demand, struct order_step *steps, uint32_t 
 static void add_orders(struct demand *demand)
 {
     struct order_step *steps = demand->steps;
-    if (demand->has_backorders || demand->has_returns) { /* otherwise there are only sales */
+    /* Group the steps by order. If all steps are sales, they do not affect each other and need
+     * no sorting. */
+    if (demand->has_backorders || demand->has_returns) {
         qsort(steps, demand->step_count, sizeof *steps, compare_steps);
     }
     for (uint32_t first = 0, end = 0; first < demand->step_count; first = end) {
@@ -205,6 +213,7 @@ void demand_finish(struct demand *demand, int64_t since_ms)
             implied_end = i + WEEK_DAYS;
         }
         if (day->had_stock || i < implied_end) {
+            /* This is a selling day. Every seven of them fill one week. */
             report_add(&demand->weeks[selling_days++ / WEEK_DAYS], day->units);
             has_demand = has_demand || day->units > 0;
         }

@@ -15,10 +15,12 @@
 
 #include "ledger/record.h"
 
-/* It can be reused for many stock levels. */
+/* The struct can be reused: call demand_init once, and demand_begin for each stock level. */
 struct demand {
     /* Set by demand_finish. There are no weeks if there was no demand. */
-    int64_t *weeks; /* the newest first: whole weeks, or else one partial week */
+    /* The demand of each week, newest first. Only whole weeks count. With fewer than seven
+     * selling days, there is one partial week. */
+    int64_t *weeks;
     uint32_t week_count;
     int64_t history_ms; /* from the first available units or demand to the end of the period */
     /* private */
@@ -40,7 +42,8 @@ void demand_begin(struct demand *demand);
 void demand_add_row(struct demand *demand, const struct history_record *row);
 /* Adds a part of the period in which units were available. Call it after the last row. */
 void demand_add_availability(struct demand *demand, int64_t since_ms, int64_t until_ms);
-/* Computes the results for a stock level that has existed since since_ms, within the period. */
+/* Computes the results for the current stock level. since_ms is when the stock level began to
+ * exist, or the start of the period if that is later. */
 void demand_finish(struct demand *demand, int64_t since_ms);
 void demand_free(struct demand *demand);
 

@@ -52,6 +52,7 @@ static double forecast(const int64_t *weeks, uint32_t week_count, struct report_
     /* weeks[0] is the newest week. The oldest week sets the initial level, and each later week is
      * predicted from the weeks before it. */
     uint32_t predicted = week_count - 1;
+    /* The reported errors are averages over the newest `evaluated` weeks. */
     uint32_t evaluated = predicted < EVALUATED_WEEKS ? predicted : EVALUATED_WEEKS;
     double level = (double)weeks[predicted];
     double variance = 0;

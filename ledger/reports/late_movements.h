@@ -20,8 +20,8 @@ struct late_query {
 struct late_movements {
     int64_t change;      /* of on_hand */
     int64_t earliest_ms; /* the time of the earliest one; 0 if there are none */
-    /* The time of the previous observation that has a history row. It is reliable only if it is at
-     * or after earliest_ms, because the search ends there. Otherwise it may be 0. */
+    /* The time of the previous observation that has a history row. The search goes back only to
+     * earliest_ms, so this may be 0 if that observation is older than earliest_ms. */
     int64_t observed_ms;
 };
 

@@ -67,9 +67,9 @@ static int64_t add_observation(struct occurrence *occurrence, const struct histo
     return time_ms;
 }
 
-/* Returns when a CORRECTION row takes effect. If the row offsets a movement that was reported late,
- * that is the time of the first observation at or after the movement. Otherwise it is when the row
- * was booked. */
+/* Returns the time at which a CORRECTION row takes effect. A row that offsets a late-reported
+ * movement takes effect at the first observation at or after that movement. Any other row takes
+ * effect when it was booked. */
 static int64_t correction_ms(const struct occurrence *occurrence, const struct history_record *row)
 {
     int64_t movement_ms = history_occurred_ms(row);
@@ -78,6 +78,7 @@ static int64_t correction_ms(const struct occurrence *occurrence, const struct h
     if (movement_ms >= row->time_ms) {
         return row->time_ms;
     }
+    /* Binary search for the first observation at or after the movement. */
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
         if (occurrence->observations[middle] < movement_ms) {
@@ -89,8 +90,9 @@ static int64_t correction_ms(const struct occurrence *occurrence, const struct h
     if (low < occurrence->observation_count) {
         return low == 0 && occurrence->has_opening ? BEFORE_ALL_MS : occurrence->observations[low];
     }
-    /* No observation with a row follows the movement. An observation that made no correction has no
-     * row, but the stock record has the time of the newest one, so try that. */
+    /* The history has no observation after the movement. There may still have been one, because
+     * an observation that corrects nothing writes no row. The stock record has the time of the
+     * newest observation, so use that time unless it is before the movement. */
     int64_t basis_ms = stock_basis_ms(occurrence->stock);
     return movement_ms <= basis_ms ? smaller(basis_ms, row->time_ms) : row->time_ms;
 }

@@ -30,6 +30,7 @@ struct level_change {
     int64_t on_hand;
     int64_t unsellable;
     int64_t withheld; /* reserved and backordered units, and the safety stock */
+    /* 1 for a retirement, -1 for a revival. */
     int64_t retired;
 };
 

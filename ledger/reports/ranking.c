@@ -46,6 +46,7 @@ void ranking_offer(struct ranking *ranking, double rank, struct bytes id, uint32
     row->key.warehouse = warehouse;
     row->key.id_len = (uint8_t)id.len;
     memcpy(row->key.id, id.data, id.len);
+    /* Skip a row that belongs to an earlier page. */
     if (ranking->after != NULL && compare_keys(&row->key, ranking->after) <= 0) {
         return;
     }

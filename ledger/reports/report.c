@@ -246,6 +246,7 @@ static bool resolve_period(struct builder *builder)
                                     ? DEFAULT_REORDER_WEEKS * REPORT_WEEK_MS
                                     : DEFAULT_DAYS * SETTING_DAY_MS;
     bool ends_now = request->until_ms == 0 || request->until_ms > request->now_ms;
+    /* until_ms is exclusive, so a period that includes now_ms ends at now_ms + 1. */
     report->until_ms = ends_now ? request->now_ms + 1 : request->until_ms;
     if (request->since_ms != 0) {
         report->since_ms = request->since_ms;
@@ -267,8 +268,9 @@ static bool resolve_period(struct builder *builder)
                         LIMIT_REPORT_DAYS);
 }
 
-/* Limits the scan to the part of the period whose data has not been purged, so that averages and
- * rates are correct for that part. Returns false on error. */
+/* Limits the scan to the part of the period that has not been purged, so that averages and rates
+ * are correct for that part. Also sets up the demand or the daily totals, if the report needs
+ * them. Returns false on error. */
 static bool prepare_scan(struct builder *builder)
 {
     const struct report_request *request = builder->request;
@@ -337,6 +339,7 @@ bool ledger_report(struct ledger *ledger, const struct report_request *request,
         struct report_row *row = &report->page.items[i];
         row->abc_class = abc_class_of(&builder.abc, report_net_sold(&row->figures));
     }
+    /* If some rows did not fit on this page, there is a next page. */
     if (builder.page.offered > report->page.count) {
         write_cursor(&builder);
     }
@@ -363,6 +366,7 @@ static void add_level(void *context, struct scanned *level)
 bool ledger_sum_current_levels(struct ledger *ledger, const struct ledger_yield_hook *yield_hook,
                                struct report_figures *totals, struct error *error)
 {
+    /* Scan an empty period after the last entry, which yields only the current quantities. */
     int64_t after_last_ms = ledger_time_ms(ledger) + 1;
     *totals = (struct report_figures){0};
     return report_scan_levels(&(struct report_scan){.ledger = ledger,

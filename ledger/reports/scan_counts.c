@@ -17,8 +17,8 @@ struct posted_line {
     struct count_line line; /* only its numbers are valid, not its texts */
 };
 
-/* Iterates over the counts, and over the posted lines of each in batches, because a scan callback
- * must not call the store. */
+/* Iterates over the counts, and over the posted lines of each count. A scan callback must not
+ * call the store, so the lines are copied in batches and processed between scans. */
 struct count_walk {
     struct report_scan *scan;
     int64_t since_ms; /* these two select lines by the time at which they were counted */
@@ -162,6 +162,8 @@ static int64_t expected_units(const struct count_walk *walk, const struct posted
                                .counted_ms = posted->line.counted_ms,
                                .version = posted->line.version};
     int64_t expected = posted->line.expected;
+    /* A count from before ledger version 4 is not an observation, so late movements do not apply
+     * to it. */
     if (!walk->count.observes) {
         return expected;
     }
@@ -172,8 +174,9 @@ static int64_t expected_units(const struct count_walk *walk, const struct posted
     if (count_times->count == 0) {
         load_count_times(walk->scan, count_times);
     }
-    /* A late movement affects only the first count or SetStock after it. Find the time of the
-     * previous one. If a movement is as old as that, search again without such movements. */
+    /* A late movement affects only the first count or SetStock after it. Set after_ms to the
+     * time of the count or SetStock that preceded this count. If any late movement occurred at
+     * or before after_ms, repeat the search, which now ignores those movements. */
     query.after_ms = larger(late.observed_ms,
                             level_table_largest_below(count_times, query.level, query.counted_ms));
     if (late.earliest_ms <= query.after_ms && !walk->scan->failed) {

@@ -28,9 +28,9 @@ enum {
     HISTORY_KEY_SUFFIX = 8 + 4, /* index and sub, after the key of the stock level */
 };
 
-/* A movement that is reported late is offset at the first count or SetStock after it. For a
- * movement from just before the period, that may be before the period or within it. The scan starts
- * this much earlier to find out which. */
+/* A movement that is reported late is offset at the first count or SetStock after it. If the
+ * movement occurred just before the period, that count or SetStock can be either before or
+ * within the period. To find it, the scan starts this long before the period. */
 #define OBSERVATION_LOOKBACK_MS REPORT_WEEK_MS
 
 struct batch_level {
@@ -75,6 +75,8 @@ static void begin_level(struct level_scan *walk)
     }
 }
 
+/* Adds the time from walk->covered_ms to end_ms to the metrics. The level had `state` during
+ * that time. */
 static void close_interval(void *context, int64_t end_ms, struct level_state state)
 {
     struct level_scan *walk = context;
@@ -242,6 +244,8 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
         return false;
     }
     if (order > 0 || index < walk->first_index) {
+        /* The row is not needed. After a run of such rows, stop the scan, so that the next one
+         * seeks past the rest. */
         return ++walk->skipped < SKIPPED_BEFORE_SEEK;
     }
     walk->skipped = 0;
@@ -288,6 +292,7 @@ static void scan_batch(struct level_scan *walk)
     walk->at = 0;
     begin_level(walk);
     while (!scan->failed && walk->at < walk->count) {
+        /* If the level last changed before the period, its history is not needed. */
         if (walk->current.stock->updated_ms < scan->since_ms) {
             end_level_without_later_rows(walk);
         } else {
