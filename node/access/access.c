@@ -19,8 +19,9 @@
 #include "services/pages.h"
 #include "services/service.h"
 
-/* A call is "undecided" if a follower cannot authorize it, and admits it so that it can be checked
- * against the latest users (should_defer_decision). */
+/* A follower may admit a call that it cannot authorize, because its copy of the users may be out
+ * of date. Such a call is "undecided", and is checked again against the latest users
+ * (should_defer_decision). */
 #define MAX_UNDECIDED_PER_S 200
 
 /* ---- startup ---- */
@@ -172,9 +173,9 @@ static const char *original_client_address(const struct rpc_call *call)
     return on_behalf_of != NULL ? on_behalf_of : rpc_call_metadata(call, METADATA_FORWARDED);
 }
 
-/* Returns the address from which the forwarding follower received the call, if the call was
- * forwarded and has METADATA_FOR. Otherwise returns NULL. The audit log records this address too,
- * because any client can set METADATA_FOR to a false one. */
+/* Returns the address from which the forwarding follower received a call that has METADATA_FOR.
+ * Returns NULL if the call was not forwarded or lacks that header. Any client can put a false
+ * address in METADATA_FOR, so the audit log also records the address that the follower saw. */
 static const char *intermediary_address(const struct rpc_call *call)
 {
     return rpc_call_metadata(call, METADATA_FOR) != NULL
@@ -245,7 +246,7 @@ static bool authenticate(struct access *access, const struct credential *credent
     return refuse_missing_role(denial, *caller, requirement);
 }
 
-/* Replaces the reason with a generic message if the client is not authenticated. */
+/* If hides_reason is set (see authenticate), replaces the reason with a generic message. */
 static void mask_reason(bool hides_reason, struct rpc_denial *denial)
 {
     if (hides_reason) {
@@ -383,6 +384,8 @@ void access_audit_fallback_denial(struct access *access, const struct rpc_call *
     struct rpc_denial full_denial; /* the full reason, which `fallback` may hide */
     bool hides_reason;
     credential_read(call, &credential);
+    /* Authenticate again to recover the full reason. If the caller is accepted by now, log the
+     * reason that the client received. */
     bool may = authenticate(access, &credential, (struct requirement){method->need, false}, &caller,
                             &full_denial, &hides_reason);
     audit_refusal(access, call, caller != NULL ? caller->name : "", method->path, fallback->status,

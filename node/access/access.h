@@ -95,8 +95,9 @@ struct access_authorization {
 bool access_begin_commands(struct access *access, struct rpc_call *call,
                            struct access_authorization *authorization);
 
-/* Returns true if the caller may send this command, and sets its lacks_stock_role. Otherwise sets
- * `error` and authorization->status. `authorization` points to a struct access_authorization. */
+/* Returns true if the caller may send this command, and sets command->lacks_stock_role.
+ * Otherwise returns false, and sets `error` and authorization->status. `authorization` points to
+ * a struct access_authorization. */
 bool access_authorize_command(void *authorization, struct ledger_command *command,
                               struct error *error);
 

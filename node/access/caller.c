@@ -49,6 +49,8 @@ static struct caller_channel channel_of(struct bytes name)
 void caller_grant_in_channel(struct caller *caller, enum access_need role, struct bytes sku_prefix,
                              uint32_t warehouse, struct bytes channel)
 {
+    /* A grant for a channel is in effect only in the copy that caller_in_channel makes for that
+     * channel. In any other caller, the grant allows only reading. */
     bool is_in_effect =
         channel.len == 0 || bytes_equal(channel, caller_channel_name(&caller->channel));
     bool is_unscoped = sku_prefix.len == 0 && warehouse == 0;

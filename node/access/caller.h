@@ -2,8 +2,9 @@
  * caller.h - an authenticated caller, which has a name and a list of grants. A grant gives a role
  * for all stock levels, or only for a SKU prefix or a warehouse.
  *
- * A grant that is limited to a sales channel allows only reading, except in the copy of the caller
- * that caller_in_channel makes for a command on that channel's orders.
+ * A grant can also be limited to a sales channel. Such a grant normally allows only reading. For a
+ * command on that channel's orders, caller_in_channel makes a copy of the caller in which the grant
+ * has its full role.
  *
  * A caller is built once, and is then immutable and shared by all its calls.
  * Ownership: reference-counted. Threads: any thread may read a caller, but only the event loop
@@ -55,7 +56,8 @@ struct caller *caller_new(struct bytes name);
  * allows reading. An admin or backup grant is ignored if it has a SKU prefix or a warehouse. */
 void caller_grant(struct caller *caller, enum access_need role, struct bytes sku_prefix,
                   uint32_t warehouse);
-/* Like caller_grant, but only for the orders of `channel`, unless that is empty. */
+/* Like caller_grant, but limits the grant to the orders of `channel`. An empty `channel` means
+ * no such limit. */
 void caller_grant_in_channel(struct caller *caller, enum access_need role, struct bytes sku_prefix,
                              uint32_t warehouse, struct bytes channel);
 
@@ -88,14 +90,16 @@ static inline bool caller_may_all(const struct caller *caller, enum access_need 
 bool caller_may_touch(const struct caller *caller, enum access_need need, struct bytes sku,
                       uint32_t warehouse);
 
-/* Like caller_may_touch, but one of those stock levels is enough. */
+/* Returns true if the caller has the permission for at least one SKU that begins with `prefix`
+ * in `warehouse`. Warehouse 0 means any warehouse. */
 bool caller_may_touch_some(const struct caller *caller, enum access_need need, struct bytes prefix,
                            uint32_t warehouse);
 /* Returns true if the caller has the permission for the SKU in at least one warehouse. */
 bool caller_may_touch_anywhere(const struct caller *caller, enum access_need need,
                                struct bytes sku);
 /* Returns true if `caller` has `need` for every stock level for which `other` has `other_need`.
- * A result of caller_in_channel covers only another one for the same channel. */
+ * If `caller` was made by caller_in_channel, `other` must also have been made for the same
+ * channel. */
 bool caller_covers(const struct caller *caller, enum access_need need, const struct caller *other,
                    enum access_need other_need);
 /* Narrows a list's filter (SKU prefix and warehouse) to what the caller's grants can cover, so that

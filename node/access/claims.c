@@ -78,6 +78,8 @@ enum claim_outcome claims_add(struct claims *claims, enum claim_mode mode,
     if (claims->call == 0) {
         claims->call = ++table->calls;
     }
+    /* `subject` is added to the hash so that, for example, an order and a count with the same id
+     * are different documents. */
     const struct claim wanted = {.older = claims->newest,
                                  .call = claims->call,
                                  .document = hash128_of(id).low + subject,

@@ -26,6 +26,7 @@ static const struct {
 
 #define METHOD_COUNT (sizeof needs / sizeof needs[0])
 
+/* Returns the method's index in `needs`, or METHOD_COUNT if it is not listed. */
 static size_t find(const char *path)
 {
     size_t i = 0;

@@ -204,6 +204,7 @@ enum scope_answer scope_transfer(struct scope_call *call, enum access_need need,
     if (found && scope_charge_lines(call, transfer.line_count, error) != SCOPE_WITHIN) {
         return SCOPE_OUTSIDE;
     }
+    /* A missing transfer is allowed for a read (`command` is NULL), and refused for a command. */
     bool is_within =
         found ? may_touch_transfer(call->caller, need, &transfer, command) : command == NULL;
     return is_within ? SCOPE_WITHIN : scope_refuse_unknown("transfer", transfer_id, error);

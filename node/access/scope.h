@@ -44,8 +44,9 @@ struct scope_call {
 /* Checks access to a SKU or a SKU prefix, as caller_may_touch does. */
 enum scope_answer scope_stock(const struct caller *caller, enum access_need need, struct bytes sku,
                               uint32_t warehouse, struct error *error);
-/* These functions only set the error and return its answer. A missing document and a forbidden
- * one get the same message, so that the caller cannot learn whether the document exists. */
+/* These three functions check nothing. Each sets `error` and returns the matching answer.
+ * scope_refuse_unknown gives the same message for a missing document and a forbidden one, so
+ * that the caller cannot learn whether the document exists. */
 enum scope_answer scope_unavailable(struct error *error);
 enum scope_answer scope_refuse_unknown(const char *what, struct bytes id, struct error *error);
 enum scope_answer scope_refuse_large_batch(struct error *error);

@@ -2,9 +2,10 @@
  * scope_channels.c - decides whether a caller's grants for a sales channel apply to an order
  * command.
  *
- * They apply if every order that the command names belongs to that channel. A new order belongs to
- * the channel in the command. An unknown order or a tombstone belongs to none, so that a channel
- * can release an order whose Reserve may still arrive.
+ * The grants apply if every order that the command names belongs to that channel. A new order
+ * belongs to the channel in the command. An unknown order or a tombstone has no channel yet, so a
+ * grant for any channel is accepted. This lets a caller release an order whose Reserve may still
+ * arrive.
  */
 #include "scope.h"
 
@@ -50,7 +51,9 @@ static struct bytes channel_of_command(const struct caller *caller, enum access_
     if (command->kind == LEDGER_RESERVE || command->kind == LEDGER_DEDUCT_NOW) {
         return command->channel;
     }
-    /* The command can only leave a tombstone, and any role will do for that. */
+    /* The order does not exist, so the command can only leave a tombstone. A grant for any
+     * channel allows that. Use the caller's first channel, unless the caller has the permission
+     * without a channel. */
     return caller_may_touch_some(caller, need, none, 0) ? none : first_channel(caller);
 }
 
@@ -61,6 +64,8 @@ enum scope_answer scope_enter_channel(struct scope_call *call, enum access_need 
     const struct caller *caller = call->caller;
     struct named_order order;
     *in_channel = NULL;
+    /* No channel grant is needed if the caller's unscoped grants allow the command, including
+     * its `force`. */
     if (caller_may_all(caller, need) && (!command->force || caller_may_all(caller, NEED_RECORD))) {
         return SCOPE_WITHIN;
     }
@@ -72,6 +77,7 @@ enum scope_answer scope_enter_channel(struct scope_call *call, enum access_need 
     if (*in_channel == NULL || command->replaces.len == 0) {
         return SCOPE_WITHIN;
     }
+    /* The replaced order must not belong to another channel. */
     answer = read_order(call, command->replaces, &order, error);
     bool is_foreign =
         order.exists && !bytes_equal(order.channel, caller_channel_name(&(*in_channel)->channel));

@@ -38,7 +38,8 @@ static struct scope_check with_need(const struct scope_check *scope_check, enum 
     return changed;
 }
 
-/* Returns true if a check may have been refused for the size of the call, and not for its scope. */
+/* Returns true if the check was refused and the call has used up LIMIT_SCOPE_RECORDS. The cause
+ * may then be the size of the call rather than the scope of the caller. */
 static bool is_over_limit(const struct scope_check *scope_check, enum scope_answer answer)
 {
     return answer == SCOPE_OUTSIDE && scope_check->call->records_read == LIMIT_SCOPE_RECORDS;
@@ -83,8 +84,9 @@ static enum scope_answer rely_on(const struct scope_check *scope_check, enum sco
     return answer == SCOPE_WITHIN ? claim(scope_check, CLAIM_RELIES, subject, id) : answer;
 }
 
-/* Claims the creation of an order or a count. If it already exists, the command creates nothing,
- * and a claim would only let a caller from another scope delay the owner. */
+/* Claims the creation of an order or a count. If the document already exists, the command
+ * creates nothing, so a caller with a limited scope takes no claim. A claim would let that
+ * caller delay the commands of the document's owner. */
 static enum scope_answer claim_creation(const struct scope_check *scope_check,
                                         enum claim_subject subject, struct bytes id)
 {
@@ -102,9 +104,10 @@ static enum scope_answer claim_creation(const struct scope_check *scope_check,
                  : claim(scope_check, CLAIM_EXTENDS, subject, id);
 }
 
-/* Claims the transfer id of a ShipTransfer. Unlike in claim_creation, the claim is needed even if
- * the transfer exists, because a command in flight may close it and free the id. To keep a caller
- * from delaying another scope's transfer, such a command is refused without a claim. */
+/* Claims the transfer id of a ShipTransfer. Unlike in claim_creation, the claim is needed even
+ * if the transfer exists, because a command in flight may close the transfer and free the id. If
+ * the existing transfer is outside the caller's scope, the ShipTransfer is refused before it
+ * takes a claim. Otherwise the caller could delay the commands of the transfer's owner. */
 static enum scope_answer claim_shipment(const struct scope_check *scope_check)
 {
     struct scope_call *call = scope_check->call;
@@ -162,7 +165,9 @@ static enum scope_answer check_warehouse_exists(const struct scope_check *scope_
                                                 struct bytes sku, uint32_t warehouse)
 {
     if (warehouse == 0) {
-        return SCOPE_WITHIN; /* a pool, whose warehouses a user with the role `stock` has chosen */
+        /* Warehouse 0 stands for a pool. The pool's warehouses need no check, because a user
+         * with the role `stock` chose them. */
+        return SCOPE_WITHIN;
     }
     return scope_existing_warehouse(scope_check->call, sku, warehouse, scope_check->error);
 }
@@ -229,6 +234,7 @@ static enum scope_answer check_order(const struct scope_check *scope_check, stru
     enum scope_answer answer =
         scope_order(call, scope_check->need, order_id, must_exist, scope_check->error);
     answer = rely_on(scope_check, answer, CLAIM_ORDER, order_id);
+    /* If the order need not exist, also keep a caller from another scope from creating it first. */
     return must_exist ? answer : rely_on(scope_check, answer, CLAIM_NEW_ORDER, order_id);
 }
 
@@ -298,15 +304,15 @@ static enum scope_answer authorize_order(const struct scope_check *scope_check)
     return answer == SCOPE_WITHIN ? check_returned_skus(scope_check) : answer;
 }
 
-/* Checks the stock levels in which `force` overrides the stock check. They do not include the lines
- * that the command only releases. */
+/* Checks that the caller may use `force` on the stock levels whose stock check it overrides.
+ * Lines that the command only releases are not checked. */
 static enum scope_answer authorize_force(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;
     const struct scope_check forcing = with_need(scope_check, NEED_RECORD);
     enum scope_answer answer;
-    /* A caller who lacks the role everywhere is always refused. The first branch only builds the
-     * message. */
+    /* The first branch always refuses, because the caller has NEED_RECORD for no stock level. It
+     * runs a check only to build the error message. */
     if (!caller_may(scope_check->call->caller, NEED_RECORD)) {
         answer = command->line_count > 0 ? check_lines(&forcing)
                                          : check_stock(&forcing, bytes_of(NULL, 0), 0);
@@ -528,6 +534,8 @@ static enum scope_answer check_extended_import(const struct scope_check *scope_c
     return answer;
 }
 
+/* Checks a command that undoes an import. The caller needs access to all stock levels of the
+ * import. */
 static enum scope_answer authorize_import(const struct scope_check *scope_check)
 {
     struct bytes id = scope_check->command->import_id;
@@ -675,8 +683,8 @@ static enum scope_answer authorize(struct scope_call *call, enum access_need nee
     return answer == SCOPE_WITHIN ? claim_extension(&scope_check) : answer;
 }
 
-/* Keeps commands in flight from creating the order in another channel. An edit can create it too.
- */
+/* Keeps commands in flight from creating the order in another channel. Two claims are needed,
+ * because an edit (CLAIM_ORDER) can also create the order. */
 static enum scope_answer rely_on_channel(const struct scope_check *scope_check,
                                          enum scope_answer answer, struct bytes order_id)
 {
@@ -687,8 +695,9 @@ static enum scope_answer rely_on_channel(const struct scope_check *scope_check,
     return rely_on(scope_check, answer, CLAIM_ORDER, order_id);
 }
 
-/* Authorizes a command for `in_channel` in place of the call's caller. What is known about a
- * document holds for only one of the two. */
+/* Authorizes a command with `in_channel` temporarily in place of the call's caller. The two
+ * callers have different permissions, so the cached result in known_document is cleared before
+ * and after. */
 static enum scope_answer authorize_in_channel(struct scope_call *call, struct caller *in_channel,
                                               enum access_need need, struct ledger_command *command,
                                               struct error *error)

@@ -54,6 +54,8 @@ static bool find_warehouse(struct search *search, struct bytes sku)
         !ledger_get_warehouse(ledger, search->warehouse, &record, &search->found, &why)) {
         return false;
     }
+    /* The scan runs only if the warehouse has not been found and the call may still read
+     * records. */
     return search->found || search->call->records_read >= LIMIT_SCOPE_RECORDS ||
            ledger_list_warehouse_stock(ledger, none, search->warehouse, none, visit_stock, search,
                                        &why);

@@ -50,7 +50,8 @@ static bool open_peer_port(struct transport_tls *peers, const struct node_option
     if (!open_context(&peers->accept, &config, error)) {
         return false;
     }
-    /* Reuse the configuration for outgoing connections, which use TLS from the step DIAL on. */
+    /* Reuse the configuration for outgoing connections, which use TLS if --tls is dial or
+     * require. */
     config.is_server = false;
     config.other_authorities = NULL;
     return options->tls < TLS_STEP_DIAL || open_context(&peers->dial, &config, error);
@@ -59,6 +60,8 @@ static bool open_peer_port(struct transport_tls *peers, const struct node_option
 static bool open_client_port(struct certificates *certificates, const struct node_options *options,
                              struct error *error)
 {
+    /* With access control on, a certificate can identify the caller, so the server requests one
+     * even if it is optional. */
     bool requests_client_cert = options->needs_client_certs || options->access;
     certificates->has_server_cert = options->server_cert != NULL;
     const struct tls_config config = {

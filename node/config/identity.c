@@ -28,6 +28,8 @@ bool identity_has_manifest(const char *data)
     return !absent;
 }
 
+/* Checks the options that --join requires. An empty node is "enrolled" when `holdfast cluster
+ * init` or `cluster replace` adds it to a cluster. */
 static bool can_be_enrolled(const struct node_options *options, struct error *error)
 {
     if (options->advertise_peer == NULL) {

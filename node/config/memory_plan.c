@@ -21,6 +21,7 @@ struct memory_plan memory_plan_of(uint64_t bytes)
     const uint64_t full = FULL_BUFFERS_MEMORY_BYTES;
     /* Buffers and queues shrink by the factor scale / full, and together take scale / 2 bytes. */
     uint64_t scale = bytes < full ? bytes : full;
+    /* The caches get what remains after the buffers and queues, and after both reserves. */
     uint64_t caches = bytes - scale / 2 - FIXED_RESERVE_BYTES - bytes / 8;
     size_t peer_queue = LIMIT_PEER_SEND_BYTES * scale / full;
     /* A larger budget implies a larger ledger, so the filter of known ids grows at the expense of
@@ -30,8 +31,9 @@ struct memory_plan memory_plan_of(uint64_t bytes)
     if (bytes > full) {
         caches -= 2 * (id_filter - LIMIT_ID_FILTER_BYTES);
     }
-    /* Larger write buffers make larger files, which compaction rewrites less often. Their growth is
-     * taken from the block cache, because the kernel's page cache can substitute for it. */
+    /* Larger write buffers make larger files, which compaction rewrites less often. The extra
+     * memory is taken from the block cache, because the kernel's page cache can substitute for
+     * the block cache. */
     size_t write_buffer = STATE_WRITE_BUFFER_BYTES * (bytes >> 20) / (full >> 20);
     if (write_buffer > MAX_WRITE_BUFFER_BYTES) {
         write_buffer = MAX_WRITE_BUFFER_BYTES;
