@@ -83,6 +83,8 @@ bool ledger_lines_check(const struct ledger_line *lines, uint32_t count, struct 
     return check_lines(lines, count, 1, error);
 }
 
+/* A command needs a request id unless the state of its order is enough to recognize a retry. See
+ * enum ledger_identity. */
 bool ledger_command_needs_request_id(const struct ledger_command *command)
 {
     const struct ledger_command_row *row = ledger_command_row(command->kind);
@@ -157,8 +159,8 @@ bool ledger_batch_member_check(const struct ledger_command *command, struct erro
         return error_set(error, "a command in a batch must not set request_id, requested_at or "
                                 "resent; set them on the batch");
     }
-    /* A placeholder that satisfies the check. The batch's own request id is validated with the
-     * batch. */
+    /* ledger_command_check may require a request id, so set a placeholder. The batch's real
+     * request id is validated with the batch. */
     member.request_id = BYTES_LITERAL("the batch's");
     /* An overflowing sum is not malformed. It is refused later, when the command is executed. */
     return ledger_command_check(&member, &form, error) || form.verdict == LEDGER_OVERFLOW;
@@ -182,7 +184,7 @@ static bool check_batch(const struct ledger_command *batch, struct error *error)
     }
     ledger_command_lines_free(&line_buffer);
     if (valid && error->text[0] != '\0') {
-        return false; /* the bytes are damaged */
+        return false; /* ledger_entry_next could not decode a command */
     }
     return valid &&
            (lines <= LIMIT_LINES ||
@@ -256,15 +258,16 @@ static bool check_field(const struct ledger_command *command, unsigned number, s
     return false;
 }
 
-/* Validates each field, and some combinations of fields. Sets *since to the first ledger version
- * that supports the command. */
 /* The fields that ledger_allocation_check looks at. Most commands have none of them. */
 static const ledger_field_set ALLOCATION_FIELDS =
     LEDGER_FIELD_SET(channel) | LEDGER_FIELD_SET(fill) | LEDGER_FIELD_SET(pool) |
     LEDGER_FIELD_SET(near) | LEDGER_FIELD_SET(position);
-/* With these fields, the order can differ from the request. Only its id then identifies a retry. */
+/* These fields let the ledger choose quantities or warehouses, so the stored order can differ
+ * from the request. A retry can then be recognized only by its request id, which is required. */
 static const ledger_field_set CHOICES_OF_LEDGER = LEDGER_FIELD_SET(fill) | LEDGER_FIELD_SET(pool);
 
+/* Validates each field, and some combinations of fields. Sets *since to the first ledger version
+ * that supports the command. */
 static bool check_fields(const struct ledger_command *command, unsigned *since, struct error *error)
 {
     const struct ledger_command_row *row = ledger_command_row(command->kind);
@@ -439,6 +442,7 @@ static bool check_count_lines(const struct ledger_command *command, struct error
 static bool check_token_hash(const struct ledger_command *command, struct error *error)
 {
     struct bytes hash = command->token_hash;
+    /* RemoveToken also accepts a prefix of the hash, with at least TOKEN_ID_DIGITS digits. */
     bool may_be_short = command->kind == LEDGER_REMOVE_TOKEN;
     bool valid = hash.len <= TOKEN_HASH_DIGITS &&
                  hash.len >= (may_be_short ? TOKEN_ID_DIGITS : TOKEN_HASH_DIGITS);

@@ -48,10 +48,10 @@ const struct ledger_command_row *ledger_command_row(unsigned kind)
 #define HAS_PURCHASE_LIMITS(value) ((value).len != 0)
 #define HAS_WAREHOUSES(value)      ((value).len != 0)
 
-/* Returns the fields in `among` that are set in the command. The macros expand to one presence test
- * for every field. Callers pass a constant for `among`, so the compiler removes the tests of all
- * other fields. The 128-bit result is built in two 64-bit halves. Most fields are absent, and
- * the hint keeps the test of such a field down to a comparison and a branch. */
+/* Returns the fields in `among` that are set in the command. The macros expand to one presence
+ * test for every field. Callers pass a constant for `among`, so the compiler removes the tests
+ * of all other fields. The 128-bit result is built in two 64-bit halves. Most fields are absent,
+ * and __builtin_expect keeps the test of an absent field down to a comparison and a branch. */
 static inline __attribute__((always_inline)) ledger_field_set
 fields_among(const struct ledger_command *command, ledger_field_set among)
 {

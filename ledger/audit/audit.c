@@ -2,14 +2,16 @@
  * audit.c - reads every record of a store and checks every invariant listed in ledger.h. The audit
  * trusts neither keys, nor stored totals, nor the ledger's own code.
  *
- * Each kind of record is read in key order. Stock levels and history rows sort alike, and are read
- * side by side. A level's rows, oldest first, must lead from zero to its current quantities. If
- * older rows were purged, the check starts at the first remaining row. The change feed must list
- * the same rows, which is checked by comparing hash sums of their keys.
+ * Each kind of record is read in key order. Stock levels and history rows have the same key order,
+ * so they are read side by side. Replaying a level's rows from zero must give its current
+ * quantities. If older rows were purged, the replay starts at the first remaining row. The change
+ * feed must list the same rows, which is checked by comparing hash sums of their keys.
  *
- * audit_balances.c checks orders, transfers, and the expiry and purge rows. If every record has its
- * index row, and there are as many rows as records, then there are no stray rows. The digest is
- * recomputed from all records read.
+ * audit_balances.c compares orders and transfers with their stock levels. It also checks the expiry
+ * and purge rows, which are the index rows that schedule a record's expiry or deletion.
+ *
+ * Stray index rows are detected by counting: if every record has its index row, and there are as
+ * many rows as records, then no row is stray. The state digest is recomputed from all records read.
  *
  * Every violation is counted, and the first hundred get a message. The audit itself fails only if
  * the store fails or the audit is cancelled.
@@ -416,8 +418,9 @@ static bool check_records(struct audit_run *run, struct error *error)
 }
 
 /* Runs one pass of the audit. audit_balances.c hashes records into buckets, each of which must
- * sum to 0. A "suspect" is a bucket that did not. On entry, `suspects` marks the buckets to
- * examine record by record. On return, it marks the buckets that another pass should examine. */
+ * sum to 0. A bucket with any other sum is a "suspect". The caller sets `suspects` to the
+ * buckets that this pass must examine record by record. The pass then overwrites `suspects` with
+ * the buckets that another pass should examine. */
 static bool run_once(struct ledger_store store, const atomic_bool *stop,
                      bool suspects[AUDIT_BUCKETS], bool *has_suspects, struct ledger_audit *audit,
                      struct error *error)

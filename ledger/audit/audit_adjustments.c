@@ -85,8 +85,8 @@ bool audit_adjustment(struct audit_run *run, struct bytes key, struct bytes valu
            check_request(run, number, &adjustment, error);
 }
 
-/* Only counts an index row. audit_adjustment looks up the row of each adjustment, so equal
- * counts show that there are no stray rows. */
+/* Counts an index row without checking it. audit_adjustment looks up the row of each adjustment,
+ * so there are no stray rows if the numbers of rows and adjustments are equal. */
 bool audit_pending(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
 {
     (void)key;

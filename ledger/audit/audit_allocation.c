@@ -1,14 +1,16 @@
 /*
  * audit_allocation.c - audits quotas, the counters of purchase limits, and pools.
  *
- * Used units and counters are not compared with the orders, because they outlive purged orders.
+ * The used units of quotas and the purchase counters are not compared with the orders, because
+ * they still include orders that have been purged.
  */
 #include <inttypes.h>
 
 #include "audit_run.h"
 #include "commands/allocation/quotas.h"
 
-/* Checks the two numbers that the stock record has about its quotas. */
+/* Checks the stock record's quota_count and quota_remaining against its quota table. Also checks
+ * that the stock level has no backorders. */
 static bool check_stock_level(struct audit_run *run, struct stock_key level,
                               const struct quota_table *table, struct error *error)
 {
@@ -45,6 +47,8 @@ bool audit_quotas(struct audit_run *run, struct bytes key, struct bytes value, s
         return true;
     }
     run->quota_tables++;
+    /* A table has up to two schedule rows: one for the next start or end of a quota, and one for
+     * the most recent (quotas.h). A time of 0 means that there is no such row. */
     const int64_t rows_ms[] = {quota_table_next_change_ms(&table),
                                quota_mirrored_ms(quota_table_last_change_ms(&table))};
     for (size_t i = 0; i < sizeof rows_ms / sizeof *rows_ms; i++) {

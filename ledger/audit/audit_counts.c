@@ -32,8 +32,9 @@ static bool check_line(void *context, struct bytes key, struct bytes value)
                         (const char *)id.data, (int)sku.len, (const char *)sku.data);
     }
     bool is_unposted = line.is_counted && !line.is_posted;
-    /* A count stores where its scans begin. No line may sort before `lines_from`, and no line
-     * that is waiting to be posted before `waiting_from`, or a scan would miss it. */
+    /* A count stores the SKUs at which its scans begin, and a scan would miss any earlier line.
+     * So no line may sort before `lines_from`, and no unposted line may sort before
+     * `waiting_from`. */
     if (bytes_compare(sku, count->lines_from) < 0 ||
         (is_unposted && bytes_compare(sku, count->waiting_from) < 0)) {
         audit_violation(check->run,

@@ -51,9 +51,9 @@ bool audit_import(struct audit_run *run, struct bytes key, struct bytes value, s
     return audit_due_row(run, &row, "the purge row", BYTES_LITERAL("an import"), error);
 }
 
-/* Checks a warehouse's list of cutoffs, which are the complete feeds that it has received. A
- * cutoff may outlive its import, so the record only has to decode. The decoder returns 0 on
- * failure. */
+/* Checks a warehouse's list of cutoffs. A cutoff records an import that was declared complete
+ * (CompleteImport). A cutoff may outlive its import, so the only check is that the record
+ * decodes. The decoder returns 0 on failure. */
 bool audit_cutoffs(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
 {
     struct cutoff cutoffs[LIMIT_CUTOFFS];

@@ -86,8 +86,9 @@ static int64_t check_order_lines(struct audit_run *run, struct bytes id,
     return open_lines;
 }
 
-/* Returns the line's deducted, released or expired units, whichever matches the given order state.
- * Returns 1 for any other state, so that an active order passes the check. */
+/* Returns the line's deducted, released or expired units, whichever matches the given order
+ * state. check_order_consistency requires this to be positive for some line. Other states have
+ * no such requirement, so for them this returns 1. */
 static int64_t units_in_state(enum order_state state, const struct order_line *line)
 {
     switch (state) {
@@ -168,8 +169,8 @@ bool audit_order(struct audit_run *run, struct bytes id, struct bytes value, str
         return true;
     }
     bool open = check_order_lines(run, id, &order) > 0;
-    /* An order with open lines is active, and has neither a closing time nor a purge time. For
-     * any other order, all three are the opposite. */
+    /* An order with open lines is active, and has neither a closing time nor a purge time. An
+     * order without open lines is not active, and has both times. */
     if (open != (order.state == ORDER_ACTIVE) || open != (order.closed_ms == 0) ||
         open != (order.purge_ms == 0)) {
         audit_violation(run,
@@ -197,8 +198,8 @@ bool audit_order(struct audit_run *run, struct bytes id, struct bytes value, str
     return audit_due_row(run, &row, "the order's purge row", id, error);
 }
 
-/* Counts queue entries and allocation markers. Counting is enough, because each one is also looked
- * up from its order or stock level. */
+/* Counts backorder queue entries and TO_COVER rows (cover.c). Counting is enough, because each
+ * one is also looked up from its order or stock level. */
 bool audit_backorder(struct audit_run *run, struct bytes key, struct bytes value,
                      struct error *error)
 {

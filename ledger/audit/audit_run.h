@@ -125,7 +125,7 @@ struct audit_run {
     uint64_t disabled_rows;
     uint64_t levels_with_quotas;
     uint64_t quota_tables;
-    uint64_t quota_changes; /* the next and last start or end of each table */
+    uint64_t quota_changes; /* number of QUOTA_DUE rows that the tables should have */
     uint64_t quota_due_rows;
     uint64_t expiry_rows;
     uint64_t purge_rows;
@@ -205,7 +205,7 @@ audit_record audit_user;
 audit_record audit_token;
 /* Checks the numbers of users and tokens, after all records have been read. */
 void audit_user_sums(struct audit_run *run);
-/* The same for quota tables and their schedule rows. */
+/* Checks the numbers of quota tables and their schedule rows, after all records have been read. */
 void audit_quota_sums(struct audit_run *run);
 /* Compares the current stock level with its history, after all its rows have been read. */
 void audit_end_stock(struct audit_run *run);

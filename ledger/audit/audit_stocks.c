@@ -186,13 +186,13 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
 
 /* ---- history ---- */
 
-/* Checks that the row does not make the stock level more overcommitted, which means more
- * reserved than sellable units.
+/* Checks that the row does not make the stock level more overcommitted. A level is overcommitted
+ * by its reserved units minus its sellable units.
  *
- * The limit, total->overcommitted, is the value at the start of the log entry and not that of
- * the previous row, because one command may release units and hold them again. Only these rows
- * may raise the limit: corrections, marks, write-offs, forced commands, and holds that are
- * booked late. */
+ * The limit, total->overcommitted, is that amount at the start of the log entry. The previous
+ * row cannot serve as the limit, because one command may release units and hold them again. Only
+ * these rows may raise the limit: corrections, marks, write-offs, forced commands, and holds
+ * that are booked late. */
 static void check_overcommitted(struct audit_run *run, struct level_totals *total,
                                 struct stock_key level, uint64_t index,
                                 const struct history_record *row)

@@ -18,9 +18,9 @@ void ledger_load_stocks(struct ledger *ledger, struct line_set *lines);
 enum ledger_verdict ledger_lines_verdict(struct ledger *ledger, struct line_set *lines,
                                          struct ledger_result *result);
 
-/* If the command has `force`, accepts the lines that were refused for lack of stock, or because of
- * their stock level's status. The lines are holds if is_hold is set, and departures otherwise.
- * Their stock levels must be loaded. */
+/* If the command has `force`, accepts the lines that were refused with INSUFFICIENT_STOCK,
+ * SKU_NOT_FOUND or WAREHOUSE_DISABLED. `is_hold` is true if the lines hold units, and false if
+ * they remove units from stock (a departure). Their stock levels must be loaded. */
 void ledger_force_lines(const struct ledger_command *command, struct line_set *lines, bool is_hold);
 
 /* Appends a line to the failed lines of a result. */

@@ -369,10 +369,10 @@ bool ledger_should_store_request(const struct ledger *ledger, const struct ledge
            (result->verdict != LEDGER_REQUEST_EXPIRED || result->refused != 0);
 }
 
-/* Returns how many failed lines to store in the request record. The record must stay proportional
- * to the command's size in the log (due.c). A Deduct of a whole order lists no lines, although
- * every line of the order can fail, so only one failed line is stored. A successful PostCount may
- * store more, because an earlier SubmitCount wrote each reported line to the log. */
+/* Returns how many failed lines to store in the request record. The record's size must stay
+ * proportional to the command's size in the log (due.c). So a refused command without lines,
+ * such as a Deduct of a whole order, stores only one failed line. A successful PostCount without
+ * lines may store more, because an earlier SubmitCount wrote each reported line to the log. */
 static uint32_t kept_line_count(struct ledger *ledger, const struct ledger_command *command,
                                 const struct ledger_result *result)
 {
@@ -394,8 +394,8 @@ void ledger_store_request(struct ledger *ledger, const struct ledger_command *co
         .verdict = result->verdict,
         .order_state = result->order_state,
         .existed = result->existed,
-        /* The record omits the SKU, so the stock level is stored only if a retry will name the
-         * SKU. */
+        /* The stored stock level does not include its SKU, so a replay takes the SKU from the
+         * retried command. The stock level is therefore stored only if the command has a SKU. */
         .has_stock = result->has_stock && command->sku.len != 0,
         .stock = result->stock,
         .failed_lines = result->failed_lines,

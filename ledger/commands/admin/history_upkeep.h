@@ -18,8 +18,8 @@ bool trimmed_record_decode(struct bytes value, struct trimmed_record *trimmed, s
 /* Loads ledger->trimmed. The settings must already be loaded. */
 bool ledger_load_trimmed(struct ledger *ledger, struct error *error);
 void ledger_save_trimmed(struct ledger *ledger);
-/* Purges up to max_rows expired history rows. The limit is exceeded if the first change-feed
- * record alone lists more rows. */
+/* Purges up to max_rows expired history rows. The rows of one change-feed record are purged
+ * together, so more are purged if the oldest record alone lists more than max_rows. */
 void ledger_trim_history(struct ledger *ledger, uint32_t max_rows);
 
 #endif

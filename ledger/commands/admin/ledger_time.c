@@ -130,17 +130,19 @@ struct time_gap {
     int64_t end_ms;
 };
 
-/* Returns the gap that explains why ledger time is lead_ms ahead of the clocks. The cause is the
- * last recent jump that is large enough, or else a recently created ledger that started with a
- * wrong clock. */
+/* Returns the gap that explains why ledger time is lead_ms ahead of the clocks. Two causes are
+ * considered, in this order:
+ * - The newest jump that is large enough, and at most SUSPECT_JUMP_MS old.
+ * - A wrong clock when the ledger was created, if that was at most SUSPECT_JUMP_MS ago.
+ * If neither applies, the result's from_ms is 0. */
 static struct time_gap gap_causing_lead(const struct ledger *ledger, int64_t lead_ms)
 {
     for (uint32_t i = ledger->times.jump_count; i-- > 0;) {
         const struct time_jump *jump = &ledger->times.jumps[i];
         if (jump->to_ms - jump->from_ms >= lead_ms - LIMIT_CLOCK_STEP_MS &&
             ledger_elapsed_ms(ledger, jump->to_ms) <= SUSPECT_JUMP_MS) {
-            /* A merged jump also spans times that were not skipped, so the end of the gap is
-             * unknown. */
+            /* When the list is full, its oldest jump may come from merge_oldest_jumps. A merged
+             * jump also spans times that were not skipped, so the end of the gap is unknown (0). */
             bool is_merged = i == 0 && ledger->times.jump_count == LIMIT_TIME_JUMPS;
             return (struct time_gap){jump->from_ms + 1, is_merged ? 0 : jump->to_ms};
         }
@@ -153,8 +155,9 @@ static struct time_gap gap_causing_lead(const struct ledger *ledger, int64_t lea
 
 /* ---- requests ---- */
 
-/* Returns how far ledger time is ahead of the voters' clocks, if requests with timestamps from
- * those clocks are accepted. Otherwise returns 0. */
+/* Returns the lead of ledger time over the voters' clocks, if that lead is accepted. Otherwise
+ * returns 0. "Accepted" means that the ledger executes requests whose timestamps come from those
+ * clocks. set_wall_offset decides this. */
 static int64_t accepted_lead_ms(const struct ledger *ledger)
 {
     int64_t accepted_ms = ledger->times.accepted_lead_ms;
@@ -162,14 +165,16 @@ static int64_t accepted_lead_ms(const struct ledger *ledger)
     return accepted_ms != 0 && lead_ms <= accepted_ms + LIMIT_CLOCK_STEP_MS ? lead_ms : 0;
 }
 
-/* Returns the oldest requested_at for which no record can have been purged. A first attempt is
- * executed no earlier than requested_at minus the margin (idempotency.c). */
+/* Returns the oldest requested_at whose request record is certain to exist still. Records are
+ * kept for life_ms. The margin is added because a first attempt may have been executed as early
+ * as requested_at minus the margin (idempotency.c). */
 static int64_t oldest_kept_request_ms(const struct ledger *ledger, int64_t life_ms)
 {
     return time_before(ledger, life_ms) + LEDGER_REQUEST_MARGIN_MS;
 }
 
-/* Returns the oldest requested_at that is within life_ms by the voters' clocks, plus the margin. */
+/* Like oldest_kept_request_ms, but counts back from the time on the voters' clocks, if their lag
+ * behind ledger time is accepted. Jumps are not taken into account. */
 static int64_t oldest_by_clocks_ms(const struct ledger *ledger, int64_t life_ms)
 {
     return ledger_now_ms(ledger) - accepted_lead_ms(ledger) - life_ms + LEDGER_REQUEST_MARGIN_MS;
@@ -190,9 +195,9 @@ bool ledger_accepts_request_time(const struct ledger *ledger, int64_t requested_
             requested_at_ms <= latest_ms - accepted_lead_ms(ledger));
 }
 
-/* Returns how far the request's timestamp is ahead of the present. The present is ledger time, or
- * the voters' time if that is earlier and accepted. The request stays valid longer by the same
- * amount. */
+/* Returns how far the request's timestamp is ahead of the present, beyond the margin. The
+ * request stays valid longer by this amount. The present is ledger time minus any accepted lead.
+ * The result is at most the known difference between ledger time and the voters' clocks. */
 static int64_t request_lead_ms(const struct ledger *ledger, const struct ledger_command *command)
 {
     int64_t lead_ms = accepted_lead_ms(ledger);
@@ -238,9 +243,13 @@ static void refuse_requests_before(struct ledger *ledger, int64_t time_ms)
     ledger->times.oldest_request_ms = larger(ledger->times.oldest_request_ms, time_ms);
 }
 
-/* Stores the offset of the voters' clocks from ledger time. If the clocks are behind, timestamps
- * taken from them are accepted only if no request with such a timestamp can have been purged.
- * Request records are then kept for as long as those requests are valid. */
+/* Stores the offset of the voters' clocks from ledger time. `is_known` is false if the log entry
+ * carries no offset.
+ *
+ * If the clocks are behind, this also decides whether to accept the lead, and so to execute
+ * requests with timestamps from those clocks. That is safe only if no record of such a request
+ * can have been purged. Once the lead is accepted, request records are kept for as long as those
+ * requests are valid. */
 static void set_wall_offset(struct ledger *ledger, int64_t offset_ms, bool is_known)
 {
     ledger->wall_offset_ms = offset_ms;
@@ -276,10 +285,11 @@ static void set_wall_offset(struct ledger *ledger, int64_t offset_ms, bool is_kn
 
 /* ---- times in commands ---- */
 
-/* Converts a time from the voters' clocks, which are ahead of ledger time. Only a time that is too
- * far in the future for the ledger, but not for those clocks, is changed. The time of an
- * observation (a report of the stock on hand) is moved back by the offset. The time of a movement
- * becomes the present, so that no earlier observation is assumed to include the movement. */
+/* Converts a time from the voters' clocks, which are ahead of ledger time. The time is changed
+ * only if it is too far in the future by ledger time, but acceptable by those clocks:
+ * - The time of an observation (a report of the stock on hand) is moved back by the offset.
+ * - The time of a movement becomes the present, so that no earlier observation is assumed to
+ *   include the movement. */
 static void convert_from_ahead(const struct ledger *ledger, int64_t *time_ms, bool is_movement)
 {
     int64_t ahead_ms = *time_ms - ledger_now_ms(ledger) - LIMIT_TIME_AHEAD_MS;
@@ -301,8 +311,8 @@ static void convert_from_behind(const struct ledger *ledger, int64_t *time_ms)
 }
 
 /* Returns whether the sender's clock, as shown by requested_at, agrees with the voters' clocks
- * rather than with ledger time. Without requested_at, the result is true unless the voters' clocks
- * are behind and gap_causing_lead finds no cause. */
+ * rather than with ledger time. A command without requested_at is assumed to agree with the
+ * voters in two cases: their clocks are ahead, or gap_causing_lead explains why they are behind. */
 static bool sender_follows_voters(const struct ledger *ledger, const struct ledger_command *command)
 {
     int64_t offset_ms = ledger->wall_offset_ms;
@@ -402,6 +412,8 @@ static void rewind_time(struct ledger *ledger, int64_t by_ms)
         return;
     }
     const struct time_gap gap = gap_causing_lead(ledger, by_ms);
+    /* Times from pivot_ms on were wrong (see struct time_rewind). If the cause is known, they
+     * begin with the gap. The pivot is never later than the new ledger time. */
     int64_t pivot_ms = gap.from_ms != 0 ? smaller(gap.from_ms, to_ms) : to_ms;
     const struct time_rewind rewind = {.pivot_ms = pivot_ms,
                                        .gap_end_ms = larger(smaller(gap.end_ms, to_ms), pivot_ms),
@@ -435,6 +447,9 @@ void ledger_advance_time(struct ledger *ledger, const struct ledger_entry_header
 {
     struct clock_record *clock = &ledger->clock;
     bool has_clock_rules = ledger_version(ledger) >= LEDGER_VERSION_CLOCKS;
+    /* The header has the sum of all rewinds. Any excess over the ledger's own sum is a new
+     * rewind. The header's timestamp already reflects that rewind, so it is added back here, and
+     * rewind_time subtracts it below. */
     int64_t rewind_ms = has_clock_rules ? header->clocks.rewound_ms - ledger->times.rewound_ms : 0;
     int64_t time_ms = larger(header->time_ms + rewind_ms, clock->time_ms);
     int64_t passed_ms = clock->time_ms != 0 ? time_ms - clock->time_ms : 0;

@@ -10,12 +10,19 @@
  * expire after the old retention, so applying the new one to an old request could execute it twice.
  * The ledger therefore stores a "request floor": requests made before the change, plus a margin for
  * clock skew, always use the old retention. A decrease needs no floor, but gets one to keep the
- * rule uniform. If the previous floor still matters at the next change, the shorter of the two old
- * retentions is kept, so a request that was refused as too old is never accepted later.
+ * rule uniform.
  *
- * The record is: format u8; each setting of that format as i64, in the order of settings.h; the
- * floor as 2 x i64; time of the change i64; actor; and, if read-only, since i64, actor, reason. The
- * oldest format that can represent the settings is written.
+ * Only one floor is stored. If the retention changes again while that floor still matters, the new
+ * floor keeps the shorter of the two old retentions. So a request that was refused as too old is
+ * never accepted later.
+ *
+ * The record is written in the oldest format that can represent the settings:
+ *
+ *   format          u8
+ *   settings        one i64 for each setting that the format has, in the order of LEDGER_SETTINGS
+ *   request floor   time i64, retention i64
+ *   last change     time i64, actor
+ *   read-only mode  start time i64, actor, reason (only if the ledger is read-only)
  */
 #include "commands/admin/settings.h"
 

@@ -75,6 +75,8 @@ bool ledger_load_trimmed(struct ledger *ledger, struct error *error)
     ledger_key_meta(&key, LEDGER_META_HISTORY);
     struct bytes value;
     bool found;
+    /* A due time of 0 makes the next entry look for rows to purge. A history_retention of 0
+     * means that no row is ever purged. */
     ledger->history_due_ms = ledger->state.settings.history_retention != 0 ? 0 : INT64_MAX;
     ledger_key_of(&ledger->old_from, LEDGER_KIND_HISTORY, bytes_of(NULL, 0));
     if (!ledger_load(ledger, &key, &value, &found, error)) {
@@ -137,7 +139,7 @@ static bool is_due(struct ledger *ledger, int64_t time_ms, uint64_t index)
 {
     const struct ledger_settings *settings = &ledger->state.settings;
     /* `now - elapsed` is time_ms, moved forward by any clock jumps that do not count as elapsed
-     * time. */
+     * time. The changes expire 1 ms after their retention ends. */
     int64_t due_ms = ledger_now_ms(ledger) - ledger_elapsed_ms(ledger, time_ms) +
                      settings->history_retention + 1;
     if (due_ms > ledger_now_ms(ledger)) {

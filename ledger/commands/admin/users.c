@@ -52,8 +52,8 @@ struct user_slot *ledger_load_user(struct ledger *ledger, struct bytes name)
     return user;
 }
 
-/* Updates the number of users, and records the index of the change so that nodes refresh their
- * caches. */
+/* Changes the number of users by `added`, which is 1, 0 or -1. Also records the current log
+ * index, so that nodes refresh their caches. */
 static void record_users_change(struct ledger *ledger, int added)
 {
     struct ledger_key key;
@@ -267,8 +267,8 @@ static bool collect_name(void *context, struct bytes key, struct bytes value)
     return true;
 }
 
-/* Postpones by by_ms the expiry of each token that expires after cutoff_ms. Returns whether there
- * was such a token. */
+/* Adds by_ms to the expiry time of each token that expires after cutoff_ms. Returns whether
+ * there was such a token. */
 static bool extend_tokens(struct user_record *user, int64_t cutoff_ms, int64_t by_ms)
 {
     bool extended = false;

@@ -10,8 +10,9 @@
 #include "ledger/allocation.h"
 #include "state.h"
 
-/* Fills `sources` from the command's pool or sources, and sorts them by distance if it has `near`.
- * Refuses an unknown pool, and one that is too large for the number of lines. */
+/* Fills `sources` with the warehouses of command->pool, or else of command->sources. If the
+ * command has `near`, sorts them by distance from that position. Refuses a pool that is unknown
+ * or too large for the number of lines. */
 enum ledger_verdict ledger_find_sources(struct ledger *ledger, const struct ledger_command *command,
                                         struct pool_record *sources, struct ledger_result *result);
 

@@ -6,7 +6,7 @@
 #define ONE     (INT64_C(1) << 30)  /* 1.0 in fixed point */
 #define HALF_PI INT64_C(1686629713) /* in fixed point */
 
-/* Angles are in millionths of a degree. Further digits of a text are ignored. */
+/* Angles are in millionths of a degree. The parser ignores digits after the sixth decimal place. */
 #define DEGREE      INT64_C(1000000)
 #define RIGHT_ANGLE (90 * DEGREE)
 

@@ -1,10 +1,11 @@
 /*
- * position.h - places on the earth, and which of two is nearer to a third.
+ * position.h - parses geographic coordinates, and compares the distances between them.
  *
  * Replicas must agree on every comparison, and the floating-point sine of two C libraries can
  * differ. A position is therefore a point on the unit sphere in fixed-point integers. The straight
- * distance between two such points ranks them as the great-circle distance does, also across the
- * poles and the date line. It is exact to less than a metre.
+ * line between two points serves as their distance. Sorting by that distance gives the same order
+ * as sorting by great-circle distance, even across the poles and the date line. The error is less
+ * than a metre.
  */
 #ifndef LEDGER_COMMANDS_ALLOCATION_POSITION_H
 #define LEDGER_COMMANDS_ALLOCATION_POSITION_H

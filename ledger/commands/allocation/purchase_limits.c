@@ -13,7 +13,7 @@ struct counter_slot {
     const struct ledger_key *key; /* in the cache */
     int64_t until_ms;
     struct purchase_counter record;
-    int64_t planned;
+    int64_t planned; /* the counter's value if the command being checked is applied */
 };
 
 static bool has_ended(const struct ledger *ledger, const struct purchase_limit *limit)
@@ -74,7 +74,7 @@ static bool has_limit(struct bytes list, const struct purchase_limit *wanted)
     return false;
 }
 
-/* Appends the limits of `list` that have not ended, and that `except` lacks. */
+/* Appends the limits of `list` to `out`. Skips a limit that has ended or is also in `except`. */
 static void write_current_limits(const struct ledger *ledger, struct buffer *out, struct bytes list,
                                  struct bytes except)
 {
@@ -99,7 +99,8 @@ struct bytes ledger_merge_purchase_limits(struct ledger *ledger, struct bytes ol
     return record_cache_copy(&ledger->cache, buffer_bytes(merged));
 }
 
-/* The distinct counters that a list of limits has for one SKU, each with its lowest maximum. */
+/* The counters that apply to one SKU, according to a list of limits. If several limits share a
+ * counter, the counter is listed once, with the lowest of their maximums. */
 struct sku_counters {
     uint32_t count;
     struct counter_slot *slots[LIMIT_PURCHASE_LIMITS_PER_SKU];
@@ -182,6 +183,7 @@ int64_t ledger_purchase_allowance(struct ledger *ledger, struct bytes limits, st
     int64_t allowance = INT64_MAX;
     for (uint32_t i = 0; i < counters.count; i++) {
         const struct counter_slot *slot = counters.slots[i];
+        /* A counter that already exceeds its maximum may keep its stored value, but not grow. */
         int64_t ceiling = larger(counters.maximums[i], slot->record.units);
         allowance = smaller(allowance, larger(ceiling - slot->planned, 0));
     }
@@ -230,7 +232,7 @@ void ledger_purge_purchase_counter(struct ledger *ledger, int64_t when_ms, struc
     ledger_remove_row(ledger, ledger_key_purge(&row, when_ms, LEDGER_KIND_PURCHASE_COUNTER, id));
     if (slot.until_ms <= ledger_now_ms(ledger)) {
         ledger_remove(ledger, &key, slot.hash);
-    } else { /* it was scheduled while ledger time was ahead */
+    } else { /* the limit has not ended: the purge was scheduled while ledger time was ahead */
         schedule_purge(ledger, &slot);
         save_counter(ledger, &slot);
     }

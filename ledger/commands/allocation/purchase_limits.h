@@ -1,9 +1,13 @@
 /*
  * purchase_limits.h - the counters of purchase limits.
  *
- * The caller of an order chooses a limit's key and end time, and the ledger keeps one counter for
- * each such pair. It counts the units that the orders with that limit hold, have backordered or
- * have bought and not returned. A counter outlives purged orders, and is purged at its end.
+ * A purchase limit caps the units that several orders may take together, such as the orders of one
+ * customer. The client that places an order chooses the limit's key and end time. The ledger keeps
+ * one counter for each pair of key and end time.
+ *
+ * The counter covers all orders with that limit. It counts their units that are held, backordered,
+ * or sold and not returned. Purging an order does not change the counter. The counter itself is
+ * purged at the end time.
  *
  * A list of limits is encoded as in ledger/allocation.h. A limit that has ended is ignored.
  */
@@ -18,17 +22,17 @@
 struct bytes ledger_merge_purchase_limits(struct ledger *ledger, struct bytes older,
                                           struct bytes newer);
 
-/* Adds `change` units of the SKU to each counter that the limits have for it, unless `except` also
- * has that counter for it. */
+/* Adds `change` to each counter that applies to the SKU according to `limits`. `except` is a
+ * second list of limits. Counters that apply to the SKU according to `except` are skipped. */
 void ledger_count_purchase(struct ledger *ledger, struct bytes limits, struct bytes except,
                            struct bytes sku, int64_t change);
 
 /*
- * A check works on planned values of the counters, and writes nothing:
- * 1. ledger_begin_purchase_check sets them to the stored values.
+ * Checking a command writes nothing. It uses an in-memory "planned" value of each counter:
+ * 1. ledger_begin_purchase_check sets the planned values to the stored values.
  * 2. ledger_plan_purchase adds or removes the units that the command moves anyway.
  * 3. ledger_purchase_allowance returns how many units of a SKU may be added. If they are granted,
- *    the caller plans them too.
+ *    the caller passes them to ledger_plan_purchase too.
  *
  * A counter may exceed a maximum, after a forced sale or if the maximum was lowered. A command that
  * does not raise the counter is allowed even then.

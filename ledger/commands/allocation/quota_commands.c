@@ -2,11 +2,12 @@
  * quota_commands.c - PutQuota and RemoveQuota. Neither moves units or revokes a hold.
  *
  * PutQuota replaces the channel's quota. If the old and the new quota are both active, they are one
- * campaign, which keeps its id and its used units. Otherwise a new campaign begins, and orders that
- * drew from the old one never credit it.
+ * campaign, which keeps its id and its used units. Otherwise a new campaign begins. If an order
+ * gives back units that it took from the old campaign, they are not credited to the new one.
  *
  * A stock level cannot have both quotas and backorders, because covering a backorder would hand out
- * protected units. policy.c and undo_import.c enforce the other direction.
+ * units that a quota protects. PutQuota refuses a stock level that has backorders. policy.c and
+ * undo_import.c keep a stock level that has quotas from getting backorders.
  */
 #include <assert.h>
 #include <stdio.h>

@@ -2,7 +2,8 @@
  * quota_table.c - how the quotas of a stock level divide its units. See ledger/allocation.h.
  *
  * A quota protects units without moving them, so feeds, counts, damage and undo need no rule for
- * quotas. If units disappear, the public ones go first, and then those of the lowest priority.
+ * quotas. If units disappear, the loss is taken first from the public units, which no quota
+ * protects. It is then taken from the quotas, lowest priority first.
  */
 #include <assert.h>
 
@@ -49,7 +50,8 @@ int64_t quota_table_last_change_ms(const struct quota_table *table)
     return last_ms;
 }
 
-/* Returns the shares that the quota at `position` may borrow. */
+/* Returns the units that the quota at `position` may borrow. These are the shares of all quotas
+ * with a lower priority. */
 static int64_t lower_shares(const struct quota_table *table, const struct quota_shares *divided,
                             uint32_t position)
 {
@@ -65,6 +67,9 @@ static int64_t lower_shares(const struct quota_table *table, const struct quota_
 struct quota_shares quota_table_divide(const struct quota_table *table, int64_t units,
                                        int64_t time_ms)
 {
+    /* First, each quota takes its share, in order of priority. The units left over are public.
+     * Then each channel's available units are computed: its own share, plus the public units
+     * unless it is capped, plus the shares of lower priorities if it may borrow. */
     struct quota_shares divided = {.public_units = units};
     assert(units >= 0);
     for (uint32_t i = 0; i < table->count; i++) {

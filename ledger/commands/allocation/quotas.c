@@ -41,6 +41,7 @@ struct quota *quota_table_find(struct quota_table *table, struct bytes channel)
     return NULL;
 }
 
+/* Moves a QUOTA_DUE row from the time *row_ms to the time to_ms. A time of 0 means no row. */
 static void move_row(struct ledger *ledger, struct stock_key level, int64_t *row_ms, int64_t to_ms)
 {
     struct ledger_key row;
@@ -102,15 +103,19 @@ void ledger_check_line_in_quotas(struct ledger *ledger, struct summed_line *line
     const struct quota_shares divided = quota_table_divide(table, units, now_ms);
     int64_t available =
         quota != NULL ? divided.available[quota - table->quotas] : divided.public_units;
-    /* The line can have its own units and `available` more. The rest is protected from it. */
+    /* The line may take the order's own units plus `available`. So `units - available` units are
+     * withheld from it for other channels. The check below assumes that all of quota_remaining
+     * is withheld, and own.unprotected corrects that by the difference. */
     own.unprotected = stock->quota_remaining - (units - available);
     ledger_check_line_hold(line, own);
 
     if (quota == NULL || !quota->cap || !quota_is_active(quota, now_ms)) {
         return;
     }
-    /* The cap also covers units that need no share: those of a replaced order without a channel,
-     * and those of a late sale that an observation offsets. */
+    /* The check above does not fully enforce a cap, because a line can get units that are not in
+     * the quota's share. These are the units of a replaced order that had no channel, and the
+     * units of a backdated sale that a count or SetStock already reflects. The cap applies to
+     * them too. */
     int64_t allowed = channel_held + quota_remaining(quota, now_ms);
     line->is_over_cap = line->quantity > allowed;
     if (line->is_over_cap && line->reason == LEDGER_VERDICT_UNSPECIFIED) {
@@ -135,11 +140,12 @@ void ledger_count_in_quota(struct ledger *ledger, struct bytes channel, struct o
         quota = quota_table_find(&quotas->table, channel);
     }
     if (quota == NULL || quota->id.index != draw->quota.index || quota->id.sub != draw->quota.sub) {
-        *draw = (struct quota_draw){0}; /* the quota that the line drew from is gone, if any */
+        *draw = (struct quota_draw){0}; /* forget any units taken from a quota that is gone */
     }
     if (quota == NULL || (change > 0 && !quota_is_active(quota, ledger_now_ms(ledger)))) {
         return;
     }
+    /* A line cannot give back more units than it took from this quota. */
     int64_t counted = larger(change, -draw->units);
     if (counted == 0) {
         return;
@@ -161,7 +167,8 @@ static bool copy_first_key(void *context, struct bytes key, struct bytes value)
     return false;
 }
 
-/* The first QUOTA_DUE row from some time on. `level` points into `key`. */
+/* The result of find_row: the first QUOTA_DUE row at or after a given time. `level` points into
+ * `key`. */
 struct due_row {
     struct ledger_key key;
     int64_t time_ms; /* 0 if there is none */
@@ -183,7 +190,9 @@ static void find_row(struct ledger *ledger, int64_t from_ms, struct due_row *row
     }
 }
 
-/* These two find the row of the next or last change, and make the ledger's bound exact. */
+/* Finds the row of the next start or end of any quota. ledger->first_quota_ms is a lower bound
+ * for its time, and is set to the exact time. Rows beyond LIMIT_TIME_MS belong to past changes
+ * (see quota_mirrored_ms). */
 static void find_next_change(struct ledger *ledger, struct due_row *row)
 {
     find_row(ledger, ledger->first_quota_ms, row);
@@ -191,6 +200,8 @@ static void find_next_change(struct ledger *ledger, struct due_row *row)
     ledger->first_quota_ms = is_future ? row->time_ms : INT64_MAX;
 }
 
+/* Finds the row of the latest start or end that has been applied. ledger->last_quota_ms is an
+ * upper bound for its time, and is set to the exact time. */
 static void find_last_change(struct ledger *ledger, struct due_row *row)
 {
     find_row(ledger, quota_mirrored_ms(ledger->last_quota_ms), row);
@@ -209,7 +220,9 @@ void ledger_load_quota_due(struct ledger *ledger)
     }
 }
 
-/* Finds a change that is due, or else one that ledger time was set back across. */
+/* Finds a start or end that is due. If there is none, finds one that must be reversed, because
+ * it was applied and ledger time was then set back to before it. Returns false if there is
+ * neither. */
 static bool find_due_row(struct ledger *ledger, struct due_row *row)
 {
     int64_t now_ms = ledger_now_ms(ledger);

@@ -1,14 +1,18 @@
 /*
  * quotas.h - keeps a stock level's quotas in step with its orders and with time.
  *
- * The quotas are in a record of their own. The stock record has only their number, and the sum of
- * what their channels have yet to take, from which readers compute `available`.
+ * A quota sets units aside for one sales channel. A stock level's quotas are stored in a separate
+ * record, the quota table. The stock record has only quota_count and quota_remaining, the total
+ * units that the channels have yet to take. Readers compute `available` from quota_remaining.
  *
- * A quota starts and ends by the calendar. The sweep updates that sum, and writes the event. A
- * sweep has a limit, so the checks of an order compare the times themselves.
+ * A quota may have a start time and an end time. Each start or end is called a "change". When a
+ * change is due, ledger_sweep_quotas updates quota_remaining and writes a history row. The sweep
+ * does limited work per log entry, so it can lag. The checks of an order therefore compare each
+ * quota's start and end with the current time, and do not rely on the sweep.
  *
- * Ledger time can be set back across a start or end, which the sweep must then reverse. A table
- * therefore has up to two QUOTA_DUE rows: one for its next change, and one for its last.
+ * If ledger time is set back to before an applied change, the sweep must reverse that change. A
+ * table therefore has up to two QUOTA_DUE index rows: one for its next change, and one for its most
+ * recent change.
  */
 #ifndef LEDGER_COMMANDS_ALLOCATION_QUOTAS_H
 #define LEDGER_COMMANDS_ALLOCATION_QUOTAS_H
@@ -25,8 +29,9 @@ struct quota_slot {
     struct quota_table table;
 };
 
-/* Converts the time of a past change to the time of its row, and back. Those rows follow all rows
- * of future changes, the latest change first. */
+/* Converts the time of a past change to the time in the key of its QUOTA_DUE row, or the
+ * reverse. Mirroring the time makes the rows of past changes sort after all rows of future
+ * changes, with the most recent change first. */
 static inline int64_t quota_mirrored_ms(int64_t time_ms)
 {
     return time_ms == 0 ? 0 : LIMIT_DUE_MS + 1 - time_ms;
@@ -39,18 +44,20 @@ struct quota *quota_table_find(struct quota_table *table, struct bytes channel);
  * resulting change of `available`, so the caller must write one (stock_slot.quota_change). */
 void ledger_save_quotas(struct ledger *ledger, struct quota_slot *quotas, struct stock_slot *level);
 
-/* Like ledger_check_line_hold, for a stock level that has quotas. `channel` is the order's, and may
- * be empty. `channel_held` is the part of own.held that the channel holds already. */
+/* Like ledger_check_line_hold, for a stock level that has quotas. `channel` is the order's
+ * channel, and may be empty. `channel_held` is the part of own.held that is already held for
+ * that channel. */
 void ledger_check_line_in_quotas(struct ledger *ledger, struct summed_line *line,
                                  struct bytes channel, struct own_units own, int64_t channel_held);
-/* Counts a change of the units that an order line holds or has bought. Like ledger_save_quotas, it
- * needs a history row afterwards. */
+/* Adds `change` to the used units of the channel's quota. Call it when the units that an order
+ * line holds or has bought change. As with ledger_save_quotas, the caller must then write a
+ * history row. */
 void ledger_count_in_quota(struct ledger *ledger, struct bytes channel, struct order_line *line,
                            int64_t change);
 
 /* Sets ledger->first_quota_ms and last_quota_ms from the store. */
 void ledger_load_quota_due(struct ledger *ledger);
-/* Returns the time from which the sweep has work, which may be too early. */
+/* Returns a lower bound for the time at which ledger_sweep_quotas next has work. */
 static inline int64_t ledger_quotas_due_ms(const struct ledger *ledger)
 {
     int64_t now_ms = ledger_now_ms(ledger);

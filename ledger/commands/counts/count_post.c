@@ -76,8 +76,11 @@ static void load_unposted(struct count_command *post)
 static bool is_stale(const struct count_record *count, const struct count_line *line,
                      const struct stock_record *stock)
 {
+    /* A count from before ledger version 4 detects a later correction by comparing versions. A
+     * newer count (`observes`) compares times, and uses the versions only if the times are
+     * equal. */
     bool was_corrected = line->version < stock->counted_version;
-    if (count->observes) { /* if the times are equal, the versions decide the order */
+    if (count->observes) {
         was_corrected = line->counted_ms < stock_observed_ms(stock) ||
                         (was_corrected && line->counted_ms == stock->counted_ms &&
                          line->counted_ms == stock_observed_ms(stock));
@@ -284,8 +287,8 @@ static void apply(struct count_command *post)
     }
 }
 
-/* Records the lines that are stale in a stock level that an import has observed. If that import is
- * undone, the undo can then report which stock levels have missed a count. */
+/* Records each stale line whose stock level was observed by an import. If that import is undone,
+ * the undo can then report the stock levels for which a count was refused. */
 static void note_stale_lines(struct count_command *post)
 {
     for (uint32_t i = 0; i < post->lines->count; i++) {

@@ -80,6 +80,7 @@ static const char *add_contributor(struct ledger *ledger, const struct count_lin
     /* The new line replaces earlier->actor with the current actor. The earlier actor must therefore
      * join the contributors, unless it is the same person or is already among them. */
     bool is_listed = bytes_equal(earlier->actor, line->actor);
+    /* `count` starts at 1 to include earlier->actor. */
     uint32_t count = 1;
     for (struct reader names = reader_of(earlier->contributors); reader_left(&names) > 0; count++) {
         is_listed = bytes_equal(read_bytes16(&names), earlier->actor) || is_listed;

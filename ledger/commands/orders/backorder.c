@@ -37,10 +37,11 @@ void ledger_check_backorder(const struct ledger *ledger, struct summed_line *lin
     if (ledger_has(ledger, FEATURE_OVERCOMMIT_IS_BACKORDER)) { /* held units that are missing */
         other_backorders += stock_overcommitted(&stock->record);
     }
-    /* `allowance` is the most that this line may backorder. `own` holds the units that the order,
-     * or the order that it replaces, already has. If the line was refused only for lack of stock,
-     * it may use whatever other orders leave of the limit. For any other refusal, such as a SKU
-     * that is no longer for sale, it may only keep its own backorders. It may always keep those. */
+    /* `allowance` is the maximum that this line may backorder. It is at least own.backordered,
+     * the backorders that the order (or the order that it replaces) already has. It can be
+     * higher only if the line was refused for lack of stock. The line may then use the part of
+     * the limit that other orders do not use. Any other refusal, such as a retired SKU, allows
+     * no new backorders. */
     int64_t allowance = line->reason == LEDGER_INSUFFICIENT_STOCK
                             ? stock->record.backorder_limit - other_backorders
                             : own.backordered;

@@ -290,8 +290,9 @@ void ledger_cover(struct ledger *ledger)
 {
     struct covering covering = {.ledger = ledger};
     record_cache_clear(&ledger->cache);
-    /* Each stock level covers at least one line, so the work limit bounds the number of levels that
-     * this log entry can process. Load one extra level to detect whether any remain. */
+    /* Each stock level that is processed costs at least COVERED_LINE_COST, so the work limit
+     * bounds the number of levels in this log entry. Add 1 to round the quotient up, and 1 more
+     * to detect whether any levels remain. */
     load_marked_levels(&covering, ledger->entry_lines / COVERED_LINE_COST + 2);
     while (covering.cost < ledger->entry_lines && !ledger_failed(ledger)) {
         const struct stock_slot *oldest = find_oldest(&covering);

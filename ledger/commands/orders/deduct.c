@@ -49,10 +49,12 @@ static int64_t mistaken_release_ms(const struct order_context *deduct,
     return deduct->command->occurred_at_ms < released_ms ? released_ms : 0;
 }
 
-/* An observation is a count or SetStock that reported the units on hand. If the goods left before
- * the newest observation, on_hand may already reflect the shipment. Returns false if that is
- * impossible: the units were backordered, or the observed quantity excluded them anyway because
- * their order was confirmed. */
+/* Returns whether on_hand may already reflect this shipment. That can happen if the goods left
+ * before the newest observation, which is a count or SetStock that reported the units on hand.
+ * Returns false in two cases:
+ * - The units were backordered.
+ * - The observed quantity excluded the units anyway, because their order was confirmed and open
+ *   at that time. */
 static bool may_be_observed(const struct order_context *deduct, const struct summed_line *line)
 {
     const struct order_record *order = &deduct->order->record;

@@ -40,10 +40,10 @@ static enum ledger_verdict check_existing(struct order_context *sale)
     return LEDGER_OK;
 }
 
-/* Applies if a backdated sale replaces a confirmed order, and returns 0 otherwise. Returns how many
- * of that order's held units are sold. These units must leave the stock level's `confirmed` as of
- * the time of the sale. The sale's backdated history row therefore subtracts them, and the release
- * of the replaced order does not. */
+/* If a backdated sale replaces a confirmed order, returns how many of that order's held units
+ * are sold. Returns 0 for any other sale. The stock level's `confirmed` must drop by these units
+ * as of the time of the sale. So they are subtracted by the sale's backdated history row, and
+ * not by the release of the replaced order. */
 static int64_t confirmed_until_sold(const struct order_context *sale,
                                     const struct order_line *order_line, int64_t quantity)
 {
@@ -112,6 +112,8 @@ static enum ledger_verdict check(struct order_context *sale)
     if (verdict != LEDGER_OK) {
         return verdict;
     }
+    /* With `fill`, the order may be granted in part. Reduce its lines to the granted quantities
+     * and check again, until no line is reduced. */
     do {
         check_lines(sale);
     } while (sale->command->fill != LEDGER_FILL_ALL && ledger_reduce_to_granted(sale));

@@ -17,10 +17,9 @@
  * proposes when it is idle.
  *
  * Expiries are stored in hold time, which is ledger time minus outages. An order counts as expired
- * only once it has been swept. The effective expiry clock is thus the minimum of the hold time and
- * the expiry of the oldest unswept order, with ties broken by id. Commands and reads can rely on
- * the order's record alone, and need not know how far the sweep has progressed. An order whose
- * expiry equals the hold time has not expired yet.
+ * only once it has been swept. If the sweep lags, orders thus expire late, in order of expiry time
+ * and then of id. Commands and reads can rely on the order's record alone, and need not know how
+ * far the sweep has progressed. An order whose expiry equals the hold time has not expired yet.
  *
  * These functions fail on a storage error, or if a row has no matching record. The invariants in
  * order.c rule out the latter.
@@ -179,8 +178,8 @@ static void sweep_expiry(struct ledger *ledger, uint32_t order_limit, uint64_t l
 _Static_assert(LIMIT_LINES <= LIMIT_EXPIRED_LINES_PER_ENTRY, "each entry can expire any order");
 _Static_assert((1 + LIMIT_TRIMMED_COUNT_LINES) * COUNT_LINE_BYTES < LIMIT_TRIMMED_BYTES_PER_ENTRY,
                "each entry can trim a part of any count");
-/* The left side bounds the size of an order record: a SKU and 92 bytes for each line, plus 1024
- * bytes for the rest. */
+/* The left side bounds the size of an order record: a SKU and 112 bytes for each line, plus
+ * UINT16_MAX bytes for the rest. */
 _Static_assert(LIMIT_LINES *(LIMIT_ID_BYTES + 112) + UINT16_MAX < LIMIT_TRIMMED_BYTES_PER_ENTRY,
                "each entry can trim any order");
 
@@ -332,11 +331,11 @@ static void sweep_purge(struct ledger *ledger, uint32_t limit, int64_t byte_limi
 void ledger_sweep(struct ledger *ledger, uint32_t command_count, size_t entry_bytes)
 {
     uint32_t entry_lines = (uint32_t)(entry_bytes / LEDGER_LINE_MIN_BYTES);
-    /* Each budget is a fixed amount, plus what the entry's commands can create (see the top of this
-     * file). */
     if (ledger_quotas_due_ms(ledger) <= ledger_now_ms(ledger)) {
         ledger_sweep_quotas(ledger);
     }
+    /* Each budget is a fixed amount, plus what the entry's commands can create (see the top of
+     * this file). */
     sweep_expiry(ledger, LIMIT_EXPIRED_ORDERS_PER_ENTRY + command_count,
                  LIMIT_EXPIRED_LINES_PER_ENTRY + (uint64_t)entry_lines);
     sweep_purge(ledger, LIMIT_TRIMMED_RECORDS_PER_ENTRY + 2 * command_count,
