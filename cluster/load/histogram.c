@@ -27,8 +27,8 @@ static uint64_t bucket_top(uint64_t bucket)
     if (bucket < 2 * SUB_COUNT) {
         return bucket;
     }
-    /* This inverts bucket_of. The shifted value is between SUB_COUNT and 2 * SUB_COUNT - 1, so it
-     * adds 1 to the quotient. */
+    /* This inverts bucket_of, where bucket = shift * SUB_COUNT + top_bits. top_bits is between
+     * SUB_COUNT and 2 * SUB_COUNT - 1, so bucket / SUB_COUNT is shift + 1. */
     unsigned shift = (unsigned)(bucket / SUB_COUNT) - 1;
     uint64_t top_bits = bucket - (uint64_t)shift * SUB_COUNT;
     return ((top_bits + 1) << shift) - 1;

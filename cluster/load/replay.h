@@ -29,8 +29,8 @@ static inline const char *replay_invoice_id(const struct replay *replay, size_t 
 
 /* ---- stage 1: preparation (replay_prepare.c) ---- */
 
-/* A count of ids that were found, and the first REPLAY_MAX_LISTED_IDS of them for error messages.
- */
+/* struct replay_found counts the ids that were found. It keeps the first REPLAY_MAX_LISTED_IDS of
+ * them for error messages. */
 #define REPLAY_MAX_LISTED_IDS 3
 struct replay_found {
     size_t count;

@@ -5,8 +5,9 @@
  * The check reads the stock levels first, and then the orders at the same or a later log index. It
  * finishes before anything is changed.
  *
- * If the cluster does not answer, the exit code is 3 or 4. It is 1 if a stock level cannot be set,
- * because another client has created it or reserved more units of it since the check.
+ * If the cluster does not answer, the exit code is 3 or 4. The exit code is 1 if a stock level
+ * cannot be set. That happens if, after the check, another client creates the stock level or
+ * reserves more of its units.
  */
 #include <stdlib.h>
 

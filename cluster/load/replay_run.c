@@ -1,9 +1,10 @@
 /*
  * replay_run.c - the second stage of a replay, which sends the invoices to the cluster.
  *
- * Each worker repeatedly takes the next group of --batch invoices. It sends the group's Reserves
- * and AdjustStocks in order, and then the Deducts for the orders that were reserved. A worker has
- * one call in flight and continues in that call's callback, so it needs no thread of its own.
+ * Each worker repeatedly takes the next group of --batch invoices. It first sends, in file order, a
+ * Reserve for each order and an AdjustStock for each line of a return. It then sends the Deducts
+ * for the orders that were reserved. A worker has one call in flight and continues in that call's
+ * callback, so it needs no thread of its own.
  *
  * With one worker, the outcome depends only on the file and the initial stock. A Deduct does not
  * change any SKU's available units, so delaying the Deducts to the end of a group has no effect.
@@ -260,8 +261,9 @@ static bool exists_already(const hf_result *result)
 {
     switch (result->verdict) {
     case HF_OK:
-        /* If the first attempt returns a stored result, another client has reserved the order.
-         * After a retry, a stored result may come from this worker's own earlier attempt. */
+        /* `replayed` means that the ledger returned the stored result of an earlier Reserve. On the
+         * first attempt, that Reserve must have come from another client. After a retry, it may
+         * have been this worker's own earlier attempt. */
         return result->replayed && result->attempts == 1;
     case HF_ORDER_CONFLICT:
     case HF_ORDER_EXPIRED:

@@ -18,8 +18,8 @@ static const char *group_thousands(const char *digits, char out[READABLE_BYTES])
     size_t first = digits[0] == '-' ? 1 : 0; /* the position of the first digit */
     size_t len = 0;
     for (size_t i = 0; digits[i] != '\0' && len + 2 < READABLE_BYTES; i++) {
-        /* A comma goes before a digit if the digits from there to the decimal point form groups of
-         * three. */
+        /* Put a comma before this digit if the number of digits left in the integer part is a
+         * multiple of three. The first digit never gets one. */
         if (i > first && i < whole && (whole - i) % 3 == 0) {
             out[len++] = ',';
         }

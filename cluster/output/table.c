@@ -133,8 +133,8 @@ static struct heading heading_of(const struct table *table, size_t column)
     return heading;
 }
 
-/* Returns the width of the terminal, or else $COLUMNS. Returns SIZE_MAX, for no limit, with --wide
- * or if neither is known. */
+/* Returns the maximum width of a line: the width of the terminal or, without a terminal, $COLUMNS.
+ * Returns SIZE_MAX, meaning no limit, if neither is known or if --wide was given. */
 static size_t line_width_of(FILE *out)
 {
     struct winsize size;
@@ -251,6 +251,8 @@ static bool text_fits(const struct table *table, size_t start, const char *text)
     return width_of(bytes_of_string(text)) <= left || (left >= MIN_COLUMNS && longest <= left);
 }
 
+/* Writes a cell of a wrapping column. If the text does not fit beside the other cells, it goes on
+ * indented lines below the row. */
 static void write_wrapped(struct table *table, size_t column, const char *text)
 {
     struct buffer lines = {0};

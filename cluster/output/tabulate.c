@@ -75,7 +75,8 @@ static const char *subcommand_of(const hf_v1_waiting_adjustment *adjustment)
         {"cancel_transfer", "transfer cancel"},
         {"undo_import", "undo"},
     };
-    /* An older node does not name the command. It has only these two kinds. */
+    /* An older node does not name the command. On such a node, only SetStock and AdjustStock can be
+     * pending. */
     if (adjustment->command[0] == '\0') {
         return adjustment->set ? "stock set" : "stock adjust";
     }
@@ -296,8 +297,10 @@ static void append_edit(struct buffer *out, const char *name, int64_t before, in
     }
 }
 
-/* A removed quota has the quantity 0. A row without a channel records a start, an end or a return.
- */
+/* Describes a QUOTA row. If the row has a channel, that channel's quota was set to `requested`
+ * units, or removed if `requested` is 0. A row without a channel records that a quota started or
+ * ended, or that units returned to a quota. For such a row, only the change in available units is
+ * shown. */
 static void append_quota_edit(struct buffer *out, const hf_v1_history_row *row)
 {
     char number[READABLE_BYTES];
@@ -333,8 +336,8 @@ void tabulate_history_details(struct table *table, const hf_v1_history_row *row)
     char note[NOTE_BYTES];
     char hold_note[READABLE_BYTES + 16] = "";
     int64_t change = row->backordered_change;
-    /* Note a change in backordered units, unless they only became held units. The HELD column
-     * already shows that. */
+    /* Add a note if the number of backordered units changed. Omit the note if backordered units
+     * merely became held units, because the HELD column already shows that change. */
     if (change != 0 && change != -row->reserved_change) {
         snprintf(hold_note, sizeof hold_note, "backordered %s", readable_number(change, number));
     }

@@ -391,9 +391,10 @@ static bool find_programs(const struct playground_layout *layout,
 static void run(struct playground *playground, const char *given_directory,
                 const struct programs_given *given)
 {
-    /* In playground->layout, 0 means "not given". A resumed directory fills in such values from its
-     * saved layout, so the defaults can be applied only after it is opened. The checks before that
-     * use a copy with the defaults. */
+    /* In playground->layout, 0 means "not given". Opening the directory of a resumed playground
+     * fills in those values from the saved layout. The defaults must therefore be applied after the
+     * directory is opened. The checks that run earlier use `requested`, a copy with the defaults
+     * applied. */
     struct playground_layout requested = playground->layout;
     struct programs programs;
     struct error error;

@@ -46,8 +46,8 @@ static bool read_layout(const struct playground_directory *directory, const char
 {
     char line[64];
     struct playground_layout recorded = {0};
-    /* A playground has 1 or 3 nodes. Each needs two consecutive ports, and the last port must be
-     * valid. */
+    /* A playground has 1 or 3 nodes. They use a consecutive range of ports, two per node, and the
+     * last port must be valid. */
     bool is_valid =
         fgets(line, sizeof line, file) != NULL &&
         sscanf(line, LAYOUT_FORMAT, &recorded.nodes, &recorded.port) == 2 /* NOLINT(cert-err34-c) */

@@ -94,8 +94,8 @@ bool playground_probe_is_ready(struct playground_probe *probe, bool is_new, uint
         ready =
             !is_member(leader, probe->nodes[i].id) || node_serves(probe, i, statuses[i], &options);
     }
-    /* A new cluster refuses newer commands until it has raised its ledger version to the highest
-     * one that the nodes know. */
+    /* A new cluster starts at a low ledger version, and refuses the commands of later versions.
+     * Wait until it has raised its version to the highest one that the nodes know. */
     for (int i = 0; ready && is_new && i < probe->count; i++) {
         ready = statuses[i]->ledger_version == statuses[i]->ledger_version_known ||
                 error_set(&probe->problem, "node %d has not raised its ledger version",

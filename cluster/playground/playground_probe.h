@@ -25,8 +25,9 @@ bool playground_probe_open(struct playground_probe *probe, struct cli *cli,
                            const struct playground_node *nodes, int count);
 void playground_probe_close(struct playground_probe *probe);
 
-/* Returns true if every member knows the leader and has served a linearizable read. A new cluster
- * must also have raised its ledger version, because it refuses the newer commands until then. */
+/* Returns true if every member knows the leader and has served a linearizable read. If `is_new` is
+ * true, the cluster must also have raised its ledger version. Until then, a new cluster refuses the
+ * commands of later versions. */
 bool playground_probe_is_ready(struct playground_probe *probe, bool is_new, uint32_t timeout_ms);
 
 #endif

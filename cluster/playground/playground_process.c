@@ -73,8 +73,11 @@ static void append_script(struct buffer *out, const struct playground_process *p
                   process->title);
     shell_append_quoted(out, process->pid_file);
     /* The script exits if the pid file names a running instance. A second instance would overwrite
-     * that file, which the playground needs in order to stop the first. The grep options look for
-     * one NUL-separated argument (-z) that equals (-x) a fixed string (-F), silently (-q, -s). */
+     * the pid file, and the playground could then no longer stop the first instance.
+     *
+     * To recognize an instance, grep searches its command line for identifying_arg: -z splits the
+     * input at NULs, -x and -F match a whole argument literally, and -q and -s suppress all output.
+     */
     buffer_printf(out, " 2>/dev/null)\nif grep -qszxF -e ");
     shell_append_quoted(out, process->identifying_arg);
     buffer_printf(out,
