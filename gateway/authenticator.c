@@ -32,8 +32,8 @@
 #define IDENTIFY_TIMEOUT_MS 3000
 /* Maximum number of identity lookups in flight. */
 #define MAX_LOOKUPS 256
-/* While the cluster is unreachable, a previously authenticated caller is still accepted, unless its
- * cache entry expired more than this long ago. */
+/* While the cluster is unreachable, a previously authenticated caller is still accepted. This grace
+ * period ends this long after the caller's cache entry expired. */
 #define OUTAGE_GRACE_MS 300000
 /* Maximum total size of the request messages that are waiting for an identity lookup. */
 #define MAX_WAITING_BYTES (16u << 20)
@@ -57,6 +57,7 @@ struct authenticator {
 static const char *requested_path(const struct rpc_call *call,
                                   const struct rpc_request_target *target)
 {
+    /* SIZE_MAX means that the request is not for an RPC method. */
     if (target->method != SIZE_MAX) {
         return rpc_call_path(call);
     }
@@ -117,6 +118,9 @@ static enum rpc_status rejection_status(hf_verdict verdict)
     }
 }
 
+/* Stores the result of a lookup in the cache entry. Only an acceptance, or a rejection of the
+ * credentials, gets an expiry time. After any other result, expires_ms stays 0, so the caller's
+ * next call starts a new lookup. */
 static void store_result(struct authenticator *authenticator, struct cached_caller *cached_caller,
                          const hf_identity *identity)
 {
@@ -138,6 +142,7 @@ static void store_result(struct authenticator *authenticator, struct cached_call
         snprintf(cached_caller->name, sizeof cached_caller->name, "%s", identity->user);
         cached_caller->expires_ms = now_ms + ACCEPTED_TTL_MS;
     } else if (identity->verdict == HF_OK) {
+        /* Success without a user name means that the nodes do not authenticate anyone. */
         error_set(&cached_caller->why,
                   "this gateway cannot authenticate callers because access control "
                   "is off on the cluster's nodes. Ask the operator to turn it on");
@@ -338,9 +343,12 @@ bool authenticator_admit(struct authenticator *authenticator, struct rpc_call *c
         rpc_call_set_caller(call, cached_caller_retain(cached_caller));
     }
     if (cached_caller != NULL && !cached_caller->has_result) {
-        /* A valid method call is admitted now, and waits for the lookup in authenticator_dispatch.
-         * If its message turns out to be invalid, the fallback status RPC_OK makes the server call
-         * this function again. */
+        /* The lookup is still in flight. A valid method call is admitted now, and waits for the
+         * lookup in authenticator_dispatch.
+         *
+         * Its message may yet turn out to be invalid, and only an authenticated caller may see that
+         * error. A fallback denial with the status RPC_OK makes the server call this function again
+         * in that case. */
         if (target->method != SIZE_MAX && !target->is_refused) {
             rpc_call_set_fallback_denial(call, &(struct rpc_denial){.status = RPC_OK});
             return true;

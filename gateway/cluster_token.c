@@ -25,6 +25,7 @@ const char *token_text(struct buffer *text)
 {
     buffer_append(text, "", 1);
     struct bytes trimmed = bytes_trim(bytes_of(text->data, text->len - 1));
+    /* Put a NUL directly after the trimmed token. */
     text->data[trimmed.data - text->data + (ptrdiff_t)trimmed.len] = '\0';
     return (const char *)trimmed.data;
 }

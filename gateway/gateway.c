@@ -50,12 +50,12 @@ struct gateway {
     struct jobs jobs;
     struct queues *queues; /* NULL if there is no broker, or its threads have exited */
     struct order_service *order_service;   /* NULL if holds are not checked */
-    struct expiry_checker *expiry_checker; /* NULL likewise, or if its threads have exited */
+    struct expiry_checker *expiry_checker; /* NULL without order_service, or once it has stopped */
     struct job_method *methods;
     struct call_times *call_times;
     struct tracer *tracer;
     /* Health probe */
-    uv_timer_t timer; /* starts each probe; during shutdown, the drain timeout */
+    uv_timer_t timer; /* starts each probe; reused for the drain timeout during shutdown */
     uv_async_t probed;
     bool is_probing;
     _Atomic bool is_reachable;
@@ -355,6 +355,7 @@ void gateway_stop(struct gateway *gateway, void (*stopped)(void *context), void 
 {
     gateway->stopped = stopped;
     gateway->context = context;
+    /* A second call closes the server without waiting for the remaining calls. */
     if (gateway->state != GATEWAY_RUNNING) {
         close_server(gateway);
         return;

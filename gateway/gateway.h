@@ -36,7 +36,8 @@ void gateway_reload(struct gateway *gateway, struct gateway_options *options, in
                     char **argv);
 
 /* Stops accepting calls, finishes the calls in progress, closes all event-loop handles and then
- * calls `stopped`. Calling this a second time stops waiting for the remaining calls. */
+ * calls `stopped`. If gateway_stop is called again, the gateway no longer waits for the calls in
+ * progress. */
 void gateway_stop(struct gateway *gateway, void (*stopped)(void *context), void *context);
 
 #endif

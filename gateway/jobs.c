@@ -139,6 +139,7 @@ void job_set_request_id(struct job *job, hf_command *command, const char *operat
     } else {
         return;
     }
+    /* The caller may be retrying, and the time of its first attempt is unknown. */
     command->requested_at_ms = HF_UNDATED;
 }
 

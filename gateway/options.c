@@ -16,8 +16,10 @@
 
 #define SECOND_MS UINT64_C(1000)
 #define MINUTE_MS (60 * SECOND_MS)
-/* The ledger counts an order's automatic extensions by their request ids (expiry/check.c). Together
- * they must therefore fit into the lowest value of the setting request_retention. */
+/* The maximum total duration of an order's automatic extensions. The extensions are counted through
+ * their request ids (expiry/check.c), so the ledger must still remember the first id when the last
+ * one is used. The total must therefore not exceed the lowest allowed value of the setting
+ * request_retention. */
 #define MAX_AUTOMATIC_EXTENSION_MS (120 * MINUTE_MS)
 
 enum option_name {
@@ -495,6 +497,7 @@ static bool parse_expiry_options(struct expiry_options *expiry, struct raw_optio
 {
     expiry->url = raw_options_copy(raw_options, OPTION_EXPIRY_URL);
     if (expiry->url == NULL) {
+        /* This range of enum option_name covers all other --expiry-check-* options. */
         for (int option = OPTION_EXPIRY_CA; option <= OPTION_EXPIRY_CONCURRENCY; option++) {
             if (raw_options->value[option] != NULL) {
                 return error_set(error, "%s requires --expiry-check-url",

@@ -1,13 +1,17 @@
 /*
  * check.c - implements check.h.
  *
- * An answer applies to the order as it was in the question. The order is therefore read again
- * before each command, and the answer is discarded if anything differs. If the hold is still due, a
- * later scan asks again.
+ * A check sends the order service a question, which describes the order (messages.h). The answer is
+ * valid only for the order as described. The order is therefore read again before each command, and
+ * the answer is discarded if the order has changed. If the hold is still due, a later scan asks
+ * again.
  *
- * The ledger counts the automatic extensions, so the limit holds across restarts and gateways.
- * Extension number N of an order has a fixed request id, and is sent as an atomic batch because the
- * ledger stores the result of every batch. A replayed result means that this number is used up.
+ * If no answer can be applied, the gateway extends the hold automatically, up to
+ * --expiry-check-extensions times per order. That limit must apply across restarts and gateways, so
+ * the extensions are counted in the ledger, through their request ids. Extension number N of an
+ * order always has the same request id. If the ledger replays a stored result for that id, number N
+ * is used up. Each extension is sent as an atomic batch, because the ledger stores the result of
+ * every batch.
  */
 #include "expiry/check.h"
 
@@ -19,7 +23,7 @@
 #include "daemon/log.h"
 #include "expiry/messages.h"
 
-#define REASON "EXPIRY_CHECK" /* in the history */
+#define REASON "EXPIRY_CHECK" /* the reason that the history records */
 
 static const hf_call_options call_options = {.timeout_ms = EXPIRY_LEDGER_TIMEOUT_MS};
 
@@ -36,7 +40,7 @@ static const struct {
 
 struct check {
     const struct expiry_worker *worker;
-    const hf_order *order; /* as in the question */
+    const hf_order *order; /* the order as it was read when the check began */
     struct error problem;  /* why no answer was applied */
 };
 
@@ -77,7 +81,8 @@ static enum expiry_outcome outcome_of_read(const hf_order *order)
     return has_expired ? OUTCOME_MISSED : OUTCOME_CHANGED;
 }
 
-/* Returns true if the order is still as in the question. Otherwise sets *outcome. */
+/* Reads the order again. Returns true if it has not changed since the check began. Otherwise sets
+ * *outcome. */
 static bool verify_unchanged(const struct check *check, enum expiry_outcome *outcome)
 {
     hf_order *now = NULL;
@@ -116,8 +121,12 @@ static hf_results *send_extension(const struct check *check, uint64_t number)
     return results;
 }
 
-/* Extends the hold with the lowest number that is not used up. Another gateway may have used a
- * number for this very expiry. It has then changed the order, so the next number stays unused. */
+/* Extends the hold automatically. Tries the extension numbers in ascending order, until one is not
+ * used up.
+ *
+ * Another gateway may have just used a number to extend the same hold. In that case
+ * verify_unchanged sees the new expiry time and ends the loop, so the hold is not extended twice.
+ */
 static enum expiry_outcome extend_automatically(struct check *check)
 {
     enum expiry_outcome outcome = OUTCOME_GIVEN_UP;
@@ -165,7 +174,9 @@ static bool ask(struct check *check, struct expiry_answer *answer)
     return ok;
 }
 
-/* A hold is extended well past its window. Otherwise it would be due again immediately. */
+/* Returns the TTL for an "extend" answer. `requested_ms` is 0 if the answer has no TTL. A requested
+ * TTL is raised to at least twice ahead_ms, because a shorter hold would be due for another check
+ * almost immediately. */
 static int64_t extension_ttl_ms(const struct expiry_options *options, int64_t requested_ms)
 {
     int64_t shortest_ms = 2 * (int64_t)options->ahead_ms;
@@ -188,6 +199,7 @@ static enum expiry_outcome apply(struct check *check, const struct expiry_answer
     }
     hf_result *result = NULL;
     hf_verdict verdict = hf_call(check->worker->client, &command, &call_options, &result);
+    /* This text is logged only if the command did not succeed. */
     error_set(&check->problem, "the answer's action was refused with %s: %s",
               hf_verdict_name(verdict), result->message);
     hf_free(result);
@@ -228,6 +240,8 @@ enum expiry_outcome expiry_check(const struct expiry_worker *worker, const char 
     hf_verdict verdict = hf_get_order(worker->client, order_id, &call_options, &order);
     struct check check = {.worker = worker, .order = order};
     enum expiry_outcome outcome = outcome_of_read(order);
+    /* Check the hold only if it is still as the scanner listed it. A change before this point
+     * counts as skipped, because no check has begun. */
     if (verdict == HF_OK && order->state == HF_STATE_ACTIVE &&
         order->expires_at_ms == expires_at_ms) {
         outcome = check_due_hold(&check);

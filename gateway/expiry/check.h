@@ -41,8 +41,8 @@ struct expiry_worker {
 /* Returns the wall clock as Unix time. Expiry times are compared with it. */
 int64_t expiry_now_ms(void);
 
-/* Checks the hold if it still has this expiry, and blocks meanwhile. Logs a warning if the outcome
- * needs attention. */
+/* Checks the order's hold, unless its expiry time is no longer `expires_at_ms`. Blocks until the
+ * check has finished. Logs a warning if the outcome needs attention. */
 enum expiry_outcome expiry_check(const struct expiry_worker *worker, const char *order_id,
                                  int64_t expires_at_ms);
 

@@ -1,9 +1,10 @@
 /*
  * checker.c - implements checker.h.
  *
- * There is no queue in the gateway. The scanner reads the holds in order of expiry, and waits for
- * an idle worker for each one that is due. After waiting for too long, it starts again from the
- * first hold, so the most urgent ones always come first.
+ * There is no queue in the gateway. The scanner reads the holds in order of expiry. It hands
+ * each due hold to a worker, and waits if all workers are busy. Once a scan has waited for
+ * SCAN_INTERVAL_MS in total, it starts again from the first hold, so the most urgent holds always
+ * come first.
  */
 #include "expiry/checker.h"
 
@@ -15,8 +16,10 @@
 
 #define SCAN_INTERVAL_MS 1000
 #define SCAN_PAGE_SIZE   1000
-/* Maximum number of orders in `checked`. Beyond it, a finished hold may be checked again. */
+/* Maximum number of orders in expiry_checker.checked. Above this limit, finished checks are not
+ * remembered, so a hold may be checked again. */
 #define MAX_CHECKED 200000
+/* The value in expiry_checker.checked for an order whose check has not finished. */
 #define IN_PROGRESS 0
 
 static const char *const outcome_names[OUTCOME_SKIPPED] = {
@@ -47,8 +50,9 @@ struct expiry_checker {
     uv_cond_t wake_worker;
     bool is_stopping;
     struct due_hold offered; /* waits for a worker; order_id is NULL if there is none */
-    /* Maps an order id to IN_PROGRESS, or to the expiry for which its check has finished. It keeps
-     * the scanner from asking again about a hold that is left to expire. */
+    /* Maps an order id to IN_PROGRESS while its hold is being checked. If the check leaves the hold
+     * to expire, the value becomes the hold's expiry time. The scanner then skips that hold, unless
+     * its expiry time changes. */
     json_t *checked;
     bool has_scan_failed;
     uint64_t outcomes[OUTCOME_COUNT];
@@ -150,7 +154,8 @@ static void run_worker(void *context)
 
 /* ---- the scanner ---- */
 
-/* Offers the hold to the workers, unless it is checked already. Returns the time spent waiting. */
+/* Offers the hold to the workers, unless its check is in progress or has finished. Returns the time
+ * spent waiting for a worker to take the previous offer. */
 static uint64_t offer_hold(struct expiry_checker *checker, const hf_order *order)
 {
     uint64_t begun_ms = monotonic_ms();

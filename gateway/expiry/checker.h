@@ -21,8 +21,8 @@ struct expiry_checker;
 
 struct expiry_checker_config {
     uv_loop_t *loop;
-    const struct expiry_options
-        *options; /* this, `service` and `client` must outlive the checker */
+    /* `options`, `service` and `client` must outlive the checker. */
+    const struct expiry_options *options;
     struct order_service *service;
     hf_client *client;
     void (*stopped)(void *context);
@@ -32,8 +32,8 @@ struct expiry_checker_config {
 /* Starts the threads. Neither the cluster nor the order service need be reachable yet. */
 struct expiry_checker *expiry_checker_start(const struct expiry_checker_config *config);
 void expiry_checker_write_metrics(struct expiry_checker *checker, struct metrics_text *text);
-/* Cancels the open questions. Once the threads have exited, the checker is freed and `stopped` runs
- * on the event-loop thread. */
+/* Cancels the requests to the order service that are in flight. Once the threads have exited, the
+ * checker is freed and `stopped` runs on the event-loop thread. */
 void expiry_checker_stop(struct expiry_checker *checker);
 
 #endif

@@ -1,9 +1,10 @@
 /*
- * order_service.h - sends questions to the shop's order service over HTTP, with libcurl.
+ * order_service.h - sends questions to the shop's order service over HTTP, with libcurl. A
+ * question is a POST request that asks what to do with an expiring hold (messages.h).
  *
  * Requests go only to the configured URL: redirects are not followed, and no proxy is used.
  *
- * Threads: any number may ask at the same time, each with its own connection.
+ * Threads: any number of threads may ask at the same time, each with its own connection.
  */
 #ifndef GATEWAY_EXPIRY_ORDER_SERVICE_H
 #define GATEWAY_EXPIRY_ORDER_SERVICE_H

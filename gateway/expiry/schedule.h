@@ -1,14 +1,15 @@
 /*
  * schedule.h - decides when a hold is checked. The functions use no clock and no I/O.
  *
- * The window of a hold is the last `ahead_ms` before it expires, but at most the second half of its
- * life. Earlier than that, the order service may not have stored the order yet.
+ * A hold is checked during its window, which is the last `ahead_ms` before it expires. The window
+ * never begins before the middle of the hold's life, because the order service may not have stored
+ * a very new order yet. The window has three parts:
  *
- *     | first quarter: the check begins | the service may answer | last third: the reserve | expiry
- *
- * Each gateway begins at a different point of the first quarter, so usually only one of them asks.
- * The reserve is kept for the ledger command. A hold that has reached it is extended without a
- * question, so that a backlog of slow questions cannot make holds expire.
+ * - The check begins in the first quarter. Each gateway picks a different point in that quarter, so
+ *   usually only one of them asks the order service.
+ * - The order service may answer until the last third begins.
+ * - The last third is kept free for the ledger command. A hold that reaches it is extended without
+ *   asking the order service, so that a backlog of slow requests cannot make holds expire.
  */
 #ifndef GATEWAY_EXPIRY_SCHEDULE_H
 #define GATEWAY_EXPIRY_SCHEDULE_H
@@ -25,7 +26,8 @@ struct expiry_schedule {
 
 /* Returns true if the order is an unconfirmed hold whose check should have begun by `now_ms`. */
 bool expiry_is_due(const struct expiry_schedule *schedule, const hf_order *order, int64_t now_ms);
-/* Returns the time that is left for a question. It is 0 or less once the reserve has begun. */
+/* Returns the time that is left for asking the order service. It is 0 or less in the last third of
+ * the window. */
 int64_t expiry_time_to_ask_ms(const struct expiry_schedule *schedule, const hf_order *order,
                               int64_t now_ms);
 

@@ -43,6 +43,8 @@ void circuit_breaker_update(struct circuit_breaker *breaker, hf_verdict verdict,
     if (breaker->open_after_ms == 0) {
         return;
     }
+    /* If the breaker's own probe got a response since the last update, the cluster is reachable,
+     * whatever the health probe's verdict. */
     bool has_response = atomic_exchange(&breaker->has_response, false);
     outage_record_probe(&breaker->outage, has_response ? HF_OK : verdict, now_ms);
     set_open(breaker, breaker->outage.duration_ms >= breaker->open_after_ms);

@@ -3,8 +3,9 @@
  * do not each wait for their deadline (--fail-fast-after).
  *
  * The breaker opens once the health probes have failed for long enough, and closes at the first
- * response. A health probe has a short timeout, so it also fails if the cluster is only slow. While
- * health probes fail, the breaker therefore sends its own probe, with the timeout of a call.
+ * response. A health probe has a short timeout, so it also fails if the cluster is only slow. To
+ * tell a slow cluster from an unreachable one, the breaker sends a probe of its own while health
+ * probes fail. That probe has the longer timeout of a normal call, and a response to it counts too.
  *
  * The breaker applies only to RPC calls. Broker events are not refused: they wait for the cluster.
  *
@@ -20,7 +21,7 @@
 /* The SKU that probes read. It does not have to exist. */
 #define PROBE_SKU "holdfast-gateway"
 
-/* Set the first two members and zero the others. It must outlive `client`. */
+/* Set the first two members and zero the others. The breaker must outlive `client`. */
 struct circuit_breaker {
     hf_client *client;
     uint64_t open_after_ms; /* 0: the breaker never opens */

@@ -1,9 +1,9 @@
 /*
  * amqp.c - implements broker.h for RabbitMQ (AMQP 0-9-1), using librabbitmq.
  *
- * Consuming and publishing share a single channel, which the broker processes in order. So by the
- * time the broker has dropped a connection and redelivers its messages to another consumer, the
- * dropped connection can no longer publish anything.
+ * Consuming and publishing share a single channel, which the broker processes in order. If the
+ * broker drops a connection, it redelivers that connection's messages to another consumer. Because
+ * of the shared channel, the dropped connection can no longer publish anything by then.
  *
  * handle_next_frame handles every incoming frame, no matter which operation is waiting. It queues
  * deliveries, counts publisher confirms, and treats any other unsolicited frame as a lost
@@ -180,6 +180,8 @@ static bool handle_delivery(struct amqp *broker, const amqp_basic_deliver_t *del
 static void handle_confirm(struct amqp *broker, const amqp_basic_ack_t *ack)
 {
     uint8_t *is_pending = broker->unconfirmed.data;
+    /* The broker numbers published messages consecutively. The confirmed message is therefore
+     * unconfirmed[end - 1]. */
     uint64_t end = ack->delivery_tag - broker->confirmed_before;
     if (ack->delivery_tag <= broker->confirmed_before || end > broker->unconfirmed.len) {
         return;
@@ -265,6 +267,8 @@ static bool publish(struct amqp *broker, const struct broker_outgoing_message *p
 {
     properties->_flags |= AMQP_BASIC_DELIVERY_MODE_FLAG;
     properties->delivery_mode = AMQP_DELIVERY_PERSISTENT;
+    /* The exchange "" sends the message directly to the queue named by the key. With the mandatory
+     * flag, the broker returns the message if that queue is missing. */
     bool is_mandatory = *post->exchange == '\0';
     amqp_bytes_t body = {post->body.len, (void *)(uintptr_t)post->body.data};
     int status = amqp_basic_publish(broker->connection, CHANNEL, text(post->exchange),
@@ -492,7 +496,8 @@ static bool queue_was_idle(const struct broker *connection)
     return broker->was_idle;
 }
 
-/* RabbitMQ keeps no record of published messages, so the marker is an exchange without bindings.
+/* Looks for the marker that shows that a gateway has published before (see broker_has_published).
+ * RabbitMQ keeps no record of published messages, so the marker is an exchange without bindings.
  * The exchange is named after the queue, so that the same permissions cover both. */
 static bool has_published(struct broker *connection, const struct broker_topology *topology,
                           bool *found, struct error *error)

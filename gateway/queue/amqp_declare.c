@@ -41,6 +41,7 @@ static int result_of_last(amqp_connection_state_t connection, const char *kind, 
     int status = amqp_send_method(connection, CHANNEL, AMQP_CHANNEL_CLOSE_OK_METHOD, &closed);
     bool is_open = status == AMQP_STATUS_OK ? amqp_declare_begin(connection, error)
                                             : amqp_fail(error, "connection lost", status);
+    /* A reply code of 0 would be mistaken for DECLARED, so it counts as a lost connection. */
     return is_open && code != DECLARED ? code : CONNECTION_LOST;
 }
 
@@ -68,8 +69,9 @@ static int declare_queue(amqp_connection_state_t connection, const char *name, b
     return result_of_last(connection, "queue", name, error);
 }
 
-/* Creates a quorum queue. By default, RabbitMQ 4 drops a message after 20 redeliveries. RabbitMQ 3
- * does not treat -1 as "no limit", so the delivery limit is set to INT32_MAX instead. */
+/* Creates a quorum queue with no practical delivery limit. By default, RabbitMQ 4 drops a message
+ * after 20 redeliveries. The limit is set to INT32_MAX rather than -1, because RabbitMQ 3 does not
+ * treat -1 as "no limit". */
 static bool create_queue(amqp_connection_state_t connection, const char *name, bool single_consumer,
                          bool *is_idle, struct error *error)
 {
