@@ -306,7 +306,8 @@ static bool is_loopback(const char *text)
             strcmp(address.host, "localhost") == 0);
 }
 
-/* Warns if other nodes run on other machines, but this node advertises a loopback address. */
+/* Warns if this node advertises a loopback client address although some of its peers are on
+ * other machines. */
 static void warn_if_loopback(struct node_options *options)
 {
     bool has_remote_peer = false;
@@ -417,16 +418,16 @@ static bool parse_initial_cluster(struct node_options *options, struct raw_optio
     return true;
 }
 
-/* Reads --join. It excludes --id, because the cluster assigns the id, and assigns a new one when
- * the node is replaced. */
+/* Reads --join. It cannot be combined with --id, because the cluster assigns the id. The cluster
+ * also assigns a new id when the node is replaced. */
 static bool parse_join(struct node_options *options, const struct raw_options *raw_options,
                        struct error *error)
 {
     static const enum option_name others[] = {OPTION_INITIAL_CLUSTER, OPTION_CLUSTER_ID, OPTION_ID};
     const char *where = raw_options->where[OPTION_JOIN];
     if (raw_options->value[OPTION_JOIN] == NULL || options->restore != NULL) {
-        /* A restore needs --id, which conflicts with --join. It ignores --join so that it can use
-         * the node's usual config file. */
+        /* A restore needs --id, which conflicts with --join. The restore therefore ignores
+         * --join, so that the operator can use the usual config file of the node. */
         return true;
     }
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {

@@ -24,7 +24,8 @@ static int read_digits(const char **text, int count)
     return value;
 }
 
-/* Reads one of the separators and two digits. Returns -1 if they are not there. */
+/* Reads one character that is in `separators`, followed by two digits. Returns the value of the
+ * digits, or -1 if the text does not match. */
 static int read_field(const char **text, const char *separators)
 {
     if (**text == '\0' || strchr(separators, **text) == NULL) {

@@ -5,10 +5,12 @@
 #include "query_page.h"
 #include "requests/reply_parts.h"
 
-/* The ledger begins a scan for each stock level, which costs as much as this many records. */
+/* The ledger starts a separate scan for each stock level. Starting a scan costs as much as
+ * reading this many records. */
 enum { RECORDS_PER_LEVEL = 10 };
 
-/* A page of quotas. Its size counts stock levels, so a level's quotas are always on one page. */
+/* A page of quotas. The page size is a number of stock levels, not of quotas, so all quotas of a
+ * stock level are on the same page. */
 struct quota_page {
     struct page page;
     struct bytes channel; /* empty for all channels */

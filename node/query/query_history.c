@@ -13,8 +13,9 @@
 
 /* ---- ListHistory ---- */
 
-/* A page of history rows. They are encoded only after the search, because a transfer's row needs
- * another lookup, which is not allowed while the ledger is visiting records. */
+/* A page of history rows. The row of a transfer needs a lookup of the transfer's other
+ * warehouse, and no lookup is allowed while the ledger is visiting records. The rows are
+ * therefore collected first, and encoded after the search. */
 struct changes {
     struct page page;
     Holdfast__V1__HistoryRow **rows;
@@ -212,6 +213,8 @@ static bool visit_past_stock(void *context, struct bytes sku, uint32_t warehouse
     return true;
 }
 
+/* Encodes the past state of each stock level that is listed in request->keys. The result is not
+ * paged. */
 static bool list_keys(struct query_run *run, const Holdfast__V1__ListPastStockRequest *request,
                       int64_t at_ms)
 {

@@ -10,9 +10,10 @@
 #include "query_page.h"
 #include "requests/reply_parts.h"
 
-/* A page of a list in which other records must be read to decide whether the caller may see a row.
- * A visitor must not read records, so it stops the list at such a row (pause_at). The query then
- * does the check, and continues the list from `cursor`. */
+/* A page of a list that can be paused. For some rows, deciding whether the caller may see them
+ * requires reading other records, which a visitor must not do. The visitor therefore stops the
+ * list at such a row (pause_at). The query then does the check, and continues the list from
+ * `cursor` (resume). */
 struct paused_page {
     struct page page;
     const ProtobufCMessage *row; /* NULL unless the list was stopped for this row */
@@ -38,6 +39,8 @@ static bool resume(struct paused_page *paused, bool is_shown)
 {
     const ProtobufCMessage *row = paused->row;
     paused->row = NULL;
+    /* page_skip_record is called even if the row was added. It ends the page if too many records
+     * have been examined. */
     return (!is_shown || page_pack_row(&paused->page, row, paused->cursor)) &&
            page_skip_record(&paused->page, paused->cursor);
 }
@@ -88,8 +91,9 @@ static bool visit_adjustment(void *context, uint64_t number,
      * transfer can need approval because it changes the stock at the source. The staff of the
      * destination must see that row to approve it, but must not learn the source's quantity. */
     row->on_hand = 0;
-    /* Without a transfer, the row is skipped. With one, check_waiting_transfer decides. A pending
-     * shipment has not created its transfer yet, so a transfer with the same id is unrelated. */
+    /* If the adjustment refers to an existing transfer, pause so that check_waiting_transfer can
+     * decide. Otherwise skip the row. A pending ShipTransfer has not created its transfer yet,
+     * so any transfer with that id is unrelated. */
     bool has_transfer = row->transfer_id[0] != '\0' &&
                         strcmp(row->command, ledger_command_row(LEDGER_SHIP_TRANSFER)->name) != 0;
     return !has_transfer || pause_at(paused, &row->base, row->transfer_id, cursor);
@@ -194,8 +198,9 @@ static bool transfer_has_level(const struct transfer_record *transfer, struct by
     return false;
 }
 
-/* Checks the transfer of the pending adjustment at which the list was stopped. The id may have been
- * reused, so the transfer must have the adjustment's stock level. */
+/* Decides whether to show the pending adjustment at which the list was stopped. It is shown if
+ * the caller may read its transfer. The transfer id may have been reused, so the transfer must
+ * also include the stock level of the adjustment. */
 static bool check_waiting_transfer(struct paused_page *paused, bool *is_shown)
 {
     const struct query_run *run = paused->page.run;

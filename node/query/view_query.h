@@ -10,10 +10,10 @@
 struct core;
 struct rpc_call;
 
-/* Starts the read, and answers the call when it ends. The call fails immediately if too many slow
- * reads are running. Takes over the contents of `request` and leaves it empty. `age_ms` is the age
- * of the state to report, or NULL to omit it. If `scoped_caller` is not NULL, the reply has only
- * the rows that this caller may read. */
+/* Starts the read, and answers the call when the read ends. The call fails immediately if too
+ * many slow reads are running. Takes ownership of the contents of `request`, and leaves
+ * `request` empty. `age_ms` is the age of the state to report, or NULL to omit the age. If
+ * `scoped_caller` is not NULL, the reply has only the rows that this caller may read. */
 void view_query_start(struct core *core, struct rpc_call *call, const struct query *query,
                       struct buffer *request, const uint64_t *age_ms, struct caller *scoped_caller);
 

@@ -55,7 +55,8 @@ struct decoding {
     struct ledger_command command;
 };
 
-/* The ledger stores metadata as text, and leaves it to this check that the text is JSON. */
+/* Checks that the metadata is empty or a JSON object. The ledger does not check that, because it
+ * treats metadata as plain text. */
 static bool check_metadata(struct bytes metadata, struct error *error)
 {
     if (metadata.len == 0) {
@@ -142,8 +143,9 @@ static void encode(struct decoding *decoding, struct admitted *admitted)
     }
     ledger_command_encode(&admitted->encoded, command);
     admitted->command_count++;
-    /* Only commands that revoke access are accepted when disk space is low. For a batch,
-     * admit_atomic takes this flag from the batch's commands. */
+    /* When disk space is low, only commands that revoke access are accepted. A LEDGER_BATCH does
+     * not set the flag here, because admit_atomic copies the flag from the commands in the
+     * batch. */
     admitted->needs_disk_reserve |=
         command->kind != LEDGER_BATCH && !command_is_revocation(command);
 }
@@ -168,8 +170,9 @@ static bool admit(struct decoding *decoding, struct admitted *admitted, struct e
         return false;
     }
     /* After the wall clocks have jumped forward, an older ledger version would refuse a correct
-     * requested_at as too far in the future. Replace such a time (see core_request_times), but only
-     * if a retry of the command can be recognized by its order id. */
+     * requested_at as too far in the future. Replace a requested_at in the affected range (see
+     * core_request_times). Do so only if a retry of the command can be recognized by its order
+     * id. */
     if (command->requested_at_ms > admitted->times.after_ms &&
         command->requested_at_ms <= admitted->times.until_ms && command->order_id.len != 0 &&
         !ledger_command_needs_request_id(command)) {

@@ -44,8 +44,8 @@ struct admitted {
      * error, to reject it. NULL skips the count. */
     bool (*count)(void *rate_count, enum ledger_command_kind kind, struct error *error);
     void *rate_count;
-    /* The error message for commands that read_only_allows does not exempt. NULL unless the ledger
-     * is read-only. */
+    /* NULL unless the ledger is read-only. If it is, this is the error message for a command
+     * that read_only_allows rejects. */
     const char *read_only;
     const struct command_hook *hook; /* NULL if tracing is off */
     /* A requested_at in (after_ms, until_ms] is replaced by replacement_ms. See core_request_times.

@@ -207,9 +207,10 @@ static void load_limits(const struct call_limits *limits, struct account *accoun
     set_limits(limits, account, own, found ? user.limits.count : 0);
 }
 
-/* Returns the account that the call is charged to, or NULL if there is none. A user who has limits,
- * and an administrator, are charged to their own account. Any other caller is charged by address,
- * unless the call was forwarded. */
+/* Returns the account that the call is charged to, or NULL if there is none:
+ * - An administrator, or a user who has limits, is charged to that user's account.
+ * - Any other caller is charged to the account of its address, if the options set a limit by
+ *   address. A forwarded call is never charged by address. */
 static struct account *account_of(struct call_limits *limits, const struct rpc_call *call)
 {
     const struct caller *user = user_of(call);
@@ -307,7 +308,8 @@ bool call_limits_begin_call(struct call_limits *limits, struct rpc_call *call, s
         return true;
     }
     uint64_t wait_ms;
-    /* This mark tells the client not to combine its reads into batches. */
+    /* This header tells the client that it is subject to call limits, so that the client does
+     * not combine its reads into batches. */
     rpc_call_set_metadata(call, RPC_LIMITED_MARK, "1");
     if (!is_within_limits(limits, account, method, &wait_ms, &denial->why)) {
         denial->status = RPC_RESOURCE_EXHAUSTED;

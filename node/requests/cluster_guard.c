@@ -76,9 +76,10 @@ bool cluster_guard_check(const struct cluster_guard *guard, const struct rpc_cal
 void cluster_guard_label(const struct cluster_guard *guard, struct rpc_call *call,
                          const struct rpc_request_target *target, bool is_authenticated)
 {
-    /* An authenticated call of a known method (not SIZE_MAX) gets the cluster ids. A health check
-     * gets this cluster's id only if the client already sent it in RPC_EXPECT. cluster_guard_check
-     * has verified that value, so nothing new is revealed. */
+    /* The response to an authenticated call of a known method (not SIZE_MAX) carries the ids of
+     * this cluster and its predecessor. The response to a health check carries the id of this
+     * cluster only if the client sent that id in RPC_EXPECT. cluster_guard_check has verified
+     * the value, so the client learns nothing new. */
     if (target->method != SIZE_MAX && is_authenticated) {
         rpc_call_set_metadata(call, RPC_CLUSTER, guard->cluster);
         if (guard->predecessor[0] != '\0') {

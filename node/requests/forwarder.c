@@ -137,6 +137,7 @@ void forwarder_set_leader(struct forwarder *forwarder, const char *client_addres
     forwarder->leader = target;
 }
 
+/* Adds the leader hint to the response: the address and identity of the node to call next time. */
 static void add_hint(const struct target *target, struct rpc_call *call)
 {
     rpc_call_set_metadata(call, RPC_LEADER, target->address);
@@ -150,8 +151,8 @@ void forwarder_add_hint(const struct forwarder *forwarder, struct rpc_call *call
     }
 }
 
-/* Relays the leader's reply to the client. If the call was sent but not answered, a command may
- * have been executed, so its status is UNKNOWN. */
+/* Relays the leader's reply to the client. A command that was sent but not answered may have
+ * been executed, so it fails with UNKNOWN. */
 static void on_outcome(void *context, const struct rpc_outcome *outcome)
 {
     struct forwarded *forwarded = context;

@@ -276,8 +276,8 @@ static void pending_read_free(struct pending_read *pending)
 }
 
 /* Authorizes the read against the state that will answer it, because the caller's roles may have
- * changed while it waited. If access is denied, fails the call and returns false. Sets
- * *scoped_caller as struct query_state needs it. */
+ * changed while the read waited. If access is denied, fails the call and returns false. Sets
+ * *scoped_caller to the caller if it may read only some stock levels, and otherwise to NULL. */
 static bool authorize_read(struct pending_read *pending, struct caller **scoped_caller)
 {
     struct requests *requests = pending->requests;
@@ -311,10 +311,10 @@ static bool find_stale_age(const struct requests *requests, uint64_t *age_ms)
     if (!core->is_fenced) {
         return core_state_age(core, age_ms);
     }
-    /* A fenced node belongs to a cluster that was replaced, and has no contact with a leader. Its
-     * age counts from its last applied entry or from the fencing, whichever was earlier. The entry
-     * alone would make the state look too fresh, because a cluster's only voter applies a new entry
-     * at each start. */
+    /* A fenced node belongs to a cluster that was replaced, and has no contact with a leader.
+     * The age of its state is measured from the last applied entry or from the fencing,
+     * whichever was earlier. The time of the entry alone is not enough: a cluster's only voter
+     * applies a new entry at each start, which would make the state look fresh. */
     int64_t applied_ms = core->applier.facts.time_ms;
     int64_t now_ms = core->env.wall_ms(core->env.context);
     int64_t fenced_ms = requests->peers->fence.fenced_ms;
@@ -323,6 +323,8 @@ static bool find_stale_age(const struct requests *requests, uint64_t *age_ms)
     return applied_ms != 0;
 }
 
+/* Answers a read once the state is fresh enough. Returns false only if the state could not be
+ * read. A call that fails for any other reason still returns true. */
 static bool read_answer(struct state_read *read, struct error *error)
 {
     struct pending_read *pending = (struct pending_read *)read;

@@ -30,11 +30,12 @@ void pending_call_read(struct requests *requests, struct rpc_call *call, const s
                        const struct query_freshness *freshness, struct bytes request);
 /* Fails the call and returns true if free disk space is below the reserve. */
 bool pending_call_refused_for_disk(struct requests *requests, struct rpc_call *call);
-/* These two functions shed load before a request is decoded, so that rejecting it under overload is
- * cheap. Each fails the call and returns true if its queue has no space for `message_bytes`.
- * pending_call_shed_command also rejects the call if the node is fenced or low on disk space. Pass
- * `may_revoke` if the command may revoke access, which is allowed on a low disk. `queue_key` is the
- * caller's fair-queuing key. */
+/* These two functions shed load before a request is decoded, so that rejecting it under overload
+ * is cheap. Each fails the call and returns true if its queue has no space for `message_bytes`.
+ *
+ * pending_call_shed_command also rejects the call if the node is fenced or low on disk space. If
+ * the command might revoke access, set `may_revoke`, which skips the disk space check.
+ * `queue_key` is the caller's fair-queuing key. */
 bool pending_call_shed_command(struct requests *requests, struct rpc_call *call,
                                size_t message_bytes, uint32_t queue_key, bool may_revoke);
 bool pending_call_shed_read(struct requests *requests, struct rpc_call *call, size_t message_bytes);

@@ -208,7 +208,8 @@ static void add_waiting_command(struct arena *arena, Holdfast__V1__WaitingAdjust
     struct ledger_command_lines lines = {0};
     struct ledger_command command;
     struct error error;
-    /* The audit reports a damaged command. The rest of the row is still worth listing. */
+    /* If the stored command cannot be decoded, leave its fields empty and still list the
+     * adjustment. Reporting the damage is left to the state audit. */
     if (ledger_waiting_command(adjustment, &command, &lines, &error)) {
         message->command =
             copy_text(arena, bytes_of_string(ledger_command_row(command.kind)->name));
@@ -370,8 +371,9 @@ static struct stock_record stock_after(const struct history_record *row)
     return stock;
 }
 
-/* Returns the quantity that was available at an alert. A row from before ledger version 4 does not
- * store it, but no quotas existed then, so it follows from the row's quantities. */
+/* Returns the available quantity for an alert row, such as a low-stock alert. A row from before
+ * ledger version 4 does not store that quantity. No quotas existed then, so it can be computed
+ * from the other quantities in the row. */
 static int64_t available_at_alert(const struct history_record *row)
 {
     if (row->has_available) {

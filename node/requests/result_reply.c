@@ -96,8 +96,8 @@ void result_reply_pack(struct buffer *out, struct arena *arena, const struct led
             out, 10,
             &reply_stock(arena, result->stock_sku, result->stock_warehouse, &result->stock)->base);
     }
-    /* The result of an undo reuses placed_lines for lines of its own. Those go into field 22 below,
-     * instead of field 11. */
+    /* The result of an import undo uses placed_lines for a different purpose. Its lines are
+     * written to field 22 below, not to field 11. */
     if (!result->has_undo) {
         put_lines(out, 11, result->placed_lines, result->placed_line_count);
     }

@@ -185,9 +185,10 @@ static struct traced_command *add_command(struct call_trace *trace)
     return traced;
 }
 
-/* Returns true if the command belongs in a trace other than the call's. `parent` is the command's
- * trace_id, which must be a sampled W3C traceparent. The call must either not be sampled or have a
- * different trace id. Stores the parsed traceparent in *caller. */
+/* Returns true if the command belongs in a trace other than the call's. `parent` is the
+ * command's trace_id. Both of these must hold:
+ * - `parent` is a sampled W3C traceparent. It is parsed into *caller.
+ * - The call is not sampled, or has a different trace id. */
 static bool has_own_trace(const struct call_trace *trace, struct bytes parent,
                           struct trace_context *caller)
 {
@@ -206,8 +207,8 @@ static void trace_command(const struct command_hook *hook, uint32_t command_inde
     struct call_trace *trace = rpc_call_trace(call);
     struct trace_context caller;
     bool is_separate_trace = has_own_trace(trace, command->trace_id, &caller);
-    /* The call itself is not traced, but this command is. Create an unsampled record for the call,
-     * to hold the command and the steps. */
+    /* If this command is traced but its call is not, create an unsampled record for the call.
+     * The record holds the command and the steps. */
     if (trace == NULL && is_separate_trace) {
         trace = new_trace(traces, call);
         if (trace != NULL) {

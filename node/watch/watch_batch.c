@@ -72,7 +72,9 @@ bool watch_batch_load(struct watch_batch *batch, struct ledger *ledger, struct w
     }
     arena_reset(arena);
     Holdfast__V1__WatchEvent *event = reply_event(arena, sku, change->warehouse, &row);
-    /* A change that sells out the stock, or brings it back, has a second event: the crossing. */
+    /* A change that sells out the stock level, or brings it back in stock, has a second event:
+     * SOLD_OUT or BACK_IN_STOCK. That event is called a "crossing", because the available
+     * quantity crosses zero. */
     Holdfast__V1__WatchEvent *crossing =
         row.crossed_zero ? reply_crossing(arena, sku, change->warehouse, &row) : NULL;
     change->op = row.op;

@@ -27,8 +27,8 @@ struct watch_change {
     size_t order_len;
     size_t event_at; /* offset in watch_batch.events */
     size_t event_len;
-    /* SOLD_OUT or BACK_IN_STOCK if the change caused such an event, or else 0. That event directly
-     * follows the change's own in watch_batch.events. */
+    /* SOLD_OUT or BACK_IN_STOCK if the change caused one of these events, or else 0. In
+     * watch_batch.events, that event is stored directly after the event of the change itself. */
     enum history_op crossing;
     size_t crossing_len;
 };

@@ -55,6 +55,8 @@ static bool refuse_position(const struct watch *watch, const char *why)
     return false;
 }
 
+/* Refuses a position that is before the oldest available change. "Unplaced" changes are those
+ * from ledger version 1 that have not been added to the change feed yet. */
 static bool refuse_purged(const struct watch *watch)
 {
     return refuse_position(watch, ledger_has_unplaced_changes(watch->requests->core->applier.ledger)
@@ -82,8 +84,9 @@ static bool refuse_other_timeline(const struct watch *watch, struct watch_positi
     } else {
         buffer_printf(&why, ", for example after a restore");
     }
-    /* The restore discarded everything from first_lost on. The client has received such a change if
-     * its position is past first_lost, or is at it with that change already sent. */
+    /* The restore discarded all changes from first_lost on. The client has received a discarded
+     * change if its position is after first_lost, or if the position is at first_lost and has
+     * change_sent set. */
     bool has_lost_changes = ledger_position_is_before(first_lost, from.next) ||
                             (from.next.index == first_lost.index && from.change_sent);
     /* If the client has seen no discarded change and its position is still retained, offer it the
