@@ -144,8 +144,8 @@ const struct command_option builtin_options[] = {
     {.kind = OPTION_END},
 };
 
-/* Finds an option by its long name, which is the first `len` bytes of `name`, or by its letter. The
- * caller passes NULL or '\0' for the other one. */
+/* Finds an option by long name or by letter. To search by name, pass the name as the first `len`
+ * bytes of `name`, and '\0' as `letter`. To search by letter, pass NULL as `name`. */
 static const struct command_option *option_in(const struct command_option *table, const char *name,
                                               size_t len, char letter)
 {
@@ -181,9 +181,10 @@ static bool is_choice_of(const struct command_option *option, const char *word)
     return false;
 }
 
-/* Sets the error for an unknown option, with a suggestion if it is a long option. If its name is a
- * value of another option, suggests that: --json leads to "--output json". Otherwise suggests the
- * option with the closest name. */
+/* Sets the error for an unknown option. A long option also gets a suggestion:
+ * - If the unknown name is one of an option's choices, the error suggests that option with that
+ *   choice. For example, --json leads to "--output json".
+ * - Otherwise the error suggests the option with the closest name. */
 static bool refuse_unknown(const struct command_syntax *syntax, const char *word,
                            struct error *error)
 {
@@ -375,6 +376,7 @@ bool arguments_parse(const struct command_syntax *syntax, int argc, char **argv,
     bool options_ended = false;
     for (int i = 0; i < argc; i++) {
         const char *word = argv[i];
+        /* A lone "-" and a negative number such as "-5" are operands. */
         bool is_option = word[0] == '-' && word[1] != '\0' && !is_digit(word[1]);
         if (options_ended || !is_option) {
             argv[out->operand_count++] = argv[i];

@@ -16,6 +16,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 
+/* The kinds of option. Each comment begins with the type of the option's `target`. */
 enum option_kind {
     OPTION_END = 0,  /* terminates a table of options */
     OPTION_FLAG,     /* bool *: takes no value, such as --final */

@@ -25,8 +25,9 @@
 static bool is_new_stock(const hf_command *command, const hf_result *result)
 {
     const hf_stock *stock = result->stock;
-    /* The stock level is new if it was never changed after its creation, and this command wrote it.
-     * The log index rules out a SetStock that repeated the value of an existing stock level. */
+    /* The stock level is new if it is still in its first version, and this command wrote that
+     * version. The test of last_index is needed because a SetStock that repeats the current
+     * quantity writes nothing, so an older stock level can also have version 1. */
     return command->kind == HF_SET_STOCK && result->verdict == HF_OK && !result->replayed &&
            stock != NULL && stock->version == 1 && stock->created_at_ms == stock->updated_at_ms &&
            stock->last_index == result->log_index;
@@ -74,9 +75,9 @@ static void append_skus_to_count(struct buffer *line, struct cli *cli, const cha
     }
 }
 
-/* Returns true if the verdict already names the order's state. The two can differ, because the
- * verdict names the last action. For example, an order that was partly sold and then released has
- * the verdict ORDER_RELEASED but the state DEDUCTED. */
+/* Returns true if the verdict already names the order's state. The verdict names the last action on
+ * the order, which is not always its state. For example, an order that was partly sold and then
+ * released has the verdict ORDER_RELEASED but the state DEDUCTED. */
 static bool verdict_implies_state(hf_verdict verdict, hf_order_state state)
 {
     return (verdict == HF_ORDER_EXPIRED && state == HF_STATE_EXPIRED) ||
@@ -102,7 +103,8 @@ static void append_order_state(struct buffer *line, const hf_command *command,
     }
 }
 
-/* The times show which day a value such as "18:00" was read as. */
+/* Describes the quota that was put. Its start and end are printed with their dates, so that the
+ * user sees which day a value such as "18:00" was read as. */
 static void append_quota(struct buffer *line, const hf_request *request)
 {
     char text[READABLE_BYTES];
@@ -234,6 +236,7 @@ static const char *force_advice(const hf_request *request)
         return "if the units have already left, use --force";
     case HF_TRANSFER:
     case HF_SHIP_TRANSFER:
+        /* A condition above SELLABLE means that --from already selects unsellable units. */
         return request->from_condition > HF_V1_CONDITION_SELLABLE
                    ? "if the units have already left, use --force"
                    : "if the units have already left, use --force; to move unsellable units, use "
@@ -291,10 +294,12 @@ static void append_advice(struct buffer *line, const hf_request *request, const 
     bool is_final = (command->kind == HF_DEDUCT || command->kind == HF_CONFIRM) &&
                     (result->order_state == HF_STATE_RETURNED ||
                      strstr(result->message, "was replaced by") != NULL);
-    /* The table's advice would be wrong if the user already gave one of these options. */
+    /* is_plain means that the user gave none of the options that change how the command is
+     * evaluated. The table's advice is right only for a plain command. */
     bool is_plain = !command->add_lines && !command->reacquire && !request->force &&
                     request->replaces == NULL && request->fill == HF_V1_FILL_ALL;
-    /* No edit changes an order's channel. The ledger's message says what to do instead. */
+    /* An order's channel cannot be changed, so --add-lines and --set-lines would not resolve a
+     * conflict about the channel. The ledger's message already has the right advice. */
     bool is_about_channel =
         result->verdict == HF_ORDER_CONFLICT && strstr(result->message, " channel") != NULL;
     for (size_t i = 0; i < sizeof advice / sizeof *advice; i++) {
@@ -479,7 +484,8 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
         buffer_printf(line, "%s: ", result->replayed ? " (stored result for this request id)" : "");
         append_message(line, command, result);
     } else if (result->replayed) {
-        /* After several attempts, an earlier attempt of this call may have applied the command. */
+        /* If this call needed several attempts, one of its own earlier attempts may have applied
+         * the command. If it needed only one, an earlier call applied the command. */
         buffer_printf(line, result->attempts > 1 ? " (already applied; confirmed by a retry)"
                                                  : " (already applied)");
     }

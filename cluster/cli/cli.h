@@ -40,7 +40,7 @@ struct reading {
 struct collector {
     void (*take)(void *user, const hf_request *request);
     void *user;
-    const char *where; /* the prefix of messages */
+    const char *where; /* identifies the batch line; the prefix of its messages */
     struct cli *cli;   /* the batch subcommand, which owns the connection */
 };
 

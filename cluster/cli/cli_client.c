@@ -244,9 +244,9 @@ static bool no_node_is_reachable(const struct cli *cli, const struct endpoints *
     return !found;
 }
 
-/* Prints one warning if no node is reachable. The client library retries until the timeout, in case
- * the cluster is starting, and the warning explains that delay to the user or in a script's log.
- * Runs on the ticker's thread, before the ticker shows anything. */
+/* Prints one warning if no node is reachable. The client library retries until the timeout, because
+ * the cluster may be starting. The warning tells the user why the call is taking so long. Runs on
+ * the ticker's thread, before the ticker shows anything. */
 static void warn_if_unreachable(void *user)
 {
     struct cli *cli = user;
@@ -380,9 +380,9 @@ static void report_unreachable_verdict(struct cli *cli, const char *message)
     }
 }
 
-/* A node may advise "specify sku_prefix and warehouse", which are API fields. If the subcommand has
- * --sku-prefix, rewrites that advice in terms of options, into `text`. Otherwise returns `message`
- * unchanged. */
+/* Replaces a node's advice "specify sku_prefix and warehouse", which names API fields, with advice
+ * that names options. The new message is stored in `text` and returned. Returns `message` unchanged
+ * if it lacks that advice, or if the subcommand has no --sku-prefix option. */
 static const char *advise_options(const struct cli *cli, const char *message, struct error *text)
 {
     const char *advice = strstr(message, "specify sku_prefix and warehouse");
@@ -399,9 +399,10 @@ static const char *advise_options(const struct cli *cli, const char *message, st
     return message;
 }
 
-/* Returns the message to print for a failed call, which may be stored in `text`. A node's message
- * for HF_DENIED refers to HTTP headers, and gives an unauthenticated client no reason. This
- * function adds the source of the token and the options that the user needs. */
+/* Returns the message to print for a failed call. The message may be stored in `text`. Only the
+ * message for HF_DENIED is rewritten: the node's wording refers to HTTP headers, and does not tell
+ * an unauthenticated client why it was denied. The new message says where the token came from, and
+ * which options the user needs. */
 static const char *explain(const struct cli *cli, hf_verdict verdict, const char *message,
                            struct error *text)
 {

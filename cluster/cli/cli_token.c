@@ -43,9 +43,9 @@ static bool use_token(const struct cli *cli, const char *token, struct error *er
 const char *cli_token_source(const struct cli *cli)
 {
     const char *token = getenv("HOLDFAST_TOKEN");
-    /* The order of precedence is --token-file, HOLDFAST_TOKEN, HOLDFAST_TOKEN_FILE. `token_file`
-     * holds the path from the first or the last of these, and `token_given` is true for the
-     * first. */
+    /* The order of precedence is --token-file, HOLDFAST_TOKEN, HOLDFAST_TOKEN_FILE. If
+     * `token_given` is true, `token_file` is the path from --token-file. Otherwise it is the path
+     * from HOLDFAST_TOKEN_FILE, or NULL. */
     if (cli->token_file != NULL && (token == NULL || cli->token_given)) {
         return cli->token_file;
     }

@@ -20,8 +20,9 @@ struct day {
     int64_t end_ms; /* its last millisecond, which may be in the future */
 };
 
-/* Connects to the cluster, and returns the `cli` that holds the connection. For a line of a batch,
- * that is the batch's. Returns NULL after reporting an error. */
+/* Connects to the cluster, and returns the `cli` that holds the connection. A line of a batch has
+ * no connection of its own, so it gets the `cli` of the batch subcommand. Returns NULL after
+ * reporting an error. */
 static struct cli *connect_for_lookup(struct cli *cli)
 {
     struct cli *owner = cli->collector != NULL ? cli->collector->cli : cli;
@@ -121,15 +122,16 @@ bool parse_occurred_at(struct cli *cli, const char *text, hf_request *movement)
         return true;
     }
     hf_command_kind kind = movement->command.kind;
+    /* A condition up to SELLABLE, which includes an unset one, means sellable units. */
     bool arrives_sellable =
         kind == HF_TRANSFER && movement->from_condition <= HF_V1_CONDITION_SELLABLE;
     if (arrives_sellable && !check_destinations(cli, movement, day)) {
         return false;
     }
     moment_report_date(cli, "--occurred-at", text, movement->occurred_at_ms);
-    /* For units that leave today, the chosen time is now. Send 0 instead, so that the ledger uses
-     * its own clock: this machine's clock may be behind the newest observation. A MarkStock with
-     * --force is the exception, because it has a different meaning without a time. */
+    /* For units that leave today, the chosen time is now. Send 0, which makes the ledger use its
+     * own clock, because this machine's clock may be behind the newest observation. A MarkStock
+     * with --force keeps its time, because that command has a different meaning without one. */
     bool is_now = leaves && movement->occurred_at_ms < day.end_ms;
     if (is_now && !(kind == HF_MARK_STOCK && movement->force)) {
         movement->occurred_at_ms = 0;
@@ -154,8 +156,9 @@ static bool has_arrivals(const hf_v1_stock_movements *movements)
     return false;
 }
 
-/* Refuses the command if units arrived on `day`. The quantity would be dated at the start of the
- * day, and those units would be added to it, although it may already include them. */
+/* Refuses a SetStock if units arrived on `day`. Its quantity would be dated at the start of the
+ * day, so the ledger would add the day's arrivals to it. But the quantity may already include
+ * them. */
 static bool check_no_arrivals(struct cli *cli, const hf_command *command, struct day day)
 {
     struct cli *owner = connect_for_lookup(cli);
@@ -166,6 +169,7 @@ static bool check_no_arrivals(struct cli *cli, const hf_command *command, struct
                                               .sku = command->sku,
                                               .warehouse = command->warehouse,
                                               .since_ms = day.start_ms,
+                                              /* until_ms is exclusive. */
                                               .until_ms = day.end_ms + 1};
     hf_v1_sum_history_response *sums;
     hf_verdict verdict = CLI_CALL(owner, hf_v1_sum_history(owner->client, &filter, NULL, &sums));

@@ -146,8 +146,9 @@ static bool parse_day(const char *text, enum moment_kind kind, int64_t now_ms, i
         return false;
     }
     *time_ms = kind == MOMENT_FUTURE ? end_ms : start_ms;
-    /* A departure is dated at the end of its day, but not later than now. A day that has not begun
-     * keeps its start, which the caller checks for being in the future. */
+    /* A departure is dated at the end of its day, but not later than now. If the day has not begun,
+     * *time_ms stays at the start of the day, and moment_parse checks whether that is too far
+     * ahead. */
     if (kind == MOMENT_DEPARTURE && start_ms <= now_ms) {
         *time_ms = end_ms < now_ms ? end_ms : now_ms;
     }
@@ -221,9 +222,9 @@ bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms
     if (period->since == NULL || period->until == NULL) {
         return true;
     }
-    /* If both bounds are times of day, --until was read as today's. Move it to yesterday if it is
-     * then still after --since. For example, at noon, --since 17:00 --until 18:00 means one hour
-     * yesterday, not 25 hours. */
+    /* If both bounds are times of day, --until was parsed as a time today. Use the same time
+     * yesterday if that is still after --since. For example, at noon, --since 17:00 --until 18:00
+     * means one hour yesterday, not 25 hours. */
     if (is_time_of_day(period->since) && is_time_of_day(period->until) &&
         parse_time_on_day(period->until, now_ms, -1, timestamp, &before) &&
         before.later_ms > *since_ms) {

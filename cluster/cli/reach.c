@@ -100,7 +100,7 @@ static void await_connections(struct probe *probe, int wait_ms)
         int left_ms = now_ms < until_ms ? (int)(until_ms - now_ms) : 0;
         if (poll(probe->sockets, probe->count, left_ms) <= 0) {
             /* The wait ended without a result. A pending connection may still succeed, so the
-             * endpoint gets the benefit of the doubt. */
+             * endpoint counts as reachable. */
             probe->reached = true;
             return;
         }

@@ -7,7 +7,8 @@
 #include <string.h>
 
 #define MAX_WORD_BYTES 64
-/* A prefix of a word counts as an exact match if it has at least this length. */
+/* Text that is a prefix of a known word counts as an exact match, if the text is at least this
+ * long. */
 #define MIN_PREFIX_BYTES 3
 
 static size_t smaller(size_t a, size_t b)

@@ -368,8 +368,9 @@ static void run(struct invocation *invocation, const struct subcommand *subcomma
         report_age(cli);
     }
     free((void *)request.command.lines);
-    /* `request` is global, and `holdfast batch` calls this function again for each of its lines.
-     * Clear the pointer, so that the outer call does not free it a second time. */
+    /* `request` is global. This function runs once for `holdfast batch` itself, and within that
+     * call once for each line of the batch. Clear the pointer, so that the outer call does not free
+     * the last line's array a second time. */
     request.command.lines = NULL;
 }
 

@@ -193,8 +193,11 @@ static const struct subcommand *nearest_of_noun(const char *noun, const char *wo
     return nearest;
 }
 
-/* Returns the closest subcommand, or NULL. A misspelled two-word name ("stokc set") is preferred
- * over a name that lacks its noun ("reserve"). */
+/* Returns the closest subcommand, or NULL. The input is tried in two ways, and a match of the first
+ * way is preferred:
+ * - Both words are compared with whole names, so "stokc set" finds "stock set".
+ * - The first word is compared with names without their nouns, so "reserve" finds "order
+ *   reserve". */
 static const struct subcommand *nearest_of_all(const char *first, const char *second)
 {
     char two_words[2 * SUBCOMMAND_NAME_BYTES];

@@ -33,8 +33,8 @@ static char *rest_of_name(char *name, int count, char *const *words)
 /* Offers the next word of each subcommand whose name begins with the words in `before`. */
 static void offer_subcommands(int count, char *const *before, const char *typed)
 {
-    /* The word that was offered last. It is enough for skipping duplicates, because those are
-     * adjacent in the table. */
+    /* The word that was offered last. Subcommands with the same next word are adjacent in the
+     * table, so comparing with this word is enough to skip duplicates. */
     char last[SUBCOMMAND_NAME_BYTES] = "";
     for (const struct subcommand_entry *entry = subcommand_table; entry->subcommand != NULL;
          entry++) {

@@ -63,9 +63,9 @@ static void warn_about_levels(struct cli *cli, const hf_stock_key *keys, size_t 
 
 /* ---- order cancel ---- */
 
-/* Warns if the stock level was set or counted after the order's sale. That quantity may already
- * include the units that the cancellation has put back. `user` is the order's history, newest row
- * first. */
+/* Warns if the stock level was set or counted after the order's sale. The quantity that was set or
+ * counted may already include the units that the cancellation has put back. `user` is the order's
+ * history, newest row first. */
 static bool warn_if_observed_since_sale(struct cli *cli, const hf_v1_stock *stock, const void *user)
 {
     const hf_v1_list_history_response *history = user;
@@ -148,9 +148,9 @@ static const hf_order_line *find_hold_elsewhere(const hf_order *order, const hf_
     return NULL;
 }
 
-/* Warns after a Deduct was refused because the order holds the SKU in another warehouse. The
- * ledger's message advises deducting from that other warehouse. That would be wrong if the parcel
- * really left from the warehouse that the user named. */
+/* Warns after a Deduct was refused because the user named warehouse A, but the order holds the SKU
+ * in warehouse B. The ledger's message advises deducting from B. That advice is wrong if the parcel
+ * really left from A. */
 static void warn_about_other_warehouse(struct cli *cli, const char *order_id,
                                        const hf_failed_line *line)
 {
@@ -286,6 +286,7 @@ static void warn_about_force(struct cli *cli, const hf_request *request)
 {
     const hf_command *command = &request->command;
     if (command->order_id != NULL) {
+        /* With --hold-again, the forced hold belongs to the new order that this option names. */
         warn_about_forced_order(cli, request->hold_again != NULL ? request->hold_again
                                                                  : command->order_id);
     } else if (command->line_count > 0 && !request->from_outside) {

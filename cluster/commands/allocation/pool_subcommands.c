@@ -41,6 +41,7 @@ const struct subcommand pool_remove_subcommand = {
 
 /* ---- list ---- */
 
+/* The prefix '~' is a formatting flag; see struct table in output/table.h. */
 static const char *const headings[] = {"POOL", "~WAREHOUSES", NULL};
 
 static void tabulate_pool(struct table *table, const hf_v1_pool *pool)

@@ -9,7 +9,8 @@
 #define QUOTA_WAREHOUSE_OPTION                                                                     \
     WAREHOUSE_OPTION("warehouse", &request.command.warehouse, "Warehouse (default: 1)")
 
-/* The node checks the length of a channel's name. */
+/* Stores the CHANNEL operand in the request, and validates it as an id. The length limit for
+ * channel names is checked by the node. */
 static bool take_channel(struct cli *cli)
 {
     struct error error;
@@ -92,6 +93,7 @@ const struct subcommand quota_remove_subcommand = {
 
 static hf_v1_list_quotas_request filter = {.size = sizeof filter, .page_size = LIMIT_PAGE_ROWS};
 
+/* The prefixes '>', '?' and '~' are formatting flags; see struct table in output/table.h. */
 static const char *const headings[] = {"SKU",       ">WH",    "CHANNEL", ">PRIORITY",
                                        ">QUANTITY", ">USED",  ">SHARE",  ">AVAILABLE",
                                        "?FROM",     "?UNTIL", "?~NOTE",  NULL};

@@ -14,12 +14,15 @@
 #define SHOWN_BYTES 40
 /* The number of distinct texts of a column that are compared with the names of the warehouses. */
 #define SAMPLE_TEXTS 32
-/* The number of distinct SKUs, or order lines, whose later rows are compared with their first. */
+/* check_repetition remembers the first row of at most this many keys. A key is a SKU, together with
+ * the order id if the file has orders. */
 #define SAMPLE_KEYS 4096
-/* A larger number is taken for a barcode, an id or a date. */
+/* A number above this is assumed to be a barcode, an id or a date, and not a quantity. */
 #define LIKELY_QUANTITY_MAX 9999999
 
-/* The names of columns that need no question. An omission here only causes a needless stop. */
+/* Name patterns of detail columns, such as a lot number or a price. A detail column is not
+ * suspected of being the quantity, and may differ between rows with the same SKU. If a pattern is
+ * missing here, the only harm is that an import stops needlessly. */
 static const char *const details[] = {
     "id",     "*id",     "no",       "nr",          "line*",  "row*",    "pos*",     "seq*",
     "*lot*",  "*batch*", "*serial*", "*shelf*",     "bin*",   "aisle*",  "rack*",    "slot*",
@@ -28,24 +31,26 @@ static const char *const details[] = {
     "*size*", "*year*",  "version",  "description", "序号",   "行号",    "*批*",     "*库位*",
     "*货位*", "*货架*",  "*备注*",   "*人",         "*时间*", "*日期*",  "*价*",     "*金额*",
     "*重量*", "*规格*",  NULL};
-/* The names of quantities that are evidently not the one to read. Digits indicate a period. */
+/* Name patterns of columns that hold a quantity, but clearly not the quantity to import. Two
+ * adjacent digits in a name indicate a period, as in "Sales 2026". */
 static const char *const other_quantities[] = {
     "*avail*", "*reserv*", "*commit*",  "*alloc*",      "*sellable*", "*expect*", "book*",
     "system*", "*onhand*", "*stock",    "*diff*",       "varian*",    "min*",     "max*",
     "*order*", "*pack*",   "incoming*", "*[0-9][0-9]*", "*可用*",     "*可售*",   "*锁定*",
     "*账面*",  "*系统*",   "*差异*",    "库存*",        NULL};
 
+/* The statistics of one unread column. The counters count its cells. */
 struct surveyed {
     size_t position;
-    uint32_t heading; /* its number in survey.headings */
-    bool is_detail;
-    uint64_t first_line; /* of a cell that is filled */
+    uint32_t heading;    /* its number in survey.headings */
+    bool is_detail;      /* true if its name matches `details` */
+    uint64_t first_line; /* the line of its first non-empty cell */
     uint64_t filled;
-    uint64_t numeric;   /* the cells that begin with a digit, unless they are too large a number */
-    uint64_t whole;     /* the cells that could be a quantity */
-    uint64_t equal;     /* the cells that equal the row's quantity, if that is above 1 */
-    uint64_t different; /* the cells that could be a quantity, but are not the row's */
-    struct id_table texts;
+    uint64_t numeric;      /* begin with a digit or '-', and are not too large */
+    uint64_t whole;        /* numeric cells that are whole numbers */
+    uint64_t equal;        /* whole numbers above 1 that equal the row's quantity */
+    uint64_t different;    /* whole numbers that differ from the row's quantity */
+    struct id_table texts; /* a sample of the cells that contain letters */
 };
 
 struct column_survey {
@@ -54,10 +59,10 @@ struct column_survey {
     size_t quantity_column;
     size_t sku_column;
     size_t order_column;
-    bool lacks_warehouse; /* true if the layout has that column, but the file does not */
+    bool lacks_warehouse; /* the layout has a warehouse column, but the file does not */
     struct surveyed columns[SURVEY_COLUMNS];
     size_t count;
-    uint64_t rows_above_one; /* the rows whose quantity is more than a flag could be */
+    uint64_t rows_above_one; /* rows with a quantity above 1, which cannot be a yes/no flag */
     struct id_table keys;
     struct buffer first_rows; /* for each key, a uint64_t for each column: the hash of its cell */
 };
@@ -76,7 +81,8 @@ struct column_survey *column_survey_begin(const struct table_file *file,
     survey->order_column = layout_column(layout, "order");
     survey->lacks_warehouse = warehouse_column != TABLE_NO_CELL &&
                               table_file_position(file, warehouse_column) == TABLE_NO_CELL;
-    /* The columns of a known export are known. */
+    /* Survey each named column that is neither read nor ignored. A layout with `marks` is the
+     * export of a known program. The meaning of its columns is known, so none are surveyed. */
     for (size_t i = 0; layout->marks == NULL && i < names.count && survey->count < SURVEY_COLUMNS;
          i++) {
         if (names.each[i].len > 0 && !table_file_is_read(file, i) &&
@@ -108,7 +114,8 @@ static struct bytes heading_of(const struct column_survey *survey, const struct 
     return bytes_of_string(id_table_text(&survey->headings, column->heading));
 }
 
-/* `target` is the column that the user could map it to. */
+/* Sets the error for an unread column, and returns false. `meaning` says why the column matters.
+ * `target` is the column that the error suggests for --map. */
 static bool refuse(const struct column_survey *survey, const struct surveyed *column,
                    const char *meaning, const char *target, struct error *error)
 {
@@ -168,7 +175,7 @@ static void add_cell(const struct column_survey *survey, struct surveyed *column
     column->different += is_whole && number != quantity ? 1 : 0;
 }
 
-/* Returns true if the cell could stand for a warehouse. A time could not. */
+/* Returns true if the cell could name a warehouse: it is not empty, and is not a time. */
 static bool could_be_location(struct bytes cell)
 {
     struct error ignored;
@@ -176,7 +183,9 @@ static bool could_be_location(struct bytes cell)
     return cell.len > 0 && !cell_time_readings(cell, &time, &ignored);
 }
 
-/* Compares the current row with the first row that has the same SKU and order, or remembers it. */
+/* Rows with the same SKU and order are added up. Returns false if the current row differs from the
+ * first such row in an unread column, because that column may be the warehouse. If the current row
+ * is the first with its SKU and order, stores the hashes of its cells for later comparisons. */
 static bool check_repetition(struct column_survey *survey, struct error *error)
 {
     const struct table_file *file = survey->file;
@@ -232,8 +241,10 @@ bool column_survey_add(struct column_survey *survey, struct error *error)
 
 /* ---- the names of warehouses ---- */
 
-/* Returns true if at least half of the column's texts are names of warehouses, and reading them
- * would change the result. A count has its own warehouse; any other file defaults to 1. */
+/* Returns true if at least half of the column's sampled texts are names of warehouses, and one of
+ * them differs from the expected warehouse. For most files, the expected warehouse is the default,
+ * 1. A count can be of any single warehouse, so `expected` starts at 0 and is set by the first
+ * name. */
 static bool holds_warehouses(const struct column_survey *survey, const struct surveyed *column,
                              const struct locations *locations)
 {
@@ -260,6 +271,7 @@ static bool has_quantity_named(const struct column_survey *survey, const char *c
     return name != NULL && column_matches(bytes_of_string(name), patterns);
 }
 
+/* Returns true if the unread column may be the quantity that the user meant to import. */
 static bool could_be_quantity(const struct column_survey *survey, const struct surveyed *column)
 {
     int kind = table_file_layout(survey->file)->kind;
@@ -268,19 +280,25 @@ static bool could_be_quantity(const struct column_survey *survey, const struct s
         (kind == FILE_STOCK && stock_layout_of(survey->file)->is_policy_list)) {
         return 2 * column->numeric > column->filled;
     }
+    /* Otherwise the file must be a stock list or a count. Most of the column's cells must be whole
+     * numbers, and at least one must differ from the quantity that is read. */
     if ((kind != FILE_STOCK && kind != FILE_COUNT) || 2 * column->whole <= column->filled ||
         column->different == 0) {
         return false;
     }
     if (has_quantity_named(survey, COLUMN_NAMES("instock")) && survey->rows_above_one == 0) {
-        return true; /* the column that is read may be a flag */
+        return true; /* "in stock" is never above 1, so it may be a yes/no flag */
     }
+    /* There is no doubt if the column that is read has a specific name, or if the unread column's
+     * name shows that it is a different quantity. */
     if (!has_quantity_named(survey, COLUMN_NAMES("quantity", "qty", "stock", "数量", "數量")) ||
         column_matches(heading_of(survey, column), other_quantities)) {
         return false;
     }
-    /* On a count sheet, such a name often stands for the book quantity. In a stock list, it is in
-     * doubt only beside a column that mostly agrees with it, as a recount does. */
+    /* The column that is read has a generic name such as "quantity". On a count sheet, that is
+     * often the book quantity, so the unread column may be the counted one. In a stock list, the
+     * unread column is suspect only if it looks like a recount: it equals the quantity in at least
+     * two rows, and in at least half of the rows with a quantity above 1. */
     return kind == FILE_COUNT ||
            (column->equal >= 2 && 2 * column->equal >= survey->rows_above_one);
 }

@@ -1,12 +1,12 @@
 /*
- * column_survey.h - stops a file if the values of an unread column show that it matters, whatever
- * the language of its name. unread_columns.h goes by the name instead.
+ * column_survey.h - stops an import if the values of an unread column show that the column matters.
+ * This works for column names in any language. In contrast, unread_columns.h relies on the names.
  *
  * A column matters if it holds the names of warehouses, if it separates rows that would be added
  * up, or if it could be the quantity. The user resolves the error with --map or --ignore.
  *
- * The survey covers the first SURVEY_COLUMNS unread columns. In JSON Lines, it ends at the first
- * object that has other members than the first.
+ * The survey covers the first SURVEY_COLUMNS unread columns. In JSON Lines, it ends as soon as an
+ * object's members differ from those of the first object.
  */
 #ifndef CLUSTER_COLUMN_SURVEY_H
 #define CLUSTER_COLUMN_SURVEY_H
@@ -21,10 +21,10 @@ struct column_survey;
 struct column_survey *column_survey_begin(const struct table_file *file,
                                           const struct column_choices *choices,
                                           size_t quantity_column);
-/* Examines the current row, which the reader has accepted. Returns false if an unread column
- * separates it from an earlier row that it was added to. */
+/* Examines the current row, which the reader has accepted. Returns false if the row would be added
+ * to an earlier row with the same SKU, although the two differ in an unread column. */
 bool column_survey_add(struct column_survey *survey, struct error *error);
-/* Judges the columns after the last row. On failure, *line is a line that shows the problem. */
+/* Checks the columns after the last row. On failure, *line is a line that shows the problem. */
 bool column_survey_check(const struct column_survey *survey, const struct locations *locations,
                          uint64_t *line, struct error *error);
 void column_survey_free(struct column_survey *survey);

@@ -25,19 +25,22 @@ struct feed {
     struct ledger_rules rules;
     char id[IMPORT_ID_BYTES];
     enum feed_outcome *outcomes; /* one for each row */
-    size_t first_unsent;         /* the first row of the current sending */
+    size_t first_unsent;         /* the first row that send_rows has not finished */
     int64_t removed_marks;
     struct line_errors refused;
     struct line_errors notes;
 };
 
+/* In both macros, `line_errors` names a member of struct feed: `refused` or `notes`. FEED_NOTE adds
+ * a message about a row to that member. FEED_LEVEL builds the argument for the functions of
+ * level_notes.h. */
 #define FEED_NOTE(feed, line_errors, row, ...)                                                     \
     stock_list_add_error((feed)->list, (feed)->import, &(feed)->line_errors, (row), __VA_ARGS__)
 #define FEED_LEVEL(feed, line_errors, row)                                                         \
     ((struct noted_level){(feed)->import, (feed)->list, (row), &(feed)->line_errors})
 
-/* Returns the outcome of a row that changes its stock level. The rows of missing levels have no
- * line. */
+/* Returns the outcome of a row that changes its stock level. A row with line 0 is not from the
+ * file: missing_levels.h added it to set a stock level that the feed omits to 0. */
 static inline enum feed_outcome feed_change_of(const struct stock_row *row, bool changes_on_hand)
 {
     return row->line == 0 && changes_on_hand ? FEED_ZEROED : FEED_CHANGED;

@@ -169,7 +169,7 @@ static bool take_optional(const struct table_file *file, size_t column, int64_t 
 }
 
 /* Reads the export-only columns of a row. Exports from earlier releases have no backorder queue
- * positions, so the order's creation time is used instead. */
+ * positions. For those, the order's creation time serves as the position. */
 static bool take_exported(struct reader *reader, const struct table_file *file, int64_t backordered,
                           struct error *error)
 {
@@ -196,6 +196,7 @@ static bool take_terms(const struct reader *reader, const struct table_file *fil
     if (!hold_table_is_export(file)) {
         return true;
     }
+    /* The order's first row sets its terms. Each later row is checked against them. */
     return order->row_count == 1
                ? hold_terms_read(&order->terms, file, columns, reader->import->now_ms, error)
                : hold_terms_check_row(order->terms, file, columns, error);

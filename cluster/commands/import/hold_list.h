@@ -24,7 +24,7 @@ struct held_order {
     bool is_assumed;       /* true if --ttl determines the expiry of some row */
     bool allows_backorder; /* true if some row has backordered units */
     /* True if some row has a `backordered` value, even 0. The order may once have been a backorder,
-     * so its limit is longest_hold instead of longest_ttl. */
+     * so its duration is limited by the setting longest_hold instead of longest_ttl. */
     bool may_have_backordered;
     bool is_confirmed;        /* a confirmed order does not expire */
     bool needs_restoring;     /* true if restore_holds.c must send it; only in exports */

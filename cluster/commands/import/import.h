@@ -25,16 +25,16 @@ struct import {
     bool dry_run;
     bool skip_empty; /* skip rows without a quantity */
     bool skip_no_sku;
-    const char *skip_rows; /* the texts in the SKU column of rows to skip; may be NULL */
+    const char *skip_rows; /* skip the rows whose SKU is listed here; may be NULL */
     bool sum_duplicates;   /* add up the rows of one stock level */
     bool negative_as_zero; /* import a negative quantity as 0 */
-    int64_t as_of_ms;      /* the time of feed rows without their own; 0 if not given */
+    int64_t as_of_ms;      /* the time of feed rows that have none; 0 if not given */
     struct net_figure net; /* the units that a feed's quantities leave out */
     bool marks;            /* a feed states the damaged and inspection units */
-    /* For the console: take the policies, names and barcodes even of a row whose quantity is
-     * skipped, and of a feed. */
+    /* Set by the console. If true, policies, names and barcodes are also imported from a feed, and
+     * from a row whose quantity is skipped. */
     bool edits_catalog;
-    bool zero_missing;
+    bool zero_missing; /* for this and `complete`, see missing_levels.h */
     bool complete;
     const char *sku_prefix; /* limits zero_missing and complete; NULL: all SKUs */
     bool force;
@@ -42,7 +42,7 @@ struct import {
     struct locations *locations;
     const char *held;        /* the path given with --held (held_units.h), or NULL */
     int64_t ttl_ms;          /* the duration of holds without an expiry in the file */
-    unsigned ledger_version; /* 0: ask the cluster if it matters */
+    unsigned ledger_version; /* if 0, it is read from the cluster when needed */
     int64_t now_ms;          /* the start of the import, by this machine's clock */
 };
 
@@ -72,8 +72,9 @@ bool import_read_rows(const struct import *import, struct table_file *file, row_
 struct row_reader {
     void *user;
     row_taker take;
-    row_taker skip;     /* called instead of `take` for a row that an option skips; may be NULL */
-    uint64_t *left_out; /* counts those rows; `take` adds the rows that it skips itself */
+    row_taker skip; /* called instead of `take` for a row that an option skips; may be NULL */
+    /* Counts the rows that an option skips. If `take` skips a row, `take` must count it here. */
+    uint64_t *left_out;
 };
 bool import_read_rows_with(const struct import *import, struct table_file *file,
                            const struct row_reader *reader, struct line_errors *line_errors);

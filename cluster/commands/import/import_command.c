@@ -4,8 +4,8 @@
  *
  * The header determines the kind of file. All rows are validated before any are sent.
  *
- * The exit status is 2 if the file is invalid, and nothing is sent. It is 1 if the ledger refuses
- * some rows, which are listed at the end. It is 3 or 4 if the cluster does not answer.
+ * If the file is invalid, nothing is sent and the exit status is 2. The status is 1 if the ledger
+ * refuses some rows, which are listed at the end. It is 3 or 4 if the cluster does not answer.
  */
 #include "import.h"
 

@@ -42,6 +42,7 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
     attempt.item += feed->first_unsent;
     const struct stock_row *row = &feed->list->rows[attempt.item];
     hf_stock_key key = stock_list_key(feed->list, attempt.item);
+    /* A row that already has an outcome has finished its SetStock, so its SetPolicy is next. */
     bool is_policy = feed->outcomes[attempt.item] != FEED_PENDING;
     request->command = (hf_command){.kind = is_policy ? HF_SET_POLICY : HF_SET_STOCK,
                                     .sku = key.sku,
@@ -53,6 +54,7 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
         request->command.quantity = row->on_hand;
         request->as_of_ms = row->as_of_ms;
         net_figure_apply(&feed->import->net, request);
+/* For each kind of mark, such as damaged, copy the quantity if the row states one. */
 #define X(name, unused)                                                                            \
     request->has_##name = row->name != MARK_NOT_STATED;                                            \
     request->name = request->has_##name ? row->name : 0;
@@ -69,6 +71,7 @@ static enum feed_outcome outcome_of(const struct feed *feed, struct attempt atte
 {
     const struct stock_row *row = &feed->list->rows[attempt.item];
     const hf_v1_stock *stock = attempt.reply->stock;
+    /* A replay at the first attempt means that an earlier run applied the row. */
     if (result->replayed && result->attempts == 1) {
         return FEED_UNCHANGED;
     }
@@ -178,8 +181,12 @@ static void allocate_outcomes(struct feed *feed)
     }
 }
 
-/* With --complete, the file's `lines` rows go first. Otherwise the cutoff would make the row of a
- * new stock level stale if the row has an earlier time of its own. */
+/* Sends the feed. The first `lines` rows are from the file, and the rest are for missing stock
+ * levels.
+ *
+ * With --complete, the file's rows are sent before the feed is declared complete. After that
+ * declaration, the ledger refuses to create a stock level with a time before the feed's time. A row
+ * for a new stock level would then be stale if it has an earlier time of its own. */
 static bool send_feed(struct feed *feed, size_t lines, bool is_complete)
 {
     if (is_complete) {
@@ -296,6 +303,7 @@ void import_feed(const struct import *import, struct stock_list *list)
     uint64_t start_ns = clock_now_ns();
     size_t lines = stock_list_count(list);
     const char *zeroing_option = import_zeroing_option(import);
+    /* If a row has no readable SKU, its stock level would look missing, so nothing is zeroed. */
     bool zeroes_missing = zeroing_option != NULL && list->unidentified_line == 0;
     import_id_make(import, list->content, feed.id);
     if (!cli_connect(cli) || !read_rules(&feed) ||

@@ -155,6 +155,7 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
     bool is_blocked = result->verdict == HF_INSUFFICIENT_STOCK ||
                       result->verdict == HF_SKU_NOT_FOUND ||
                       result->verdict == HF_WAREHOUSE_DISABLED;
+    /* A blocked order from an export is not refused yet. It is left to restore_holds.c. */
     if (is_blocked && run->list.exported != NULL) {
         run->list.orders[run->live[attempt.item]].needs_restoring = true;
     } else if (result->verdict != HF_OK) {
@@ -226,8 +227,8 @@ static bool check_expiry_times(struct holds_import *run, uint64_t *log_index)
     return good;
 }
 
-/* Moves the orders that restore_holds.c will send to the end of `live`. Returns the number of other
- * orders. */
+/* Moves the orders that restore_holds.c will send to the end of `live`. Returns the number of
+ * orders that remain at the front. */
 static size_t partition_for_restore(struct holds_import *run)
 {
     size_t plain = 0;

@@ -15,7 +15,7 @@
 #define REPORTED_NAMES   20
 /* Reading stops after this many unknown names. */
 #define UNKNOWN_NAMES_MAX 1000
-/* The part of a message that may list unknown names. */
+/* The maximum length of the list of unknown names in a message. */
 #define LISTED_NAMES_BYTES 1000
 
 /* Parses the next "NAME=N" in the list and advances *list. A name may contain commas. Returns false
@@ -94,8 +94,9 @@ static enum match find_mapping(const char *given, struct bytes wanted, uint32_t 
     return match;
 }
 
-/* Records a name that matches no warehouse, and returns its placeholder. Placeholders differ, so
- * that the rows of two such locations are not taken for duplicates. */
+/* Records a name that matches no warehouse, and returns a placeholder warehouse number. The
+ * placeholders count down from UINT32_MAX. Each name gets its own, so that the rows of two unknown
+ * locations are not mistaken for duplicates. */
 static uint32_t add_unknown(struct locations *locations, const struct table_file *file,
                             const char *name, const char *why)
 {
@@ -106,8 +107,8 @@ static uint32_t add_unknown(struct locations *locations, const struct table_file
     return UINT32_MAX - id_table_add(&locations->unknown, bytes_of_string(name));
 }
 
-/* Parses a location name as a warehouse number. In a shop platform's export, even numeric locations
- * are first looked up as names. */
+/* Parses a location name as a warehouse number. 0 means the default warehouse, 1. A name can be
+ * numeric because locations_read treats every location in a shop platform's export as a name. */
 static bool parse_warehouse_number(const char *name, uint32_t *warehouse)
 {
     struct error ignored;
@@ -141,6 +142,8 @@ static bool resolve(struct locations *locations, const struct table_file *file, 
         return true;
     }
     bool is_registered = warehouse_find_name(locations->cli, name, &registered, why);
+    /* --location has the name only in a different case. Accept that match unless it is ambiguous,
+     * either within --location or with the registered name of another warehouse. */
     if (match != MATCH_NONE) {
         return (match == MATCH_OTHER_CASE && !warehouse_name_matches_other(name, *warehouse)) ||
                error_set(why, "names that differ only in case refer to different warehouses");
@@ -150,6 +153,10 @@ static bool resolve(struct locations *locations, const struct table_file *file, 
         return true;
     }
     *warehouse = 1;
+    /* Assume warehouse 1 for the first location of a shop platform's export, if all of these hold:
+     * - --location was not given.
+     * - No warehouse has a name, or the location is Magento's "default".
+     * - The name does not belong to another warehouse. */
     locations->assumed_first = layout_is_platform(table_file_layout(file)) &&
                                locations->seen.count == 1 && locations->given == NULL &&
                                (warehouse_names_are_unused() || strcmp(name, "default") == 0) &&

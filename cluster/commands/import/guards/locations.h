@@ -27,7 +27,7 @@ struct locations {
     /* The rest is about the file that is being read. */
     struct buffer above;      /* the latest warehouse cell that was not empty */
     uint64_t empty_line;      /* the first line with an empty warehouse cell, or 0 */
-    bool has_warehouse;       /* true if some row has one */
+    bool has_warehouse;       /* true if some row has a warehouse */
     bool has_other_warehouse; /* true if some row is for a warehouse other than 1 */
 };
 
@@ -50,12 +50,14 @@ bool locations_find(struct locations *locations, const struct table_file *file, 
  * cell gives warehouse 0. */
 bool locations_read(struct locations *locations, const struct table_file *file, size_t column,
                     uint32_t *warehouse, struct error *error);
-/* Like locations_read, for a row that goes to warehouse 1 if its cell is empty. That is a mistake
- * if other rows name other warehouses, which locations_end_file then reports. */
+/* Like locations_read, for a row whose warehouse defaults to 1. Also records empty cells. If the
+ * file has both an empty cell and a row for a warehouse other than 1, the empty cell is probably a
+ * mistake, and locations_end_file reports it. */
 bool locations_read_level(struct locations *locations, const struct table_file *file, size_t column,
                           uint32_t *warehouse, struct error *error);
 
-/* Call this for every row, even a skipped one, because it may name the warehouse of those below. */
+/* Remembers the row's warehouse cell for `--empty-warehouse above`. Call this for every row, even a
+ * skipped one, because the rows below may take their warehouse from it. */
 void locations_enter_row(struct locations *locations, const struct table_file *file, size_t column);
 /* Adds the errors about unknown names and empty cells. `name` is the name of the file. */
 void locations_end_file(struct locations *locations, const struct table_file *file,

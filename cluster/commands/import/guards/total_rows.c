@@ -2,8 +2,12 @@
  * total_rows.c - see total_rows.h.
  *
  * A row's traits are the kinds of character in its SKU, and which of its cells are filled. A row
- * becomes a suspect if it has the sum, and is unlike the ordinary rows above it. It is reported if
- * it is still unlike them after the whole file is read, so that an early 1, 1, 2 raises no alarm.
+ * looks like a total if its quantity is the sum of the rows above, and its traits are unlike those
+ * of the ordinary rows. All other rows are ordinary.
+ *
+ * A row that looks like a total is at first only a suspect. It is reported if it is still unlike
+ * the ordinary rows after the whole file is read. This avoids a false alarm for a file that begins
+ * with the quantities 1, 1, 2, where there are too few rows to compare with.
  */
 #include "total_rows.h"
 
@@ -13,7 +17,8 @@
 
 #define SUSPECTS_MAX 1000
 #define SHOWN_BYTES  60
-/* A last row that is the sum of this many rows is suspect even if it looks like them. */
+/* If the file's last row is the sum of at least this many rows, a coincidence is unlikely. The row
+ * is then reported even if its traits are ordinary. */
 #define UNLIKELY_SUM_ROWS 5
 
 enum {
@@ -23,7 +28,8 @@ enum {
     HAS_NON_ASCII = 1 << 3,
     HAS_SPACE = 1 << 4,
     HAS_COLON = 1 << 5,
-    /* The characters of a word, which make a row unlike the others if they have none. */
+    /* The kinds of character that a label such as "Grand total:" has. A row is unlike the ordinary
+     * rows if it has one of these traits and no ordinary row does. */
     WORD_TRAITS = HAS_CAPITAL | HAS_SMALL_LETTER | HAS_NON_ASCII | HAS_SPACE | HAS_COLON,
     /* The remaining bits are set for the filled cells. */
     FIRST_CELL_BIT = 6,
@@ -68,8 +74,9 @@ static uint64_t traits_of_row(const struct table_file *file, struct bytes sku)
     return traits;
 }
 
-/* Returns true if the SKU has characters that no ordinary row has, or if the row lacks a digit or a
- * cell that they all have. */
+/* Returns true if a row with these traits is unlike the ordinary rows, in one of two ways:
+ * - It has one of the WORD_TRAITS that no ordinary row has.
+ * - It lacks a trait that every ordinary row has: a digit in the SKU, or a certain filled cell. */
 static bool is_unlike(const struct total_rows *totals, uint64_t traits)
 {
     uint64_t common = ~totals->absent_traits & ~(uint64_t)WORD_TRAITS;
@@ -83,7 +90,7 @@ static bool is_sum(struct running_sum sum, uint64_t units, uint64_t min_rows)
 
 static void add_units(struct running_sum *sum, uint64_t units)
 {
-    sum->units += units; /* negative quantities wrap around, which keeps sums equal */
+    sum->units += units; /* wraparound keeps the sum right for negative quantities */
     sum->rows += units != 0 ? 1 : 0;
 }
 
@@ -151,7 +158,9 @@ bool total_rows_check_label(struct total_rows *totals, const struct table_file *
                             struct error *error)
 {
     struct bytes sku = table_file_text(file, totals->sku_column);
-    /* Exports guard only the labels of cell_is_total. */
+    /* `holdfast export` escapes a real SKU that matches cell_is_total, but not one that matches
+     * only the wider cell_is_total_label. An export is therefore checked for the narrower set of
+     * labels, and an export in JSON is not checked at all. */
     bool is_label = table_file_is_export(file) ? cell_is_total(sku) && !table_file_is_json(file)
                                                : cell_is_total_label(sku);
     if (!is_label) {

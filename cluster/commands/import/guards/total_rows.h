@@ -16,9 +16,12 @@ struct total_rows {
     size_t quantity_column;
 
     /* private */
+    /* Three sums that a total row may equal. `all` covers every row so far. `ordinary` omits the
+     * rows that look like totals. `section` covers the ordinary rows since the last total or
+     * skipped row. */
     struct running_sum {
         uint64_t units;
-        uint64_t rows; /* that have units */
+        uint64_t rows; /* the number of rows whose quantity is not 0 */
     } all, ordinary, section;
     uint64_t some_traits;   /* the traits that some ordinary row has */
     uint64_t absent_traits; /* the traits that some ordinary row lacks */

@@ -16,14 +16,15 @@ enum {
     IN_ALL = IN_STOCK | IN_HOLDS | IN_COUNT,
 };
 
-/* The condition under which a non-empty value stops the import. */
+/* The condition under which a non-empty value in an unread column stops the import. `column` refers
+ * to the member of struct rule below. */
 enum trigger {
     IF_PRESENT,
     IF_SET,            /* cell_is_set is true for the value */
     IF_CLOSED_STATUS,  /* the value is a word such as "cancelled" */
     IF_VARYING,        /* the value differs from an earlier row's, and the file has no `column` */
     IF_MIXED,          /* the value differs from an earlier row's */
-    IF_MIXED_CURRENCY, /* likewise, and both are currency codes */
+    IF_MIXED_CURRENCY, /* like IF_MIXED, but only currency codes are compared */
     IF_NOT_MAPPED,     /* the value differs from `column`, which was matched by an alias */
     IF_DIFFERENT,      /* the value differs from `column`, which was matched by an ambiguous name */
 };
@@ -84,6 +85,7 @@ static const struct rule {
     {COLUMN_NAMES("*"), IN_COSTS, IF_MIXED_CURRENCY, "indicates a second currency", NULL, false},
 };
 
+/* An unread column, at `position` in the file, whose name matches a rule. */
 struct suspect {
     const struct rule *rule;
     size_t position;
@@ -101,9 +103,9 @@ static bool is_unambiguous(const struct table_file *file, size_t column)
                                         "stock", "instock", "count", "数量", "數量"));
 }
 
-/* Returns true if the suspect's rule applies to this file. A rule that proposes an alternative for
- * a column applies only if the layout has that column, and the file does not name it unambiguously.
- */
+/* Returns true if the suspect's rule applies to this file. Some rules suggest that the unread
+ * column should be read as rule->column. Those rules apply only if the layout has rule->column, and
+ * the file does not already provide it under an unambiguous name. */
 static bool rule_applies(const struct table_file *file, const struct suspect *suspect)
 {
     const struct table_layout *layout = table_file_layout(file);
@@ -158,7 +160,8 @@ static void find_suspects(struct unread_columns *unread, const struct table_file
     }
 }
 
-/* Returns true if `value` is new for the column `name`, and is not that column's first value. */
+/* Records that the column `name` has `value`. Returns true if the column had a value before, but
+ * never this one. */
 static bool is_second_value(struct unread_columns *unread, struct bytes name, struct bytes value)
 {
     uint32_t previous_count = unread->location_columns.count;
@@ -168,6 +171,7 @@ static bool is_second_value(struct unread_columns *unread, struct bytes name, st
     buffer_append_bytes(&pair, value);
     bool is_new = id_table_add(&unread->locations, buffer_bytes(&pair)) == pairs;
     buffer_free(&pair);
+    /* If the number of columns is unchanged, this column had a value in an earlier row. */
     return is_new && unread->location_columns.count == previous_count;
 }
 

@@ -28,6 +28,7 @@ struct unread_columns {
     bool is_started;
     uint64_t name_changes; /* table_file_name_changes at the time `suspects` was built */
     struct buffer suspects;
+    /* The names of the columns whose values must not vary: locations, and also currencies. */
     struct id_table location_columns;
     struct id_table locations; /* the first value of each column in `location_columns` */
 };
