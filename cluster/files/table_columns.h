@@ -27,25 +27,31 @@ struct table_column {
     const char *const *also;   /* aliases, tried if `name` is absent; two matches are ambiguous */
     const char *const *ranked; /* further aliases, tried last; the first match is used */
     bool is_list;              /* true if the value in a JSON object may be an array */
-    /* True for an optional column that must not get in the way of the others. The first matching
-     * cell is used, a nested JSON value counts as empty, and it has no say in the layout. */
+    /* True for an optional column that never causes an error. If several cells match it, the first
+     * is used. A nested JSON value counts as empty. The column does not affect the choice of
+     * layout. */
     bool is_auxiliary;
 };
 
 /* A supported file format, described by its set of columns. */
 struct table_layout {
-    const char *name; /* such as "a stock list"; NULL if the subcommand has no --map */
+    /* The name in messages, such as "a stock list". NULL if the subcommand has no --map. */
+    const char *name;
     const struct table_column *columns;
-    int kind;                 /* among layouts of the same kind, the first that fits is chosen */
-    const char *const *marks; /* column names that identify the program that wrote the file */
-    bool is_own;              /* true if the file was written by `holdfast export` */
-    bool is_fallback;         /* chosen only if no other layout fits */
-    bool is_unsuggested;      /* never named as the closest layout if it does not fit */
-    bool is_unquoted;         /* true if the writing program does not quote tab-separated values */
+    int kind; /* among layouts of the same kind, the first that fits is chosen */
+    /* Column names that identify the program that wrote the file. The layout is considered only if
+     * the header has all of them. May be NULL. */
+    const char *const *marks;
+    bool is_own;      /* true if the file was written by `holdfast export` */
+    bool is_fallback; /* chosen only if no other layout fits */
+    /* If no layout fits, an error describes the closest one. True excludes this layout from that
+     * choice. */
+    bool is_unsuggested;
+    bool is_unquoted; /* true if the writing program does not quote tab-separated values */
 };
 
-/* Returns true if the layout is the export format of a shop platform, whose conventions then
- * apply. */
+/* Returns true if the layout is the export format of a shop platform. Readers then allow for the
+ * habits of such platforms, such as an apostrophe that protects leading zeros. */
 static inline bool layout_is_platform(const struct table_layout *layout)
 {
     return layout->marks != NULL && !layout->is_own;
@@ -70,8 +76,11 @@ struct column_places {
     /* For each column, the name or alias that matched. For a column given in --map, this is
      * table_column.name. */
     const char *name[TABLE_FILE_COLUMNS_MAX];
-    size_t named;                 /* the number of columns found */
-    size_t lacking;               /* the number of required or mapped columns not found */
+    /* The number of columns found, not counting auxiliary ones. */
+    size_t named;
+    /* The number of required or mapped columns not found. In a layout_match, SIZE_MAX means that no
+     * layout was a candidate. */
+    size_t lacking;
     size_t needed;                /* the number of cells up to the last required column */
     const char *duplicate_column; /* a column that matches two cells, or NULL */
     size_t duplicate_cells[2];
@@ -113,7 +122,8 @@ struct layout_match layouts_match(const struct table_layout *const *layouts,
  * The error tells the user how to choose. */
 bool layout_match_check(const struct layout_match *match, struct column_names names,
                         struct error *error);
-/* Adds the options that would complete a match, or resolve its ambiguity. */
+/* Adds to `remedies` the --map or --ignore options that would supply the missing columns, or
+ * resolve the ambiguity. */
 void layout_match_offer(const struct layout_match *match, struct column_names names,
                         const struct column_choices *choices, struct remedies *remedies);
 

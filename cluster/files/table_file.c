@@ -44,24 +44,26 @@ struct table_file {
     const struct table_form *form;
     struct table_layout single_layout; /* the single layout, if the caller passed only columns */
     struct table_header header;
-    struct column_places places; /* the positions of the columns in the current row */
-    bool is_dropped[TABLE_FILE_COLUMNS_MAX];
-    bool is_move_target[CSV_FIELDS];
+    struct column_places places;             /* the positions of the columns in the current row */
+    bool is_dropped[TABLE_FILE_COLUMNS_MAX]; /* by column: table_file_move has turned it off */
+    bool is_move_target[CSV_FIELDS]; /* by position: table_file_move has moved a column here */
 
     struct bytes names[CSV_FIELDS]; /* point into name_text */
     size_t name_count;
     struct buffer name_text;
     uint64_t name_changes;
     bool is_export;
-    enum decimal_mark decimal_marks[CSV_FIELDS]; /* by position, as the first block shows them */
-    struct buffer
-        *shown_ids; /* in a workbook, one for each column: its id with its number format */
+    /* The decimal mark of each position, inferred from the values in the first block. */
+    enum decimal_mark decimal_marks[CSV_FIELDS];
+    /* For a workbook only: one buffer per column, which holds the id as the cell's number format
+     * displays it (see apply_format). */
+    struct buffer *shown_ids;
 
     struct input_file *input; /* NULL if the caller supplied the source */
     text_source source;
     void *user;
-    uint8_t magic[4];
-    struct bytes unread_magic;
+    uint8_t magic[4];          /* the first bytes of the file, which identify a workbook */
+    struct bytes unread_magic; /* the part of `magic` that read_source has yet to return */
     struct text_reader *text;
     struct xlsx *workbook; /* if set, supplies the text instead of `text` */
     size_t sheet;
@@ -127,7 +129,7 @@ static struct bytes head_of(const struct table_file *file)
     return bytes_of(file->head, file->head_len);
 }
 
-/* Returns the first block without a line that may be cut off. */
+/* Returns the first block. If the block is full, its last line may be cut off, and is left out. */
 static struct bytes complete_lines(const struct table_file *file)
 {
     struct bytes head = head_of(file);
@@ -138,7 +140,8 @@ static struct bytes complete_lines(const struct table_file *file)
     return head;
 }
 
-/* Returns advice for a text of the file that is not UTF-8, and offers its options. */
+/* Returns advice on the encoding, given `text`, a piece of the file that is not UTF-8. Also adds
+ * the suggested options to form->offered. */
 static const char *advise_encoding(const struct table_file *file, struct bytes text)
 {
     bool fits_gbk = encoding_fits_gbk(text) && encoding_fits_gbk(complete_lines(file));
@@ -153,6 +156,7 @@ static void store_names(struct table_file *file, const struct bytes *names, size
         file->is_export = file->is_export || column_is_named(names[i], "log_index");
         buffer_append_bytes(&file->name_text, bytes_trim(names[i]));
     }
+    /* The extra byte keeps name_text.data from being NULL if all names are empty. */
     buffer_append(&file->name_text, "", 1);
     const uint8_t *at = file->name_text.data;
     for (size_t i = 0; i < count; i++) {
@@ -171,8 +175,9 @@ static void publish_names(const struct table_file *file)
     }
 }
 
-/* Offers the options for a header that does not fit. If its names are not UTF-8, the encoding is
- * the likely cause, and replaces the error. Returns false. */
+/* Handles a header that does not fit, and returns false. If a name is not UTF-8, the encoding is
+ * the likely cause, so an error about the encoding replaces `error`. Otherwise, adds the options
+ * that would make the header fit to form->offered. */
 static bool refuse_header(const struct table_file *file, struct error *error)
 {
     for (size_t i = 0; i < file->name_count; i++) {
@@ -207,6 +212,7 @@ static bool begin_json(struct table_file *file, const struct table_layout *const
         error_wrap(error, "line %" PRIu64, json->line);
         return refuse_header(file, error);
     }
+    /* The first object is also the first row, so start again from the beginning. */
     json_lines_close(json);
     json_lines_open(json, read_text, file);
     return true;
@@ -250,6 +256,8 @@ static void open_records(const struct table_file *file, struct csv_reader *csv, 
                               file->head[header->offset] != '"';
     csv_open(csv, source, user, header->separator);
     csv->next_line = header->line;
+    /* A text without a header (--columns) is read as a database dump, which has backslash escapes.
+     * */
     csv->has_escapes = is_text && file->form->columns != NULL;
     csv->counts_records = !is_text;
     csv->is_unquoted = is_text && (file->form->unquoted || is_unquoted_export);
@@ -271,6 +279,8 @@ static bool begin_csv(struct table_file *file, const struct table_layout *const 
 {
     struct error ignored;
     bool is_found = find_header(file, layouts, error);
+    /* Read the names even if the header does not fit, because refuse_header needs them. In that
+     * case, keep the error from find_header. */
     bool has_names = file->header.line > 0 && read_names(file, is_found ? error : &ignored);
     publish_names(file);
     if (!is_found || !has_names) {
@@ -292,6 +302,8 @@ static bool select_sheet(struct table_file *file, size_t sheet, enum xlsx_readin
     return xlsx_select(file->workbook, sheet, reading, error) && fill_head(file, error);
 }
 
+/* Appends the sheet's name to `list`, and offers it as a value for --sheet. A caller that succeeds
+ * withdraws these offers with remedies_free. */
 static void append_sheet(struct buffer *list, const struct table_file *file, size_t sheet)
 {
     buffer_printf(list, "%s\"%s\"", list->len > 0 ? ", " : "",
@@ -316,8 +328,9 @@ static bool select_named_sheet(struct table_file *file, struct error *error)
     return false;
 }
 
-/* Returns how far the selected sheet is from a table: 0 if its header fits, 1 if it fits only a
- * fallback, and more for each missing column. */
+/* Rates the header of the selected sheet. Lower is better: 0 if it fits a layout, 1 if it fits only
+ * a fallback layout, and otherwise 1 plus the number of missing columns. Returns SIZE_MAX if the
+ * sheet is blank or no layout is a candidate. */
 static size_t distance_of_sheet(struct table_file *file, const struct table_layout *const *layouts)
 {
     struct error ignored;
@@ -354,6 +367,7 @@ static bool select_fitting_sheet(struct table_file *file, const struct table_lay
             buffer_clear(&list);
             remedies_free(file->form->offered);
         }
+        /* Only sheets that fit a layout (distance 0 or 1) can tie. */
         if (distance == min_distance && distance <= 1) {
             fitting++;
             append_sheet(&list, file, i);
@@ -679,8 +693,8 @@ static bool check_quotes(const struct table_file *file, struct error *error)
         struct bytes value = csv->field[i];
         bool has_break = memchr(value.data, '\n', value.len) != NULL ||
                          memchr(value.data, '\r', value.len) != NULL;
-        /* A line break in a cell that the caller reads is left to the caller, unless the file is
-         * tab-separated. */
+        /* Unless the file is tab-separated, check only the cells that the caller does not read. The
+         * caller handles line breaks in the cells that it reads. */
         if (has_break && (csv->separator == '\t' || !table_file_is_read(file, i)) &&
             lines_are_rows(file)) {
             error_set(error,
@@ -704,6 +718,8 @@ static bool check_row(const struct table_file *file, size_t used, struct error *
     if (used > file->header.width) {
         return refuse_row(file, error, "; quote any value that contains the separator");
     }
+    /* A row may omit trailing cells that are not required. But a short last row without a line
+     * ending suggests a truncated file. */
     if (csv->field_count < file->places.needed ||
         (csv->field_count < file->header.width && csv->ends_in_eof)) {
         return refuse_row(file, error, csv->ends_in_eof ? "; the file may be truncated" : "");
@@ -783,6 +799,7 @@ enum table_outcome table_file_next(struct table_file *file, struct error *error)
     if (outcome == CSV_END) {
         return TABLE_FILE_END;
     }
+    /* csv_read uses this kind of error if the quotes are at fault. */
     if (error->kind == ERROR_PRECONDITION) {
         struct error why = *error;
         error_set(error, "%s; or use --unquoted if the file's quotes are ordinary text", why.text);
@@ -870,8 +887,8 @@ static bool refuse_empty(const struct table_file *file, size_t column, struct er
     return fail_at(file, table_file_line(file), error);
 }
 
-/* Removes the guard (see cell.h) that an export added to *id. Returns true if there was one, in
- * which case the rest of the id is exact. */
+/* Removes the guard from *id. A guard is an apostrophe that an export put in front of the text (see
+ * cell.h). Returns true if there was one, in which case the rest of the id is exact. */
 static bool strip_guard(const struct table_file *file, struct bytes *id)
 {
     bool guarded = file->form->guarded_ids && !file->is_json && cell_is_guarded(*id);
@@ -922,8 +939,9 @@ static bool refuse_inexact(const struct table_file *file, size_t column, struct 
     return table_file_refuse(file, column, error, "%s", why);
 }
 
-/* Replaces a number in a workbook with the id that its format shows. Returns false if that is
- * unclear. */
+/* If the cell is a formatted number in a workbook, sets *id to the text that the format displays,
+ * such as P-00417 for 417. Returns false if it is unclear whether the id is the displayed text or
+ * the stored number (see xlsx_format.h). */
 static bool apply_format(const struct table_file *file, size_t column, struct bytes *id)
 {
     struct xlsx_cell cell = workbook_cell(file, column);
@@ -971,7 +989,8 @@ bool table_file_id(const struct table_file *file, size_t column, struct bytes *i
 {
     struct error why;
     *id = raw_cell(file, column);
-    /* An export in JSON has no guards, because no spreadsheet program edits it. */
+    /* An exact id is taken as it is, without trimming or plausibility checks. A JSON export has no
+     * guards, but its ids are exact too, because no spreadsheet program edits it. */
     bool exact =
         strip_guard(file, id) || file->form->exact_ids || (file->is_json && file->is_export);
     if (table_file_lacks_id(file, column) || (!exact && bytes_trim(*id).len == 0)) {
@@ -991,6 +1010,7 @@ bool table_file_id(const struct table_file *file, size_t column, struct bytes *i
     if (!table_file_check_encoding(file, column, error)) {
         return false;
     }
+    /* ERROR_PRECONDITION means that cell_id would accept the id if it were exact. */
     return why.kind == ERROR_PRECONDITION ? refuse_inexact(file, column, error, why.text)
                                           : table_file_refuse(file, column, error, "%s", why.text);
 }
@@ -998,6 +1018,8 @@ bool table_file_id(const struct table_file *file, size_t column, struct bytes *i
 enum decimal_mark table_file_decimal_mark(const struct table_file *file, size_t column)
 {
     size_t position = table_file_position(file, column);
+    /* A workbook or JSON number always has a decimal point. For a number stored as text, --decimal
+     * decides, or else the other values of the column. */
     bool is_stored_number = workbook_cell(file, column).type == XLSX_NUMBER;
     if (file->is_json && position < file->json.count) {
         is_stored_number = !file->json.values[position].is_string;
@@ -1025,6 +1047,7 @@ bool table_file_number(const struct table_file *file, size_t column, int64_t min
     if (why.kind != ERROR_PRECONDITION) {
         return table_file_refuse(file, column, error, "%s", why.text);
     }
+    /* ERROR_PRECONDITION means that the number is ambiguous, as 1.200 is. */
     remedies_add(file->form->offered, "decimal", "point");
     remedies_add(file->form->offered, "decimal", "comma");
     return table_file_refuse(
@@ -1059,6 +1082,7 @@ bool table_file_time(const struct table_file *file, size_t column, int64_t *time
     if (why.kind != ERROR_PRECONDITION) {
         return table_file_refuse(file, column, error, "%s", why.text);
     }
+    /* ERROR_PRECONDITION means that the order of day and month is ambiguous. */
     remedies_add(file->form->offered, "dates", "day-first");
     remedies_add(file->form->offered, "dates", "month-first");
     return table_file_refuse(file, column, error,

@@ -47,10 +47,13 @@ struct table_form {
     bool unquoted;     /* quotes are ordinary text */
     int decimal_mark;  /* enum decimal_mark (cell.h); if unknown, each column's values decide */
 
-    /* Outputs, which may be NULL. A function that refuses something adds the options that continue
-     * to `offered`, and the next row empties it. */
+    /* The last two members are outputs, and may be NULL. When a function refuses the file or a row,
+     * it adds to `offered` the command-line options that would get past the error. table_file_next
+     * empties `offered` before it reads a row. */
     struct remedies *offered;
-    struct id_table *headings; /* receives the names in the header, or in the line closest to one */
+    /* Receives the names in the header. If no line fits as a header, receives the names in the line
+     * that came closest. */
+    struct id_table *headings;
 };
 
 /* The options that apply to every input file. They need cli/arguments.h. */
@@ -95,10 +98,11 @@ struct table_file *table_file_open_any_source(text_source source, void *user, co
 const struct table_layout *table_file_layout(const struct table_file *file);
 /* Returns the name of the sheet being read, or NULL if the file is not a workbook. */
 const char *table_file_sheet(const struct table_file *file);
-/* Returns true if `holdfast export` wrote the file, which shows in a column named log_index. */
+/* Returns true if the file has a column named log_index, which shows that `holdfast export` wrote
+ * it. */
 bool table_file_is_export(const struct table_file *file);
 bool table_file_is_json(const struct table_file *file);
-/* Returns the form's `offered`, for the options that continue after the caller's own errors. */
+/* Returns table_form.offered, so that the caller can add options for its own errors. */
 struct remedies *table_file_remedies(const struct table_file *file);
 enum table_outcome table_file_next(struct table_file *file, struct error *error);
 void table_file_close(struct table_file *file); /* accepts NULL */
@@ -137,7 +141,8 @@ struct bytes table_file_text(const struct table_file *file, size_t column);
 struct bytes table_file_free_text(const struct table_file *file, size_t column);
 /* Fails if the cell is not UTF-8, and suggests an encoding. */
 bool table_file_check_encoding(const struct table_file *file, size_t column, struct error *error);
-/* Returns true if the cell is empty or, unless ids are exact, has a marker such as NULL. */
+/* Returns true if the cell is empty or holds a null marker such as NULL. A marker counts as an
+ * ordinary id with exact_ids, in JSON Lines, and in a file from `holdfast export`. */
 bool table_file_lacks_id(const struct table_file *file, size_t column);
 /* Reads a SKU or another id (see cell_id). It is an error if the cell lacks one. */
 bool table_file_id(const struct table_file *file, size_t column, struct bytes *id,
@@ -147,7 +152,8 @@ bool table_file_number(const struct table_file *file, size_t column, int64_t min
                        int64_t *number, struct error *error);
 /* Returns true if the cell is a merged cell that begins in a row above. */
 bool table_file_is_repeated(const struct table_file *file, size_t column);
-/* Like table_file_number, but refuses a repeated cell, whose units would count twice. */
+/* Like table_file_number, but refuses a merged cell that begins in a row above, because its units
+ * would count twice. */
 bool table_file_quantity(const struct table_file *file, size_t column, int64_t min, int64_t max,
                          int64_t *number, struct error *error);
 /* Returns the decimal mark that applies to the cell. */

@@ -67,7 +67,9 @@ static bool is_better_match(const struct trial *trial, const struct trial *best)
     if (a->named > 0 || b->named > 0) {
         return a->named > b->named;
     }
-    /* Neither has a known name. The header is probably the first of the widest lines. */
+    /* Neither line has a known column name. Prefer the first line that exceeds a limit, so that the
+     * limit is reported. Otherwise prefer the first of the widest lines, which is probably the
+     * header. */
     return !best->is_too_large && (trial->is_too_large || trial->header.width > best->header.width);
 }
 

@@ -1,6 +1,9 @@
 /*
- * xlsx.c - see xlsx.h. The main part lists the sheets, and its relationships give the paths of
- * the sheets, the shared strings and the styles.
+ * xlsx.c - see xlsx.h.
+ *
+ * A workbook is a zip archive of XML files, which are called parts. A part refers to other parts
+ * through links called relationships. The main part lists the sheets. Its relationships give the
+ * paths of the sheets, the shared strings and the styles.
  */
 #include "xlsx.h"
 
@@ -234,5 +237,6 @@ void xlsx_enter_row(struct xlsx *xlsx, uint64_t row)
 
 struct xlsx_cell xlsx_cell_at(const struct xlsx *xlsx, size_t position)
 {
+    /* Positions are counted from 0, and columns from 1. */
     return xlsx_cells_describe(&xlsx->cells, position + 1);
 }

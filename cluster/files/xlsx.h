@@ -4,8 +4,8 @@
  * Each row of a sheet becomes one record, so record numbers equal row numbers. Numbers have up to
  * 15 significant digits, as in a spreadsheet program, and keep the leading zeros of a format such
  * as 00000. Dates are written as 2026-11-20 or 2026-11-20 07:35:00. A formula is read as its stored
- * result. A cell that is merged over several rows is repeated in each of them that has a value of
- * its own. The total row of a table is left out.
+ * result. If a cell is merged over several rows, its value is repeated in each of those rows,
+ * except in rows that are otherwise empty. The total row of a table is left out.
  *
  * Limits: the zip archive and the shared strings are held in memory, up to XLSX_MEMORY_BYTES each.
  * Sheets are streamed. xlsx_part.h limits the uncompressed size.
@@ -31,7 +31,8 @@ size_t xlsx_sheet_count(const struct xlsx *xlsx);
 const char *xlsx_sheet_name(const struct xlsx *xlsx, size_t sheet);
 bool xlsx_sheet_is_hidden(const struct xlsx *xlsx, size_t sheet);
 
-/* A glance is quicker, because it disregards merged cells and total rows. */
+/* XLSX_READ_GLANCE is quicker, because it does not look for merged cells and total rows. It is
+ * enough for finding a header. */
 enum xlsx_reading { XLSX_READ_GLANCE, XLSX_READ_ALL };
 
 /* Selects a sheet, so that xlsx_read starts at its first row. */
@@ -39,7 +40,7 @@ bool xlsx_select(struct xlsx *xlsx, size_t sheet, enum xlsx_reading reading, str
 /* A text_source that reads the selected sheet. `user` is the workbook. */
 long xlsx_read(void *user, void *into, size_t size, struct error *error);
 
-/* What the text of a cell does not show. */
+/* The properties of a cell that are lost in its CSV text. */
 struct xlsx_cell {
     enum { XLSX_TEXT, XLSX_NUMBER, XLSX_DATE } type;
     bool is_repeated;   /* true if the value comes from a merged cell that begins in a row above */
@@ -47,8 +48,8 @@ struct xlsx_cell {
     const char *format; /* the code of an XLSX_NUMBER's format, or NULL; see xlsx_format.h */
 };
 
-/* Selects the row for xlsx_cell_at, and frees what is known about earlier ones. Call this for each
- * record that xlsx_read has returned. */
+/* Selects the row for xlsx_cell_at, and discards the cell properties of earlier rows. Call this for
+ * each record that xlsx_read has returned. */
 void xlsx_enter_row(struct xlsx *xlsx, uint64_t row);
 struct xlsx_cell xlsx_cell_at(const struct xlsx *xlsx, size_t position);
 

@@ -146,9 +146,10 @@ static bool find_string(const struct xlsx_cells *cells, const char *number, stru
 
 /* ---- number formats ---- */
 
-/* Returns the style of a format code such as 00000 or yyyy-mm-dd. A code of at most 32 zeros gives
- * a width. Otherwise letters for hours or seconds mean a date with a time, and letters for years,
- * months or days mean a date. Text in quotes or brackets does not count. */
+/* Returns the style of a format code such as 00000 or yyyy-mm-dd. If the code consists of at most
+ * 32 zeros, the style is their number. A code with letters for hours or seconds is STYLE_DATE_TIME.
+ * A code with only letters for years, months or days is STYLE_DATE. Text in quotes or brackets is
+ * ignored. */
 static int8_t style_of_code(const char *code)
 {
     size_t zeros = strspn(code, "0");
@@ -274,6 +275,7 @@ static void append_number(struct xlsx_cells *cells, const char *text, struct xls
     if (*rest != '\0' || !isfinite(value)) {
         append_quoted(&cells->csv, bytes_of_string(text));
     } else if (cells->style < 0 && value >= 0 && value < DAYS_MAX) {
+        /* The negative styles are STYLE_DATE and STYLE_DATE_TIME. */
         append_date(cells, value);
         description->type = XLSX_DATE;
     } else {
@@ -304,6 +306,7 @@ void xlsx_cells_enter_row(struct xlsx_cells *cells, uint64_t row)
     while (first < count && each[first].row < row) {
         first++;
     }
+    /* Drop the entries of earlier rows once they fill more than half of the buffer. */
     if (first > count / 2) {
         cells->described.len = (count - first) * sizeof *each;
         memmove(each, each + first, cells->described.len);
@@ -335,7 +338,8 @@ static void move_to_column(struct xlsx_cells *cells, size_t column)
     cells->filled_column = column;
 }
 
-/* Takes up the merged cells that begin in or above the current row. */
+/* Moves the merged ranges that begin in or above the current row into cells->merged. Each is stored
+ * under its leftmost column. */
 static void begin_merged(struct xlsx_cells *cells)
 {
     const struct xlsx_range *ranges = (const void *)cells->ranges.merged.data;
@@ -354,7 +358,8 @@ static void begin_merged(struct xlsx_cells *cells)
     }
 }
 
-/* Writes the values that reach from above into the empty cells before the column `end`. */
+/* Fills the empty cells before the column `end` with the values of merged cells that begin in a row
+ * above. */
 static void repeat_merged(struct xlsx_cells *cells, size_t end)
 {
     for (size_t column = cells->filled_column + 1; column < end && column <= cells->merged_columns;
@@ -370,7 +375,8 @@ static void repeat_merged(struct xlsx_cells *cells, size_t end)
     }
 }
 
-/* Keeps the current cell's value, which begins at `offset` in the CSV, if the cell is merged. */
+/* If the current cell is the top of a merged cell, saves its value for the rows below. The value
+ * begins at `offset` in cells->csv. */
 static void keep_merged(struct xlsx_cells *cells, size_t offset, struct xlsx_cell description)
 {
     struct merged_cell *merged = &cells->merged[cells->column - 1];
@@ -395,6 +401,8 @@ static bool start_row(struct xlsx_cells *cells, const char *address, struct erro
         return refuse_cell(cells, error,
                            "the next row is out of order or beyond the limit of 1,048,576 rows");
     }
+    /* A sheet omits empty rows. Write an empty line for each, so that record numbers equal row
+     * numbers. */
     size_t skipped = (size_t)(row - cells->row - 1);
     memset(buffer_reserve(&cells->csv, skipped + 1), '\n', skipped);
     cells->csv.len += skipped;
@@ -452,7 +460,8 @@ static bool append_value(struct xlsx_cells *cells, const char *text, struct xlsx
     return true;
 }
 
-/* Adds the CSV from `offset` on to the size of the row. */
+/* Adds the bytes of cells->csv from `offset` on to the row's size, and fails if the row is now too
+ * large. */
 static bool check_row_size(struct xlsx_cells *cells, size_t offset, struct error *error)
 {
     cells->row_bytes += cells->csv.len - offset;
@@ -491,7 +500,9 @@ static bool end_cell(struct xlsx_cells *cells, struct error *error)
 static bool end_row(struct xlsx_cells *cells, struct error *error)
 {
     size_t before = cells->csv.len;
-    if (cells->filled_column > 0) { /* a row with nothing of its own only makes a cell taller */
+    /* Do not repeat merged values in a row that is otherwise empty. Such a row only makes the
+     * merged cells taller, and is not a record. */
+    if (cells->filled_column > 0) {
         repeat_merged(cells, CSV_FIELDS + 1);
     }
     bool fits = check_row_size(cells, before, error);

@@ -22,8 +22,10 @@ struct xlsx_cells {
     /* True if the program that wrote the workbook may have stored 0 in place of each formula's
      * result. */
     bool is_uncalculated;
-    struct buffer csv;         /* the output, which the caller consumes and clears */
-    struct xlsx_ranges ranges; /* of the sheet; the caller may fill it after xlsx_cells_rewind */
+    struct buffer csv; /* the output, which the caller consumes and clears */
+    /* The sheet's merged cells and total rows. The caller may fill this in after xlsx_cells_rewind.
+     * */
+    struct xlsx_ranges ranges;
 
     /* private */
     struct buffer strings;     /* the shared strings, concatenated */
@@ -37,8 +39,9 @@ struct xlsx_cells {
     struct buffer text; /* the text of the current cell or shared string */
     uint64_t row;       /* the current row, counted from 1 */
     size_t row_bytes;
-    size_t column;         /* the current column, counted from 1 */
-    size_t written_column; /* the last column that was written to `csv` */
+    size_t column; /* the current column, counted from 1 */
+    /* The column that `csv` has reached in this row: the number of commas written, plus 1. */
+    size_t written_column;
     /* The cell's type: 'n' for a number, 'b' for a boolean, 's' for a shared string. A cell of any
      * other type, such as 'i' for an inline string, holds its own text. */
     char type;
@@ -46,12 +49,14 @@ struct xlsx_cells {
     const char *format;
     bool has_formula;
     size_t filled_column; /* the last column of the row that has its value in `csv`; 0 if none */
-    size_t next_range;    /* the first of ranges.merged that has not begun */
-    struct merged_cell merged[CSV_FIELDS]; /* the latest one of each column */
-    size_t merged_columns;                 /* the last column that has had one */
-    struct buffer described; /* the cells that are not plain text, in the order of the sheet */
-    size_t first_described;  /* the first of them in or after `entered_row` */
-    uint64_t entered_row;
+    size_t next_range;    /* the first entry of ranges.merged below the current row */
+    struct merged_cell merged[CSV_FIELDS]; /* the latest merged cell of each column */
+    size_t merged_columns;                 /* the last column that has had a merged cell */
+    /* One struct described_cell for each number, date or repeated cell, in the order of the sheet.
+     * */
+    struct buffer described;
+    size_t first_described; /* the first entry of `described` in or after `entered_row` */
+    uint64_t entered_row;   /* the row that xlsx_cells_enter_row selected */
 };
 
 extern const struct xml_handlers xlsx_string_handlers;

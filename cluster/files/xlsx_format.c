@@ -1,6 +1,9 @@
 /*
- * xlsx_format.c - see xlsx_format.h. The first section of the code is split into literal characters
- * and placeholders, and the number's digits are then put into the placeholders.
+ * xlsx_format.c - see xlsx_format.h.
+ *
+ * A format code, such as "P-"00000, may have several sections, separated by semicolons. Only the
+ * first section is used. It is split into literal characters and placeholders, and the number's
+ * digits are then put into the placeholders.
  */
 #include "xlsx_format.h"
 
@@ -9,25 +12,28 @@
 #include <stdlib.h>
 #include <strings.h>
 
-/* Numbers from here on have lost digits. */
+/* A workbook keeps 15 significant digits, so a number of this size or more may have lost some. */
 #define EXACT_BELOW 1e15
-/* With decimals, a whole number below this may be an id like 2.00, which follows 1.99. A larger one
- * is an article number in a column that was formatted by accident. */
+/* This limit applies to a whole number whose format shows decimals. Below the limit, the decimals
+ * may be part of the id, as in the sequence 1.99, 2.00. From the limit on, the number is taken as
+ * an article number whose column was formatted by accident. */
 #define NUMBERING_BELOW 1000
 #define DECIMALS_MAX    15
 
 struct pattern {
     struct token {
         char character;
-        bool is_placeholder; /* '0' for a digit that is always shown, '#' for any other */
+        /* If true, `character` is '0' for a digit that is always shown, or '#' for an optional
+         * digit. */
+        bool is_placeholder;
     } tokens[XLSX_CODE_BYTES];
     size_t count;
-    size_t point;   /* the index of the decimal point; `count` or more if there is none */
-    size_t digits;  /* the number of placeholders before the point */
-    int decimals;   /* the number of zeros after the point */
-    bool is_amount; /* true if it has thousands separators, a percent sign, an exponent or a
-                       fraction */
-    bool has_condition;
+    size_t point;       /* the index of the decimal point; `count` or more if there is none */
+    size_t digits;      /* the number of placeholders before the point */
+    int decimals;       /* the number of zeros after the point */
+    bool is_amount;     /* true if it has thousands separators, a percent sign, an exponent or a
+                           fraction */
+    bool has_condition; /* true if it has a condition such as [<100] */
 };
 
 static void add_literal(struct pattern *pattern, char character)
@@ -45,7 +51,8 @@ static void add_placeholder(struct pattern *pattern, char character)
     pattern->tokens[pattern->count++] = (struct token){character, true};
 }
 
-/* Takes the next element of a code, and returns its length. */
+/* Adds the first element of the format code to `pattern`, and returns its length. An element is a
+ * quoted text, a part in brackets, an escaped character, "General" or a single character. */
 static size_t take_element(struct pattern *pattern, const char *code)
 {
     if (*code == '"' || *code == '[') {
@@ -79,7 +86,8 @@ static size_t take_element(struct pattern *pattern, const char *code)
     return 1;
 }
 
-/* `number` has the digits of the whole part, and then a point and pattern->decimals digits. */
+/* Appends `number` to `shown`, formatted by the pattern. `number` must have exactly
+ * pattern->decimals digits after its point, and has no point if that is 0. */
 static void fill(const struct pattern *pattern, const char *number, struct buffer *shown)
 {
     size_t whole_len = strcspn(number, ".");
@@ -124,10 +132,13 @@ enum xlsx_id_form xlsx_format_id(const char *code, double value, struct buffer *
     if (pattern.has_condition) {
         return XLSX_ID_UNCLEAR;
     }
+    /* The value is whole, but the format has a decimal point. See NUMBERING_BELOW. */
     if (pattern.point < pattern.count && value == floor(value)) {
         return pattern.decimals > 0 && value < NUMBERING_BELOW ? XLSX_ID_UNCLEAR : XLSX_ID_STORED;
     }
     snprintf(number, sizeof number, "%.*f", pattern.decimals, value);
+    /* Use the stored number if the format has no placeholder before the point, or rounds the value.
+     * */
     if (pattern.digits == 0 || fabs(strtod(number, NULL) - value) > value / EXACT_BELOW) {
         return XLSX_ID_STORED;
     }

@@ -13,12 +13,16 @@
 #define XLSX_CODE_BYTES 255
 
 enum xlsx_id_form {
-    XLSX_ID_STORED,  /* the format is for amounts, or rounds the value: the id is the stored number
-                      */
-    XLSX_ID_SHOWN,   /* the id has been appended to `shown` */
-    XLSX_ID_UNCLEAR, /* the id may be either, as with 2 and 2.00; or the format has conditions */
+    /* The id is the stored number, for example because the format is for amounts or rounds the
+     * value. */
+    XLSX_ID_STORED,
+    XLSX_ID_SHOWN, /* the id has been appended to `shown` */
+    /* The id could be the stored number (2) or the displayed text (2.00). This is also the result
+     * for a format with conditions. */
+    XLSX_ID_UNCLEAR,
 };
 
+/* Decides which id is meant by the number `value` in a cell with the format `code`. */
 enum xlsx_id_form xlsx_format_id(const char *code, double value, struct buffer *shown);
 
 #endif

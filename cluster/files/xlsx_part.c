@@ -108,7 +108,8 @@ const char *xml_attribute(const char **attributes, const char *name)
     return "";
 }
 
-/* Ends every parser callback: restarts the count of pending bytes, and stops parsing on failure. */
+/* Every parser callback calls this last. Resets part->pending, and stops parsing if `good` is
+ * false. */
 static void stop_unless(struct xlsx_part *part, bool good)
 {
     part->pending = 0;

@@ -44,8 +44,8 @@ bool xlsx_part_parse(struct xlsx_archive *archive, const char *path,
 /* Like xlsx_part_parse, but succeeds if `path` is empty or the archive has no such part. */
 bool xlsx_part_parse_optional(struct xlsx_archive *archive, const char *path,
                               const struct xml_handlers *handlers, void *user, struct error *error);
-/* Like xlsx_part_parse, for a part that is read again later. Only the later reading uses up the
- * limit of expansion. */
+/* Like xlsx_part_parse, for a part that will be parsed again later. The bytes of this first pass
+ * are not deducted from the expansion limit, so the part counts only once. */
 bool xlsx_part_preview(struct xlsx_archive *archive, const char *path,
                        const struct xml_handlers *handlers, void *user, struct error *error);
 
@@ -53,7 +53,8 @@ bool xlsx_part_preview(struct xlsx_archive *archive, const char *path,
 
 #define XLSX_PATH_BYTES 256
 
-/* Sets `path` to the part that lists the relationships of `source`. "" is the archive itself. */
+/* Sets `path` to the part that lists the relationships of the part `source`. If `source` is "",
+ * these are the relationships of the archive itself. */
 void xlsx_relationships_path(const char *source, char path[XLSX_PATH_BYTES]);
 /* Returns true if the element is a relationship whose type ends with `type`, such as "styles". */
 bool xlsx_is_relationship(const char *name, const char **attributes, const char *type);

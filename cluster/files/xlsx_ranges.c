@@ -9,7 +9,7 @@
 struct search {
     struct xlsx_ranges *ranges;
     const char *sheet_path;
-    struct buffer table_paths; /* XLSX_PATH_BYTES for each */
+    struct buffer table_paths; /* the paths of the sheet's tables, XLSX_PATH_BYTES each */
 };
 
 uint32_t xlsx_take_column(const char **address)
@@ -96,7 +96,7 @@ static bool start_in_table(void *user, const char *name, const char **attributes
     if (strcmp(name, "table") == 0 &&
         strcmp(xml_attribute(attributes, "totalsRowCount"), "1") == 0 &&
         parse_range(xml_attribute(attributes, "ref"), &range)) {
-        range.top = range.bottom;
+        range.top = range.bottom; /* the total row is the last row of the table */
         buffer_append(totals, &range, sizeof range);
     }
     return totals->len <= TABLES_MAX * sizeof range ||

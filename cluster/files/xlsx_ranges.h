@@ -1,8 +1,9 @@
 /*
  * xlsx_ranges.h - finds the merged cells of a sheet, and the total rows of its tables.
  *
- * A workbook lists both apart from the cells, and the merged cells only after them, so the sheet is
- * parsed once for this purpose before its rows are read.
+ * A cell does not state that it is merged or is a total. Tables are described in separate parts,
+ * and merged ranges are listed after the sheet's last row. The sheet is therefore parsed one extra
+ * time, before its rows are read.
  */
 #ifndef CLUSTER_XLSX_RANGES_H
 #define CLUSTER_XLSX_RANGES_H
@@ -19,7 +20,7 @@ struct xlsx_range {
 
 /* Each buffer holds struct xlsx_range. Must be zero-initialized. */
 struct xlsx_ranges {
-    struct buffer merged; /* only those of several rows, sorted by their top */
+    struct buffer merged; /* only ranges that span several rows, sorted by their top row */
     struct buffer totals;
 };
 

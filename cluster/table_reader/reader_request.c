@@ -7,12 +7,12 @@
 #include "cli/warehouse_names.h"
 #include "files/cell_time.h"
 
-/* Raise it with each incompatible change: a running node may have the console of an older release
- * than the installed program. */
+/* The version of the request and its reply. Raise it with each incompatible change. After an
+ * upgrade, a running node may still serve the old console while it starts the new program. */
 #define PROTOCOL       1
 #define MAX_LINE_BYTES (1u << 20)
 
-/* Reads byte by byte, because the table's reader continues from the same descriptor. */
+/* Reads the request line byte by byte, so that it consumes nothing of the file that follows. */
 static json_t *read_line(struct error *error)
 {
     struct buffer line = {0};
@@ -131,7 +131,8 @@ bool reader_request_read(struct reader_request *request, struct table_input *inp
                        "warehouses", &warehouses, "ledgerVersion", &ledger_version) != 0) {
         return error_set(error, "the request is invalid: %s", why.text);
     }
-    if (ledger_version < 1) { /* with 0, the readers would ask the cluster */
+    /* A version of 0 would make the import code ask the cluster for the version. */
+    if (ledger_version < 1) {
         return error_set(error, "the request's ledgerVersion must be at least 1");
     }
     input->import.ledger_version = (unsigned)ledger_version;

@@ -8,7 +8,8 @@
 
 enum reader_purpose { READER_IMPORT, READER_COUNT, READER_COSTS };
 
-/* Must be zero-initialized. It owns the strings that it puts into a table_input. */
+/* Must be zero-initialized. The request owns the strings that reader_request_read stores in a
+ * table_input. */
 struct reader_request {
     const char *name;
     enum reader_purpose purpose;

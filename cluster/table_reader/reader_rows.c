@@ -86,6 +86,8 @@ static void write_policy(struct json *json, struct import_policy policy)
     json_object_end(json);
 }
 
+/* A feed is a stock list with an as-of time. For a feed, a stated 0 of damaged or inspection units
+ * is written too. For other lists, zeros in those fields are left out. */
 static void write_quantities(struct json *json, const struct stock_row *row, bool is_feed)
 {
     json_field_int(json, "onHand", row->on_hand);

@@ -42,7 +42,10 @@ static void copy_sources(struct sources *sources, const struct table_file *file)
     }
 }
 
-/* Takes the reader's own choices into account. For example, it reads no version from a feed. */
+/* Updates `sources` after the rows are read, because reading can drop or move columns
+ * (table_file_move). For example, the version column of a feed is dropped. A column that had no
+ * heading but now has a position was moved from heading to heading, such as one for each location.
+ * */
 static void update_sources(struct sources *sources, const struct table_file *file)
 {
     if (table_file_name_changes(file) > 0) {
@@ -199,7 +202,9 @@ int table_reader_run(void)
     if (!reader_request_read(&request, &input, &error)) {
         line_errors_add(&errors, 0, error.text);
     } else if (!table_input_begin(&input, &cli, "-")) {
-        notes.data[notes.len - 1] = '\0'; /* the only note is the error */
+        /* table_input_begin wrote its error to `notes` as the only line. Replace the newline with a
+         * NUL. */
+        notes.data[notes.len - 1] = '\0';
         line_errors_add(&errors, 0, (const char *)notes.data);
     } else {
         input.import.name = request.name;
@@ -207,7 +212,7 @@ int table_reader_run(void)
         read_file(json, &input, request.purpose, &errors);
     }
     if (errors.count > 0) {
-        buffer_clear(&notes); /* they repeat the errors */
+        buffer_clear(&notes); /* the notes would repeat the errors */
     }
     write_headings(json, &input.headings);
     write_notes(json, buffer_bytes(&notes));
