@@ -144,6 +144,7 @@ static void label_window(struct plot *plot, const struct fault_window *window, d
 {
     size_t kind = fault_kind(window).len;
     if (kind < window->name.len) {
+        /* Skip the kind and the hyphen after it. */
         struct bytes rest = bytes_of(window->name.data + kind + 1, window->name.len - kind - 1);
         if (width > CHAR_WIDTH * (double)rest.len + 4) {
             buffer_printf(plot->out,

@@ -120,6 +120,8 @@ static void assign_columns(struct timeline *timeline)
     memset(columns, 0xff, (history->processes.count + 1u) * sizeof *columns);
     for (uint32_t i = 0; i < history->operations.count; i++) {
         uint32_t process = history->operations.items[i].process;
+        /* Process ids may have gaps, so the arrays are indexed by the position in
+         * history->processes. */
         uint32_t number = names_find(&history->processes, bytes_of(&process, sizeof process));
         if (timeline->shown[i]) {
             last[number] = i;

@@ -85,8 +85,10 @@ struct check_options {
     uint64_t min_operations;       /* minimum number of operations with a response */
     int64_t min_answered_permille; /* minimum share of operations with a response */
     uint64_t min_faults;           /* minimum number of faults */
-    uint64_t min_buyers;           /* minimum number of purchase limit keys in answered orders */
-    int64_t search_limit_ms;       /* total CPU time of the linearizability search */
+    /* The minimum number of buyers among the orders with a response. A buyer is a distinct purchase
+     * limit key. */
+    uint64_t min_buyers;
+    int64_t search_limit_ms;   /* total CPU time of the linearizability search */
     int64_t recovery_limit_ms; /* maximum time from the end of a fault to a command's response */
     int64_t expiry_slack_ms;   /* how far ledger time may be ahead of the clients' clock */
     int64_t age_slack_ms;      /* clock error tolerated in the reported age of a read */

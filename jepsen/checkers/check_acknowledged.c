@@ -56,9 +56,9 @@ static bool has_lines(const struct acknowledged *acknowledged, const struct oper
     return true;
 }
 
-/* Checks a read of an order against the commands that were acknowledged before it. For a `partial`
- * order, whose quantities may have changed since its Reserve, the checks of lines and of a Release
- * do not apply. */
+/* Checks a read of an order against the commands that were acknowledged before it. An order is
+ * `partial` if its quantities may have changed since its Reserve. Two checks are skipped for a
+ * partial order: that the lines match the Reserve, and that a Release closed the order. */
 static void check_read(struct acknowledged *acknowledged, uint32_t at)
 {
     struct check *check = acknowledged->check;
@@ -108,7 +108,8 @@ static bool was_executed(const struct operation *operation)
  * identified by their order id, which a Reserve and a Deduct may share. Each function from Reserve
  * to DeductNow therefore has its own namespace of ids. All commands that are identified by request
  * id share one more namespace, BY_REQUEST_ID. */
-#define NAMESPACES    (FUNCTION_DEDUCT_NOW - FUNCTION_RESERVE + 2u)
+#define NAMESPACES (FUNCTION_DEDUCT_NOW - FUNCTION_RESERVE + 2u)
+/* The + 2 above is 1 for the inclusive range of functions, and 1 for BY_REQUEST_ID. */
 #define BY_REQUEST_ID (NAMESPACES - 1)
 
 /* Reports each command that was executed again under an order id or request id that is already used
@@ -126,9 +127,9 @@ static void check_duplicates(struct acknowledged *acknowledged)
         uint32_t name = by_request ? operation->request : operation->order;
         uint32_t namespace_index =
             by_request ? BY_REQUEST_ID : operation->function - (uint32_t)FUNCTION_RESERVE;
-        /* A retry of an order command cannot be told from a new command if it adds lines, may
-         * extend the hold, or belongs to an order that is changed in parts. Such commands are
-         * skipped. A Reserve may extend the hold if it has a TTL (`number`) or replaces an order
+        /* Skip an order command if a second execution under the same order id can be legitimate.
+         * That is so if the command adds lines or may extend the hold, or if the order is
+         * `partial`. A Reserve may extend the hold if it has a TTL (`number`) or replaces an order
          * (`other`). */
         bool may_extend_hold = operation->function == FUNCTION_RESERVE &&
                                (operation->number != 0 || operation->other != NAME_NONE);

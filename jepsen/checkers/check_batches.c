@@ -181,10 +181,10 @@ static uint64_t first_index(const struct batches *batches, uint32_t order, uint3
                                                                                   : 0;
 }
 
-/* Finds the orders that only one batch can create, and stores that batch in `creators`. An order
- * does not qualify if a command outside that batch can create it or names it as its second order.
- * Nor does it qualify if its lines can be added, edited or placed in warehouses that the ledger
- * chooses. */
+/* Finds the orders that only one batch can create, and stores that batch in `creators`. An order is
+ * left out in three cases. A command outside the batch can create it. Or any command names it in
+ * `other`, as the replaced order or as the order for returned units. Or its lines can be added,
+ * edited or placed in warehouses that the ledger chooses. */
 static void find_creators(struct batches *batches)
 {
     const struct history *history = batches->history;

@@ -136,9 +136,10 @@ static struct request *find_requests(const struct conservation *conservation)
     return requests;
 }
 
-/* Accounts for an adjustment whose request certainly took effect between the last SetStock and the
- * last read. The quantity is added only once, for the call request->success. Returns false if the
- * request's position is uncertain, and the caller must then account for `adjust` separately. */
+/* Accounts for the call `adjust`, if its request certainly took effect between the last SetStock
+ * and the last read. A request may have several calls, so the quantity is added only when `adjust`
+ * is request->success. Returns false if the request is not certain to lie in that interval. The
+ * caller must then account for `adjust` separately. */
 static bool account_for_request(struct conservation *conservation, const struct request *request,
                                 const struct operation *adjust)
 {
@@ -247,8 +248,8 @@ static void find_order_reads(struct conservation *conservation)
     }
 }
 
-/* Returns whether a command closed the order. The alternative is an expiry, whose log position is
- * unknown. */
+/* Given a read of a closed order, returns true if a command closed the order, and false if units
+ * expired. The log position of an expiry is unknown. */
 static bool is_closed_by_command(const struct conservation *conservation,
                                  const struct operation *read)
 {
@@ -263,9 +264,10 @@ static bool is_closed_by_command(const struct conservation *conservation,
  * Returns whether an order read shows the order as it was at the last read of the stock level.
  *
  * - If both reads have the same log index, it does.
- * - If the order was read earlier, it must have been closed permanently. A deducted or released
- *   order can change only through a return or a late payment, and an expired order can be
- *   reacquired. None of these can happen after the order's last command.
+ * - If the order was read earlier, it must have been closed and unable to change again
+ *   (`is_final`). A closed order can still change through a return or a late payment or, if it
+ *   expired, by being reacquired. So it is final if none of these applies to it, or if it was read
+ *   after its last command.
  * - If the order was read later, it must either not exist, or have been closed by a command before
  *   the stock level was read.
  */
@@ -362,9 +364,10 @@ static bool has_known_position(const struct conservation *conservation, uint32_t
     return at == NAME_NONE || !operation_at(conservation, at)->replayed;
 }
 
-/* Accounts for one line of an order, unless account_for_order_reads has done so. An order that is
- * not fully known widens the ranges. Otherwise, at the time of the stock read, the order either did
- * not exist yet, was sold, was released, or still held its units. */
+/* Accounts for one line of an order, unless account_for_order_reads has done so. If the order is
+ * not fully known, the line widens the ranges. If it is fully known, the branches cover its state
+ * at the time of the stock read: not yet created, sold, or still holding its units. A released
+ * order adds nothing. */
 static void account_for_line(struct conservation *conservation, uint32_t order,
                              const struct history_line *line)
 {
@@ -405,8 +408,8 @@ static uint32_t created_order(const struct operation *command)
     return command->function == FUNCTION_RETURN_ORDER ? command->other : NAME_NONE;
 }
 
-/* Accounts for the command's lines. If the ledger's choice of source is unknown, each line counts
- * for every possible source. */
+/* Accounts for the command's lines. In a sourced order, the ledger chooses a warehouse from several
+ * sources. If its choice is unknown, each line counts for every possible source. */
 static void account_for_lines(struct conservation *conservation, const struct operation *reserve)
 {
     const struct history *history = conservation->history;

@@ -11,9 +11,10 @@
  * refusal.
  *
  * The quantity on hand at each log index comes from the stock level's history rows, which
- * check_record.c verifies against all reads. A posting uses the last submission before it. A
- * submission with an unknown outcome may be at any log position after the operations that had
- * completed when it was sent. A log position is called a "key" (see log_order.h).
+ * check_record.c verifies against all reads. A posting uses the last submission before it. If
+ * a submission has an unknown outcome, only a lower bound on its log position is known: it follows
+ * every operation that had completed when it was sent. A log position is called a "key" (see
+ * log_order.h).
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -156,7 +157,8 @@ static void window_of(const struct request_span *request_span, uint64_t until, u
 {
     uint64_t end =
         request_span->until < key_of_index(until) ? request_span->until : key_of_index(until);
-    /* The upper 32 bits of a key are its log index (log_order.h). */
+    /* The upper 32 bits of a key are its log index (log_order.h). The request took effect after the
+     * key `from`, so its earliest key is from + 1. */
     *first = (request_span->from + 1) >> 32;
     *last = end >> 32;
 }
@@ -326,11 +328,14 @@ static bool may_be_superseded(const struct counts *counts, uint32_t own,
     return false;
 }
 
-/* Returns whether a refusal as stale may be justified, either by a change since the submission or
- * by another count that was posted without writing a row. */
+/* Returns whether the ledger may have been right to refuse the posting with HF_COUNT_STALE. It may
+ * have been if the stock level changed after the submission, or if another count was posted without
+ * writing a row. */
 static bool may_be_stale(const struct counts *counts, uint32_t first, uint32_t end,
                          const struct operation *post)
 {
+    /* Normally only a SetStock or a count justifies the refusal. Any change does if this count is
+     * strict, or if the stock level is in several counts. */
     bool any = counts->strict[post->order] || counts->counted_twice;
     for (uint32_t i = first; i < end; i++) {
         uint64_t from;
@@ -365,6 +370,8 @@ static void check_posting(struct counts *counts, uint32_t first, uint32_t end, u
     if (post->log_index > operation_at(counts, counts->reading)->log_index) {
         return;
     }
+    /* Check a success without a row only if the count has a single PostCount request. With several,
+     * another request may have posted this stock level. */
     if (post->verdict == HF_OK && !has_rows && counts->requests[post->order] == 1 &&
         names_stock(counts, post, stock)) {
         check_posting_without_row(counts, first, end, at);

@@ -157,8 +157,9 @@ static void check_bound(struct oversell *oversell, uint32_t at, uint32_t stock)
                   (int)sku.len, (const char *)sku.data, tally->min_held, upper_bound);
 }
 
-/* Adds the lines of the Reserve `granted`, multiplied by `sign`, to the units held. If `sold` is
- * set, also subtracts them from the units on hand. A DeductNow passes a `sign` of 0. */
+/* Updates the tallies for the lines of the Reserve `granted`. `sign` is 1 to add their units to the
+ * units held, and -1 to remove them. It is 0 for a DeductNow, which never holds units. If `sold` is
+ * true, the units are also subtracted from the units on hand. */
 static void change_held(struct oversell *oversell, uint32_t granted, int64_t sign, bool sold)
 {
     const struct history *history = oversell->history;

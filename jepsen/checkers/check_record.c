@@ -6,13 +6,15 @@
  * to any read at that index. This applies to the stock level itself, and to the held, backordered
  * and sold units of each order. It follows that no units are created or lost.
  *
- * In addition, no row may do the following. The first two rules do not apply to stock levels with
- * late reports (backdated commands), whose quantities check_shelf.c checks.
- * - Remove units that orders hold, unless the row comes from a stock count.
- * - Be a correction, unless it takes back units that have just arrived to repay a shortfall. A
- *   shortfall is the amount by which the quantity on hand would be negative.
- * - Fill a backorder ahead of one that has waited longer.
- * - Give a new order units that are needed for waiting backorders.
+ * In addition, the rows must follow these rules:
+ * 1. Only a stock count may remove units that orders hold.
+ * 2. A correction may only repay a shortfall, by taking back units that have just arrived. A
+ *    shortfall is the amount by which the quantity on hand would be negative.
+ * 3. Backorders are filled in the order in which they began to wait.
+ * 4. A new order must not get units that are needed for waiting backorders.
+ *
+ * Rules 1 and 2 are not checked for a stock level with late reports (backdated commands).
+ * check_shelf.c checks the quantities of those stock levels.
  *
  * If orders hold more units than are on hand, the rows must report the stock level as
  * overcommitted.
@@ -34,8 +36,10 @@
 struct holder {
     int64_t sold; /* net of returns */
     int64_t held;
-    int64_t waiting;         /* backordered units */
-    uint64_t queue_position; /* the row, counted from 1, at which it joined the queue */
+    int64_t waiting; /* backordered units */
+    /* The number of the row, counted from 1, with which the order joined the backorder queue. Lower
+     * numbers are served first. */
+    uint64_t queue_position;
     /* `shrank_at_index` is the log index at which the order's backorder last shrank. `left` is the
      * number of units that were waiting before then. An order that replaces this one in the same
      * log entry inherits its queue position. */
@@ -81,6 +85,7 @@ static const struct operation *operation_at(const struct record *record, uint32_
     return &record->history->operations.items[at];
 }
 
+/* Returns the units that are reserved but not on hand. This is not the same as a shortfall. */
 static int64_t shortage(const struct record *record)
 {
     return record->reserved > record->on_hand ? record->reserved - record->on_hand : 0;
@@ -225,8 +230,9 @@ static void leave_queue(struct record *record, uint32_t order)
     }
 }
 
-/* Moves an order whose backorder grew to the end of the queue. An order that replaces another, and
- * waits for no more units than that one did, inherits its position instead. */
+/* Moves an order whose backorder grew to the end of the queue. There is one exception: if the order
+ * replaces another in this log entry, and waits for no more units than the replaced order did, it
+ * inherits the position of the replaced order. */
 static void join_queue(struct record *record, const struct history_row *row, uint64_t position)
 {
     struct holder *holder = &record->holders[row->order];
@@ -292,8 +298,9 @@ static void apply_order_row(struct record *record, const struct history_row *row
     }
 }
 
-/* Returns by how many units reserved may exceed on_hand after this row. If an order takes over the
- * units of another, the shortage from before the log entry carries over. */
+/* Returns the largest shortage that is allowed after this row. Normally a row must not increase the
+ * shortage. An order that takes over the units of another order may restore the shortage that
+ * existed before the log entry. */
 static int64_t max_shortage(const struct record *record, const struct history_row *row)
 {
     bool takes_over = row->order != NAME_NONE && record->replaced[row->order] != NAME_NONE;
@@ -357,6 +364,8 @@ static void replay(struct record *record, uint32_t at)
         at = compare_before(record, at, rows[i].log_index);
         apply_row(record, &rows[i], i + 1u);
     }
+    /* Check the remaining reads, up to and including the log index at which the history was read.
+     * */
     compare_before(record, at, reading->log_index + 1);
     /* Reset the orders for the next stock level. */
     for (uint32_t i = 0; i < reading->answered_count; i++) {
