@@ -1,6 +1,6 @@
 /*
  * recording_client.h - a cluster client that records each call in the history, as an invocation and
- * a completion under its own process number.
+ * a completion. Each client has its own process number, which identifies it in the history.
  *
  * By default, the client does not retry an attempt that may have been executed. A client with
  * `resends` lets the library retry, as a real order service would, and records the number of
@@ -10,7 +10,7 @@
  * - :ok if the verdict is HF_OK.
  * - :fail with a verdict if the ledger refused the command.
  * - :info if there is no verdict and the command may have been executed, as with
- *   HF_OUTCOME_UNKNOWN. The client then continues as a new process.
+ *   HF_OUTCOME_UNKNOWN. The client then continues under a new process number.
  * - :fail with an error otherwise.
  *
  * A read without a response is recorded as :fail. A read and its retries count as one operation,
@@ -62,10 +62,12 @@ enum client_outcome { CLIENT_OK, CLIENT_REFUSED, CLIENT_FAILED, CLIENT_UNKNOWN }
  * if there was no response. */
 enum client_outcome client_command(struct client *client, const hf_command *command,
                                    const hf_result **answer);
-/* Like client_command, but for requests with fields beyond hf_command. A SetPolicy request should
- * set the safety stock, and a PutWarehouse request should set `enabled`, because the history
- * records none of their other settings. Of a PutQuota it records the quantity and the priority, and
- * of an order at most one purchase limit, which must cover all lines. */
+/* Like client_command, but for requests with fields beyond hf_command. The history records only
+ * some of those fields:
+ * - SetPolicy: the safety stock, which the request should therefore set.
+ * - PutWarehouse: `enabled`, which the request should therefore set.
+ * - PutQuota: the quantity and the priority.
+ * - An order: at most one purchase limit, which must cover all lines. */
 enum client_outcome client_request(struct client *client, const hf_request *request,
                                    const hf_result **answer);
 /* client_batch sends up to CLIENT_BATCH commands as one atomic Execute. It records one operation
@@ -100,8 +102,9 @@ struct client_feed {
  * calls continue from the stored position. Returns CLIENT_FAILED if the stream failed before any
  * event arrived, or if `killed` is set.
  *
- * On return, the consumer has every change that was acknowledged at least *age_ms before the call.
- * *age_ms is -1 if there may be more events.
+ * Sets *age_ms to how far the consumer may lag. For example, 200 means that the consumer now has
+ * every change that was acknowledged 200 ms or more before the call. *age_ms is -1 if there may be
+ * more events.
  *
  * client_reopen closes the stream, as a crash would. The next call then resumes on any node.
  */

@@ -2,11 +2,12 @@
  * sale.c - a flash sale with two channels that have quotas, and a purchase limit for each buyer.
  * check_sale.c checks it.
  *
- * Buyers arrive in waves, and each wave competes for one SKU. The public units go first, then the
- * app's quota, and last the store's, whose demand is low. Every wave therefore reaches both quotas
- * and then sells out. The purchase limit covers all SKUs. Buyers try to exceed it with further
- * orders, duplicates, edits, and payments for holds that have expired. Feeds change the stock
- * meanwhile.
+ * Buyers arrive in waves, and each wave competes for one SKU. Each SKU has a quota for the channel
+ * "app" and one for the channel "store". Its remaining units are public. The public units sell out
+ * first, then the app's quota. The store has few buyers, so its quota sells out last. Every wave
+ * therefore uses up both quotas and all stock. The purchase limit covers all SKUs. Buyers try to
+ * exceed it with further orders, duplicates, edits, and payments for holds that have expired.
+ * Meanwhile, stock feeds (SetStock commands) change the quantity on hand.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -15,7 +16,7 @@
 #include "clock.h"
 #include "shop.h"
 
-#define BUYERS          10000 /* the run is extended until this many were answered */
+#define BUYERS          10000 /* a run lasts until this many buyers have got a response */
 #define WAVE_BUYERS     400
 #define PURCHASE_LIMIT  2
 #define LIMIT_LENGTH_MS (INT64_C(30) * 24 * 60 * 60 * 1000)
@@ -37,6 +38,7 @@ struct buyer {
     const char *channel; /* NULL for a buyer of public units */
 };
 
+/* A buyer who lets a hold expire, and pays for it at `due_ms`. */
 struct late_payer {
     struct buyer buyer;
     int64_t due_ms;
@@ -124,8 +126,9 @@ static bool chance(const struct visit *visit, uint32_t permille)
     return draw_permille(client_random(visit->client), permille);
 }
 
-/* Sends the request until it gets a response, at most SEND_ATTEMPTS times, and sometimes once more
- * as a duplicate. Returns CLIENT_UNKNOWN if an attempt may have taken effect unacknowledged. */
+/* Sends the request until it gets a response, at most SEND_ATTEMPTS times. A successful request
+ * is sometimes sent once more, as a duplicate. Returns CLIENT_UNKNOWN if no attempt succeeded
+ * and at least one had an unknown outcome. */
 static enum client_outcome send_request(const struct visit *visit, hf_request request)
 {
     char id[SHOP_NAME];
@@ -221,7 +224,8 @@ static const char *draw_channel(const struct visit *visit)
     return draw < 72 ? "store" : NULL;
 }
 
-/* Pays for the first order, releases it, or lets it expire. */
+/* Pays for the first order, releases it, or lets its hold expire. In the last case the buyer
+ * joins the queue of late payers, unless the queue is full. */
 static void finish_hold(const struct visit *visit)
 {
     struct till *till = &visit->sale->tills[visit->client_number];
@@ -258,8 +262,9 @@ static void serve_new_buyer(struct visit *visit)
     }
 }
 
-/* The buyer may spend the allowance that the expiry has freed, and then pays for the expired hold.
- */
+/* Serves the next buyer whose hold has expired. An expired hold no longer counts toward the
+ * purchase limit, so the buyer sometimes first buys up to the limit again. The buyer then pays
+ * for the expired hold. */
 static void serve_late_payer(struct visit *visit, struct till *till)
 {
     visit->buyer = till->late[till->served++ % LATE_PAYERS].buyer;
@@ -304,7 +309,8 @@ static void sale_step(void *shared, struct client *client, uint32_t client_numbe
     }
 }
 
-/* The last client to finish reads the histories, so that they cover all reads of orders. */
+/* Each client reads its own orders. The last client to finish also reads all stock levels and
+ * their histories, so that the histories are at least as new as every read of an order. */
 static bool sale_end(void *shared, struct client *client, uint32_t client_number,
                      struct error *error)
 {
@@ -316,13 +322,15 @@ static bool sale_end(void *shared, struct client *client, uint32_t client_number
         ok = shop_read_final_order(client, (const char *)orders->data + at, error);
     }
     bool is_last = atomic_fetch_add(&sale->finished_clients, 1) + 1 == clients;
+    /* shop_read_final_stocks reads one client's share, so call it for every client number. */
     for (uint32_t i = 0; ok && is_last && i < clients; i++) {
         ok = shop_read_final_stocks(sale->shop, client, i, error);
     }
     return ok;
 }
 
-/* Skips the checkers that model neither quotas and limits nor repeated SetStock commands. */
+/* Requires BUYERS buyers in a run. Skips the checkers that do not model quotas, purchase limits
+ * or repeated SetStock commands. */
 static void sale_configure_checks(struct check_options *options)
 {
     options->min_buyers = BUYERS;

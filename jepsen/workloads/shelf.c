@@ -5,7 +5,7 @@
  * - Returns and receipts arrive damaged, and goods are lost in transit.
  * - Tills and marketplaces sell units that the ledger does not have, and record that with
  *   `force`.
- * - Complete feeds arrive before reports that are older than they are.
+ * - A report can arrive after a complete feed (see below) although it is older than the feed.
  * - Wrong feeds are undone, often after a dry run, and items are renamed.
  *
  * An "observation" is a SetStock that reports the quantity at a given time. A "complete feed" is
@@ -13,9 +13,9 @@
  * units. A "split order" takes one line from two warehouses. To "mark" units is to set them
  * aside as damaged or under inspection.
  *
- * All clients share a few stock levels. Half of their SKUs are plentiful, and the others are
- * often oversold. Each split order and each complete feed has a SKU of its own. check_shelf.c
- * lists the assumptions that the checker makes about this workload.
+ * All clients share a few stock levels. Half of the SKUs are plentiful. The other half are
+ * "scarce", and are often oversold. Each split order and each complete feed has a SKU of its own.
+ * check_shelf.c lists the assumptions that the checker makes about this workload.
  *
  * Each client takes one order or transfer at a time through its stages, and retries each request
  * until it gets a response.
@@ -35,12 +35,14 @@ enum {
      * warehouse remembers only its newest complete feeds, so in a shared one, other clients
      * could displace the feed of a slow client. */
     FIRST_FEED_WAREHOUSE = 100,
-    /* Minimum age of a report, so that none is in the future for a slow ledger clock. */
+    /* Reports are dated about this far in the past. They then do not seem to come from the
+     * future, even if the ledger's clock is behind. */
     LAG_MS = 10000,
     CART_TTL_MS = 1000,
     END_ATTEMPTS = 20,
 };
 
+/* The stage that a task has reached. The order matters: send_request compares stages with `>=`. */
 enum stage {
     IDLE,
     IN_CART,
@@ -140,6 +142,7 @@ static bool is_scarce(uint32_t sku)
 static bool shelf_begin(void *shared, struct client *client, struct error *error)
 {
     struct shelf *shelf = shared;
+    /* Create each SKU (i / 2) in warehouses 1 and 2. */
     for (uint32_t i = 0; i < 2 * shop_stock_count(shelf->shop); i++) {
         const hf_result *result = NULL;
         hf_request set = HF_REQUEST(HF_SET_STOCK);
@@ -192,8 +195,10 @@ static hf_request *prepare_with_line(struct task *task, hf_command_kind kind, en
 }
 
 /* Picks the condition in which returned or received units arrive: discarded (draw 0), sellable
- * (1), damaged (2) or under inspection (3). Scarce goods get only the first two, because an
- * observation of fewer units than are marked would remove marks. */
+ * (1), damaged (2) or under inspection (3).
+ *
+ * The last two conditions mark the units, so they are not used for a scarce SKU. Its next
+ * observation could report fewer units than are marked, and that would remove marks. */
 static void draw_condition(const struct task *task, struct random *random, hf_request *request)
 {
     uint32_t draw = draw_below(random, task->is_scarce ? 2 : 4);
@@ -203,6 +208,8 @@ static void draw_condition(const struct task *task, struct random *random, hf_re
     }
 }
 
+/* Prepares an observation. Some are deliberately wrong. A wrong one is sent as an import, so
+ * that the task can undo it later. */
 static void start_observation(struct shelf *shelf, struct task *task, struct random *random)
 {
     bool is_wrong = draw_permille(random, 280);
@@ -240,7 +247,8 @@ static void start_order(struct shelf *shelf, struct task *task, struct random *r
 
 static void start_complete_feed(struct shelf *shelf, struct task *task)
 {
-    /* The suffix keeps this name from being a prefix of the client's later names. */
+    /* The name is both the SKU and the feed's SKU prefix. Append a "." so that the prefix
+     * matches no later SKU of this client: "...-1" would match "...-10", but "...-1." does not. */
     snprintf(task->name, sizeof task->name, "%.*s.", SHOP_NAME - 2, task->request_id);
     task->line.sku = task->name;
     task->line.warehouse = FIRST_FEED_WAREHOUSE + (uint32_t)(task - shelf->tasks);
@@ -260,6 +268,7 @@ static void start_task(struct shelf *shelf, struct task *task, struct random *ra
     if (draw < 4) {
         prepare(task, HF_PUT_ITEM, IDLE);
     } else if (draw < 9) {
+        /* Start a split order: stock its first source, with a new SKU. */
         task->line.sku = task->name;
         task->line.warehouse = sources[0];
         prepare(task, HF_SET_STOCK, ONE_SOURCE_STOCKED)->as_of_ms = next_report_time(shelf);
@@ -397,13 +406,14 @@ static void continue_task(struct shelf *shelf, struct task *task, struct random 
         request->force = task->is_scarce;
         break;
     case EXPIRED:
-    case RELEASED: /* the parcel has left all the same */
+    case RELEASED: /* the order has no hold now, but its parcel was shipped anyway */
         request = prepare(task, HF_DEDUCT, draw_permille(random, 500) ? SHIPPED : IDLE);
         request->force = true;
         break;
     case SHIPPED:
         request = prepare_with_line(task, HF_RETURN_ORDER, IDLE);
         draw_condition(task, random, request);
+        /* Return the units to warehouse 1 or 2, or name no destination (0). */
         request->destination = request->discard ? 0 : draw_below(random, 3);
         request->has_destination = request->destination != 0;
         break;

@@ -180,6 +180,7 @@ static bool set_stock(struct shop *shop, struct client *client, uint32_t sku, ui
                       .warehouse = warehouse,
                       .quantity = shop->shape.on_hand * (is_hot ? 10 : 1)};
     if (client_command(client, &set, &result) == CLIENT_OK) {
+        /* A replayed result means that an earlier run with this seed has already set the stock. */
         return !result->replayed ||
                error_set(error, "the stock of %s is there: a run with this seed has been before",
                          set.sku);

@@ -110,9 +110,12 @@ enum client_outcome shop_cancel(struct shop *shop, struct client *client, uint32
 /* Sells the order without a prior hold (DeductNow). */
 enum client_outcome shop_sell(struct shop *shop, struct client *client, uint32_t client_number,
                               const struct shop_order *order);
-/* Sends one command, or up to SHOP_PARTS commands as an atomic Execute. If `request_id` is NULL, a
- * new id is generated. The requests are copied for retries, with their order, transfer or count id
- * and up to SHOP_LINES lines each. SKU strings are not copied, so they must belong to the shop. */
+/* Sends one command, or up to SHOP_PARTS commands as an atomic Execute. If `request_id` is NULL,
+ * a new id is generated.
+ *
+ * Each request is copied for retries. The copy includes its order, transfer or count id, and its
+ * lines, of which it may have at most SHOP_LINES. SKU strings are not copied, so they must
+ * belong to the shop. */
 enum client_outcome shop_send_requests(struct shop *shop, struct client *client,
                                        uint32_t client_number, const hf_request *requests,
                                        uint32_t count, const char *request_id);
@@ -137,7 +140,8 @@ bool shop_take_open(struct shop *shop, uint32_t client_number, struct shop_order
 void shop_close(void *shared);
 /* Sets the initial stock of every SKU in every warehouse. */
 bool shop_begin(void *shared, struct client *client, struct error *error);
-/* Reads the client's share of all orders, stock levels and histories. */
+/* Reads the client's share of all orders, stock levels and histories. With N clients, each client
+ * reads every Nth order and every Nth SKU. */
 bool shop_end(void *shared, struct client *client, uint32_t client_number, struct error *error);
 /* Like shop_end, but reads only stock levels and histories. */
 bool shop_read_final_stocks(struct shop *shop, struct client *client, uint32_t client_number,

@@ -61,9 +61,9 @@ static bool has_response(enum client_outcome outcome)
  * Tries to resolve a command in doubt by releasing or reading its order. Returns true if there was
  * a response.
  *
- * If the command was a Reserve, a Release is preferred. A read that does not find the order proves
- * nothing, because the Reserve may still arrive. A Release leaves a record that blocks the late
- * Reserve.
+ * If the command creates the order, as a Reserve does, a Release is chosen more often than a read.
+ * A read that does not find the order proves nothing, because the Reserve may still arrive. A
+ * Release leaves a record that blocks the late Reserve.
  */
 static bool resolve_order(struct shop *shop, struct client *client,
                           struct unresolved_command *unresolved_command)
@@ -208,8 +208,7 @@ enum client_outcome shop_release_part(struct shop *shop, struct client *client,
     return shop_command(shop, client, client_number, order, release);
 }
 
-/* Returns the address of the request's transfer, count or order id. Setting names are static
- * strings, so they need no copy. */
+/* Returns a pointer to the field that holds the request's transfer, count or order id. */
 static const char **id_field_of(hf_request *request)
 {
     if (request->transfer_id != NULL) {
@@ -234,6 +233,7 @@ static void save_request(struct saved_request *saved_request, const hf_request *
             saved_request->lines[i][k] = request->command.lines[k];
         }
         request->command.lines = saved_request->lines[i];
+        /* Only one setting is copied. Its name is a static string, which needs no copy. */
         if (request->setting_count != 0) {
             saved_request->settings[i] = request->settings[0];
             request->settings = &saved_request->settings[i];

@@ -50,7 +50,7 @@ struct shop_client {
 struct shop {
     struct shop_shape shape;
     struct workload_options options;
-    const char *part;
+    const char *part; /* options.part, or "" if that is NULL */
     char sku_prefix[20];
     char (*skus)[SHOP_NAME];
     double *weights; /* cumulative distribution of demand over the SKUs */

@@ -21,9 +21,12 @@ static void sell_without_hold(struct shop *shop, struct client *client, uint32_t
     shop_sell(shop, client, client_number, &order);
 }
 
-/* Finishes the order in one of three ways: a final partial Deduct, which releases the rest; a
- * partial Deduct and then a full one, sometimes followed by a return; or a partial Release and
- * then a full one. An unknown outcome ends the sequence. */
+/* Finishes the order in one of three ways:
+ * - A partial Deduct with `final`, which releases the rest.
+ * - A partial Deduct, then a full Deduct, and sometimes a return.
+ * - A partial Release, then a full Release.
+ *
+ * An unknown outcome ends the sequence. */
 static void finish_with_partial_commands(struct shop *shop, struct client *client,
                                          uint32_t client_number, const struct shop_order *order)
 {
@@ -87,8 +90,8 @@ static void race(struct shop *shop, struct client *client, uint32_t client_numbe
     if (!shop_recent_order(shop, random, &order)) {
         return;
     }
-    /* A second random number decides whether the command is partial. `draw` then selects the
-     * command. */
+    /* `draw` selects the command. A separate random number, in the condition below, decides
+     * whether the command is partial. */
     uint32_t draw = draw_below(random, 100);
     if (draw_below(random, 100) < parts / 2) {
         if (draw < 50) {

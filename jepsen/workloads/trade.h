@@ -12,11 +12,11 @@
 
 /* The first four members are percentages of all steps. The remaining steps are reads. */
 struct trade_mix {
-    uint32_t make;
-    uint32_t finish;
-    uint32_t race;
-    uint32_t restock;
-    uint32_t parts; /* percentage of orders that are finished with partial commands */
+    uint32_t make;    /* create an order */
+    uint32_t finish;  /* deduct or release one of the client's open orders */
+    uint32_t race;    /* send a command for any client's recent order */
+    uint32_t restock; /* adjust the stock of a SKU */
+    uint32_t parts;   /* percentage of orders that are finished with partial commands */
     /* Percentage of orders that are edited or cancelled first. The same percentage of new orders is
      * sold without a hold. */
     uint32_t edits;

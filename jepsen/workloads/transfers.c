@@ -97,6 +97,7 @@ static void send_command(struct transfers *transfers, struct client *client, uin
                          const struct transfer *transfer, hf_request request, bool use_derived_id)
 {
     char id[SHOP_NAME];
+    /* The derived id is the transfer id, followed by one character for the kind of command. */
     snprintf(id, sizeof id, "%.40s-%c", transfer->id, (char)('a' + (int)request.command.kind));
     if (request.command.kind != HF_TRANSFER) {
         request.transfer_id = transfer->id;
@@ -126,8 +127,8 @@ static void end(struct transfers *transfers, struct client *client, uint32_t cli
     bool use_derived_id = draw_permille(random, 600);
     hf_request request = HF_REQUEST(cancels ? HF_CANCEL_TRANSFER : HF_RECEIVE_TRANSFER);
     one.quantity = 1;
-    /* A derived request id must always have the same contents, so only a new one may receive a
-     * single unit. */
+    /* All requests with the same derived id must be identical. A Receive of a single unit is
+     * therefore sent only under a new request id. */
     if (!cancels && !use_derived_id && draw_permille(random, 600)) {
         request.command.lines = &one;
         request.command.line_count = 1;

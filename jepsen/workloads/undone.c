@@ -35,8 +35,10 @@ enum {
 struct undone {
     struct shop *shop;
     uint64_t seed;
-    /* Indexed by order number modulo RECENT. Each entry is the order number times (ACTION_COUNT
-     * + 1), plus the number of actions sent so far, so that both are stored in one atomic write. */
+    /* The progress of recent orders, indexed by order number modulo RECENT. An entry packs two
+     * numbers, so that one atomic write stores both:
+     *
+     * order_number * (ACTION_COUNT + 1) + actions_sent */
     atomic_uint_fast64_t progress[RECENT];
 };
 
@@ -181,9 +183,12 @@ static void continue_order(struct undone *undone, struct client *client, uint32_
     }
     enum client_outcome outcome = send_next_action(undone, client, client_number, &order);
     uint32_t actions = progress_of(undone, order.number);
-    /* After an unknown outcome, retry the last action or send the next one, and then drop the
-     * order. Otherwise keep the order open if it has actions left. `actions` is 0 if another
-     * order has taken over its progress entry. */
+    /* After an unknown outcome, retry the last action or send the next one. The order is not
+     * kept open in that case. After any other outcome, keep the order open if it has actions
+     * left.
+     *
+     * If `actions` is 0, a newer order has taken over the progress entry, and this order is
+     * dropped. */
     if (outcome == CLIENT_UNKNOWN && actions > 0) {
         if (draw_permille(random, 500)) {
             send_action(undone, client, client_number, &order, actions - 1);

@@ -2,10 +2,11 @@
  * workload.h - the interface of a workload, which defines what the clients do. To add one, define a
  * `struct workload` in a new file and list it in workloads.c.
  *
- * load.h calls the functions of a workload in this order:
+ * The load generator (load.h) calls the functions of a workload in this order:
  * 1. `open` creates the state that the clients share.
  * 2. One client calls `begin` on a healthy cluster without faults. It must set every stock level,
- *    and no later call may set one again.
+ *    because several checkers assume that no SetStock follows. A workload that does send SetStock
+ *    later must skip those checkers in `configure_checks`.
  * 3. Every client thread calls `step` repeatedly while faults are injected. Each call is one step,
  *    which makes one operation or a few related ones. It must not block beyond the timeouts of its
  *    calls.
