@@ -16,6 +16,7 @@ void answer_first_writing(struct answer_first *answer, uint64_t first_index, uin
 
 void answer_first_written(struct answer_first *answer)
 {
+    /* The completed write is ignored if no write is being tracked. */
     answer->is_written = answer->first_index != 0;
 }
 

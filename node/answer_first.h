@@ -7,8 +7,8 @@
  * a machine with few processors, applying first would take CPU time from the log writer thread.
  *
  * Only the entry immediately before the write is deferred, so a node that is catching up is not
- * slowed down. The entry is deferred until that write completes, but at most until the first
- * event-loop iteration after ANSWER_FIRST_MS.
+ * slowed down. The deferral ends when that write completes. If the write takes longer than
+ * ANSWER_FIRST_MS, the deferral ends in the next event-loop iteration after that time.
  *
  * The module does no I/O, and the caller passes in the time. Threads: event loop only.
  */

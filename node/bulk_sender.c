@@ -43,6 +43,7 @@ static void on_timer(uv_timer_t *timer)
     }
     if (sender->waiting_count > 0) {
         uv_update_time(timer->loop);
+        /* Round the wait up to whole milliseconds. */
         uv_timer_start(timer, on_timer, wait_ns / 1000000 + 1, 0);
     }
 }

@@ -2,9 +2,9 @@
  * ephemeral.c - see ephemeral.h.
  *
  * `holdfastd --ephemeral` forks into a throwaway node and a supervisor, which cleans up after the
- * node. The supervisor picks a free client port and a free peer port. It keeps both bound, without
- * listening. The node can bind them as well, because all sockets have SO_REUSEADDR, but the kernel
- * assigns them to no other process in the meantime.
+ * node. The supervisor picks a free client port and a free peer port. It keeps both ports bound,
+ * without listening, so that the kernel does not assign them to another process. The node can still
+ * bind the same ports, because all sockets have SO_REUSEADDR.
  */
 #include "ephemeral.h"
 
@@ -73,10 +73,12 @@ static void set_options(const char *directory, uint16_t client_port, uint16_t pe
     }
 }
 
-/* Returns true if the node is serving and has finished raising the ledger version. A new cluster
- * raises that version automatically, unless the raise needs an operator. Serving alone is not
- * enough, because a new node starts to serve after BOOTSTRAP_WAIT_MS even if it has not raised the
- * version yet. */
+/* Returns true if the node is serving and its ledger version is final. A new cluster raises the
+ * ledger version automatically, to the highest that this build supports. The version is final
+ * once that has happened, or if only an operator may raise it.
+ *
+ * Serving alone is not enough, because a new node starts to serve after BOOTSTRAP_WAIT_MS even
+ * if it has not raised the version yet. */
 static bool is_ready(const struct node *node)
 {
     const struct core *core = &node->core;

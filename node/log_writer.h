@@ -2,7 +2,8 @@
  * log_writer.h - the thread that writes the Raft log.
  *
  * Only this thread appends to the log, and it does so in the order in which the writes were queued
- * (Raft rule 4). Writes that are queued during a sync share the next sync.
+ * (rule 4 in docs/internals/replication.md). Writes that are queued during a sync share the next
+ * sync.
  *
  * Threads: open, queue and close must be called on the event loop's thread. The `written` and
  * `failed` callbacks run on that thread too.

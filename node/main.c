@@ -4,7 +4,8 @@
  *
  * The exit status is 0 after a clean stop, 1 if the node cannot start or continue, and 2 for
  * invalid options. The one-shot modes exit as follows:
- * - --check-config: 0 if the node would start, and otherwise the status of the failed start.
+ * - --check-config: 0 if the node would start, and otherwise the status with which the start would
+ *   fail.
  * - --force-new-cluster and --restore: 0 if the data directory was created, 1 if not.
  * - --check-backup: 0 if the backup is complete and undamaged, 1 if not.
  */

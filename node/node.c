@@ -4,7 +4,7 @@
  * A command passes through this file as follows:
  * - A handler gives the command to the core (pending_call.c).
  * - At the end of the event-loop iteration, on_iteration_end submits the queued commands as one
- * entry.
+ *   entry.
  * - The replica calls env_write_log to write the entry, and env_send to replicate it.
  * - Once a majority has the entry, the core applies it to the ledger and answers the calls.
  *
@@ -41,9 +41,9 @@
 /*
  * Size of the thread pool. There is one thread for each job that can run concurrently, so that an
  * entry never has to queue behind an audit. The jobs are:
- * - the core: one each for applying an entry, an audit, a snapshot, a backup, receiving a snapshot,
- *   the disk space check and updating the log mark, plus LIMIT_CHECKPOINT_READERS and
- *   LIMIT_VIEW_READS
+ * - the core: one job each for applying an entry, auditing, taking a snapshot, taking a backup,
+ *   receiving a snapshot, checking the disk space and updating the log mark (storage/log_mark.h),
+ *   plus LIMIT_CHECKPOINT_READERS and LIMIT_VIEW_READS
  * - the RPC server: LIMIT_POOL_JOBS
  * - the scrubber and Verify: one disk scan each
  * - ReadLog: one read
@@ -230,9 +230,9 @@ static void env_role_changed(void *context)
 
 /* ---- event loop callbacks ---- */
 
-/* Wakes the event loop when a Raft timeout is due. The timeout is not handled here but in
- * on_iteration_end, after the iteration has read its messages. Otherwise a node that was busy could
- * conclude that its peers are silent while their messages are still unread. */
+/* Wakes the event loop when a Raft timeout is due. on_iteration_end handles the timeout later,
+ * after the iteration has read its messages. If the timeout were handled here, a node that was
+ * busy could conclude that its peers are silent while their messages are still unread. */
 static void on_replica_timer(uv_timer_t *timer)
 {
     /* The timeout is still due, so rearm the timer to keep the loop from blocking in poll. With a
@@ -240,8 +240,9 @@ static void on_replica_timer(uv_timer_t *timer)
     uv_timer_start(timer, on_replica_timer, 1, 0);
 }
 
-/* Sets the timer to the replica's next timeout, never earlier (Raft rule 14). If reads or Watch
- * events are pending, the timer fires immediately. */
+/* Sets the timer to the replica's next timeout, never earlier (rule 14 in
+ * docs/internals/replication.md). If reads or Watch events are pending, the timer fires
+ * immediately. */
 static void arm_replica_timer(struct node *node)
 {
     uint64_t now = monotonic_ms();
@@ -249,7 +250,9 @@ static void arm_replica_timer(struct node *node)
     if (watch_service_has_work(&node->watches)) {
         next = now;
     } else if (node->prefetch.running > 0 && next <= now) {
-        /* The entry that is due is waiting for its prefetch. The thread pool will wake the loop. */
+        /* The core has an entry to apply, but that entry is waiting for its prefetch. Use a
+         * delay of 1 ms, so that the loop does not spin. The thread pool wakes the loop when the
+         * prefetch ends. */
         next = now + 1;
     }
     uv_update_time(node->loop);
@@ -278,6 +281,7 @@ static void record_iteration(struct node *node, uint64_t since, uint64_t now)
     node->metrics.loop_cpu_ns = cpu_ns;
     bool is_slow =
         now - since >= node->options->election_timeout_ms / 3 || cpu_ms >= ITERATION_MAX_CPU_MS;
+    /* Warn at most once a second. */
     if (is_slow && now - node->reported.slow_iteration_ms >= 1000) {
         node->reported.slow_iteration_ms = now;
         log_warning("slow-turn", LOG_NUMBER("ms", now - since), LOG_NUMBER("cpu_ms", cpu_ms));
@@ -400,9 +404,11 @@ static void on_outcome(void *context, const struct rpc_call_outcome *outcome)
 
 /* ---- periodic upkeep ---- */
 
-/* Returns true if this node may report SERVING for the health service "quorum". Kubernetes may
- * evict any one pod while all pods are ready, and that pod may be a voter. So a standby (a
- * non-voting member) reports ready only if the cluster can afford to lose a voter. */
+/* Returns true if this node may report SERVING for the health service "quorum". A voter always
+ * may.
+ *
+ * A standby (a non-voting member) may do so only if the cluster can afford to lose a voter. The
+ * reason is that Kubernetes may evict any one pod, including a voter, while all pods are ready. */
 static bool counts_for_quorum(const struct node *node)
 {
     struct replica_member members[LIMIT_NODES];
@@ -443,7 +449,7 @@ static void update_health(struct node *node)
     if (node->stopping.state != STOPPING_NONE) {
         return;
     }
-    /* The overall status is unchanged, but the status of "commands" or "quorum" may have
+    /* Even if the overall status is unchanged, the status of "commands" or "quorum" may have
      * changed. */
     if (serving == node->metrics.is_serving) {
         bool takes_commands = !node->core.applier.facts.is_read_only;
@@ -610,7 +616,8 @@ static bool open_network(struct node *node, struct error *error)
 static bool open_core(struct node *node, struct error *error)
 {
     const struct node_options *options = node->options;
-    /* random[0] is for the incarnation and must not be 0. random[1] is the seed. */
+    /* random[0] must not be 0. It goes into the incarnation, the random id of a new data
+     * directory. random[1] is the core's random seed. */
     uint64_t random[2] = {0};
     while (random[0] == 0) {
         if (getrandom(random, sizeof random, 0) != sizeof random) {
@@ -693,6 +700,8 @@ bool node_start(struct node *node, uv_loop_t *loop, const struct node_options *o
     *node = (struct node){
         .options = options, .loop = loop, .reported.serving_since_ms = monotonic_ms()};
     connect_parts(node);
+    /* Run the startup steps in order, and stop at the first failure. The addresses are checked
+     * in advance only on the first start. */
     if ((is_first_start(options) && !addresses_are_free(options, error)) ||
         !certificates_open(&node->certificates, options, error) ||
         !access_open(&node->access, options, &node->pages, error) || !open_core(node, error) ||
@@ -726,6 +735,8 @@ bool node_start(struct node *node, uv_loop_t *loop, const struct node_options *o
 
 /* ---- stop ---- */
 
+/* Called each time a part has finished closing. The last call closes the core, frees the
+ * remaining parts, and reports that the node has stopped. */
 static void part_closed(void *context)
 {
     struct node *node = context;
@@ -803,7 +814,8 @@ static void begin_drain(struct node *node)
 {
     node->stopping = (struct stopping){.state = STOPPING_DRAINING};
     audits_stop(&node->core);
-    /* TakeSnapshot calls are answered by the periodic upkeep, which stops here. */
+    /* End the waiting TakeSnapshot calls. The periodic upkeep would answer them, but it no
+     * longer runs during the drain. */
     snapshots_abandon(node->core.snapshots);
     log_info("draining",
              LOG_TEXT("message", "draining: rejecting new calls and finishing those in flight"));

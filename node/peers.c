@@ -3,8 +3,8 @@
  * events.
  *
  * At each upkeep, peers_sync_members gives the transport the replica's latest membership, even if
- * it is not committed. It notifies the transport again when the change commits, because a removed
- * node may be refused only from then on.
+ * it is not committed. It notifies the transport again when the change commits, because the
+ * transport must not refuse a removed node before the removal is committed.
  *
  * The process terminates if the state cannot be read, or if so many voters refuse this node that it
  * cannot be part of a majority. A node that was removed from the cluster logs that fact and stops
@@ -80,7 +80,10 @@ static void on_refused_as_removed(void *context, uint64_t peer_id, uint64_t remo
 
 /* Records that a peer has refused this node. One refusal may be the peer's mistake. But if the
  * remaining voters cannot form a majority, this node can never take part, so the process
- * terminates. A fenced node keeps running, because it serves stale reads. */
+ * terminates.
+ *
+ * The process does not terminate if the node is already stopping, was removed from the cluster,
+ * or is fenced. A fenced node still serves stale reads. */
 static void on_refused(void *context, uint64_t peer_id, const char *reason)
 {
     struct peers *peers = context;
@@ -103,6 +106,8 @@ static void on_connection_rejected(void *context, const char *who, const char *r
     log_warning("turned-away", LOG_TEXT("who", who), LOG_TEXT("reason", reason));
 }
 
+/* Called when a peer refuses this node because a different data directory is registered under
+ * this node's id, for example because the directory was wiped. */
 static void on_refused_as_wiped(void *context, uint64_t peer_id, const char *reason)
 {
     const struct peers *peers = context;
@@ -121,7 +126,9 @@ static struct peer_mark on_recall_mark(void *context, uint64_t peer_id)
     return peer_marks_get(&peers->marks, peer_id);
 }
 
-/* A peer has sent back the last log mark that this node announced to it (peer_marks.h). */
+/* Called when a peer sends back the last log mark that this node announced to it. The mark
+ * reveals whether this node's data directory was replaced by an older copy
+ * (recovery/peer_marks.h). */
 static void on_reminded(void *context, uint64_t peer_id, const struct peer_mark *mark)
 {
     struct core *core = ((struct peers *)context)->core;
@@ -133,6 +140,8 @@ static void on_reminded(void *context, uint64_t peer_id, const struct peer_mark 
     }
 }
 
+/* Describes a contact with a node of a related cluster: a successor of this cluster, or a
+ * predecessor (recovery/fence.h). */
 static struct fence_sighting sighting_of(const struct peers *peers,
                                          const struct transport_relative *node, bool is_successor)
 {
@@ -150,8 +159,8 @@ static bool on_is_ancestor(void *context, uint64_t cluster_id)
 {
     const struct core *core = ((const struct peers *)context)->core;
     const struct ledger_timeline *timeline = &core->applier.timeline;
-    /* Ignore a timeline that still describes another cluster, and that of a trial restore, which
-     * replaces no cluster. */
+    /* Ignore the timeline in two cases: if it still describes another cluster, or if it comes
+     * from a trial restore. A trial restore replaces no cluster. */
     if (timeline->id != core->cluster_id || timeline->purpose != TIMELINE_SERVICE) {
         return false;
     }
@@ -266,7 +275,8 @@ void peers_log_leader_change(struct peers *peers)
     const struct core *core = peers->core;
     struct last_leader *last_leader = &peers->last_leader;
     uint64_t now_ms = core_now_ms(core);
-    /* No leader is known. Record once when the previous leader was last heard from. */
+    /* No leader is known. On the first such call, store the time at which the previous leader
+     * was last heard from. */
     if (core->leader_id == 0) {
         uint64_t silent_ms = 0; /* stays 0 if this node was the leader */
         if (last_leader->leader_id != 0 && last_leader->lost_ms == 0) {
@@ -275,8 +285,8 @@ void peers_log_leader_change(struct peers *peers)
         }
         return;
     }
-    /* The same leader in the same term is not a failover. That happens after a failed leadership
-     * transfer or a brief loss of contact. */
+    /* Log a failover only if the leader or the term has changed. Both can be unchanged after a
+     * failed leadership transfer or a brief loss of contact. */
     bool has_changed = last_leader->leader_id != core->leader_id || last_leader->term != core->term;
     if (last_leader->leader_id != 0 && has_changed) {
         log_info("failover", LOG_NUMBER("from", last_leader->leader_id),
@@ -355,6 +365,7 @@ bool peers_describe_non_member(const struct peers *peers, char *text, size_t siz
                  peers->core->removed_index);
         return true;
     }
+    /* Index 0 means that this node has not received any membership yet. */
     if (replica_members_index(peers->core->replica) == 0) {
         snprintf(text, size,
                  "this node is waiting to be added to its cluster (`holdfast cluster add`); "
@@ -400,6 +411,8 @@ void peers_sync_members(struct peers *peers)
         .committed_index = replica_committed_members_index(replica),
         .is_removed = was_removed,
     };
+    /* A node that joined after a recovery learns from a peer that this cluster replaces its
+     * predecessor. */
     if (transport_replaces_predecessor(peers->transport)) {
         fence_learn_replacement(&peers->fence);
     }
@@ -409,6 +422,7 @@ void peers_sync_members(struct peers *peers)
     log_removal(peers);
     size_t member_count = replica_members(replica, members, LIMIT_NODES);
     check_reachability(peers, members, member_count);
+    /* The rest is needed only on the first call, or if the membership has changed or committed. */
     if (peers->has_synced && now.version == peers->synced_membership.version &&
         now.committed_index == peers->synced_membership.committed_index &&
         now.is_removed == peers->synced_membership.is_removed) {
@@ -419,6 +433,8 @@ void peers_sync_members(struct peers *peers)
     /* A removed node passes an empty list, so that it stops connecting to peers. */
     size_t count = was_removed ? 0 : replica_members(replica, members, LIMIT_NODES);
     transport_set_members(peers->transport, members, count);
+    /* The latest membership is committed if its log index is that of the last committed
+     * membership. */
     if (count > 0 && now.committed_index == replica_members_index(replica)) {
         transport_members_committed(peers->transport, now.committed_index);
     }

@@ -36,7 +36,7 @@ struct peers {
     struct last_leader {    /* the last known leader */
         uint64_t leader_id; /* 0 if no leader has been known yet */
         uint64_t term;
-        uint64_t lost_ms; /* time of that leader's last message; 0 while it is the leader */
+        uint64_t lost_ms; /* time of that leader's last message; 0 while it still leads */
     } last_leader;
     uint64_t unreached_ms;  /* time since which no peer has connected to this node; 0 if one has */
     bool is_unreached;      /* no peer has connected for so long that an error was logged */
@@ -65,8 +65,8 @@ bool peers_is_cut_off(const struct peers *peers, struct error *why);
 /* Returns true if this node is not a working member of its cluster, and writes an explanation for
  * clients to `text`. */
 bool peers_describe_non_member(const struct peers *peers, char *text, size_t size);
-/* Fails a call that was not executed with UNAVAILABLE. The message consists of `prefix` and the
- * reason, and names the new leader if leadership has moved. */
+/* Fails a call with UNAVAILABLE. Use it only for a call that was not executed. The message
+ * consists of `prefix` and the reason, and names the new leader if leadership has moved. */
 void peers_refuse_call(const struct peers *peers, struct rpc_call *call, const char *prefix);
 
 #endif

@@ -1,8 +1,9 @@
 /*
  * refusals.h - the set of peers that have refused this node's connection.
  *
- * The set holds LIMIT_PEERS_KNOWN ids, which is more than the maximum number of members. When it is
- * full, a node that is no longer a member is evicted, so a refusal by a member is never lost.
+ * The set holds LIMIT_PEERS_KNOWN ids, which is more than the maximum number of members. When the
+ * set is full, a new id replaces the id of a node that is not a member. A refusal by a member is
+ * therefore never lost.
  *
  * The module does no I/O. Threads: event loop only.
  */

@@ -1,5 +1,5 @@
-/* stock_prefetch.c - loads the stock levels that an entry needs in the thread pool, before the
- * entry is applied. See stock_prefetch.h. */
+/* stock_prefetch.c - uses the thread pool to load the stock levels that an entry needs, before
+ * the entry is applied. See stock_prefetch.h. */
 #include "stock_prefetch.h"
 
 #include "storage/state_db.h"
@@ -10,9 +10,9 @@ static void run_part(struct pool_work *work)
     state_db_prefetch_run(part->owner->db, (size_t)(part - part->owner->parts));
 }
 
-/* Runs on the event loop when a part has finished. The core offers the entry again at the end of
- * this iteration. The state database may have been replaced and closed by now, so this function
- * must not use it. */
+/* Runs on the event loop when a part has finished. The core calls stock_prefetch_delays again at
+ * the end of this iteration. The state database may have been replaced and closed by now, so
+ * this function must not use it. */
 static void part_done(struct pool_work *work)
 {
     struct stock_prefetch *prefetch = ((struct prefetch_part *)work)->owner;

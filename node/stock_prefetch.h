@@ -1,8 +1,9 @@
 /*
  * stock_prefetch.h - loads the stock levels that an entry needs before the entry is applied.
  *
- * The thread pool reads the stock levels that are not in memory. Meanwhile the event loop serves
- * clients and peers, instead of blocking on the disk once for each record.
+ * The stock levels that are not in memory are divided into parts, and the thread pool reads each
+ * part as one job. Meanwhile the event loop serves clients and peers, instead of blocking on the
+ * disk once for each record.
  *
  * Prefetching affects only performance. It is inactive while the stock cache has no misses.
  *

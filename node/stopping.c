@@ -7,7 +7,7 @@
  * again. In that case it makes another transfer.
  *
  * The core refuses a transfer if this node has only just been elected, or if the best voter is too
- * far behind. The request is then repeated in the next event-loop iteration. If the target does not
+ * far behind. This node then tries again in the next event-loop iteration. If the target does not
  * take over in time, this node stops anyway, and the others hold a normal election.
  */
 #include "stopping.h"

@@ -7,11 +7,11 @@
  * A second node_stop closes the node immediately.
  *
  * Without the transfer, the other nodes would need an election timeout to notice that the leader is
- * gone. With it, they wait for only one round trip and two disk writes.
+ * gone. With the transfer, they wait for only one round trip and two disk writes.
  *
  * The transfer never prevents the node from stopping. After STOPPING_TRANSFER_TIMEOUTS election
- * timeouts, the drain begins regardless of the outcome. During the transfer, the node accepts no
- * request that it would have rejected before.
+ * timeouts, the drain begins regardless of the outcome. The transfer relaxes no check: a request
+ * that the node would normally reject is still rejected.
  *
  * Threads: event loop only.
  */
@@ -32,7 +32,7 @@ enum stopping_state { STOPPING_NONE, STOPPING_TRANSFERRING, STOPPING_DRAINING };
 struct stopping {
     enum stopping_state state;
     uint64_t until_ms; /* deadline for the leadership transfer */
-    uint64_t to;       /* target of the transfer in the current state; 0 if none yet */
+    uint64_t to;       /* id of the transfer's target; 0 if none has been chosen in this `state` */
 };
 
 /* Starts a leadership transfer and returns true, if this node is the leader and there is another

@@ -30,13 +30,14 @@ struct token_bucket token_bucket_of(uint64_t rate, uint64_t burst_bytes)
 
 uint64_t token_bucket_wait_ns(const struct token_bucket *bucket, uint64_t now_ns)
 {
-    /* An empty bucket takes burst_ns to fill. If filling takes less, some tokens are left.
-     * Otherwise the caller waits until that is the case. */
+    /* filling_ns is the time until the bucket is full. An empty bucket takes burst_ns to fill,
+     * so the bucket has tokens if filling_ns is less than burst_ns. If it has none, the caller
+     * must wait until filling_ns has dropped below burst_ns. */
     uint64_t filling_ns = bucket->full_ns > now_ns ? bucket->full_ns - now_ns : 0;
     if (filling_ns == 0 || filling_ns < bucket->burst_ns) {
         return 0;
     }
-    return filling_ns - bucket->burst_ns + 1; /* + 1, to get past exactly empty */
+    return filling_ns - bucket->burst_ns + 1; /* without the + 1, it would be exactly empty */
 }
 
 void token_bucket_take(struct token_bucket *bucket, uint64_t now_ns, size_t bytes)

@@ -243,8 +243,8 @@ void backup_service_read(void *context, struct rpc_call *call, struct bytes mess
 
 /* ---- FinishBackup ---- */
 
-/* Marks the files that the client did not read as skipped. Checks all of them first, so that a
- * refused request changes nothing. */
+/* Marks the files in request->skipped, which the client did not read, as skipped. Checks every
+ * file before marking any, so that a refused request changes nothing. */
 static bool skip_files(struct backups *backups, const Holdfast__V1__FinishBackupRequest *request,
                        struct error *why)
 {

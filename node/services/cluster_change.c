@@ -2,9 +2,9 @@
  * cluster_change.c - see cluster_change.h.
  *
  * When the core accepts a membership change, the change is the last entry of the log. The reply is
- * encoded right away, while the membership is exactly the one that results from the change. It is
- * sent once the entry has been applied here in the same term. A leadership transfer is complete
- * when this node follows another leader.
+ * encoded right away, while the membership is exactly the one that results from the change. The
+ * reply is sent once this node has applied the entry, provided that the term has not changed. A
+ * leadership transfer is complete when this node follows another leader.
  *
  * A call can fail with:
  * - UNAVAILABLE, with the leader's address, if this node is not the leader or has only just been
@@ -63,6 +63,8 @@ static void end_failed(struct cluster_change *change, enum rpc_status status, co
     change_free(change);
 }
 
+/* Fails the call with UNAVAILABLE, because this node is not a leader that can accept a change
+ * now. */
 static void end_not_leading(struct cluster_change *change)
 {
     forwarder_add_hint(change->peers->forwarder, change->call);
@@ -78,9 +80,12 @@ static void end_not_leading(struct cluster_change *change)
 
 /* ---- replies ---- */
 
-/* Appends the --node-hosts option that a joining node needs. With TLS, a node accepts a peer's
- * certificate if it names a member's host, and a joining node does not know the members yet. The
- * option is not needed for certificates made by `holdfast cert node`. */
+/* Appends the --node-hosts option that a joining node needs with TLS. A node accepts a peer's
+ * certificate if the certificate names a member's host. A joining node does not know the members
+ * yet, so the option lists their hosts.
+ *
+ * Appends nothing without TLS, or if this node's certificate was made by `holdfast cert node`.
+ * Such certificates do not need the option. */
 static void print_node_hosts(const struct peers *peers, struct buffer *out)
 {
     const struct tls_context *own = peers->certificates->peers.accept;

@@ -8,7 +8,8 @@
  * - If it is not allowed, it is refused. A membership change is reported as refused only if nothing
  *   was proposed.
  * - Otherwise the change is proposed, or the transfer is started. A membership change is reported
- *   as successful only if it was committed and applied here in the term in which it was proposed.
+ *   as successful only if this node has applied it, and is still in the term in which it proposed
+ *   the change.
  *
  * At most one membership change and one leadership transfer are in progress at a time. Requests
  * that wait for confirmation count toward the limit on pending reads.

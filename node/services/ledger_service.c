@@ -39,8 +39,8 @@ static void refuse_leaderless(const struct requests *requests, struct rpc_call *
     rpc_call_fail(call, RPC_UNAVAILABLE, "%s", reason);
 }
 
-/* Forwards a call to the leader. Fails the call instead if that is impossible, or if it has already
- * been forwarded once. */
+/* Forwards a call to the leader. Fails the call in three cases: no leader is known, another node
+ * has already forwarded the call, or the caller's identity cannot be forwarded. */
 static void forward_to_leader(struct requests *requests, struct rpc_call *call,
                               struct bytes message, bool is_read)
 {
@@ -78,10 +78,13 @@ static bool forward_unless_leader(struct requests *requests, struct rpc_call *ca
     return true;
 }
 
-/* Fails a call that admission rejected. ERROR_PRECONDITION can mean that the ledger version is too
- * low. While a new leader is not serving yet, that version may still rise: the leader may have log
- * entries to apply, or may be raising the version of a new cluster. The status is then UNAVAILABLE,
- * so that the client retries. */
+/* Fails a call that admission rejected. The status is INVALID_ARGUMENT, unless the error is
+ * ERROR_PRECONDITION, which can mean that the ledger version is too low. For that error the
+ * status depends on the leader:
+ * - FAILED_PRECONDITION if the leader is serving.
+ * - UNAVAILABLE if a new leader is not serving yet, so that the client retries. The version may
+ *   still rise, because the leader may have log entries to apply, or may be raising the version
+ *   of a new cluster. */
 static void refuse_unadmitted(const struct requests *requests, struct rpc_call *call,
                               const struct error *why)
 {
@@ -147,6 +150,8 @@ static void handle_commands(struct ledger_service *service, struct rpc_call *cal
     if (read_only_is_on(requests->core, &read_only)) {
         admitted.read_only = read_only.text;
     }
+    /* If the caller has a rate limit, let admission count the commands of a batch toward that
+     * limit. */
     if (rate_count.account != NULL && shape == PENDING_BATCH) {
         admitted.count = call_batch_count;
         admitted.rate_count = &rate_count;
@@ -230,7 +235,7 @@ void ledger_service_read(void *context, struct rpc_call *call, struct bytes mess
     }
 }
 
-/* A Grant message, and the storage of its string. */
+/* A Grant message, and the storage for its strings. */
 struct grant_reply {
     Holdfast__V1__Grant message;
     char sku_prefix[LIMIT_ID_BYTES + 1];

@@ -1,9 +1,10 @@
 /*
  * log_service.c - see log_service.h.
  *
- * ReadLog returns only entries that this node has applied, so they are committed and durable. The
- * node's position is recorded before the log is read, so the digest, the ledger time and the age in
- * a reply all describe the same applied index.
+ * ReadLog returns only entries that this node has applied, so they are committed and durable. A
+ * reply also describes the node's position: its applied index, its digest, the ledger time and the
+ * age of its state. These are recorded together before the log is read, so they all refer to the
+ * same applied index.
  *
  * The entries are read from the log files in the thread pool. An archiver calls about once a
  * second, and the event loop's only work per entry is to encode the reply.
@@ -55,8 +56,8 @@ static bool is_full(const struct log_read *read)
     return read->data.len >= LIMIT_READ_LOG_BYTES || read->count == LIMIT_READ_LOG_ENTRIES;
 }
 
-/* Adds an entry to the reply. Of the entry before from_index, only the term and checksum are kept.
- */
+/* Adds an entry to the reply. The entry just before from_index is an exception: the reply gets
+ * only its term and checksum. */
 static void add_record(struct log_read *read, const struct log_record *record)
 {
     if (record->index < read->from_index) {
@@ -87,13 +88,15 @@ static void read_entries(struct pool_work *work)
     }
     read->ok = true;
     while (next <= last && !is_full(read)) {
+        /* Read the entries from `next` to `last` inclusive, but at most RECORDS_PER_READ at a
+         * time. */
         size_t wanted =
             last - next < RECORDS_PER_READ ? (size_t)(last - next) + 1 : RECORDS_PER_READ;
         size_t count =
             log_store_read(log, next, wanted, LIMIT_READ_LOG_BYTES, records, &memory, &read->error);
         if (count == 0) {
-            /* A trimmed log is not an error. The client detects it from first_index in the
-             * reply. */
+            /* Nothing was read. That is an error, unless the entry has been trimmed from the
+             * log. The client detects a trimmed entry from first_index in the reply. */
             read->ok = log_store_is_trimmed(log, next);
             break;
         }

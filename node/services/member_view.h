@@ -36,7 +36,7 @@ char *digest_text(char text[DIGEST_TEXT_BYTES], struct hash128 digest);
 char *cluster_id_text(char text[CLUSTER_ID_TEXT_BYTES], uint64_t id);
 
 /* Returns true if this node is a remote standby, which means that it runs with --remote and is not
- * a voter. The option therefore has no effect after a failover. */
+ * a voter. Once a failover has made the node a voter, --remote has no effect. */
 bool cluster_is_remote(const struct peers *peers);
 
 #endif

@@ -54,8 +54,8 @@ static void describe_cluster(const char *name, const struct service_contexts *co
     }
 }
 
-/* Returns the command kind for a request type, which is its field number in Command. Returns 0 if
- * the request is not a command. */
+/* Returns the command kind for a request type. The kind is the number of the field in the
+ * Command message that has this type. Returns 0 if the request is not a command. */
 static enum ledger_command_kind command_of(const ProtobufCMessageDescriptor *request)
 {
     const ProtobufCMessageDescriptor *command = &holdfast__v1__command__descriptor;
@@ -176,7 +176,8 @@ static void add_reflection(struct service *service, const char *version,
     };
 }
 
-/* Adds the console's upload. Its messages are plain bytes, so it has no types. */
+/* Adds the method through which the console uploads a file (tables/table_service.h). Its
+ * messages are plain bytes, so it has no protobuf input or output type. */
 static void add_table_reader(struct service *service, struct table_service *tables)
 {
     struct service_method *info = &service->info[service->method_count];

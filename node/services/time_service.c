@@ -3,8 +3,8 @@
  * voters' clocks are right.
  *
  * The new time goes into the header of the leader's next entry. To learn when that entry is
- * applied, the handler proposes a no-op command, which raises the ledger to the version that it
- * already has.
+ * applied, the handler proposes a command that changes nothing: a raise of the ledger version to
+ * the current version.
  */
 #include <assert.h>
 #include <stdlib.h>
@@ -59,7 +59,8 @@ static bool propose(struct confirm_call *confirm, int64_t expected_ms)
 {
     struct core *core = confirm->requests->core;
     struct error why;
-    /* 0 is the queue key that no client uses. `false` means that the disk space check applies. */
+    /* The last two arguments are the key for fair queuing and `may_revoke`. No client has the
+     * key 0. This command revokes no access, so it is refused if disk space is low. */
     if (pending_call_shed_command(confirm->requests, confirm->call, confirm->proposal.data.len, 0,
                                   false)) {
         return false;

@@ -124,9 +124,12 @@ static void finish_call(const struct verify *verify)
     }
 }
 
-/* Clears the record of damage to the state if this verification found no damage. In that case the
- * fault was temporary, or the file was restored. If no healthy member can supply a new state,
- * nothing else would clear the record, and the node would refuse backups and snapshots forever. */
+/* Clears an earlier report that the state is damaged, if this verification found no damage. The
+ * fault was then temporary, or the file was restored. The report must be older than this
+ * verification, and the state must not have been replaced since the scan began.
+ *
+ * Normally the report is cleared when a healthy member supplies a new state. If no member can do
+ * that, the node would otherwise refuse backups and snapshots forever. */
 static void clear_refuted_damage(const struct verify *verify)
 {
     struct core *core = verify->service->requests->core;
@@ -218,9 +221,11 @@ static void scan_stepped(struct disk_scan *scan)
     end_if_done(verify);
 }
 
-/* Handles a cancelled call. An audit that is still waiting for its index is cancelled too, and the
- * call is answered when the verification ends. A running verification continues without its call.
- */
+/* Handles a cancelled call. There are two cases:
+ * - The audit is still waiting for its log index. The audit and the scan are then cancelled too,
+ *   and the call is answered once both have ended.
+ * - The audit has started. The call then fails at once, and the verification continues without
+ *   it. */
 static void cancelled(void *context, struct rpc_call *call)
 {
     struct verify *verify = context;
@@ -266,9 +271,9 @@ static void begin(struct verify_service *service, struct rpc_call *call, uint64_
     verify->call = call;
     verify->was_state_damaged = damage_find(service->requests->core, DAMAGE_STATE) != NULL;
     verify->is_auditing = audit_start(&verify->audit, service->requests->core, &why, &error);
-    /* If the audit cannot start, the call normally fails. If the state is known to be damaged,
-     * carry on instead, so that the reply reports the damage. An index that has already passed
-     * always fails the call. */
+    /* If the audit cannot start, the call fails. The exception is a state that is known to be
+     * damaged: the verification then continues, so that the reply reports the damage.
+     * AUDIT_INDEX_PASSED fails the call even with a damaged state. */
     if (!verify->is_auditing &&
         (why == AUDIT_INDEX_PASSED || damage_find(service->requests->core, DAMAGE_STATE) == NULL)) {
         rpc_call_fail(call, status_of(why), "%s", error.text);

@@ -1,8 +1,9 @@
 /*
  * reader_process.c - see reader_process.h.
  *
- * posix_spawn, unlike fork, does not copy the node's page tables, which would stall the event loop.
- * It cannot set resource limits, so they are set from outside before the child gets any input.
+ * The child is started with posix_spawn, because fork would stall the event loop while it copies
+ * the node's page tables. posix_spawn cannot set resource limits. The node therefore sets them with
+ * prlimit, before it gives the child any input.
  */
 #include "reader_process.h"
 
@@ -37,7 +38,7 @@
 struct child {
     pid_t pid;
     struct pollfd pipes[STREAMS]; /* the node's ends; -1 once closed */
-    size_t written;
+    size_t written;               /* bytes of input written so far */
 };
 
 /* ---- finding the program ---- */
@@ -66,6 +67,7 @@ bool reader_process_find(char program[PATH_MAX], struct error *error)
 
 /* ---- starting ---- */
 
+/* The only environment variables that the child inherits from the node. */
 static const char *const inherited_variables[] = {
     "LD_LIBRARY_PATH=", "TZDIR=", "ASAN_OPTIONS=", "UBSAN_OPTIONS="};
 #define INHERITED_VARIABLES (sizeof inherited_variables / sizeof *inherited_variables)
@@ -91,7 +93,9 @@ static void make_environment(char *environment[INHERITED_VARIABLES + 1])
     environment[count] = NULL;
 }
 
-/* Returns false if memory is exhausted, which is the only way in which these calls fail. */
+/* Sets up the child to use `streams` as its standard streams, to close all other descriptors,
+ * and to run in "/". Returns false if memory is exhausted, which is the only way in which these
+ * calls fail. */
 static bool add_file_actions(posix_spawn_file_actions_t *actions, const int streams[STREAMS])
 {
     for (int i = 0; i < STREAMS; i++) {
@@ -103,7 +107,8 @@ static bool add_file_actions(posix_spawn_file_actions_t *actions, const int stre
            posix_spawn_file_actions_addchdir_np(actions, "/") == 0;
 }
 
-/* Returns 0 or an errno. */
+/* Starts the child with no signal blocked, and with the default action for every signal. Returns
+ * 0 or an errno. */
 static int spawn(const char *program, const int streams[STREAMS], pid_t *pid)
 {
     char *const arguments[] = {(char *)"holdfast", (char *)"--read-table", NULL};
@@ -165,7 +170,8 @@ static bool start(struct child *child, const char *program, struct error *error)
 
 /* ---- limits ---- */
 
-/* Keeps an inherited limit that is already lower. */
+/* Lowers one resource limit of the child. If the child has inherited a lower limit, that limit
+ * stays. */
 static bool lower_limit(pid_t pid, unsigned resource, rlim_t soft, rlim_t hard)
 {
     struct rlimit limit;
@@ -177,8 +183,9 @@ static bool lower_limit(pid_t pid, unsigned resource, rlim_t soft, rlim_t hard)
     return prlimit(pid, resource, &limit, NULL) == 0;
 }
 
-/* Makes the child yield the processor to the node, and makes it the kernel's first victim if memory
- * runs out. Some sandboxes forbid both, and the resource limits hold without them. */
+/* Lowers the child's scheduling priority, and makes the child the kernel's first victim if
+ * memory runs out. Failures are ignored, because some sandboxes forbid both changes. The
+ * resource limits apply either way. */
 static void lower_priority(pid_t pid)
 {
     char path[64];
@@ -208,7 +215,11 @@ static bool may_retry(ssize_t result)
     return result < 0 && (errno == EAGAIN || errno == EINTR);
 }
 
-/* A child that refuses a file stops reading it, so a closed pipe is no error. */
+/* Writes as much of the input as the pipe accepts. After the last byte, closes the pipe and
+ * frees `input`.
+ *
+ * A failed write is not reported, and the rest of the input is dropped. The pipe may be closed
+ * because a child that refuses a file stops reading it. */
 static void write_input(struct child *child, struct buffer *input)
 {
     int *fd = &child->pipes[STDIN_FILENO].fd;
@@ -223,7 +234,8 @@ static void write_input(struct child *child, struct buffer *input)
     }
 }
 
-/* Discards whatever exceeds `max_bytes`. */
+/* Appends one chunk from the pipe to `into`, and discards the bytes that would make `into`
+ * longer than `max_bytes`. Closes the pipe at its end, or after an error. */
 static void read_output(int *fd, struct buffer *into, size_t max_bytes)
 {
     uint8_t chunk[READ_BYTES];
@@ -236,6 +248,7 @@ static void read_output(int *fd, struct buffer *into, size_t max_bytes)
     }
 }
 
+/* Waits up to POLL_MS for the pipes, and then writes or reads each pipe that is ready. */
 static void exchange(struct child *child, struct reader_process *process)
 {
     struct pollfd *pipes = child->pipes;
@@ -246,6 +259,7 @@ static void exchange(struct child *child, struct reader_process *process)
         write_input(child, &process->input);
     }
     if (pipes[STDOUT_FILENO].revents != 0) {
+        /* Keep one byte more than the limit, so that must_stop can tell that it was exceeded. */
         read_output(&pipes[STDOUT_FILENO].fd, &process->output, (READER_OUTPUT_MIB * MIB) + 1);
     }
     if (pipes[STDERR_FILENO].revents != 0) {
@@ -264,7 +278,8 @@ static void kill_child(const struct child *child)
     } while (reaped < 0 && errno == EINTR);
 }
 
-/* Sets the end and the error, and returns true, if the child must be killed. */
+/* Returns true if the child must be killed, and then stores the reason in process->end and
+ * process->error. Until then, process->end has its initial value, READER_DONE (0). */
 static bool must_stop(struct reader_process *process, uint64_t deadline_ns)
 {
     if (atomic_load(&process->is_cancelled)) {
@@ -290,6 +305,7 @@ static bool ran_out_of_memory(const struct buffer *diagnostics)
            memmem(diagnostics->data, diagnostics->len, message, strlen(message)) != NULL;
 }
 
+/* Interprets the child's waitpid status. Sets process->error unless the child succeeded. */
 static enum reader_end end_of(struct reader_process *process, int status)
 {
     struct error *error = &process->error;

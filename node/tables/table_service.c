@@ -1,8 +1,9 @@
 /*
  * table_service.c - see table_service.h.
  *
- * An upload is collected on the event loop, and then belongs to a pool thread until the child
- * process has ended. Closing the server cancels the call, which kills the child.
+ * The event loop collects the bytes of an upload. A pool thread then owns the upload, and runs the
+ * child process that parses it (reader_process.h) until that process has ended. Closing the server
+ * cancels the call, which kills the child.
  */
 #include "table_service.h"
 
@@ -15,7 +16,7 @@
 #include "reader_process.h"
 
 #define FILE_MIB       20
-#define OPTIONS_BYTES  (1u << 20) /* allowed in addition, for the line that precedes the file */
+#define OPTIONS_BYTES  (1u << 20) /* extra space for the line of JSON options before the file */
 #define UPLOAD_BYTES   (((size_t)FILE_MIB << 20) + OPTIONS_BYTES)
 #define UPLOAD_SECONDS 120
 
@@ -25,8 +26,8 @@ struct upload {
     struct table_service *service;
     size_t slot;
     struct rpc_call *call;
-    uint64_t deadline_ms; /* for the last byte of the file */
-    bool is_running;      /* true once it belongs to a pool thread */
+    uint64_t deadline_ms; /* the whole file must have arrived by this time */
+    bool is_running;      /* true once a pool thread owns the upload */
     uv_work_t work;
     char program[PATH_MAX];
     struct reader_process process;

@@ -1,10 +1,12 @@
 /*
- * table_service.h - the method through which the console has a file read. It is private to the
- * console and is in no .proto file.
+ * table_service.h - the RPC method with which the web console uploads a table, such as a
+ * spreadsheet, and gets its parsed rows back. The method is private to the console and is in no
+ * .proto file.
  *
  * The request is a client stream. Its messages are plain bytes, which together are the input of
  * `holdfast --read-table` (cluster/table_reader/table_reader.h). The reply is that program's
- * output. The node looks into neither, and the ledger is neither read nor changed.
+ * output. The node passes the input and the output on without parsing them. It does not read or
+ * change the ledger.
  *
  * The caller's role and the number of uploads are checked before any of the file is received.
  */
@@ -13,7 +15,7 @@
 
 #include "rpc/server.h"
 
-#define TABLE_UPLOADS 2 /* at the same time */
+#define TABLE_UPLOADS 2 /* maximum number of concurrent uploads */
 
 /* Set `loop`, and zero the rest. */
 struct table_service {
