@@ -213,8 +213,9 @@ static void ungroup(char *plain)
             return;
         }
     }
-    /* The last group always has three digits. A single comma or dot may be a decimal point, unless
-     * a decimal point follows. */
+    /* `len` is now the length of the last group, which must have three digits. A number with a
+     * single comma or dot, such as 1,200, is left alone because that may be a decimal mark. In
+     * 1,200.00 a decimal mark follows, so the comma must separate thousands. */
     if (len != 3 || (groups == 1 && separator != '_' && *end != '.' && *end != ',')) {
         return;
     }

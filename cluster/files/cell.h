@@ -63,17 +63,19 @@ bool cell_is_set(struct bytes cell);
  * id. */
 bool cell_is_total(struct bytes cell);
 
-/* Like cell_is_total, but also for other languages, and with a trailing colon. Exports do not guard
- * these further labels. */
+/* Like cell_is_total, but also accepts labels in other languages, and a trailing colon.
+ * cell_needs_guard does not test for these additional labels. */
 bool cell_is_total_label(struct bytes cell);
 
 /* Returns true for a text that databases and scripts write for a missing value, such as NULL. */
 bool cell_is_null(struct bytes cell);
 
-/* A guard is an apostrophe that an export puts in front of a text in CSV. A text needs a guard if a
- * spreadsheet program would treat the text as a formula (=1+1, -A, @A), or if an import would alter
- * or reject the text. Leading apostrophes are skipped in this test: '=1+1 gets a guard too.
- * Removing one guard therefore always restores the original text. */
+/* A guard is an apostrophe that an export puts in front of a text in CSV. A text needs a guard
+ * if a spreadsheet program would treat the text as a formula (=1+1, -A, @A), or if an import
+ * would alter or reject the text.
+ *
+ * The test skips apostrophes that the text already begins with, so '=1+1 is exported as ''=1+1.
+ * An import can therefore always restore the original text by removing one guard. */
 bool cell_needs_guard(struct bytes text);
 bool cell_is_guarded(struct bytes cell);
 

@@ -125,6 +125,9 @@ static time_t utc_offset_at(time_t instant)
 static struct time_readings read_local_time(time_t wall)
 {
     tzset(); /* localtime_r need not notice a change of TZ */
+    /* Try the UTC offsets of the day before and the day after. An offset fits if it is in effect
+     * at the instant that it yields. Around a clock change, both fit if the time occurs twice,
+     * and neither fits if the time is skipped. */
     time_t old_offset = utc_offset_at(wall - DAY_SECONDS);
     time_t new_offset = utc_offset_at(wall + DAY_SECONDS);
     bool fits_old = utc_offset_at(wall - old_offset) == old_offset;
@@ -314,6 +317,7 @@ bool cell_time_readings(struct bytes cell, struct time_readings *out, struct err
     }
     bool is_ambiguous = false;
     char plain[PLAIN_BYTES];
+    /* 12 digits are YYYYMMDDhhmm, and 14 digits are YYYYMMDDhhmmss. */
     if (text[digits] == '\0' && (digits == 12 || digits == 14)) {
         snprintf(plain, sizeof plain, "%.4s-%.2s-%.2s %.2s:%.2s%s%.2s", text, text + 4, text + 6,
                  text + 8, text + 10, digits == 14 ? ":" : "", text + 12);

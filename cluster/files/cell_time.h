@@ -19,8 +19,9 @@
  */
 bool cell_time(struct bytes cell, int64_t *time_ms, struct error *error);
 
-/* The instants that a timestamp can mean. They differ only for a local time in the hour in which
- * the clocks change, and are then its readings with the UTC offsets before and after the change. */
+/* The instants that a timestamp can mean. Normally both are the same. They differ for a local
+ * time in the hour in which the clocks change. One instant then uses the UTC offset before the
+ * change, and the other uses the offset after it. */
 struct time_readings {
     int64_t earlier_ms;
     int64_t later_ms;

@@ -158,9 +158,10 @@ static bool is_blank(int byte)
     return byte == ' ' || byte == '\t';
 }
 
-/* Returns true if the quotes around the current field can only be part of its text, as in `"Tall"
- * jug`. Marketplaces write tab-separated files without quoting. A field that has swallowed a tab, a
- * line break or a doubled quote cannot be restored. */
+/* Called if text follows a closing quote, as in `"Tall" jug`. Returns true if the quotes are to
+ * be kept as ordinary text. This applies only to tab-separated files, which marketplaces write
+ * without quoting. Returns false if the quoted part contains a tab, a line break or a quote,
+ * because the original text then cannot be restored. */
 static bool has_literal_quotes(const struct csv_reader *csv)
 {
     for (size_t i = csv->field_start; i < csv->record_len; i++) {
@@ -176,6 +177,8 @@ static bool restore_quotes(struct csv_reader *csv, struct error *error)
 {
     size_t len = csv->record_len - csv->field_start;
     bool good = true;
+    /* Append two quotes and the spaces. Then shift the text right by one byte, over the first of
+     * those quotes, and write the opening quote in front. */
     for (size_t i = 0; good && i < 2 + csv->blanks_after_quote; i++) {
         good = add_byte(csv, i < 2 ? '"' : ' ', error);
     }

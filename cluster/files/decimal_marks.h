@@ -1,6 +1,8 @@
 /*
- * decimal_marks.h - finds each column's decimal mark from its values, so that 12.000 can be read if
- * the same column has 1250.000 (twelve) or 1.250.000 (twelve thousand).
+ * decimal_marks.h - finds each column's decimal mark from its values.
+ *
+ * For example, 12.000 alone is ambiguous. It means twelve if the same column has 1250.000, and
+ * twelve thousand if the column has 1.250.000.
  */
 #ifndef CLUSTER_DECIMAL_MARKS_H
 #define CLUSTER_DECIMAL_MARKS_H

@@ -3,8 +3,10 @@
 
 #include "csv.h"
 
-/* A character of GBK has two bytes. In the common characters, both are at least GBK_COMMON_MIN. An
- * accented letter of a Western text before an ASCII letter looks like one of the rare ones. */
+/* A GBK character outside ASCII has two bytes. It counts as common if both bytes are at least
+ * GBK_COMMON_MIN, and otherwise as rare. In Western text, an accented letter followed by an
+ * ASCII letter looks like a rare GBK character. A text with mostly rare characters is therefore
+ * not taken for GBK. */
 enum { GBK_FIRST_MIN = 0x81, GBK_SECOND_MIN = 0x40, GBK_COMMON_MIN = 0xa1, GBK_MAX = 0xfe };
 
 bool encoding_fits_gbk(struct bytes text)

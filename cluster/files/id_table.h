@@ -18,6 +18,8 @@ struct id_table {
     uint32_t slot_count; /* a power of two, at least twice `count` */
 };
 
+/* Returns the id's number, and adds the id first if it is new. A new id gets the value that
+ * `count` had before the call. */
 uint32_t id_table_add(struct id_table *table, struct bytes id);
 bool id_table_find(const struct id_table *table, struct bytes id, uint32_t *number);
 /* Returns the id with this number. The string is valid until the next id_table_add. */

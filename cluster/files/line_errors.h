@@ -29,8 +29,8 @@ void line_errors_add(struct line_errors *line_errors, uint64_t line, const char 
 /* Like line_errors_add, and moves the remedies in `offered` to the error. `offered` may be NULL. */
 void line_errors_add_with(struct line_errors *line_errors, uint64_t line, const char *text,
                           struct remedies *offered);
-/* Like line_errors_add_with, for an error that matters more than those of single lines. The printer
- * shows it however many errors it has shown before. */
+/* Like line_errors_add_with, for an error that the user must see, such as the reason why reading
+ * stopped. If `printer` is set, the error is printed even after LINE_ERRORS_SHOWN others. */
 void line_errors_add_major(struct line_errors *line_errors, uint64_t line, const char *text,
                            struct remedies *offered);
 /* Prints the kept messages to stderr, unless they were already printed, followed by the number of

@@ -9,7 +9,8 @@
 
 #include "base/bytes.h"
 
-/* What the user must append to a remedy's value. */
+/* A blank is the part of a remedy's value that the user must supply, such as the column name
+ * after "warehouse=". REMEDY_COMPLETE means that the value has no blank. */
 enum remedy_blank { REMEDY_COMPLETE, REMEDY_NEEDS_COLUMN, REMEDY_NEEDS_WAREHOUSE };
 
 struct remedy {
@@ -18,8 +19,9 @@ struct remedy {
     enum remedy_blank blank;
 };
 
-/* Complete remedies are alternatives. Remedies with a blank and the same option all need an answer.
- * Must be zero-initialized. */
+/* A list of remedies. Those without a blank are alternatives, of which the user picks one. If
+ * several remedies for the same option have a blank, the user must fill in all of them. Must be
+ * zero-initialized. */
 struct remedies {
     struct remedy *each;
     size_t count;

@@ -1,9 +1,10 @@
 /*
  * table_columns.c - see table_columns.h.
  *
- * If several layouts fit a header, a layout with `marks` is preferred. Otherwise the first layout
- * of each kind is a candidate. The chosen candidate must read every cell that the other candidates
- * require. If no candidate does, the file is ambiguous.
+ * If several layouts fit a header, a layout with `marks` is preferred. Marks are column names that
+ * identify the program that wrote the file. If no such layout fits, the first layout of each kind
+ * is a candidate. The chosen candidate must read every cell that the other candidates require. If
+ * no candidate does, the file is ambiguous.
  *
  * For example, the header order,sku,quantity fits both a file of holds and a stock list. The file
  * of holds is chosen, because a stock list does not read the order column.

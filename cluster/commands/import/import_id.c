@@ -12,7 +12,8 @@ void import_id_make(const struct import *import, struct hash128 content, char id
     const struct net_figure *net = &import->net;
     const uint64_t parts[] = {content.low,     content.high,     net->confirmed,
                               net->unsellable, net->backordered, (uint64_t)net->orders_until_ms};
-    /* Without the last two parts, the id is the same as in releases that lacked them. */
+    /* `backordered` and `orders_until_ms` are hashed only if one of them is set. An import
+     * without them thus has the same id as in the releases that lacked these options. */
     size_t count = net->backordered || net->orders_until_ms != 0 ? 6 : 4;
     struct hash128 hash = hash128_of_pair(bytes_of(parts, count * sizeof *parts),
                                           bytes_of_string(import->cli->request_id));
@@ -22,6 +23,7 @@ void import_id_make(const struct import *import, struct hash128 content, char id
 void import_print_summary(const struct import *import, const struct statistic *counts, size_t count,
                           struct import_totals totals)
 {
+    /* The two extra entries are for removed_marks and seconds. */
     struct statistic statistics[IMPORT_COUNTS_MAX + 2];
     assert(count <= IMPORT_COUNTS_MAX);
     memcpy(statistics, counts, count * sizeof *counts);

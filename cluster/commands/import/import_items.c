@@ -1,6 +1,7 @@
 /*
  * import_items.c - the import of items. An item that exists with another name or barcode is
- * reported, and changed only with --overwrite. A missing name or barcode is filled in without it.
+ * reported, and changed only with --overwrite. A name or barcode that the ledger lacks is always
+ * filled in.
  */
 #include <holdfast/messages.h>
 #include <inttypes.h>
@@ -16,7 +17,8 @@
 /* The first ledger version that has items. */
 #define ITEMS_VERSION 4
 
-/* How a row compares with the ledger, in ascending order of the difference. */
+/* How a row compares with the ledger, from the smallest difference to the largest.
+ * ITEM_INCOMPLETE means that the item exists, but lacks a name or barcode that the row has. */
 enum comparison { ITEM_SAME, ITEM_NEW, ITEM_INCOMPLETE, ITEM_DIFFERENT, ITEM_COMPARISONS };
 
 struct items_import {
@@ -46,6 +48,7 @@ static void compare_item(struct items_import *run, const hf_v1_item *item)
         const struct item_row *row = item_list_row(run->list, number);
         enum comparison name = compare_text(row->name, item->name);
         enum comparison barcode = compare_text(row->barcode, item->barcode);
+        /* The larger of the two differences applies to the row. */
         run->found[number] = name > barcode ? name : barcode;
     }
 }

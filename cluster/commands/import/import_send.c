@@ -23,7 +23,8 @@
 #define PROGRESS_MS 200
 
 #define ID_BYTES 64
-/* The request time of a probe, which is older than any request_retention allows. */
+/* The request time of a probe (see is_probe in import_send.h). It lies in 1970, so the request
+ * has expired whatever the setting request_retention is. */
 #define PROBE_TIME_MS 1000
 
 /* The state that the slots share. Protected by completion.lock while calls are in flight. */

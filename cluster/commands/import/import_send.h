@@ -24,8 +24,8 @@ struct attempt {
 /* The number of tries after which a replayed refusal is final. The limit is far above the number of
  * refusals that one command is expected to get in a day. */
 #define SENDING_TRIES_MAX 100
-/* The maximum number of commands in a call. A node applies entries up to this size on its event
- * loop. */
+/* The maximum number of commands in a call. A log entry with up to this many commands is small
+ * enough for a node to apply on its event loop. */
 #define SENDING_CALL_COMMANDS 1000
 
 struct sending {

@@ -1,5 +1,5 @@
 /*
- * import_stocks.c - imports a stock list that is not a feed.
+ * import_stocks.c - imports a stock list that is not a feed (a list with observation times).
  *
  * Each row is normally first sent as a SetStock that may only create the stock level. Importing the
  * same file again therefore does not reset a level that has changed since. If the level exists and
@@ -115,15 +115,17 @@ static bool overwrites(const struct stocks_import *run, size_t item)
     return run->import->overwrite && !run->list.rows[item].retired;
 }
 
-/* Returns true if the row must not create its stock level. An overwriting row with a version refers
- * to an existing level, unless the export is loaded into an empty ledger. */
+/* Returns true if the row must not create its stock level. With --overwrite, a row that has a
+ * version refers to an existing level. This rule does not apply to an empty ledger, so that an
+ * export can be loaded there. */
 static bool must_exist(const struct stocks_import *run, size_t item)
 {
     return overwrites(run, item) && run->list.rows[item].version > 0 && !run->was_empty;
 }
 
-/* Returns true if this attempt may only create the stock level. A row that may overwrite also tries
- * that first, unless its level must exist. */
+/* Returns true if this attempt may only create the stock level. If the row may not overwrite,
+ * that is true of every attempt. If the row may overwrite, it is true only of the first attempt,
+ * and only if must_exist is false. */
 static bool is_create_only(const struct stocks_import *run, struct attempt attempt)
 {
     return !overwrites(run, attempt.item) || (attempt.try == 1 && !must_exist(run, attempt.item));
@@ -171,8 +173,11 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
 static enum outcome outcome_of(const hf_result *result)
 {
     const hf_stock *stock = result->stock;
-    /* A replay on the first attempt comes from an earlier run. A command that changes nothing
-     * leaves the level's last_index behind the command's own log index. */
+    /* The row counts as unchanged in two cases:
+     * - The result is a replay although the library sent the command only once. An earlier run
+     *   then applied the command.
+     * - The command changed nothing. The level's last_index is then lower than the command's log
+     *   index. */
     bool applied_earlier = result->replayed && result->attempts == 1;
     bool is_unmodified =
         !result->replayed && stock != NULL && stock->last_index != result->log_index;
@@ -219,9 +224,9 @@ static bool handle_policy_result(struct stocks_import *run, struct attempt attem
     return true;
 }
 
-/* Handles a row whose stock level has the file's quantity. Returns false if its policy must be sent
- * next. That decision ignores the level's current policy, so that a repeated import sends the same
- * commands even if someone has changed the policy since. */
+/* Handles a row whose stock level has the file's quantity. Returns false if the row's policy
+ * must be sent next. The level's current policy plays no part in this decision. A repeated
+ * import thus sends the same commands, even if someone has changed the policy since. */
 static bool finish_stock(struct stocks_import *run, struct attempt attempt, enum outcome outcome)
 {
     struct import_policy policy = run->list.rows[attempt.item].policy;
@@ -260,6 +265,7 @@ static bool handle_applied(struct stocks_import *run, struct attempt attempt,
     enum outcome outcome = outcome_of(result);
     row->is_created = is_create_only(run, attempt);
     run->was_applied[attempt.item] = result->replayed && result->attempts == 1;
+    /* The SetStock replaced a shortfall. That is a change, even if on_hand is still 0. */
     if (!result->replayed && row->shortfall > 0) {
         outcome = OUTCOME_CHANGED;
     }
@@ -290,6 +296,8 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
          * applied. */
         return false;
     }
+    /* The level has changed since the export, but already has the file's quantity. The row is
+     * not refused. */
     if (equal && result->verdict == HF_VERSION_MISMATCH && !hf_result_details(result)->retired) {
         return finish_stock(run, attempt, OUTCOME_UNCHANGED);
     }
@@ -472,9 +480,9 @@ static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
     return note_all_applied(run, first, levels);
 }
 
-/* Reads the ledger version and derives the import id. Returns false after reporting that a row sets
- * a policy but the ledger has no policies. Policy values of 0 are accepted, because such a ledger
- * has nothing to clear. */
+/* Reads the ledger version and derives the import id. Returns false after reporting that a row
+ * sets a policy although the ledger version does not support policies. Policy values of 0 are
+ * accepted, because every stock level of such a ledger already behaves as if they were set. */
 static bool check_version(struct stocks_import *run)
 {
     const struct stock_row *first_with_policy = NULL;

@@ -51,7 +51,7 @@ struct transfer {
     bool from_outside;
     int64_t shipped_ms;
     int64_t expected_ms;
-    hf_v1_condition condition; /* 0 for sellable units, which need no ledger version 5 */
+    hf_v1_condition condition; /* 0 for sellable units; other values need ledger version 5 */
     struct buffer lines;       /* hf_line; each owns its SKU string */
 };
 
@@ -155,9 +155,13 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
 
 /* ---- the ledger ---- */
 
-/* Looks up an open or closed transfer. Returns HF_OK if an import created it, HF_ALREADY_EXISTS if
- * an unrelated open transfer has the id, and otherwise HF_TRANSFER_STATE. A negative verdict is an
- * error that has already been reported. */
+/* Looks up the id among the closed transfers if `closed` is true, and otherwise among the open
+ * ones. Returns:
+ * - HF_OK if an import created the transfer.
+ * - HF_ALREADY_EXISTS if an open transfer has the id, but no import created it.
+ * - HF_TRANSFER_STATE if the id is free: no transfer was found, or only a closed one that no
+ *   import created.
+ * - A negative verdict for an error that has already been reported. */
 static hf_verdict look_up(struct cli *cli, const char *id, bool closed)
 {
     const hf_v1_get_transfer_request get = {
@@ -173,8 +177,12 @@ static hf_verdict look_up(struct cli *cli, const char *id, bool closed)
     return verdict;
 }
 
-/* The ledger offsets a late departure in on_hand, but takes its units off the source's marks. The
- * stock list already excludes them, so they are marked first, as of the same time. */
+/* Adds a MarkStock for one line of a transfer of damaged or inspection units.
+ *
+ * For a backdated shipment, the ledger leaves the source's on_hand unchanged, but still
+ * subtracts the units from the source's damaged or inspection quantity. The stock list already
+ * excludes these units, so they would be subtracted twice. To compensate, they are marked first,
+ * as of the shipping time. */
 static void add_mark(struct restoration *restoration, const struct transfer *transfer,
                      const hf_line *line)
 {
@@ -238,6 +246,7 @@ static bool import_one(struct transfers_import *run, uint32_t number)
         import_add_error(run->import, &run->refused, transfer_at(run, number)->line,
                          "transfer %.100s: %s", id, why.text);
     }
+    /* A refusal is a positive verdict too, and does not stop the import. */
     return verdict > 0;
 }
 

@@ -109,7 +109,8 @@ static bool skip_angle(const char **text, double maximum)
     return strtod(magnitude, NULL) <= maximum;
 }
 
-/* The ledger checks a position too, but the import would by then have applied the earlier rows. */
+/* Returns true for a text of the form "LATITUDE,LONGITUDE". Checking it here rejects a bad file
+ * before any row is applied. The ledger's own check would come only after the earlier rows. */
 static bool is_position(const char *text)
 {
     enum { MAX_LATITUDE = 90, MAX_LONGITUDE = 180 };

@@ -31,9 +31,10 @@ static inline struct item_row *item_list_row(const struct item_list *list, uint3
 bool item_list_read(struct item_list *list, const struct import *import, struct table_file *file,
                     struct line_errors *line_errors);
 
-/* Takes the name from the column `first` of the current row, and the barcode from the next column.
- * Does nothing if both are empty. If the SKU is in the list, only fills in what it lacks. Returns
- * false if a value is invalid; the other value is still taken. */
+/* Takes the name from the column `first` of the current row, and the barcode from the next
+ * column. Does nothing if both cells are empty. If the SKU is already in the list, its name and
+ * barcode are set only if they are still missing. Returns false if either cell is invalid. A
+ * valid cell is taken even then. */
 bool item_list_take(struct item_list *list, struct bytes sku, const struct table_file *file,
                     size_t first, struct error *error);
 

@@ -50,9 +50,9 @@ static bool has_same_lines(const struct holds_import *run, size_t item, const hf
     return same;
 }
 
-/* Returns true if the file would extend the order's hold, by confirming the order or with a later
- * expiry time that the ledger allows. A duration that is counted from the import never extends
- * it. */
+/* Returns true if the file would extend the order's hold. That happens if the file confirms the
+ * order, or gives a later expiry time that the ledger allows. A duration that is counted from
+ * the time of the import, such as --ttl, never extends a hold. */
 static bool would_extend_hold(const struct holds_import *run, const struct held_order *held,
                               const hf_order *order)
 {
@@ -104,6 +104,8 @@ static void classify_order(void *user, size_t item, const hf_order *order)
     bool is_later = would_extend_hold(run, live_order(run, item), order);
     bool is_imported = strcmp(order->reason, IMPORT_REASON) == 0;
     existing->state = order->state;
+    /* An order that is no longer active is refused if no import created it, or if the file would
+     * extend its hold. */
     if (order->state != HF_STATE_ACTIVE && (is_later || !is_imported)) {
         existing->what = EXISTING_CLOSED;
     } else if (!hold_terms_match(live_order(run, item)->terms, hf_order_message(order))) {

@@ -26,7 +26,8 @@ static inline void add_removed_marks(int64_t *total, int64_t units)
 {
     *total = units < LIMIT_QUANTITY - *total ? *total + units : LIMIT_QUANTITY;
 }
-/* Names the row if it removed marks. */
+/* Adds a note that the row removed the damaged or inspection marks of `units` units. Does
+ * nothing if `units` is 0. */
 void note_removed_marks(struct noted_level level, int64_t units);
 /* Prints a warning if the import removed marks. `advice` ends the message. */
 void warn_of_removed_marks(const struct import *import, int64_t units, const char *advice);

@@ -2,7 +2,7 @@
  * missing_levels.c - see missing_levels.h.
  *
  * A missing level that is already 0 gets a row too, so that an older feed cannot raise it later.
- * Such a level does not count towards the share that needs --force.
+ * Such a level does not count as missing in the check whether --force is required.
  */
 #include "missing_levels.h"
 
@@ -13,9 +13,10 @@
 #include "commands/import/rules/predict_level.h"
 #include "output/readable.h"
 
-/* --force is required if more than LARGE_PERCENT of the stock levels are missing, because the file
- * may be truncated. As an exception, up to FEW_LEVELS may be missing, provided that they are at
- * most half of all levels. */
+/* If many stock levels are missing, the file may be truncated. --force is therefore required in
+ * either of these cases:
+ * - More than half of the levels are missing.
+ * - More than LARGE_PERCENT percent of the levels, and more than FEW_LEVELS, are missing. */
 #define LARGE_PERCENT 20
 #define FEW_LEVELS    10
 
@@ -60,7 +61,8 @@ static struct stock_row empty_row(const struct search *search)
     };
 }
 
-/* Returns whether an empty row would take units from the stock level. */
+/* Returns whether an empty row would take units from the stock level. With --net-of, the ledger
+ * adds confirmed or unsellable units to the row's 0, so those units would remain. */
 static bool has_units(const struct search *search, const hf_v1_stock *stock)
 {
     const struct net_figure *net = &search->import->net;
@@ -99,8 +101,9 @@ static void visit(struct search *search, const hf_v1_stock *stock)
 
 /* ---- all stock levels ---- */
 
-/* Visits the stock levels of one warehouse, or of all if `warehouse` is 0. Reports a failed call,
- * except that the user may not list all warehouses. */
+/* Visits the stock levels of one warehouse, or of all if `warehouse` is 0. Reports a failed
+ * call. HF_DENIED for all warehouses is not reported, because the caller then visits them one by
+ * one. */
 static hf_verdict visit_warehouse(struct search *search, uint32_t warehouse)
 {
     struct cli *cli = search->import->cli;
@@ -129,6 +132,7 @@ static hf_verdict visit_warehouse(struct search *search, uint32_t warehouse)
  * than a pass for each. */
 static bool visit_all(struct search *search)
 {
+    /* HF_DENIED selects the loop below, which is also used if there is only one warehouse. */
     hf_verdict verdict = search->warehouses.count > 1 ? visit_warehouse(search, 0) : HF_DENIED;
     if (verdict != HF_DENIED) {
         return verdict == HF_OK;
@@ -187,7 +191,8 @@ bool missing_levels_add(const struct import *import, struct stock_list *list)
 
 /* ---- CompleteImport ---- */
 
-/* Sending the command again is harmless, so it needs no request id that a later run could find. */
+/* Sends a CompleteImport for one warehouse. Repeating that command is harmless, so its request
+ * id need not be the same in every run. */
 static bool declare_complete(const struct import *import, const char *import_id, uint32_t warehouse)
 {
     struct cli *cli = import->cli;

@@ -1,7 +1,7 @@
 /*
  * read_rows.c - the code that all kinds of import share. It reports how the file is read, loops
- * over the rows within the row and memory limits, applies the guards and the options that skip
- * rows, and formats error messages.
+ * over the rows within the row and memory limits, applies the options that skip rows, and formats
+ * error messages. It also runs the guards, which are checks that detect a misread file.
  */
 #include <inttypes.h>
 #include <malloc.h>
@@ -210,7 +210,9 @@ static bool lacks_sku(const struct reading_state *state)
            table_file_lacks_id(state->file, state->sku_column);
 }
 
-/* A stock list may have its quantities in several columns, so its reader checks them itself. */
+/* Returns true if the row's quantity cell is empty, or is merged with the cell above. Always
+ * returns false for a stock list, which may have several quantity columns. stock_list.c checks
+ * those. */
 static bool lacks_quantity(const struct reading_state *state)
 {
     size_t column = state->quantity_column;
@@ -233,7 +235,7 @@ static struct noted_rows *reason_to_skip(struct reading_state *state)
     return import->skip_empty && lacks_quantity(state) ? &state->without_quantity : NULL;
 }
 
-/* Extends the error for a row by the option that would skip the row, if there is one. */
+/* If an option would skip the invalid row, appends a hint about that option to the error. */
 static void offer_to_skip(const struct reading_state *state, struct error *error)
 {
     const char *option = NULL;
@@ -250,7 +252,7 @@ static void offer_to_skip(const struct reading_state *state, struct error *error
     }
 }
 
-/* Gives an error the kind that stops the reading. Returns false. */
+/* Marks the error as ERROR_BROKEN, which makes read_all_rows stop. Returns false. */
 static bool stop_reading(struct error *error)
 {
     error->kind = ERROR_BROKEN;
@@ -269,13 +271,15 @@ static bool take_row(struct reading_state *state, struct error *error)
         offer_to_skip(state, error);
         return false;
     }
+    /* The reader skipped this row, so the remaining checks do not apply. */
     if (*reader->left_out > left_out) {
         return true;
     }
     if (state->may_have_totals && !total_rows_check_label(&state->totals, file, error)) {
         return false;
     }
-    /* Only a file that people lay out has totals. */
+    /* Look for rows of totals only in files that a person may have made. A program's export or a
+     * JSON file has none. */
     if (state->may_have_totals && table_file_layout(file)->marks == NULL &&
         !table_file_is_export(file) && !table_file_is_json(file)) {
         total_rows_add(&state->totals, file);

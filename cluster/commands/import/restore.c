@@ -72,7 +72,8 @@ static int64_t temporary_units(const hf_v1_stock *stock, struct restore_need nee
     return extra_units > 0 && extra_units <= LIMIT_QUANTITY - stock->on_hand ? extra_units : 0;
 }
 
-/* A SetStock replaces the shortfall, so it must be booked again. That needs ledger version 5. */
+/* A SetStock clears the level's shortfall, so this adds a cleanup command that books the
+ * shortfall again. That command needs ledger version 5. */
 static void keep_shortfall(struct wrapping *wrapping, struct cli *cli, const hf_v1_stock *stock)
 {
     struct ledger_rules rules = {0};

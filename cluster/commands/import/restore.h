@@ -30,6 +30,8 @@ struct restore_need {
     int64_t overcommitted; /* the maximum number of units by which the level may be overcommitted */
 };
 
+/* Records that the commands need units from a stock level. Repeated calls for the same level add
+ * up `held` and `backordered`. */
 void restoration_need(struct restoration *restoration, const char *sku, uint32_t warehouse,
                       struct restore_need need);
 void restoration_add(struct restoration *restoration, const hf_request *command);

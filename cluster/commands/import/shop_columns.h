@@ -27,7 +27,8 @@
 #define ITEM_NAME(...)   {.name = "item_name", .map_name = "name", SHOP_COLUMN(ITEM_NAMES), __VA_ARGS__}
 #define ITEM_BARCODE(...) {.name = "barcode", SHOP_COLUMN(BARCODE_NAMES), __VA_ARGS__}
 
-/* Chinese systems use these names for styles as well as for SKUs, so two of them are ambiguous. */
+/* Chinese systems use these names for product styles as well as for SKUs. A header that has two
+ * of the names is therefore ambiguous. */
 #define CHINESE_SKU_NAMES "货号", "商品编码", "商品编号", "商品代码", "商品货号", "产品编码", \
                           "产品编号", "产品代码", "物料编码", "物料编号", "物料代码", "存货编码", \
                           "货品编码", "货品编号", "商家编码", "规格编码", "sku编码", "sku编号", \

@@ -21,8 +21,8 @@
 #define PLAIN(own)          {.name = (own), .optional = true}
 #define SKU                 {.name = "sku"}
 
-/* `required` is a policy column that the file must have, or else STOCK_SKU. The other arguments are
- * the columns from STOCK_SKU to STOCK_OTHER_EXTRA. */
+/* `required` is the policy column that the file must have. Pass STOCK_SKU if no policy column is
+ * required. The remaining arguments are the columns from STOCK_SKU to STOCK_OTHER_EXTRA. */
 #define COLUMNS_WITH(required, ...)                                                                \
     (const struct table_column[]){                                                                 \
         __VA_ARGS__,                                                                               \

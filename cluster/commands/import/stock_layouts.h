@@ -40,7 +40,7 @@ struct location_column {
 
 /* The function pointers may be NULL. */
 struct stock_layout {
-    struct table_layout table; /* has `marks` if the layout is a program's export */
+    struct table_layout table; /* table.marks is set if the layout is a program's export */
     const char *refusal;       /* the error for a file that cannot be imported, or NULL */
     bool has_unavailable;      /* STOCK_OTHER_EXTRA has units to be marked for inspection */
     bool is_policy_list;       /* the file has no quantities */

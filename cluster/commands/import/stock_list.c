@@ -6,7 +6,7 @@
  * one for each location column. Rows that are skipped or adjusted are reported at the end.
  *
  * The file is refused for an invalid cell, or for a stock level that occurs twice without
- * --sum-duplicates. An invalid name or barcode is only left out.
+ * --sum-duplicates. An invalid name or barcode is left out, and does not cause a refusal.
  */
 #include "stock_list.h"
 
@@ -92,8 +92,9 @@ static enum stock_column quantity_column(const struct table_file *file)
                                                                : STOCK_NEW_QUANTITY;
 }
 
-/* Returns whether the ledger accepts a negative quantity. A figure that is net of orders is
- * negative if they exceed the stock, and importing it as 0 would create units. */
+/* Returns whether a negative quantity is sent to the ledger unchanged. With --net-of confirmed,
+ * a quantity is negative if the confirmed orders exceed the stock. Importing that quantity as 0
+ * would create units. May connect to the cluster to read the ledger version. */
 static bool keeps_negative(struct reader *reader)
 {
     const struct import *import = reader->import;
@@ -151,8 +152,8 @@ static enum stock_column inspection_column(const struct reader *reader)
     return reader->layout->has_unavailable ? STOCK_OTHER_EXTRA : STOCK_INSPECTION;
 }
 
-/* Reads the marks that a feed states. They are part of the quantity, unless that is a net figure.
- */
+/* Reads the damaged and inspection units of a feed's row. The row's quantity must include these
+ * units, unless --net-of says that the sender has subtracted units. */
 static bool take_stated_marks(const struct reader *reader, struct stock_row *row,
                               struct error *error)
 {
@@ -194,7 +195,8 @@ static bool take_conditions(const struct reader *reader, struct stock_row *row, 
         return good;
     }
     row->retired = cell_is_set(table_file_text(file, STOCK_RETIRED));
-    /* A quantity that was edited into the row replaces the shortfall. */
+    /* Read the shortfall only if on_hand is 0. A level with a shortfall is exported with 0 on
+     * hand, so any other quantity was edited in, and replaces the shortfall. */
     if (row->on_hand == 0 &&
         !take_optional(file, STOCK_SHORTFALL, LIMIT_QUANTITY, &row->exported_shortfall, error)) {
         return false;
@@ -258,8 +260,8 @@ static bool refuse_duplicate(const struct reader *reader, uint64_t first_line, s
         first_line, may_map ? ", or --map warehouse=COLUMN if for different warehouses" : "");
 }
 
-/* Merges a value that is not summed. A negative value is not stated. Returns false if both rows
- * state one, and they differ. */
+/* Merges a value that duplicate rows must agree on, such as a version. A negative value means
+ * that the row has none. Returns false if both rows have a value, and the values differ. */
 static bool merge_value(int64_t *merged, int64_t value)
 {
     if (*merged < 0) {
@@ -439,7 +441,8 @@ static bool has_any_quantity(struct reader *reader)
            (reader->layout->is_untracked == NULL || !reader->layout->is_untracked(reader->file));
 }
 
-/* With --complete, records the stock level of a skipped row, which is not missing. */
+/* With --complete, records the stock level of a skipped row, so that the level is not treated as
+ * missing and set to 0. */
 static bool remember_skipped(struct reader *reader, struct error *error)
 {
     struct error ignored;
@@ -480,9 +483,12 @@ static bool take_locations(struct reader *reader, struct error *error)
     return true;
 }
 
-/* Records the row's SKU for missing_levels.h, or its line if the SKU is unreadable. Ignores a row
- * that has neither a SKU nor a quantity. With --complete, a row speaks only for its own warehouse,
- * unless it has a column for each. */
+/* Adds the row's SKU to list->skus, so that none of its stock levels counts as missing
+ * (missing_levels.h). With --complete, a row covers only its own warehouse, so the SKU is added
+ * only if the file has a column per location.
+ *
+ * If the SKU is unreadable, records the line of the first such row. Ignores a row that has
+ * neither a SKU nor a quantity. */
 static void remember_sku(struct reader *reader)
 {
     const struct table_file *file = reader->file;
@@ -603,8 +609,8 @@ static bool has_foreign_version(const struct reader *reader)
                             "on_hand");
 }
 
-/* A feed reads its marks only on request. Many systems export such columns but leave them at 0,
- * which would put all damaged units on sale. */
+/* A feed's damaged and inspection columns are read only with --marks. Many systems export these
+ * columns but leave them at 0, which would put all damaged units on sale. */
 static void choose_mark_columns(struct reader *reader)
 {
     struct table_file *file = reader->file;
@@ -620,6 +626,7 @@ static void choose_mark_columns(struct reader *reader)
     }
 }
 
+/* Decides which of the layout's columns are read. Moving a column to TABLE_NO_CELL turns it off. */
 static void choose_columns(struct reader *reader)
 {
     struct bytes heading;
@@ -637,7 +644,9 @@ static void choose_columns(struct reader *reader)
     if (reader->list->is_feed || has_foreign_version(reader)) {
         table_file_move(reader->file, STOCK_VERSION, TABLE_NO_CELL);
     }
-    /* In other systems' files, a shortfall is usually the quantity to reorder. */
+    /* In other systems' files, a shortfall is usually the quantity to reorder. The column is
+     * therefore read only if --map names it, or if a log_index column shows that the file is
+     * Holdfast's export. A feed never reads it. */
     if (reader->list->is_feed || !(has_column_named(reader->file, "log_index") ||
                                    column_is_mapped(choices, "shortfall", &heading))) {
         table_file_move(reader->file, STOCK_SHORTFALL, TABLE_NO_CELL);
@@ -701,8 +710,8 @@ static void report_layout(const struct reader *reader)
     buffer_free(&text);
 }
 
-/* Returns true if a feed's quantities leave units out, and nothing says which. Held units would
- * then be subtracted twice. */
+/* Returns true if a feed has only available quantities, and no column or option says which units
+ * they exclude. Setting on_hand to such a quantity would subtract the held units twice. */
 static bool has_unexplained_available(const struct reader *reader)
 {
     const struct import *import = reader->import;

@@ -19,8 +19,8 @@ struct stock_row {
     int64_t as_of_ms; /* the observation time in a feed; otherwise 0 */
     struct import_policy policy;
     int64_t shortfall; /* of the stock level before the import; see stock_list_read_shortfalls */
-    /* In a feed, a mark may be MARK_NOT_STATED. Otherwise these four apply only if the import
-     * creates the stock level. */
+    /* In a feed, `damaged` and `inspection` may be MARK_NOT_STATED. In any other stock list, the
+     * next four members apply only if the import creates the stock level. */
     int64_t damaged;
     int64_t inspection;
     int64_t exported_shortfall;
@@ -87,8 +87,9 @@ typedef bool (*level_visitor)(void *user, size_t first, const hf_stock_list *lev
 bool stock_list_look_up(const struct stock_list *list, struct cli *cli, const bool *wanted,
                         level_visitor visit, void *user);
 
-/* Sets `shortfall` in the rows from `first` up to `end` that have no units. The ledger's reply does
- * not show if such a row only replaces a shortfall. Returns false after reporting a failed call. */
+/* Reads the current shortfall from the ledger for each row in [first, end) whose on_hand is 0 or
+ * less. Such a row may change only the shortfall, and the reply to its SetStock would not show
+ * that change. Returns false after reporting a failed call. */
 bool stock_list_read_shortfalls(struct stock_list *list, struct cli *cli, size_t first, size_t end);
 
 /* Applies a feed, which is a stock list with observation times. Reports the outcome and sets the

@@ -20,7 +20,8 @@ static void note_pending(void *user, const hf_v1_waiting_adjustment *pending)
     struct prediction *run = user;
     const struct stock_list *list = run->feed->list;
     uint32_t row;
-    /* An observation is never newer than its request. */
+    /* The API does not show the time of a pending observation. That time is at most asked_at_ms,
+     * so the observation can be newer than the row only if asked_at_ms is. */
     if (pending->set && strcmp(pending->import_id, run->feed->id) != 0 &&
         stock_keys_find(&list->keys, pending->sku, pending->warehouse, &row) &&
         pending->asked_at_ms > list->rows[row].as_of_ms) {
@@ -95,8 +96,9 @@ static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
     return true;
 }
 
-/* A stale row shows that a newer feed may exist. If that feed was complete, it also makes the rows
- * of new stock levels stale. */
+/* Changes the outcome of each row that would create a stock level to undetermined. Called if
+ * some row is stale, which shows that a newer feed may exist. If that feed was sent with
+ * --complete, the ledger also skips the rows that would create a level. */
 static void doubt_new_levels(struct feed *feed)
 {
     for (size_t item = 0; item < stock_list_count(feed->list); item++) {

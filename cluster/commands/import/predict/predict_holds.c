@@ -11,8 +11,9 @@
 #include "commands/import/rules/ledger_rules.h"
 #include "files/stock_keys.h"
 
-/* The units left in each stock level after the orders simulated so far. `available` is negative if
- * the level is missing or, unless the file is an export, retired. */
+/* The units left in each stock level after the orders simulated so far. `available` is negative
+ * if the level is missing. For a file that is not an export, it is also negative if the level is
+ * retired. */
 struct stocks {
     struct id_table keys;
     int64_t *available;

@@ -28,7 +28,8 @@ static int compare_numbers(uint64_t a, uint64_t b)
     return (a > b) - (a < b);
 }
 
-/* Orders the steps for held units first, by item, and then the backorders, by queue position. */
+/* Sorts the steps for held units before the steps for backorders. Steps for held units are
+ * sorted by item, and steps for backorders by queue position. */
 static int compare_steps(const void *a, const void *b, void *user)
 {
     const struct holds_import *run = user;

@@ -7,7 +7,8 @@
 
 #include "import_policy.h"
 
-/* Reports a failed read, unless the read is only denied or unknown to an older ledger. */
+/* Returns false after reporting a failed read. A read that is denied, or that an older ledger
+ * does not support, does not count as failed. */
 static bool check_answered(struct cli *cli, hf_verdict verdict, const char *message)
 {
     bool is_answered = verdict >= 0 || verdict == HF_UNSUPPORTED || verdict == HF_DENIED;

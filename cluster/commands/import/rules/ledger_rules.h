@@ -9,8 +9,9 @@
 
 #include "cli/cli.h"
 
-/* The first ledger version with a signed quantity. It also added stated marks, complete feeds,
- * orders_until, net_of_backordered and the dry run of an undo. */
+/* The first ledger version in which an observed quantity may be negative. This version also
+ * added damaged and inspection quantities in feeds (--marks), complete feeds, orders_until,
+ * net_of_backordered and the dry run of an undo. */
 #define IMPORT_SIGNED_VERSION 5
 
 struct ledger_rules {

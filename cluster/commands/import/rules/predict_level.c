@@ -28,7 +28,8 @@ static const char *find_unknown(const hf_v1_stock *stock, const struct observed_
     return NULL;
 }
 
-/* Lowers a mark by up to *missing units, and takes those off *missing. */
+/* Subtracts as many units as possible from both *mark and *missing, without making either
+ * negative. */
 static void shrink_mark(int64_t *mark, int64_t *missing)
 {
     int64_t units = *mark < *missing ? *mark : *missing;
@@ -36,8 +37,10 @@ static void shrink_mark(int64_t *mark, int64_t *missing)
     *missing -= units;
 }
 
-/* Fits the marks into on_hand, and returns the units that were removed from marks which the
- * observation does not state. Stated marks that do not fit are only hidden. */
+/* Lowers the marks (the damaged and inspection quantities) until their sum is at most on_hand.
+ * Marks that the observation does not state are lowered first, and the units that they lose are
+ * returned. Stated marks are lowered next. Their units are not included in the result, because
+ * the ledger only hides them. */
 static int64_t fit_marks(struct level_prediction *level, const struct observed_level *observed)
 {
     const int64_t excess = positive_part(STOCK_UNSELLABLE(level) - level->on_hand);
@@ -100,11 +103,14 @@ struct level_prediction predict_level(const struct ledger_rules *rules, const hf
     if (level.unknown != NULL) {
         return level;
     }
+    /* A sender whose confirmed orders exceed its stock may report 0 instead of a negative
+     * quantity. Adding the confirmed units to that 0 would create units, so such a row never
+     * raises the level. */
     bool may_be_clamped = observed->quantity == 0 && observed->net.confirmed &&
                           !observed->net.backordered && stock->confirmed != 0;
     if (may_be_clamped && level.found > stock->on_hand - stock->shortfall &&
         ledger_rules_have(rules, IMPORT_SIGNED_VERSION)) {
-        return unchanged_level(stock); /* 0 may stand for a negative figure */
+        return unchanged_level(stock);
     }
     level.on_hand = positive_part(level.found);
     level.shortfall = positive_part(-level.found);

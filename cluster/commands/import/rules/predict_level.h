@@ -23,8 +23,10 @@ struct observed_level {
 struct level_prediction {
     /* HF_OK, HF_COUNT_STALE, HF_BELOW_RESERVED, HF_LIMIT_EXCEEDED or HF_AWAITS_APPROVAL. */
     hf_verdict verdict;
-    /* NULL, or what the ledger adds to `found` that the stock level's fields do not show, such as
-     * "the movements since". The verdict is then HF_OK, and only `found` is valid. */
+    /* NULL if the result can be predicted. Otherwise the ledger would correct `found` by an
+     * amount that the stock level's fields do not show. This text then describes the correction,
+     * such as "plus the movements since". In that case the verdict is HF_OK, and of the members
+     * below only `found` is valid. */
     const char *unknown;
     int64_t found; /* the row's quantity, plus the units that a net figure leaves out */
     int64_t size;  /* the change that largest_adjustment limits */

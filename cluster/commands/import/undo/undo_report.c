@@ -1,8 +1,9 @@
 /*
  * undo_report.c - see undo_report.h.
  *
- * The exit status is 1 if a stock level is known not to be what it would be without the import. A
- * level that was observed again, or that is overcommitted, has the right quantity.
+ * An undo should return each stock level to the quantity that it would have without the import. The
+ * exit status is 1 if that is known to have failed for some level. A level that was set or counted
+ * after the import is not a failure, and neither is a level that is left overcommitted.
  */
 #include "undo_report.h"
 
@@ -125,7 +126,8 @@ void undo_report_page(struct undo_report *report, const hf_v1_command_result *pa
 
 /* ---- the end ---- */
 
-/* The first page withdraws the pending adjustments. */
+/* Returns the number of withdrawn adjustments. The ledger withdraws all of them with the first
+ * page of the undo, so the number is 0 until then. */
 static size_t withdrawn_count(const struct undo_report *report)
 {
     return report->pages > 0 ? report->withdrawn.len / sizeof(uint64_t) : 0;

@@ -19,7 +19,10 @@ struct undo_report {
     struct cli *cli;
     const char *import_id;
     bool is_dry_run;
-    bool has_displaced_reports; /* true if the ledger version lists levels that lack a report */
+    /* True if the ledger version also lists the stock levels that lack a displaced report. That
+     * is a report of a quantity that was lost because of the import, for example by being
+     * refused as stale. */
+    bool has_displaced_reports;
     hf_v1_undo_totals totals;
     uint64_t adjustment;     /* the number under which the undo waits for approval, or 0 */
     struct buffer withdrawn; /* the uint64_t numbers of the import's pending adjustments */
