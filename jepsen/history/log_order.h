@@ -38,8 +38,8 @@ uint32_t *log_order(const struct history *history, uint32_t *count);
  * array. */
 uint64_t *log_floors(const struct history *history);
 
-/* The commands whose responses reported a higher log index than all earlier ones, in completion
- * order. */
+/* The commands that advanced the highest known log index, in completion order. Each reported a
+ * higher log index than every command that completed before it. */
 struct log_progress {
     uint32_t *operations; /* freed by the caller */
     uint32_t count;

@@ -70,7 +70,8 @@ static enum run_status run_child(const struct run_options *options, struct run_r
     if (child == 0) {
         signal(SIGINT, SIG_DFL);
         signal(SIGTERM, SIG_DFL);
-        /* Die with the parent. The death of this process also ends the sandbox. */
+        /* Make the kernel kill this process if its parent dies. The run's sandbox ends with this
+         * process. */
         prctl(PR_SET_PDEATHSIG, SIGKILL);
         /* The parent may have died before the prctl call took effect. */
         if (getppid() != parent) {

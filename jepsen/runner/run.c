@@ -115,8 +115,8 @@ static bool write_test(struct run *run, struct error *error)
     return ok;
 }
 
-/* Sets the checker options. A conclusive run needs at least 100 operations plus a fifth of the
- * planned number (--time multiplied by --rate). If the run has nemeses, it also needs at least one
+/* Sets the checker options. A conclusive run needs at least 100 + planned / 5 operations, where
+ * `planned` is --time multiplied by --rate. If the run has nemeses, it also needs at least one
  * fault. The linearizability search keeps its default limit of one minute. */
 static void set_check_options(struct run *run)
 {
@@ -151,8 +151,9 @@ static bool open_recorder(struct run *run, struct error *error)
     return run->recorder != NULL;
 }
 
-/* Returns the path of the clock or disk fault library if a selected nemesis needs it, and NULL
- * otherwise. Preloading changes the program under test, so it is avoided if possible. */
+/* Returns the path of libfaketime if `clock` is true, and otherwise that of the disk fault
+ * library. Returns NULL if no selected nemesis needs the library, because preloading changes the
+ * program under test. */
 static const char *library_to_preload(const struct run *run, bool clock)
 {
     const char *library = clock ? run->programs.faketime : run->programs.disk_faults;
@@ -249,9 +250,9 @@ static enum storm_end run_round(struct run *run, const struct schedule_choice *c
 static enum storm_end extend(struct run *run, struct error *error)
 {
     int64_t until_ms = clock_now_ms() + run->chaos.extend_ms;
-    /* Generates the seeds of the extra rounds. schedule.c derives numbered generators from the
-     * same seed, one per fault and counting up from 1. The number UINT32_MAX cannot collide with
-     * those. */
+    /* Generates the seeds of the extra rounds. random_sequence derives independent generators
+     * from one seed, and tells them apart by number. schedule.c uses the numbers 1, 2, 3 and so
+     * on for the faults, so UINT32_MAX is free. */
     struct random seeds = random_sequence(run->options->seed, UINT32_MAX);
     enum storm_end end = STORM_OVER;
     while (end == STORM_OVER && !run->result->interrupted && clock_now_ms() < until_ms) {

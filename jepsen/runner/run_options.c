@@ -41,7 +41,7 @@ static const struct option {
     const char *name;
     const char *value; /* placeholder in the help text; NULL if the option takes no value */
     enum option_kind kind;
-    size_t offset; /* offset in struct chaos_options, or the chaos_task for KIND_TASK */
+    size_t offset; /* offset in struct chaos_options; for KIND_TASK, an enum chaos_task */
     int64_t min;
     int64_t max;
     const char *help;

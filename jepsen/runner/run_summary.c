@@ -40,8 +40,8 @@ static bool has_same_name(const struct fault_window *one, const struct fault_win
     return bytes_equal(one->name, other->name);
 }
 
-/* Prints how often each fault occurred. The list includes single events such as :not-healthy, but
- * the total does not count them. */
+/* Prints the total number of faults, and then how often each occurred. Events without a
+ * duration, such as :not-healthy, are listed too, but are not counted in the total. */
 static void print_faults(const struct history *history)
 {
     uint32_t count;

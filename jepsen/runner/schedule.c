@@ -71,7 +71,8 @@ static void fill_bag(struct bag *bag, const struct nemesis *const *list, uint32_
 }
 
 /* Returns whether the nemesis may overlap those in `chosen`. Its kind must differ from theirs. A
- * nemesis with `destroys` always runs alone, so only chosen[0] can be one. */
+ * nemesis with `destroys` always runs alone. If `chosen` contains such a nemesis, it is
+ * therefore chosen[0]. */
 static bool is_compatible(const struct nemesis *nemesis, const struct nemesis *const *chosen,
                           uint32_t count)
 {
@@ -185,8 +186,8 @@ void schedule_make(struct schedule *schedule, const struct schedule_choice *choi
     *schedule = (struct schedule){.acts = NULL};
     int64_t at_ms = FIRST_QUIET_MS;
     add_act(schedule, at_ms, ACT_DIGESTS, NULL);
-    /* The bag starts with only the nemeses that must run first. take_from_bag refills it with
-     * all of them. */
+    /* The bag starts with only the nemeses that must run first. Once it is empty, take_from_bag
+     * refills it with all nemeses of the run. */
     fill_bag(&bag, choice->first, choice->first_count, &random);
     while (choice->count > 0) {
         int64_t length_ms = draw(&random, chapter.storm_ms / 2, chapter.storm_ms);

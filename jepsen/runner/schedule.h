@@ -7,7 +7,7 @@
  * storms, and the length of quiet periods.
  *
  * Nemeses are drawn from a bag that is refilled only when it is empty, so each runs once before any
- * runs twice. In a campaign, a run starts with the nemeses that earlier runs left in the bag.
+ * runs twice. In a campaign, a run starts with the nemeses that have run least often so far.
  *
  * schedule_make asserts these invariants:
  * - Acts are sorted by time, and none is after the end of the run.
@@ -23,6 +23,7 @@
 
 #include "nemesis.h"
 
+/* An act is one step of a schedule, such as starting or stopping a fault. */
 enum act_kind {
     ACT_HEALTH,  /* wait for a healthy cluster; no fault is active */
     ACT_DIGESTS, /* compare the nodes' states; no fault is active */

@@ -40,7 +40,8 @@ static bool open_nodes(struct stage *stage, const struct stage_options *options,
 {
     const struct certificates *files = &stage->certificates;
     /* The first three flags make nodes take snapshots, trim logs and scrub disks several times a
-     * minute. Without TLS, a NULL takes the place of --tls and cuts off the remaining flags. */
+     * minute. The remaining flags are for TLS. In a run without TLS, NULL replaces "--tls" and
+     * ends the list there. */
     const char *flags[] = {"--snapshot-log-entries",
                            "4000",
                            "--log-segment-bytes",

@@ -39,6 +39,8 @@ static void record(struct storm *storm, const char *prefix, const char *name, st
     buffer_free(&fault);
 }
 
+/* Starts a fault. The event is recorded twice: before the action, and after it with a
+ * description of what was done. `stop` and `finish_all` do the same. */
 static bool start(struct storm *storm, const struct act *act, struct error *error)
 {
     const struct nemesis *nemesis = act->nemesis;
@@ -130,9 +132,9 @@ static enum storm_end report_exited(struct storm *storm, struct error *error)
     return record_not_healthy(storm, error);
 }
 
-/* Checks for a node that has exited unexpectedly, and returns STORM_NOT_HEALTHY once
- * RUN_AFTER_EXIT_MS has passed since then. The node's id is saved because a later fault may restart
- * the node. */
+/* Checks for a node that has exited unexpectedly. Returns STORM_OVER until RUN_AFTER_EXIT_MS
+ * after the exit was noticed, and then STORM_NOT_HEALTHY. The node's id is saved because a later
+ * fault may restart the node. */
 static enum storm_end check_for_exited(struct storm *storm, struct error *error)
 {
     struct nodes *nodes = storm->context.nodes;

@@ -101,9 +101,9 @@ static bool replace_file(const char *path, const char *text, struct error *error
 
 /* ---- stopping nodes ---- */
 
-/* Returns true if the wait status is the expected result of sending `signal`. A killed node must
- * die of exactly that signal. After SIGTERM a node must exit with status 0, or die of SIGTERM if it
- * had only just started. Anything else is a crash. */
+/* Returns true if the wait status is the expected result of sending `signal`. Dying of that
+ * signal is always expected. After SIGTERM, so is an exit with status 0. (A node dies of SIGTERM
+ * only if it had just started.) Anything else is a crash. */
 static bool is_expected_exit(int status, int signal)
 {
     return WIFSIGNALED(status) ? WTERMSIG(status) == signal

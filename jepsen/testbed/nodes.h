@@ -6,8 +6,8 @@
  *
  * Node ids range from 1 to NODES_MAX and are never reused, so a replacement node gets the next id.
  * The first `count` nodes bootstrap the cluster. Node N runs on host N of the network. The last
- * host belongs to the operator. It must be kept free of faults, because the status queries in this
- * header are sent from it.
+ * host is the operator's host, from which the testbed sends its status queries and administrative
+ * calls. That host must be kept free of faults.
  *
  * If nodes_close is never reached, the nodes are killed when the run's sandbox ends (sandbox.h).
  *

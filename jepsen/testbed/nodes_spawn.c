@@ -104,7 +104,8 @@ static void build_environment(const struct nodes *nodes, const struct node *node
                     nodes_format("LD_PRELOAD=%s%s%s", disk_faults != NULL ? disk_faults : "",
                                  disk_faults != NULL && faketime != NULL ? ":" : "",
                                  faketime != NULL ? faketime : ""));
-        /* AddressSanitizer insists on being loaded first, but also works after these libraries. */
+        /* By default, AddressSanitizer aborts unless it is the first library loaded. It also
+         * works when loaded after these libraries, so turn that check off. */
         strings_add(strings,
                     nodes_format("ASAN_OPTIONS=%s%sverify_asan_link_order=0",
                                  sanitizer != NULL ? sanitizer : "", sanitizer != NULL ? ":" : ""));

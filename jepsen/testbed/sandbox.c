@@ -9,8 +9,9 @@
  *             exits with the run. The kernel then kills all other processes in the namespace.
  *   run       The process in which sandbox_enter returns.
  *
- * The run cannot be the first process of the namespace, because the kernel only delivers signals to
- * that process if it has a handler for them. Neither abort() nor SIGTERM would end it.
+ * The run cannot be the first process of the namespace, because the kernel delivers a signal to
+ * that process only if the process has a handler for it. Neither abort() nor SIGTERM would end the
+ * run.
  *
  * Killing any of the three ends the others. Init dies with its parent (PR_SET_PDEATHSIG), and all
  * other processes die with init. Init starts a new session, so that a signal from the terminal
@@ -142,8 +143,10 @@ bool sandbox_enter(struct error *error)
     (void)fflush(NULL); /* otherwise both processes would write the buffered output */
     (void)sigprocmask(SIG_BLOCK, &set, &before);
 
-    /* This is a fork whose child is the first process of a new PID namespace. unshare followed
-     * by fork is not used, because a failed setup would leave the caller unable to fork again.
+    /* This clone acts as a fork whose child is the first process of a new PID namespace. The
+     * alternative is unshare followed by fork, but if the setup then failed, the caller could
+     * never fork again.
+     *
      * The raw system call skips the C library's fork handlers, which init does not need. Init
      * creates the run process with a normal fork. */
     long init = syscall(SYS_clone, (unsigned long)(CLONE_NEWPID | SIGCHLD), NULL, NULL, NULL, 0UL);

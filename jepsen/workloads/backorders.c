@@ -109,7 +109,7 @@ static void continue_order(struct shop *shop, struct client *client, uint32_t cl
     }
 }
 
-/* Sends a command for any client's recent order, to race with that client. */
+/* Picks a recent order of any client, and sends a command that races with the order's owner. */
 static void race(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);

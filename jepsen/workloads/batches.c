@@ -151,8 +151,8 @@ static bool batches_end(void *shared, struct client *client, uint32_t client_num
 {
     struct shop *shop = shared;
     uint64_t parts = shop_order_count(shop) * GROUP;
-    /* The clients take the ledger orders in turn. Number i is part i % GROUP of batch i / GROUP
-     * + 1, because batches are numbered from 1. */
+    /* The final reads of the ledger orders are divided among the clients, round robin. Ledger
+     * order i is part (i % GROUP) of batch (i / GROUP + 1). Batches are numbered from 1. */
     for (uint64_t i = client_number; i < parts; i += shop_client_count(shop)) {
         struct shop_order order;
         char name[SHOP_NAME];

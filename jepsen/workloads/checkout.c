@@ -6,9 +6,9 @@
  * Most of these commands can be undone by a later one. If the ledger executed a delayed attempt
  * after its effect had been undone, the effect would reappear and the checkers would notice.
  *
- * As in expiry.c, each client returns to its carts around the time they expire. Carts are finished
- * quickly, because every edit, Extend and Cancel has a request id and the checkers track only a
- * limited number of these per order.
+ * As in expiry.c, each client returns to its carts around the time they expire. A cart gets only
+ * a few commands before it is finished. Every edit, Extend and Cancel has a request id, and the
+ * checkers track only a limited number of request ids per order.
  */
 #include "clock.h"
 #include "shop.h"

@@ -6,8 +6,8 @@
  *
  * A counted quantity is often off by a unit or two, and sometimes half or all of the stock is
  * missing. More units may then be reserved than are on hand, and the orders that are paid first
- * get the remaining units. If more units were sold between the submission and the posting than
- * the count found, later deliveries repay that shortfall.
+ * get the remaining units. Sales continue between the submission and the posting. If they exceed
+ * the counted quantity, the difference becomes a shortfall, which later deliveries repay.
  */
 #include <inttypes.h>
 #include <stdio.h>

@@ -63,9 +63,9 @@ static void events_step(void *shared, struct client *client, uint32_t client_num
 }
 
 /* Reads the change feed to its end after all writes have stopped. Each attempt opens a new
- * stream. If the stream has no more events, it reports `age_ms`, and the consumer then has every
- * change up to the time requested_ms - age_ms. The consumer has caught up once that time is not
- * before the start of this call. */
+ * stream. A stream that has no more events reports the age of its data, `age_ms`. Otherwise
+ * `age_ms` is -1. Given an age, the consumer has every change up to the time (requested_ms -
+ * age_ms). The consumer has caught up once that time reaches began_ms. */
 static bool catch_up(const struct shop *shop, struct client *client, uint32_t client_number,
                      struct error *error)
 {

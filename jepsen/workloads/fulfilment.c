@@ -132,7 +132,8 @@ static void continue_order(struct shop *shop, struct client *client, uint32_t cl
     }
 }
 
-/* Pays for, releases or replaces any client's recent cart, to race with that client. */
+/* Picks a recent cart of any client, and pays for, releases or replaces it. The command races
+ * with the cart's owner. */
 static void race(struct shop *shop, struct client *client, uint32_t client_number)
 {
     struct random *random = client_random(client);

@@ -83,8 +83,8 @@ static void deduct_part(struct idempotency *idempotency, struct client *client,
     snprintf(request, sizeof request, "d%" PRIx64 "-%" PRIu64 "-%" PRIu32, idempotency->seed,
              order->number, part);
     hf_line line = order->lines[part % order->line_count];
-    /* A normal part takes from 1 unit up to the line's quantity. A conflicting one takes one
-     * unit more than the line's quantity, so the two always differ. */
+    /* A normal part deducts between 1 unit and the line's quantity. A conflicting part deducts
+     * the line's quantity plus 1, so the two always differ. */
     line.quantity = 1 + (conflicting ? line.quantity : part % line.quantity);
     hf_command deduct = {.kind = HF_DEDUCT, .lines = &line, .line_count = 1, .request_id = request};
     shop_command(idempotency->shop, client, client_number, order, deduct);
@@ -168,6 +168,7 @@ static void idempotency_step(void *shared, struct client *client, uint32_t clien
     if (draw < 25) {
         trade_make_order(shop, client, client_number);
     } else if (draw < 45) {
+        /* The zeros mean no partial commands and no edits. */
         trade_finish_order(shop, client, client_number, 0, 0);
     } else if (draw < 80) {
         send_duplicate(idempotency, client, client_number);

@@ -35,7 +35,8 @@ static void set_safety_stock(struct shop *shop, struct client *client, uint32_t 
     shop_send_requests(shop, client, client_number, &policy, 1, NULL);
 }
 
-/* Enables or disables a warehouse: warehouse 1 one time in ten, and otherwise the last one. */
+/* Enables or disables a warehouse. Picks warehouse 1 one time in ten, and otherwise the last
+ * warehouse. */
 static void enable_or_disable_warehouse(struct shop *shop, struct client *client,
                                         uint32_t client_number)
 {

@@ -2,9 +2,11 @@
  * record_commands.c - implements client_command and client_request, which send a command and record
  * it in the history.
  *
- * Without `resends`, the library retries only attempts that were certainly not executed
- * (no_resend), so the history records a single attempt. A command without a response is recorded as
- * :info if it may have been executed, and as :fail otherwise.
+ * If client->resends is false, the library's no_resend option is set. The library then retries only
+ * attempts that were certainly not executed, so the history records a single attempt.
+ *
+ * A command without a response is recorded as :info if it may have been executed, and as :fail
+ * otherwise.
  */
 #include <assert.h>
 #include <inttypes.h>

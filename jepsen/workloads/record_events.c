@@ -5,9 +5,9 @@
  * completion. A call fails if no node serves the stream, or if the consumer simulates a crash
  * before storing the events. After a crash, the next call receives the same events again.
  *
- * A stream reports the age of its data only when it has no more events. The age is recorded only if
- * the same call opened the stream. In a later call, the report might have been waiting in the
- * library's buffer and be out of date.
+ * A stream reports the age of its data only when it has no more events. client_read_events records
+ * that age only in the call that opened the stream. In a later call, the report might have been
+ * waiting in the library's buffer and be out of date.
  */
 #include <assert.h>
 #include <stdlib.h>

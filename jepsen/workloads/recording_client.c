@@ -8,8 +8,8 @@
  *
  * The history has an error text for every operation without a response. The library's messages
  * include varying details, such as addresses and attempt counts, which would only inflate the
- * history. The name of the verdict is recorded instead, unless the message explains why a node
- * rejected the request.
+ * history. The error text is therefore normally the name of the verdict. The library's message is
+ * recorded only if it explains why a node rejected the request.
  */
 #include "recording_client.h"
 
