@@ -7,8 +7,8 @@
  *
  * A measurement is cut short when the next fault starts, or when the clients stop sending commands
  * near the end of the run. If by then there is no response and the limit has not passed, the
- * storm's faults are counted as "unjudged". So are faults that were never stopped. If all faults
- * are unjudged, the verdict is unknown.
+ * storm's faults are counted as "unjudged". Faults that were never stopped are also unjudged. If
+ * all faults are unjudged, the verdict is unknown.
  *
  * The cleanup after a fault ("finish-X") runs while no fault is active, so the same limit applies
  * from the start of the cleanup.
@@ -53,7 +53,8 @@ static int64_t last_command_time(const struct history *history)
     return until_ns;
 }
 
-/* Returns when the next fault after `time_ns` starts or the commands end, whichever is earlier. */
+/* Returns the end of the fault-free period that begins at `time_ns`. That is the start of the next
+ * fault, or the end of the commands if that is earlier. */
 static int64_t fault_free_until(const struct recovery *recovery, int64_t time_ns)
 {
     int64_t until_ns = recovery->commands_end_ns;
@@ -154,6 +155,8 @@ static uint32_t storm_of(const struct recovery *recovery, uint32_t first,
 static void check_storm(struct recovery *recovery, const struct fault_window *last, uint32_t faults)
 {
     int64_t took_ns = 0;
+    /* The faults are unjudged if the storm never ended, or if the measurement was cut short within
+     * the limit. If the limit has passed, measure has already reported a violation. */
     if (!last->ended) {
         recovery->unmeasured += faults;
     } else if (measure(recovery, last->until_ns, last->name, "ended", &took_ns)) {

@@ -5,9 +5,11 @@
  * Every row must be explained by a command. Every acknowledged change must have exactly one row, at
  * the log index that its response reported.
  *
- * The last linearizable read of each stock level's history is used. A command whose log position is
- * unknown explains any row of its order. If it has no order, it explains any row without an order
- * in its stock level. Expiries are left to the witness checker (witness.c).
+ * The rows come from the last linearizable read of each stock level's history. Expiries are left to
+ * the witness checker (witness.c).
+ *
+ * A command whose log position is unknown is accepted as the explanation of any row of its order.
+ * If the command has no order, it explains any row in its stock level that has no order either.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -78,8 +80,9 @@ static bool may_write_op(const struct operation *command, uint32_t op)
            (op == HF_OP_TRANSFER_IN && op_of(command) == HF_OP_TRANSFER_OUT);
 }
 
-/* Returns whether the command can write a row of this kind for its second order. A replaced order
- * gets a release row, and the order that holds returned units gets a reserve row. */
+/* Returns whether the command can write a row of this kind for its second order, `command->other`.
+ * For a ReturnOrder, that is the new order that holds the returned units, and it gets a reserve
+ * row. For other commands, it is the replaced order, and it gets a release row. */
 static bool may_write_op_for_other(const struct operation *command, uint32_t op)
 {
     return op == (command->function == FUNCTION_RETURN_ORDER ? HF_OP_RESERVE : HF_OP_RELEASE);
@@ -100,8 +103,9 @@ static bool names_stock(const struct history *history, const struct operation *c
     return false;
 }
 
-/* Returns whether the command can add units to a stock level. If a count has left a shortfall, a
- * correction takes back the units that repay it. check_record.c checks the amount. */
+/* Returns whether the command can add units to a stock level, and so cause a correction row. If a
+ * count has left a shortfall, added units first repay the shortfall, and a correction row subtracts
+ * them from on_hand again. check_record.c checks the amount. */
 static bool may_repay_shortfall(const struct operation *command)
 {
     return may_write_op(command, HF_OP_ADJUST) || may_write_op(command, HF_OP_RETURN) ||
@@ -260,6 +264,8 @@ static void check_order_command(struct rows *rows, uint32_t at)
 {
     const struct operation *command = operation_at(rows, at);
     const struct order_facts *facts = &rows->orders[command->order];
+    /* Skip orders that are not fully known. Also skip commands that write no row: an Extend, and
+     * any Reserve or DeductNow other than the one that created the order. */
     if (facts->uncertain || facts->partial || facts->granted == NAME_NONE ||
         command->function == FUNCTION_EXTEND ||
         (function_makes_order((enum event_function)command->function) && at != facts->granted)) {

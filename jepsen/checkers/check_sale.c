@@ -11,9 +11,11 @@
  * the end of its log entry, and each row needs a request that may have caused it. The replay ends
  * at the "horizon", the lowest log index at which a final history was read.
  *
- * The verdict is unknown if the sale never reached one of the three limits, or had no feed or no
- * expiry. The checker models orders of one line, SetStock without a time, and quotas that are put
- * once, before the first order. Any other command makes the verdict unknown.
+ * The sale must reach each of three limits: the stock, a purchase limit and a quota. It must also
+ * include an expiry and a feed, which here means a SetStock. Otherwise the verdict is unknown.
+ *
+ * The checker models orders of one line, SetStock without a time, and quotas that are put once,
+ * before the first order. Any other command makes the verdict unknown.
  */
 #include <inttypes.h>
 #include <stdarg.h>
@@ -28,6 +30,8 @@
 #define AFTER_ALL_ROWS    UINT32_MAX
 #define TEXT_ARGUMENTS(t) (int)(t).len, (const char *)(t).data
 
+/* The first three rules are the three limits. RULE_AGREEMENT is that the rows agree with the
+ * requests and responses. */
 enum rule { RULE_STOCK, RULE_LIMIT, RULE_QUOTA, RULE_AGREEMENT, RULE_COUNT };
 
 struct quota {
@@ -107,7 +111,9 @@ static int64_t free_units(const struct level *level)
     return level->on_hand - level->reserved;
 }
 
-/* Returns the free units that are the shares of other channels. */
+/* Returns the number of free units that are protected for channels other than `channel`. The free
+ * units go to the quotas in order of priority, and each quota's share is at most its unused
+ * quantity. */
 static int64_t protected_from(const struct level *level, uint32_t channel)
 {
     int64_t left = free_units(level);
@@ -182,6 +188,8 @@ static void replay_order_row(struct sale *sale, const struct history_row *row)
 {
     struct level *level = &sale->levels[row->stock];
     struct order *order = &sale->orders[row->order];
+    /* The change of order->kept. A hold or an immediate sale adds units, and a release or a return
+     * subtracts them. Selling held units lowers reserved and on_hand equally, which gives 0. */
     int64_t units = row->reserved_change - row->on_hand_change;
     if (units > 0) {
         check_grant(sale, row, units);
@@ -258,6 +266,8 @@ static void replay_row(struct sale *sale, const struct history_row *row)
 
 /* ---- responses ---- */
 
+/* Inserts the quota in order of priority. In a PutQuota, `order` holds the channel and `number`
+ * holds the priority. */
 static void add_quota(struct sale *sale, const struct operation *put)
 {
     struct level *level = &sale->levels[operation_stock(sale->history, put)];
@@ -270,6 +280,8 @@ static void add_quota(struct sale *sale, const struct operation *put)
                                        .priority = put->number};
 }
 
+/* Checks that the rows replayed so far gave the order all the units that the command `at` was
+ * granted. */
 static void compare_grant(struct sale *sale, uint32_t at)
 {
     const struct operation *command = &sale->history->operations.items[at];
@@ -365,7 +377,10 @@ static void replay_response(struct sale *sale, uint32_t at)
 
 /* ---- preparation ---- */
 
-/* Returns whether the quota at `at` is certain, precedes all orders, and is new. */
+/* Returns whether the checker can model the PutQuota `at`. All of these must hold:
+ * - It succeeded, and completed before any order command was invoked.
+ * - No earlier PutQuota on its stock level has the same channel, or overlaps it in time.
+ * - The stock level has at most LEVEL_QUOTAS quotas, including this one. */
 static bool is_initial_quota(const struct history *history, uint32_t at)
 {
     const struct operation *put = &history->operations.items[at];

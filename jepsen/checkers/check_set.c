@@ -99,8 +99,8 @@ static void mark_elements(struct set *set, uint32_t read_index)
             continue;
         }
         const struct order_facts *facts = &set->orders[row->order];
-        /* The order has already appeared in this read. That is legitimate only if it was edited,
-         * has backorders, or had a release taken back. */
+        /* An order may appear twice in one read only if it was edited, has backorders, or had a
+         * release undone (see find_late_shipments). */
         if (set->last_seen_in[row->order] == read_index + 1 && !facts->edited &&
             !facts->may_backorder && !set->may_be_held_again[row->order]) {
             check_invalid(set->check, CHECK_NAMES(read_index, set->orders[row->order].reserve),

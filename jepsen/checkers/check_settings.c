@@ -11,9 +11,11 @@
  *   default_ttl          the duration of a hold that has no explicit TTL
  *
  * witness.c checks that log positions respect real time. A value that was in effect at a command's
- * position was therefore in effect between the command's invocation and its completion. A change
- * with an unknown outcome may be at any position after the operations that had completed when it
- * was sent, up to the position of a retry that replays it.
+ * position was therefore in effect between the command's invocation and its completion.
+ *
+ * A change with an unknown outcome has a range of possible positions. The range begins after the
+ * operations that had completed when the change was sent. If a retry replays the change, the range
+ * ends at that retry.
  *
  * Commands before the first change of a setting are not checked, because the initial value is
  * unknown.
@@ -151,6 +153,7 @@ static void check_accepted(struct settings *settings, uint32_t at, enum setting 
     }
 }
 
+/* Returns the number of distinct stock levels in the command's lines. */
 static int64_t count_stocks(const struct history *history, const struct operation *command)
 {
     const struct history_line *lines = &history->lines.items[command->asked];
@@ -188,8 +191,8 @@ static void check_order_command(struct settings *settings, uint32_t at)
     int64_t ttl_ms = command->number;
     bool adds = command->add_lines || command->set_lines;
     int64_t lines = count_stocks(settings->history, command);
-    /* With no TTL, no line changes and no replaced order, the command cannot be an update of an
-     * existing order. */
+    /* is_new means that the command cannot be an update of an existing order: it has no TTL,
+     * changes no lines and replaces no order. */
     bool is_new = function_makes_order((enum event_function)command->function) && ttl_ms == 0 &&
                   !adds && command->other == NAME_NONE;
     if (command->verdict == HF_LIMIT_EXCEEDED) {

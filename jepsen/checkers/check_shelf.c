@@ -3,7 +3,8 @@
  * orders, unsellable units and item names.
  *
  * An observation states a stock level's quantity at some time, as SetStock does. A movement adds or
- * removes units at some time. Either can be reported late. A key is a position in the log.
+ * removes units at some time. Either can be reported late. A key is a position in the log. A net
+ * observation is one whose quantity excludes the confirmed or the unsellable units.
  *
  * Every read of a stock level must equal the result of the requests that succeeded before it:
  *
@@ -31,9 +32,9 @@
  * - A split order has two sources, and uses private stock levels, which only its client changes.
  * - A complete feed (CompleteImport) has no rows, so it counts as an observation of 0 units. It
  *   covers one private stock level, which does not exist yet and whose SKU is the feed's prefix.
- * - Only private stock levels get observations that have no time or are net of confirmed units. The
- *   only commands that may follow such an observation are Deduct and Release, because the history
- *   does not record when an order was confirmed.
+ * - An observation that has no time, or that excludes confirmed units, is sent only to a private
+ *   stock level. Only Deduct and Release may follow it, because the history does not record when an
+ *   order was confirmed.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -137,9 +138,9 @@ static void receive_units(struct step *step, const struct document *document, un
     add_to_condition(step, condition, units);
 }
 
-/* Divides an order between its two sources. If either source can supply the whole line, the first
- * such source does. Otherwise the first source supplies all of its units, and the second the
- * rest. */
+/* Divides an order between its two sources. If the first source has enough units, it supplies the
+ * whole line. Otherwise, if the second has enough, the second supplies the whole line. If neither
+ * has enough, the first supplies all that it has, and the second supplies the rest. */
 static void split(struct shelves *shelves, const struct operation *command, struct document *order)
 {
     order->stock = operation_stock_at(shelves->history, command, 0, 0);
@@ -366,7 +367,7 @@ static void recompute_on_hand(struct level *level, const struct step *first,
     level->basis = (struct step){0};
     for (const struct step *step = first; step <= last; step++) {
         if (step->kind == STEP_OBSERVATION && step->undone_by == 0 &&
-            step->at_ms >= level->basis.at_ms) { /* of equal times, the later one wins */
+            step->at_ms >= level->basis.at_ms) { /* on a tie, the later step wins */
             level->basis = *step;
         }
     }
@@ -409,8 +410,8 @@ static int64_t visible_units(const struct level *level, enum quantity quantity)
     return units < 0 && (quantity == ON_HAND || quantity == SHORTFALL) ? 0 : units;
 }
 
-/* Compares the correction that an undo or a dry run reports with the effect of the undo. A dry run
- * must precede the undo of its import. */
+/* Compares the correction that an undo or a dry run reports with the change of on_hand that undoing
+ * the import would make. A dry run must precede the undo of its import. */
 static void compare_undo(struct shelves *shelves, const struct level *level, struct step *first,
                          const struct step *undo)
 {
@@ -457,8 +458,9 @@ static void compare(struct shelves *shelves, const struct level *level, const st
     }
 }
 
-/* Checks that a SetStock that was refused as stale has a newer observation. That observation may
- * have taken effect before the refusal, and must not certainly have been undone by then. */
+/* Checks a SetStock that was refused as stale. The refusal is justified if an observation with a
+ * later time may have been in effect. Such an observation must meet two conditions: it may precede
+ * the refusal in the log, and any undo of it may follow the refusal. */
 static void check_stale_refusal(struct shelves *shelves, const struct level *level,
                                 const struct step *first, const struct step *refused,
                                 const struct step *end)

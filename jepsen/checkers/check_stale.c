@@ -5,8 +5,8 @@
  * - A linearizable read must include everything that any client had seen before the read was
  *   invoked.
  * - A stale read reports the age of its data, `age_ms`. It must include every command that was
- *   acknowledged at least that long before the read was invoked. The node measures the age later,
- *   when it serves the read, so this bound favours the ledger.
+ *   acknowledged at least that long before the read was invoked. The node measures the age when it
+ *   serves the read, which is after the invocation, so this check is lenient.
  * - A read with min_index must be served at that log index or later.
  */
 #include <inttypes.h>

@@ -6,9 +6,9 @@
  * covers all warehouses of the SKU.
  *
  * The check uses sums and replays nothing. A transfer never changes the total, so its outcome does
- * not matter. Other uncertainty turns the expected total into a range, for example an adjustment
- * without a response or an order whose commands are not fully known. Such an order's contribution
- * becomes exact again at a read that follows its last command.
+ * not matter. An adjustment without a response does make the total uncertain, and so does an order
+ * whose commands are not fully known. The expected total is then a range. Such an order's
+ * contribution becomes exact again at a read of the order that follows its last command.
  *
  * A SKU is skipped if it is transferred in from outside, is set more than once in a warehouse, or
  * is part of a stock count.
@@ -152,6 +152,7 @@ static void account_for_adjustments(struct transfers *transfers)
 {
     const struct history *history = transfers->history;
     uint32_t *requests = memory_alloc((history->texts.count + 1u) * sizeof *requests);
+    /* Sets every entry to NAME_NONE. */
     memset(requests, 0xff, (history->texts.count + 1u) * sizeof *requests);
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *adjust = operation_at(transfers, i);
@@ -183,6 +184,7 @@ static void account_for_adjustments(struct transfers *transfers)
 static void find_reads(struct transfers *transfers)
 {
     const struct history *history = transfers->history;
+    /* Sets every entry to NAME_NONE. */
     memset(transfers->reads, 0xff, (history->texts.count + 1u) * sizeof *transfers->reads);
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *read = operation_at(transfers, i);

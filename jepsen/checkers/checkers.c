@@ -22,6 +22,7 @@ const struct checker checkers[] = {
     {"set", check_set},
     {"digests", check_digests},
     {"recovery", check_recovery},
+    /* check_logs has a different signature, so analysis_run calls it directly. */
     {"logs", NULL},
 };
 const uint32_t checker_count = sizeof checkers / sizeof *checkers;
@@ -45,6 +46,7 @@ void analysis_run(struct analysis *analysis, const struct history *history, cons
             check_logs(check, history, logs);
         }
         check->duration_ns = clock_now_ns() - began_ns;
+        /* A higher verdict is worse. The analysis gets the worst one. */
         if (check->verdict > analysis->verdict) {
             analysis->verdict = check->verdict;
         }

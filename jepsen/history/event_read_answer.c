@@ -76,7 +76,7 @@ static bool read_order_lines(struct reading *reading, uint32_t value)
     struct buffer *lines = &reading->reader->order_lines;
     uint32_t node = edn_get(edn, value, "lines");
     if (node == EDN_NONE) {
-        return true; /* a tombstone has no lines */
+        return true; /* a tombstone (an order released before it was reserved) has no lines */
     }
     if (!reading_collection(reading, node, "lines", EDN_MAP, 2 * EVENT_LINES, &node)) {
         return false;

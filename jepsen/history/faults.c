@@ -55,8 +55,8 @@ struct fault_window *fault_windows(const struct history *history, uint32_t *coun
         }
         if (previous != NULL && !previous->ended) {
             /* The nemesis records every action twice, before and after it acts. This is the
-             * second event, so it opens no new window. */
-            /* A one-off action ends here. A fault lasts until its stop event. */
+             * second event, so it opens no new window. For a one-off action, it closes the
+             * window. For a fault, the window stays open until the stop event. */
             if (!start) {
                 previous->ended = true;
                 previous->until_ns = event->time_ns;

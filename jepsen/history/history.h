@@ -43,7 +43,7 @@ struct operation {
      * - PutWarehouse: the warehouse
      * - ChangeSettings: the new value
      * - PutQuota: the priority
-     * - UndoImport, which has none: the correction that its response reports
+     * - UndoImport: not an argument, but the correction from the response
      * - READ_DIGEST: the node
      * - other reads: min_index */
     int64_t number;

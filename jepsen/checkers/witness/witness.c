@@ -40,8 +40,8 @@
  *
  * This checker can miss two kinds of violation:
  * - The lines of a command with an unknown outcome are positioned independently for each stock
- *   level. A command that is partially applied for a while passes, although a partial final state
- *   does not.
+ *   level. The checker therefore does not notice if only some of the lines are applied for a while.
+ *   It does notice if the command is still partially applied at the end.
  * - If an order has several possible pasts, stage 3 treats each of their effects as optional, and
  *   does not require that exactly one past occurred. The exception is a Deduct with `reacquire`
  *   (see witness_orders.c).

@@ -27,9 +27,11 @@ static bool names_stock(const struct history *history, const struct operation *c
     return false;
 }
 
-/* Returns whether the command's lines list every stock level that it changes. They do not if it
- * has no lines, or if it also changes a second order (`other`). The lines of a ReceiveTransfer
- * do not either, because they name the source and not the destination. */
+/* Returns whether the command's lines list every stock level that it changes. The list is
+ * incomplete in three cases:
+ * - The command has no lines.
+ * - It also changes a second order (`other`).
+ * - It is a ReceiveTransfer, whose lines name the source and not the destination. */
 static bool lists_all_stocks(const struct operation *command)
 {
     return command->asked_count > 0 && command->other == NAME_NONE &&

@@ -98,10 +98,10 @@ static uint32_t source_of(const struct history *history, const struct operation 
 
 /* Records that the sources listed before the chosen one did not have enough units for a line.
  *
- * This does not always follow. If one source supplied all of several lines, an earlier source
- * may have been skipped because it lacked a different line. It does follow if the command has a
- * single line, or if its lines came from several sources. In both cases, each line comes from
- * the first source that can supply it. */
+ * That conclusion is valid only if each line came from the first source that could supply it. This
+ * is known if the command has a single line, or if its lines came from several sources. If one
+ * source supplied all of several lines, nothing is recorded: an earlier source may have been
+ * skipped because it lacked just one of them. */
 static void add_choice(struct orders *orders, uint32_t at)
 {
     const struct history *history = orders->history;

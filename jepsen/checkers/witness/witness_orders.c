@@ -9,6 +9,9 @@
  * different response. If none remains, the history is invalid. At the end, an effect is certain
  * only if all remaining worlds have it.
  *
+ * A command's "second order" is its `other`: the order that it replaces, or the new order that
+ * holds its returned units. Such a command is replayed once for each of its two orders.
+ *
  * An order without indeterminate operations or possible expiries has one world throughout. If the
  * limit ORDER_WORLDS forces a world to be dropped, the verdict is unknown.
  */
@@ -297,8 +300,9 @@ static void record_granted(struct orders *orders, struct world *world, uint32_t 
     orders_add_effects(orders, world, effects, at, key, key, false);
 }
 
-/* Works like accepts_command, for a command whose second order is the current order. Only the
- * effect on this order is checked. The replay of the command's own order checks other refusals. */
+/* Works like accepts_command, for a command that names the order being replayed as its second
+ * order. Only the effect on this second order is checked. A refusal other than HF_ALREADY_EXISTS is
+ * checked in the replay of the command's own order. */
 static bool accepts_as_second_order(struct orders *orders, struct world *world, uint32_t at,
                                     struct order_answer *expected)
 {
@@ -456,6 +460,8 @@ static bool is_redundant_world(const struct orders *orders, const uint32_t *orig
     }
     for (uint32_t i = 0; i < kept; i++) {
         const struct world *other = &orders->next[i];
+        /* `origins` maps each of the `kept` worlds in orders->next to the world that it was before
+         * the Deduct. Look for a world that had just expired, and that is now equal to this one. */
         if (is_expired_version_of(orders, &orders->worlds[origins[i]],
                                   &orders->worlds[origins[candidate]], key_of(command)) &&
             other->used == world->used && other->kept == world->kept &&

@@ -4,8 +4,8 @@
  * The first command in the log with a given request id is the original. Each later one must replay
  * the original's verdict, or be refused because its content differs. If the first response is
  * itself a replay, the original must be an indeterminate attempt (see operation_is_indeterminate).
- * An edit, an Extend or a Cancel is an exception, because it is also reported as replayed if there
- * was nothing left to do. witness_orders.c checks that case.
+ * That last rule does not apply to an edit, an Extend or a Cancel, because the ledger also reports
+ * these as replayed if there was nothing left to do. witness_orders.c checks that case.
  *
  * This file also records the effects of stock and warehouse commands. The effects of order commands
  * come from witness_orders.c.
@@ -164,9 +164,9 @@ static void check_retries(const struct requests *requests, uint32_t original, ui
     }
 }
 
-/* Records a possible effect for each distinct command among the indeterminate attempts. Equal
- * attempts take effect at most once, so the first stands for all, with the lowest of their floors.
- */
+/* Records a possible effect for each distinct command among the indeterminate attempts. Attempts
+ * with equal content take effect at most once in total. They therefore get a single effect, which
+ * may occur anywhere after the lowest of their floors. */
 static void add_indeterminate_effects(const struct requests *requests)
 {
     struct witness *witness = requests->witness;

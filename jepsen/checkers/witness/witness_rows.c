@@ -110,8 +110,8 @@ static bool move_to(struct witness_effect *effect, const struct history_row *row
     if (effect->from == effect->until) {
         return head < effect->from && effect->from <= end;
     }
-    /* An expiry moves to exactly `head`. If it does not fit, the caller discards this copy of
-     * the effect. */
+    /* An expiry moves to exactly `head`. If `head` is outside its interval, the effect is left with
+     * a wrong `until`. That is harmless, because the caller passes a copy and discards it. */
     if (effect->expiry) {
         bool fits = effect->from <= head && head < effect->until;
         if (fits) {

@@ -5,7 +5,7 @@
  * key is applied to every world, and a fact is compared with every world. An effect with an
  * interval of keys stays "open" during that interval. If a world contradicts a fact, open effects
  * are applied to explain the difference (see stock_worlds.c). An effect that is still open at the
- * end of its interval is applied there.
+ * end of its interval is applied there. A world has "placed" an open effect once it has applied it.
  *
  * An effect that overwrites a quantity, such as a SetStock with an unknown outcome, does not
  * commute with other effects, so it is tried at every step. If the replay fails after such an
@@ -118,9 +118,10 @@ static bool is_set_stock_step(const struct stocks *stocks)
            stocks->history->operations.items[fact->operation].function == FUNCTION_SET_STOCK;
 }
 
-/* Applies the current step to all worlds. A world that agrees with the step needs no open effects,
- * because those can be placed later. A SetStock is the exception: open effects may have preceded it
- * unobserved, so they are tried there too. */
+/* Applies the current step to all worlds. Open effects are normally tried only in a world that
+ * contradicts the step, because in other worlds they can still be placed later. Before a SetStock,
+ * they are tried in every world: they may have happened already, and the SetStock would hide
+ * them. */
 static void step_all(struct stocks *stocks)
 {
     bool overwrites = stocks->open_count > 0 && is_set_stock_step(stocks);
@@ -137,8 +138,9 @@ static void step_all(struct stocks *stocks)
     }
 }
 
-/* Opens the effect of the current step. If no slot is free, the effect is assumed never to take
- * place. Returns false if that is impossible, because the effect is certain and has a deadline. */
+/* Opens the effect of the current step. If no slot is free, the effect is dropped, as if it never
+ * took place. Returns false if an effect that had to be dropped is `sure` and its interval has an
+ * end. */
 static bool open_effect(struct stocks *stocks)
 {
     const struct witness_effect *effect = &stocks->effects[stocks->step->place];
