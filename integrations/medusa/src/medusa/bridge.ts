@@ -57,18 +57,6 @@ function showQuantities(result: unknown, quantities: QuantityMap): void {
   }
 }
 
-/** Inside a transaction, Medusa serializes its result before the flush that sets the timestamps. */
-async function showTimestamps(db: Database, table: "inventory_level" | "reservation_item", result: unknown) {
-  const stored = await db.query<Row>(
-    `select id, created_at, updated_at from ${table} where id = any(?)`,
-    idsOf(result),
-  );
-  const byId = new Map(stored.map((row) => [row.id, row]));
-  for (const row of rowsOf(result)) {
-    Object.assign(row, byId.get(row.id));
-  }
-}
-
 /** Collects events but looks empty, so that Medusa does not emit them for a change that Holdfast may still refuse. */
 function withheld(events: MessageAggregator): MessageAggregator {
   return {
@@ -107,7 +95,7 @@ export class Bridge {
     return this.#transaction(outer, async (context, transaction, flush) => {
       const result = await call(context);
       await flush();
-      await showTimestamps(transaction, "inventory_level", result);
+      await this.#reload("listInventoryLevels", result, context);
       const levels = await findLevels(transaction, idsOf(result));
       showQuantities(result, await createLevels(this.shop, transaction, levels));
       return result;
@@ -122,7 +110,7 @@ export class Bridge {
     const [result, unheld] = await this.#transaction(outer, async (context, transaction, flush) => {
       const result = await call(context);
       await flush();
-      await showTimestamps(transaction, "inventory_level", result);
+      await this.#reload("listInventoryLevels", result, context);
       // If the update links a level that the import skipped, its reservations need holds too.
       const unheld = await transaction.query<{ id: string }>(
         `select r.id from inventory_level l join reservation_item r using (inventory_item_id, location_id)
@@ -153,7 +141,7 @@ export class Bridge {
     return this.#transaction(outer, async (context, transaction, flush) => {
       const result = await call(context);
       await flush();
-      await showTimestamps(transaction, "inventory_level", result);
+      await this.#reload("listInventoryLevels", result, context);
       const changes = new Map<string, number>();
       for (const [index, id] of deferred ? [] : idsOf(result).entries()) {
         changes.set(id, (changes.get(id) ?? 0) + (adjustments[index]?.adjustment ?? 0));
@@ -173,7 +161,7 @@ export class Bridge {
       const result = await call(context);
       await flush();
       if (selects === "new" || selects === "updates") {
-        await showTimestamps(transaction, "reservation_item", result);
+        await this.#reload("listReservationItems", result, context);
       }
       const created = selects === "new" ? idsOf(result) : [];
       return [result, created, await recordChanges(this.shop, transaction, before, created, cause, run)] as const;
@@ -194,6 +182,18 @@ export class Bridge {
       });
     }
     return result;
+  }
+
+  /** Inside a transaction, Medusa serializes its result before the flush that sets the defaults and timestamps. */
+  async #reload(list: string, result: unknown, context: Context): Promise<void> {
+    const rows = rowsOf(result);
+    const loaded = rows.length === 0 ? [] : rowsOf(await this.#medusa(list, { id: idsOf(rows) }, {}, context));
+    const byId = new Map(loaded.map((row) => [row.id, row]));
+    for (const row of rows) {
+      const stored = byId.get(row.id);
+      delete stored?.["inventory_item"]; // the relation is not loaded
+      Object.assign(row, stored);
+    }
   }
 
   /** Locks the reservations that a call may change. Medusa accepts filters in place of some ids. */
