@@ -58,7 +58,7 @@ static bool read_number(const char *name, const char *text, uint64_t maximum, ui
     errno = 0;
     unsigned long long read = strtoull(text, &end, 10);
     if (errno != 0 || end == text || *end != '\0' || text[0] == '-' || read > maximum) {
-        fprintf(stderr, "against: --%s %s: a number up to %" PRIu64 " is wanted\n", name, text,
+        fprintf(stderr, "against: --%s %s: expected a number from 0 to %" PRIu64 "\n", name, text,
                 maximum);
         return false;
     }
@@ -145,8 +145,8 @@ static bool check_ledger_version(const struct arguments *arguments, struct error
                     status->ledger_version < ORDER_RULES_VERSION;
     if (is_older) {
         error_set(error,
-                  "the ledger is of version %u, and the checkers go by the rules of version %d: "
-                  "raise it first (holdfast cluster upgrade)",
+                  "the ledger has version %u, but the checkers need version %d; run holdfast "
+                  "cluster upgrade",
                   status->ledger_version, ORDER_RULES_VERSION);
     }
     hf_free(status);
@@ -235,7 +235,7 @@ static bool run(struct arguments *arguments, const struct workload *workload, st
         return false;
     }
     if (mkdir(arguments->store, 0755) != 0 && errno != EEXIST) {
-        return error_set(error, "%s: can't be made: %s", arguments->store, strerror(errno));
+        return error_set(error, "%s: can't be created: %s", arguments->store, strerror(errno));
     }
     struct buffer path = {0};
     buffer_printf(&path, "%s/history.edn%c", arguments->store, '\0');
@@ -282,7 +282,7 @@ int main(int argc, char **argv)
     }
     const struct workload *workload = workload_find(arguments.workload);
     if (workload == NULL) {
-        fprintf(stderr, "against: no workload is called %s\n", arguments.workload);
+        fprintf(stderr, "against: unknown workload %s\n", arguments.workload);
         return usage();
     }
     block_signals();

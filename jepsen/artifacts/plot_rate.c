@@ -90,14 +90,16 @@ void plot_rate(struct buffer *out, const struct history *history)
                    slice_of(&plot, slices, operation->completed_ns)]++;
         }
     }
-    char title[128] = "Completions a second, by outcome";
+    char title[128] = "Completions per second, by outcome";
     uint32_t highest;
     double y_max = y_axis_max(counts, slices, &highest);
     if (y_max < highest) {
-        snprintf(title, sizeof title, "Completions a second, by outcome; the highest peak is %.0f",
+        snprintf(title, sizeof title,
+                 "Completions per second, by outcome; the highest peak is %.0f",
                  highest / slice_seconds);
     }
-    plot_begin(&plot, out, history, title, "operations a second", 0, y_max / slice_seconds, false);
+    plot_begin(&plot, out, history, title, "operations per second", 0, y_max / slice_seconds,
+               false);
     for (uint32_t i = 0; i < OUTCOMES; i++) {
         draw_rate(&plot, counts + (size_t)i * slices, slices, slice_seconds,
                   (enum operation_outcome)i);

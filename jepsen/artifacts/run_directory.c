@@ -44,7 +44,7 @@ static bool write_file(const char *directory, const char *name, struct bytes tex
     }
     int file = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
     if (file < 0) {
-        return error_set(error, "%s: can't be made: %s", temporary, strerror(errno));
+        return error_set(error, "%s: can't be created: %s", temporary, strerror(errno));
     }
     bool ok = write_all(file, text) && fsync(file) == 0;
     int saved_errno = errno;
@@ -171,7 +171,7 @@ static bool read_options(const struct edn *edn, struct check_options *options, s
             continue;
         }
         if (edn_at(edn, value)->kind != EDN_INTEGER || edn_at(edn, value)->number < 0) {
-            return error_set(error, ":%s is not a number from 0 on", option_keys[i].key);
+            return error_set(error, ":%s must be a non-negative integer", option_keys[i].key);
         }
         set_option(options, option_keys[i].offset, edn_at(edn, value)->number);
     }

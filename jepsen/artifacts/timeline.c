@@ -189,11 +189,11 @@ static void write_head(struct timeline *timeline, const char *title)
         ".key span{padding:2px 8px;margin-right:6px;border-radius:2px}\n"
         "</style></head><body>\n<h1>");
     plot_escape(out, bytes_of_string(title));
-    buffer_printf(out, "</h1>\n<p class=\"key\"><span class=\"ok\">ok</span><span "
-                       "class=\"refused\">fail: refused</span><span class=\"failed\">fail: not "
-                       "executed</span><span class=\"unknown\">info: outcome unknown</span><span "
-                       "class=\"fault\">nemesis</span> time runs down, one row an event; hover for "
-                       "the whole of it</p>\n");
+    buffer_printf(
+        out, "</h1>\n<p class=\"key\"><span class=\"ok\">ok</span><span class=\"refused\">fail: "
+             "refused</span><span class=\"failed\">fail: not executed</span><span "
+             "class=\"unknown\">info: outcome unknown</span><span class=\"fault\">nemesis</span> "
+             "time runs down, one row per event; hover for details</p>\n");
 }
 
 static void write_reasons(struct timeline *timeline)

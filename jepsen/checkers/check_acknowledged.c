@@ -70,7 +70,7 @@ static void check_read(struct acknowledged *acknowledged, uint32_t at)
     } else if (found && returned_before(acknowledged, facts->granted, read) && !facts->partial &&
                !has_lines(acknowledged, read, facts->granted)) {
         check_invalid(check, CHECK_NAMES(facts->granted, at),
-                      "an acknowledged hold has other lines than were reserved");
+                      "an acknowledged hold has lines that differ from those reserved");
     }
     if (returned_before(acknowledged, facts->deducted, read) && read->state != HF_STATE_DEDUCTED &&
         read->state != HF_STATE_RETURNED) {
@@ -90,8 +90,8 @@ static void check_read(struct acknowledged *acknowledged, uint32_t at)
     if (found && read->answered_count > 0 && !facts->possible) {
         check_invalid(check, CHECK_NAMES(facts->reserve, at),
                       facts->reserve == NAME_NONE
-                          ? "an order is there that nobody reserved"
-                          : "an order is there whose Reserve was surely not executed");
+                          ? "an order exists that no client reserved"
+                          : "an order exists whose Reserve was definitely not executed");
     }
 }
 
@@ -143,7 +143,7 @@ static void check_duplicates(struct acknowledged *acknowledged)
             *first = i;
         } else {
             check_invalid(acknowledged->check, CHECK_NAMES(*first, i),
-                          "done twice: neither answer says that it repeats");
+                          "executed twice: neither response is marked as a replay");
         }
     }
     free(firsts);

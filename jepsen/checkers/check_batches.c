@@ -96,11 +96,12 @@ static void check_answers_at(struct batches *batches, uint32_t first, uint32_t e
         check_invalid(
             batches->check,
             CHECK_NAMES(batches->parts[first].operation, batches->parts[end - 1].operation),
-            "%" PRIu32 " of a batch's %" PRIu32 " commands were done", succeeded, end - first);
+            "%" PRIu32 " of a batch's %" PRIu32 " commands were executed", succeeded, end - first);
     } else if (succeeded == 0 && reasons != answers && !request_refused) {
         /* Each response must give a reason for exactly one command. */
         check_invalid(batches->check, CHECK_NAMES(batches->parts[first].operation),
-                      "a batch was refused, and %" PRIu32 " of its commands say why", reasons);
+                      "a batch was refused, and %" PRIu32 " of its commands give a reason",
+                      reasons);
     }
 }
 
@@ -244,8 +245,8 @@ static void check_batch(struct batches *batches, uint32_t first, uint32_t end)
                 } else if (pass == 1 && index != seen.log_index &&
                            (index != 0 || batches->read_up_to[stock] >= seen.log_index)) {
                     check_invalid(batches->check, CHECK_NAMES(seen.operation, at),
-                                  "half of a batch: one order of it is at %" PRIu64
-                                  ", the other at %" PRIu64 " (0: nowhere)",
+                                  "batch is not atomic: one order is at log index %" PRIu64
+                                  ", another at %" PRIu64 " (0 means absent)",
                                   seen.log_index, index);
                     return;
                 }

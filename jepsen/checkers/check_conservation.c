@@ -463,7 +463,7 @@ static void compare(struct conservation *conservation, uint32_t stock)
     if (!result->found) {
         if (account->set_key != 0) {
             check_invalid(conservation->check, CHECK_NAMES(account->read),
-                          "%.*s was set, and is not there", (int)sku.len, (const char *)sku.data);
+                          "%.*s was set, but does not exist", (int)sku.len, (const char *)sku.data);
         }
         return;
     }

@@ -267,10 +267,10 @@ static bool check_count_rows(struct counts *counts, uint32_t first, uint32_t end
             report_violation(
                 counts, first, NAME_NONE,
                 counts->strict[row->order]
-                    ? "not corrected by what was counted less what it had then, or it has "
-                      "changed since, and the count is strict"
-                    : "not corrected by what was counted less what it had then, or somebody "
-                      "else has corrected it since");
+                    ? "the correction is not the counted quantity minus the quantity on hand at "
+                      "counting, or the count is strict and the stock level has changed since"
+                    : "the correction is not the counted quantity minus the quantity on hand at "
+                      "counting, or another command has corrected the stock level since");
         }
     }
     return has_rows;

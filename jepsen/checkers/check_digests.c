@@ -35,7 +35,7 @@ static void look_for_unsound(struct check *check, const struct history *history)
                                      : bytes_of_string("");
             check_mark_examined(check);
             check_invalid(check, CHECK_NAMES_NONE,
-                          "at %.1f s a node's records were not sound: %.*s",
+                          "at %.1f s a node's records failed verification: %.*s",
                           (double)event->time_ns / 1e9, (int)value.len, (const char *)value.data);
         }
     }

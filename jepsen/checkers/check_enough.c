@@ -107,7 +107,7 @@ void check_enough(struct check *check, const struct history *history,
     }
     if (history->torn) {
         check_unknown(check, CHECK_NAMES_NONE,
-                      "the history ends within a line: the run died before its end");
+                      "the last line of the history is truncated: the run ended prematurely");
     }
     check_add_fact(check, "operations", all);
     check_add_fact(check, "commands", (int64_t)commands);

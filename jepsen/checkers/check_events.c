@@ -134,17 +134,17 @@ static void check_event(struct events *events, uint32_t at, const struct history
      * violation only if the history of the event's stock level was read up to the event. */
     int compared = next != NULL ? compare_positions(next, event) : 1;
     if (events->last != NULL && compare_positions(events->last, event) >= 0) {
-        report_violation(events, at, event, "told again, or not in order");
+        report_violation(events, at, event, "duplicate or out-of-order event");
     } else if (compared < 0) {
-        report_violation(events, at, next, "never told");
+        report_violation(events, at, next, "missing event");
     } else if (compared == 0) {
         events->next++;
         if (!is_same_change(next, event)) {
-            report_violation(events, at, event, "told otherwise than its history has it");
+            report_violation(events, at, event, "event differs from its history row");
         }
     } else if (stock->reading != NAME_NONE &&
                event->log_index <= operation_at(events, stock->reading)->log_index) {
-        report_violation(events, at, event, "told, and its history does not have it");
+        report_violation(events, at, event, "event has no history row");
     }
     events->last = event;
     events->received++;
@@ -162,7 +162,7 @@ static void check_freshness(struct events *events, uint32_t at)
         events->rows[events->next]->log_index <=
             operation_at(events, last_acknowledged)->log_index) {
         report_violation(events, at, events->rows[events->next],
-                         "never told, though it says to be up to date");
+                         "missing event older than the stream's reported age");
     }
 }
 

@@ -144,7 +144,7 @@ static void compare_stock(struct record *record, const struct read_result *read_
         result->reserved != record->reserved || result->backordered != record->backordered) {
         check_invalid(record->check, CHECK_NAMES(read_result->operation, record->reading),
                       "read with %" PRId64 " on hand, %" PRId64 " held, %" PRId64
-                      " waited for; its history makes %" PRId64 ", %" PRId64 ", %" PRId64,
+                      " backordered; its history adds up to %" PRId64 ", %" PRId64 ", %" PRId64,
                       result->on_hand, result->reserved, result->backordered, record->on_hand,
                       record->reserved, record->backordered);
     } else if (result->shortfall != 0 && result->on_hand != 0) {
@@ -157,7 +157,7 @@ static void compare_stock(struct record *record, const struct read_result *read_
                       shortage(record), record->is_overcommitted ? "some are" : "none are");
     } else if (free > 0 && record->queue_count > 0 && record->queue_count <= MAX_FILLED_PER_ENTRY) {
         check_invalid(record->check, CHECK_NAMES(read_result->operation, record->reading),
-                      "%" PRId64 " units are there, and orders that wait don't get them", free);
+                      "%" PRId64 " units are available, but are not allocated to backorders", free);
     }
 }
 
@@ -173,7 +173,7 @@ static void compare_order(struct record *record, const struct read_result *read_
     if (held != holder->held || line->backordered != holder->waiting || sold != holder->sold) {
         check_invalid(record->check, CHECK_NAMES(read_result->operation, record->reading),
                       "read as holding %" PRId64 ", waiting for %" PRId64 ", sold %" PRId64
-                      "; the stock's history makes %" PRId64 ", %" PRId64 ", %" PRId64,
+                      "; the stock's history adds up to %" PRId64 ", %" PRId64 ", %" PRId64,
                       held, line->backordered, sold, holder->held, holder->waiting, holder->sold);
     } else if (read->state != HF_STATE_ACTIVE && line->backordered != 0) {
         check_invalid(record->check, CHECK_NAMES(read_result->operation),
@@ -260,7 +260,7 @@ static void check_order_row(struct record *record, const struct history_row *row
                   record->replaced[row->order] == NAME_NONE;
     if (is_new && units_taken > 0 && others > 0 &&
         units_taken > record->on_hand - record->reserved - others) {
-        report_violation(record, row, NAME_NONE, "has units that others wait for");
+        report_violation(record, row, NAME_NONE, "takes units that backorders need");
     }
     /* A COVER row fills a backorder, which must be the first in the queue. */
     if (row->op != HF_OP_COVER) {
@@ -268,8 +268,7 @@ static void check_order_row(struct record *record, const struct history_row *row
     }
     for (uint32_t i = 0; i < record->queue_count; i++) {
         if (record->holders[record->queue[i]].queue_position < holder->queue_position) {
-            report_violation(record, row, record->queue[i],
-                             "is served before one that waits for longer:");
+            report_violation(record, row, record->queue[i], "is filled before an older backorder:");
             break;
         }
     }
@@ -294,7 +293,7 @@ static void apply_order_row(struct record *record, const struct history_row *row
         leave_queue(record, row->order);
     }
     if (holder->held < 0 || holder->waiting < 0) {
-        report_violation(record, row, NAME_NONE, "gives back more than there was");
+        report_violation(record, row, NAME_NONE, "releases more units than the order has");
     }
 }
 

@@ -228,7 +228,7 @@ void check_recovery(struct check *check, const struct history *history,
     check_cleanups(&recovery);
     if (check->verdict == CHECK_SKIPPED && faults > 0) {
         check_unknown(check, CHECK_NAMES_NONE,
-                      "none of the %u faults can be judged: the next one began, or the commands "
+                      "none of the %u faults can be evaluated: the next one began, or the commands "
                       "ended, within %.1f s and before one was answered",
                       faults, (double)recovery.limit_ns / 1e9);
     }

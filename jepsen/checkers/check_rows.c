@@ -187,7 +187,8 @@ static void check_row(struct rows *rows, uint32_t reading, const struct history_
     }
     uint32_t reserve = has_order ? rows->orders[row->order].reserve : NAME_NONE;
     check_invalid(rows->check, CHECK_NAMES(reading, reserve),
-                  "the history has a %s at %" PRIu64 "/%" PRIu32 " that nobody was told of",
+                  "the history has a %s at %" PRIu64 "/%" PRIu32
+                  " that no acknowledged command explains",
                   event_history_op_name((hf_history_op)row->op), row->log_index, row->sub);
 }
 
@@ -253,7 +254,7 @@ static void check_row_exists(struct rows *rows, uint32_t at, uint32_t stock, uin
     bool once = command->order != NAME_NONE;
     if (matches == 0 || (once && matches > 1)) {
         check_invalid(rows->check, CHECK_NAMES(at, reading),
-                      matches == 0 ? "acknowledged, but the history of the stock does not have it"
+                      matches == 0 ? "acknowledged, but missing from the stock history"
                                    : "the history of the stock has it %" PRIu32 " times",
                       matches);
     }

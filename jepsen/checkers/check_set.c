@@ -104,13 +104,13 @@ static void mark_elements(struct set *set, uint32_t read_index)
         if (set->last_seen_in[row->order] == read_index + 1 && !facts->edited &&
             !facts->may_backorder && !set->may_be_held_again[row->order]) {
             check_invalid(set->check, CHECK_NAMES(read_index, set->orders[row->order].reserve),
-                          "a hold is there twice");
+                          "a hold appears twice");
         }
         set->last_seen_in[row->order] = read_index + 1;
         struct element *element = element_of(set, row->order);
         if (!set->orders[row->order].possible && element->seen == NAME_NONE) {
             check_invalid(set->check, CHECK_NAMES(read_index, set->orders[row->order].reserve),
-                          "a hold is there that nobody was granted");
+                          "a hold exists that was never granted");
         }
         element->seen = read_index;
     }
@@ -155,7 +155,7 @@ static void classify_elements(struct set *set)
         } else {
             set->stale++;
             check_invalid(set->check, CHECK_NAMES(element->reserve, missed, element->seen),
-                          "a linearizable reading is stale: it lacks a hold that was known");
+                          "a linearizable read is stale: it lacks a hold that was known");
         }
     }
 }

@@ -138,7 +138,7 @@ static bool setting_may_satisfy(struct settings *settings, enum setting setting,
 static void report_violation(struct settings *settings, uint32_t at, enum setting setting)
 {
     check_invalid(settings->check, CHECK_NAMES(at),
-                  "judged by a %s that was not valid when it had its place in the log",
+                  "evaluated with a %s that was not in effect at the command's log position",
                   setting_names[setting]);
 }
 

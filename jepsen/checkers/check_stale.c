@@ -43,7 +43,7 @@ static void check_read(struct check *check, const struct history *history, uint3
     if (!read->stale) {
         if (newest != NAME_NONE && read->log_index < operation_at(history, newest)->log_index) {
             check_invalid(check, CHECK_NAMES(at, newest),
-                          "a linearizable read is older than what was told before it");
+                          "a linearizable read is older than an earlier response");
         }
         return;
     }

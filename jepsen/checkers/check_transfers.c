@@ -346,8 +346,9 @@ static void compare(struct transfers *transfers, uint32_t at, uint32_t first)
     if (sum < bounds->lower || sum > bounds->upper) {
         struct bytes name = history_sku(history, results[first].stock);
         check_invalid(transfers->check, CHECK_NAMES(at),
-                      "%.*s has %" PRId64 " units in all warehouses and on the way; set + received "
-                      "- sold is %" PRId64 " to %" PRId64,
+                      "%.*s has %" PRId64
+                      " units in all warehouses and in transit; set + received - sold is %" PRId64
+                      " to %" PRId64,
                       (int)name.len, (const char *)name.data, sum, bounds->lower, bounds->upper);
     }
 }

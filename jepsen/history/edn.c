@@ -137,7 +137,7 @@ static bool read_escape(struct parser *parser)
 {
     struct buffer *texts = &parser->edn->texts;
     if (parser->at == parser->len) {
-        return parse_error(parser, "the string does not end");
+        return parse_error(parser, "unterminated string");
     }
     uint8_t byte = parser->data[parser->at++];
     if (byte != '\0' && strchr("\"\\ntr", byte) != NULL) {
@@ -146,18 +146,18 @@ static bool read_escape(struct parser *parser)
         return true;
     }
     if (byte != 'u' || parser->len - parser->at < 4) {
-        return parse_error(parser, "an escape that EDN does not have");
+        return parse_error(parser, "invalid escape sequence");
     }
     uint32_t code_point = 0;
     for (int i = 0; i < 4; i++) {
         int digit = hex_digit(parser->data[parser->at++]);
         if (digit < 0) {
-            return parse_error(parser, "\\u wants four hexadecimal digits");
+            return parse_error(parser, "\\u requires four hexadecimal digits");
         }
         code_point = code_point * 16 + (uint32_t)digit;
     }
     if (code_point >= 0xd800 && code_point <= 0xdfff) { /* a UTF-16 surrogate */
-        return parse_error(parser, "\\u names half a character");
+        return parse_error(parser, "\\u encodes a surrogate");
     }
     append_utf8(texts, code_point);
     return true;
@@ -177,7 +177,7 @@ static bool read_string(struct parser *parser, uint32_t *node)
         }
         buffer_append(texts, parser->data + plain, parser->at - plain);
         if (parser->at == parser->len) {
-            return parse_error(parser, "the string does not end");
+            return parse_error(parser, "unterminated string");
         }
         if (parser->data[parser->at++] == '"') {
             break;
@@ -217,7 +217,7 @@ static bool read_number(struct parser *parser, struct edn_node *node, struct byt
     }
     char text[NUMBER_TEXT];
     if (token.len >= sizeof text) {
-        return parse_error(parser, "a number too long");
+        return parse_error(parser, "the number is too long");
     }
     memcpy(text, token.data, token.len);
     text[token.len] = '\0';
@@ -248,7 +248,7 @@ static bool read_token(struct parser *parser, uint32_t *at)
     }
     struct bytes token = bytes_of(parser->data + begin, parser->at - begin);
     if (token.len == 0) {
-        return parse_error(parser, "no value begins here");
+        return parse_error(parser, "expected a value");
     }
     uint8_t first = token.data[0];
     /* The token is a number if its first byte after an optional sign is a digit. */
@@ -293,7 +293,7 @@ static bool read_collection(struct parser *parser, enum edn_kind kind, uint8_t c
             return false;
         }
         if (parser->at == parser->len) {
-            return parse_error(parser, "a collection does not end");
+            return parse_error(parser, "unterminated collection");
         }
         if (parser->data[parser->at] == closing) {
             parser->at++;
@@ -382,7 +382,7 @@ bool edn_parse(struct edn *edn, struct bytes input, struct error *error)
     if (!read_value(&parser, 0, &root) || !skip(&parser, 0)) {
         return false;
     }
-    return parser.at == parser.len || parse_error(&parser, "something follows the value");
+    return parser.at == parser.len || parse_error(&parser, "unexpected text after the value");
 }
 
 void edn_free(struct edn *edn)

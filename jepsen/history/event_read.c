@@ -37,7 +37,7 @@ static bool read_line(struct reading *reading, uint32_t node, bool stocks_only,
     }
     uint32_t quantity = edn_at(edn, edn_at(edn, node)->first)->next;
     if (edn_at(edn, quantity)->kind != EDN_INTEGER || edn_at(edn, quantity)->number < minimum) {
-        return error_set(reading->error, "a line's quantity is not a number from 1 on");
+        return error_set(reading->error, "a line's quantity is not a positive integer");
     }
     line->quantity = edn_at(edn, quantity)->number;
     return reading_stock_name(reading, edn_at(edn, node)->first, &line->sku, &line->warehouse);

@@ -227,7 +227,7 @@ bool reading_answer(struct reading *reading, uint32_t value)
         return event->type != EVENT_OK || error_set(reading->error, "an ok without a :verdict");
     }
     if (event->type == EVENT_INFO) {
-        return error_set(reading->error, "an info with a :verdict: whoever has one knows");
+        return error_set(reading->error, "an :info event must not have a :verdict");
     }
     if (function_is_command(event->function) &&
         (event->type == EVENT_OK) != (event->verdict == HF_OK)) {

@@ -18,7 +18,7 @@ bool reading_integer(struct reading *reading, uint32_t map, const char *key, int
     }
     if (edn_at(reading->edn, node)->kind != EDN_INTEGER ||
         edn_at(reading->edn, node)->number < minimum) {
-        return reading_fail(reading, key, minimum < 0 ? "an integer" : "an integer from 0 on");
+        return reading_fail(reading, key, minimum < 0 ? "an integer" : "a non-negative integer");
     }
     *value = edn_at(reading->edn, node)->number;
     return true;
@@ -83,7 +83,7 @@ bool reading_keyword(struct reading *reading, uint32_t node, const char *key, in
             return true;
         }
     }
-    return reading_fail(reading, key, "one of the words that are known");
+    return reading_fail(reading, key, "a known keyword");
 }
 
 /* ---- stock levels and collections ---- */
@@ -99,7 +99,7 @@ bool reading_stock_name(struct reading *reading, uint32_t node, struct bytes *sk
         uint32_t number = edn_at(edn, edn_at(edn, node)->first)->next;
         if (edn_at(edn, number)->kind != EDN_INTEGER || edn_at(edn, number)->number < 1 ||
             edn_at(edn, number)->number > UINT32_MAX) {
-            return error_set(reading->error, "a warehouse is not a number from 1 on");
+            return error_set(reading->error, "a warehouse is not a positive integer");
         }
         *warehouse = (uint32_t)edn_at(edn, number)->number;
         node = edn_at(edn, node)->first;
@@ -120,7 +120,7 @@ bool reading_collection(struct reading *reading, uint32_t node, const char *key,
         return reading_fail(reading, key, kind == EDN_MAP ? "a map" : "a vector");
     }
     if (at->count > max_count) {
-        return reading_fail(reading, key, "as short as it must be");
+        return reading_fail(reading, key, "within the maximum number of elements");
     }
     *first = at->first;
     return true;
@@ -141,7 +141,7 @@ bool reading_warehouses(struct reading *reading, uint32_t value, const char *key
     for (; node != EDN_NONE; node = edn_at(reading->edn, node)->next) {
         const struct edn_node *number = edn_at(reading->edn, node);
         if (number->kind != EDN_INTEGER || number->number < 1 || number->number > UINT32_MAX) {
-            return reading_fail(reading, key, "a list of warehouses, which are numbers from 1 on");
+            return reading_fail(reading, key, "a list of warehouses, which are positive integers");
         }
         uint32_t warehouse = (uint32_t)number->number;
         buffer_append(list, &warehouse, sizeof warehouse);

@@ -174,9 +174,9 @@ static bool add_invocation(struct history *history, const struct event *event, s
     uint32_t *running = running_of(history, event->process);
     if (*running != PROCESS_IDLE) {
         return error_set(error,
-                         *running == PROCESS_ENDED ? "process %" PRIu32 " goes on after an info"
-                                                   : "process %" PRIu32
-                                                     " invokes while it waits for an answer",
+                         *running == PROCESS_ENDED
+                             ? "process %" PRIu32 " continues after an :info event"
+                             : "process %" PRIu32 " invokes an operation while another is pending",
                          event->process);
     }
     if (history->operations.count == HISTORY_OPERATIONS) {
@@ -370,7 +370,8 @@ static bool add_completion(struct history *history, const struct event *event, s
 {
     uint32_t *running = running_of(history, event->process);
     if (*running == PROCESS_IDLE || *running == PROCESS_ENDED) {
-        return error_set(error, "process %" PRIu32 " completes what it has not invoked",
+        return error_set(error,
+                         "process %" PRIu32 " completes an operation that it has not invoked",
                          event->process);
     }
     uint32_t position = *running - 1;
@@ -405,7 +406,7 @@ static bool add_completion(struct history *history, const struct event *event, s
 static bool add_event(struct history *history, const struct event *event, struct error *error)
 {
     if (event->time_ns < history->end_ns) {
-        return error_set(error, "time runs back from %" PRId64 " to %" PRId64, history->end_ns,
+        return error_set(error, "time goes backward from %" PRId64 " to %" PRId64, history->end_ns,
                          event->time_ns);
     }
     if (event->function == FUNCTION_FAULT) {

@@ -32,7 +32,7 @@ struct recorder *recorder_open(const char *path, struct error *error)
 {
     int file = open(path, O_WRONLY | O_CREAT | O_EXCL | O_APPEND | O_CLOEXEC, 0644);
     if (file < 0) {
-        error_set(error, "%s: can't be made: %s", path, strerror(errno));
+        error_set(error, "%s: can't be created: %s", path, strerror(errno));
         return NULL;
     }
     struct recorder *recorder = memory_zalloc(sizeof *recorder);

@@ -264,7 +264,7 @@ static bool stop_filled(struct nemesis_context *context, void *state, struct buf
         uint32_t id = full_disks->victims.ids[i];
         if (node_exists(context, id) && filler_path(context, id, path) != NULL &&
             unlink(path) != 0 && errno != ENOENT) {
-            ok = error_set(error, "can't make room on the disk of node %u: %s: %s", id, path,
+            ok = error_set(error, "cannot free space on the disk of node %u: %s: %s", id, path,
                            strerror(errno));
         }
     }
@@ -332,7 +332,7 @@ static bool stop_cut(struct nemesis_context *context, void *state, struct buffer
 const struct nemesis nemesis_disk_error = {
     .name = "disk-error",
     .kind = KIND,
-    .help = "syncs, writes or allocations fail on one to all nodes",
+    .help = "syncs, writes or allocations fail on one or more nodes",
     .nodes_may_exit = true,
     .needs_disk_faults = true,
     .start = start_error,
@@ -341,7 +341,7 @@ const struct nemesis nemesis_disk_error = {
 const struct nemesis nemesis_disk_slow = {
     .name = "disk-slow",
     .kind = KIND,
-    .help = "syncs, writes or reads take 10 to 200 ms on one to all nodes",
+    .help = "syncs, writes or reads take 10 to 200 ms on one or more nodes",
     .needs_disk_faults = true,
     .start = start_slow,
     .stop = stop_slow,
@@ -349,7 +349,7 @@ const struct nemesis nemesis_disk_slow = {
 const struct nemesis nemesis_disk_full = {
     .name = "disk-full",
     .kind = KIND,
-    .help = "the disks of one to all nodes are full, or all but full",
+    .help = "the disks of one or more nodes are full or nearly full",
     .nodes_may_exit = true,
     .start = start_full,
     .stop = stop_filled,
@@ -357,7 +357,7 @@ const struct nemesis nemesis_disk_full = {
 const struct nemesis nemesis_disk_low = {
     .name = "disk-low",
     .kind = KIND,
-    .help = "the disks of one to all nodes have less free than their reserve",
+    .help = "free disk space falls below the reserve on one or more nodes",
     .nodes_may_exit = true,
     .start = start_low,
     .stop = stop_filled,
@@ -366,7 +366,7 @@ const struct nemesis nemesis_disk_low = {
 const struct nemesis nemesis_power_cut_one = {
     .name = "power-cut-one",
     .kind = KIND,
-    .help = "the power of a node goes: what was not synced is gone",
+    .help = "one node loses power, and with it all unsynced data",
     .nodes_may_exit = true,
     .start = start_cut_one,
     .stop = stop_cut,

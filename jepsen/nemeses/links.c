@@ -190,7 +190,7 @@ static bool tick_late(struct nemesis_context *context, void *state, struct error
 const struct nemesis nemesis_links_slow = {
     .name = "links-slow",
     .kind = KIND,
-    .help = "packets take 10 to 200 ms each way, and up to 50 more",
+    .help = "packets are delayed by 10 to 200 ms each way, plus up to 50 ms of jitter",
     .start = start_slow,
     .stop = stop,
 };
@@ -204,7 +204,7 @@ const struct nemesis nemesis_links_lossy = {
 const struct nemesis nemesis_links_untidy = {
     .name = "links-untidy",
     .kind = KIND,
-    .help = "packets overtake each other, and up to a third arrives twice",
+    .help = "packets are reordered, and up to a third are duplicated",
     .start = start_reordering,
     .stop = stop,
 };

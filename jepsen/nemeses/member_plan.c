@@ -148,9 +148,11 @@ bool member_plan_finish(struct nemesis_context *context, struct member_plan *pla
 {
     return member_plan_advance(context, plan, plan->count, MEMBER_PLAN_FINISH_MS, error) &&
            (plan->done == plan->count ||
-            error_set(error, "node %u can't %s the cluster, for %d s without a fault: %s",
-                      plan->steps[plan->done].id, plan->steps[plan->done].joins ? "join" : "leave",
-                      MEMBER_PLAN_FINISH_MS / 1000, plan->refusal));
+            error_set(
+                error,
+                "node %u could not %s the cluster within %d s, although no fault was active: %s",
+                plan->steps[plan->done].id, plan->steps[plan->done].joins ? "join" : "leave",
+                MEMBER_PLAN_FINISH_MS / 1000, plan->refusal));
 }
 
 void member_plan_write(struct buffer *out, const struct nemesis_context *context,

@@ -240,7 +240,7 @@ const struct nemesis nemesis_kill_all = {
 const struct nemesis nemesis_restart_all = {
     .name = "restart-all",
     .kind = KIND,
-    .help = "SIGTERM of all nodes, and a start of all",
+    .help = "SIGTERM of all nodes, then a restart of all",
     .start = restart_all,
     .stop = restart_victims,
 };

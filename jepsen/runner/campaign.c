@@ -83,7 +83,7 @@ static enum run_status run_child(const struct run_options *options, struct run_r
     child_pid = child;
     sigprocmask(SIG_SETMASK, &before, NULL);
     if (child < 0) {
-        fprintf(stderr, "chaos: no process for a run: %s\n", strerror(errno));
+        fprintf(stderr, "chaos: cannot start a process for a run: %s\n", strerror(errno));
         return RUN_FAILED;
     }
     while (waitpid(child, &status, 0) < 0) {
@@ -179,7 +179,7 @@ static bool fresh_seed(uint64_t *seed)
 {
     uint32_t random; /* only 32 bits, so that the seed is easy to type */
     if (getrandom(&random, sizeof random, 0) != (ssize_t)sizeof random) {
-        fprintf(stderr, "chaos: no seed can be drawn: %s\n", strerror(errno));
+        fprintf(stderr, "chaos: cannot generate a seed: %s\n", strerror(errno));
         return false;
     }
     *seed = random;

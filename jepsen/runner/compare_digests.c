@@ -33,7 +33,7 @@ static void record_unsound(const struct query *query, const hf_verification *ans
 {
     struct buffer value = {0};
     const char *first = answer->violation_text_count > 0 ? answer->violations[0]
-                                                         : "the digest is not that of the records";
+                                                         : "the digest does not match the records";
     buffer_printf(&value, "{:node \"n%u\" :violations %" PRIu64 " :first ", query->node,
                   answer->violation_count);
     event_write_string(&value, bytes_of_string(first));
@@ -116,7 +116,8 @@ bool digests_read(const struct digests_options *options, uint32_t *responded, st
         snprintf(query->endpoint, sizeof query->endpoint, "%s", nodes_endpoint(options->nodes, id));
         int status = pthread_create(&query->thread, NULL, query_node, query);
         if (status != 0) {
-            ok = error_set(error, "no thread to ask node %u: %s", id, strerror(status));
+            ok = error_set(error, "cannot start a thread to query node %u: %s", id,
+                           strerror(status));
         } else {
             count++;
         }

@@ -20,7 +20,7 @@
 static bool ensure_directory(const char *path, struct error *error)
 {
     return mkdir(path, 0755) == 0 || errno == EEXIST ||
-           error_set(error, "%s: can't be made: %s", path, strerror(errno));
+           error_set(error, "%s: can't be created: %s", path, strerror(errno));
 }
 
 static bool join_path(char out[PATH_MAX], const char *directory, const char *name,
@@ -93,7 +93,7 @@ bool directory_make(const char *store, const char *name, char path[PATH_MAX], st
     }
     char target[PATH_MAX];
     if (!made) {
-        return error_set(error, "%s: can't be made: %s", path, strerror(errno));
+        return error_set(error, "%s: can't be created: %s", path, strerror(errno));
     }
     /* Point STORE/<name>/latest at <time>, and STORE/latest at <name>/<time>. */
     return link_latest(kind, at, error) && join_path(target, name, at, error) &&

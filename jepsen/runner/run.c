@@ -214,7 +214,7 @@ static bool read_digests(struct run *run, struct error *error)
         }
     }
     return responded >= run->chaos.node_count ||
-           error_set(error, "only %u of %u nodes have told the digest of their state at one index",
+           error_set(error, "only %u of %u nodes returned a state digest at the same log index",
                      responded, run->chaos.node_count);
 }
 
@@ -288,7 +288,7 @@ static bool run_phases(struct run *run, struct error *error)
 {
     struct error stop_error;
     if (storm_wait_healthy(&run->storm, true, error) != STORM_OVER) {
-        return error_wrap(error, "the new cluster does not get healthy");
+        return error_wrap(error, "the new cluster did not become healthy");
     }
     if (!nodes_raise_ledger(run->stage.nodes, ORDER_RULES_VERSION, HEALTHY_LIMIT_MS, error) ||
         !load_begin(run->stage.load, error) || !load_start(run->stage.load, error)) {

@@ -53,8 +53,8 @@ static const struct option {
     {"first", "N,...", KIND_FIRST, 0, 0, 0,
      "nemeses to schedule before the others, such as those that earlier runs missed"},
     {"time", "T", KIND_TIME, offsetof(struct chaos_options, time_ms), 5000, 24 * HOUR_MS,
-     "minimum duration of load and faults, as 90s, 2m, 1h (default 2m; in a soak less, if need "
-     "be, so that each workload has its turn)"},
+     "minimum duration of load and faults, as 90s, 2m, 1h (default 2m; a soak test shortens it so "
+     "that every workload runs)"},
     {"extend", "T", KIND_TIME, offsetof(struct chaos_options, extend_ms), 0, 24 * HOUR_MS,
      "continue for up to this long after --time, until the run has enough operations and faults "
      "(default 10m; 0: never)"},
@@ -72,13 +72,14 @@ static const struct option {
     {"planted", "BUG", KIND_TEXT, offsetof(struct chaos_options, planted), 0, 0,
      "nodes run with this bug, planted on purpose (docs/internals/simulator.md)"},
     {"program", "FILE", KIND_TEXT, offsetof(struct chaos_options, program), 0, 0,
-     "the holdfastd to test (default: that of this build, with or without bugs)"},
+     "the holdfastd to test (default: this build's holdfastd, or holdfastd-planted with "
+     "--planted)"},
     {"store", "DIR", KIND_TEXT, offsetof(struct chaos_options, store), 0, 0,
      "where runs are kept (default store)"},
     {"disk-faults", "LIB", KIND_TEXT, offsetof(struct chaos_options, disk_faults), 0, 0,
      "the preloaded library that makes disks fail (default: that of this build)"},
     {"faketime", "LIB", KIND_TEXT, offsetof(struct chaos_options, faketime), 0, 0,
-     "libfaketimeMT, for clocks that are wrong (default: the system's)"},
+     "libfaketimeMT, for clock faults (default: the system's)"},
     {"tls", NULL, KIND_FLAG, offsetof(struct chaos_options, has_tls), 0, 0,
      "require TLS between all nodes and clients"},
     {"list", NULL, KIND_TASK, CHAOS_LIST, 0, 0, "list all workloads and nemeses, and exit"},
@@ -365,18 +366,19 @@ bool chaos_options_parse(struct chaos_options *options, int argc, char **argv,
 
 void chaos_options_help(struct buffer *out)
 {
-    buffer_printf(out, "chaos - runs a cluster of real nodes, breaks what can break, and checks "
-                       "what its clients saw\n\nusage: chaos [OPTION]...\n\n");
+    buffer_printf(out, "chaos - run a cluster of real nodes, inject faults, and check the history "
+                       "of its clients\n\nusage: chaos [OPTION]...\n\n");
     for (size_t i = 0; i < OPTION_COUNT; i++) {
         char left[64];
         snprintf(left, sizeof left, "--%s %s", option_table[i].name,
                  option_table[i].value != NULL ? option_table[i].value : "");
         buffer_printf(out, "  %-18s %s\n", left, option_table[i].help);
     }
-    buffer_printf(out, "\nNeeds root: a run lives in namespaces of its own and leaves nothing "
-                       "behind. Ctrl-C ends it early and\nanalyses what is there, a second one "
-                       "ends it at once. Exit 0 valid, 1 invalid, 2 it could not run,\n3 "
-                       "unknown. docs/internals/chaos.md has more.\n");
+    buffer_printf(
+        out,
+        "\nNeeds root: a run uses its own namespaces and leaves nothing behind. Ctrl-C stops the "
+        "run early and\nanalyses the history so far; a second Ctrl-C exits at once. Exit codes: 0 "
+        "valid, 1 invalid,\n2 could not run, 3 unknown. See docs/internals/chaos.md.\n");
 }
 
 void chaos_options_list(struct buffer *out, const struct chaos_catalogue *catalogue)
@@ -386,7 +388,7 @@ void chaos_options_list(struct buffer *out, const struct chaos_catalogue *catalo
         buffer_printf(out, "  %-24s %s\n", catalogue->workloads[i]->name,
                       catalogue->workloads[i]->help);
     }
-    buffer_printf(out, "\nnemeses; of each kind at most one at a time\n");
+    buffer_printf(out, "\nnemeses; at most one of each kind is active at a time\n");
     for (uint32_t i = 0; catalogue->nemeses[i] != NULL; i++) {
         buffer_printf(out, "  %-24s %-10s %s%s\n", catalogue->nemeses[i]->name,
                       catalogue->nemeses[i]->kind, catalogue->nemeses[i]->help,

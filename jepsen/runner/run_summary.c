@@ -87,7 +87,7 @@ static void print_recovery(const struct check *recovery)
            check_fact(recovery, "recoveries"), check_fact(recovery, "median-ms"),
            check_fact(recovery, "longest-ms"));
     if (unevaluated > 0) {
-        printf("; faults not judged: %" PRId64, unevaluated);
+        printf("; faults not evaluated: %" PRId64, unevaluated);
     }
     printf("\n");
 }

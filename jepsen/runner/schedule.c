@@ -264,25 +264,25 @@ static const char *act_violation(const struct schedule *schedule, uint32_t at)
     switch (act->kind) {
     case ACT_HEALTH:
     case ACT_DIGESTS:
-        return count > 0 ? "the health is checked while a fault is on" : NULL;
+        return count > 0 ? "the health is checked while a fault is active" : NULL;
     case ACT_START:
         if (count == CONCURRENT_FAULTS_MAX) {
             return "too many faults at once";
         }
         if (act->nemesis->destroys && (at == 0 || schedule->acts[at - 1].kind != ACT_HEALTH)) {
-            return "something is destroyed without a check of the health before";
+            return "a destructive fault is not preceded by a health check";
         }
         return is_compatible(act->nemesis, active, count) ? NULL
-                                                          : "two faults that don't go together";
+                                                          : "two incompatible faults overlap";
     case ACT_STOP:
         for (uint32_t i = 0; i < count; i++) {
             if (active[i] == act->nemesis) {
                 return NULL;
             }
         }
-        return "a fault is stopped that is not on";
+        return "an inactive fault is stopped";
     }
-    return "an act of no kind";
+    return "an act has an unknown kind";
 }
 
 const char *schedule_violation(const struct schedule *schedule, int64_t time_ms)
@@ -296,7 +296,7 @@ const char *schedule_violation(const struct schedule *schedule, int64_t time_ms)
             return fault;
         }
         if (act->at_ms < before_ms || act->at_ms > time_ms) {
-            return "an act out of time";
+            return "an act is out of order or after the end of the run";
         }
         before_ms = act->at_ms;
     }

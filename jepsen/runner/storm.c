@@ -127,8 +127,8 @@ static bool is_exit_allowed(const struct storm *storm)
 
 static enum storm_end report_exited(struct storm *storm, struct error *error)
 {
-    error_set(error, "node %u has ended by itself, with status %d: its log tells more",
-              storm->exited_id, storm->exited_status);
+    error_set(error, "node %u exited unexpectedly with status %d; see its log", storm->exited_id,
+              storm->exited_status);
     return record_not_healthy(storm, error);
 }
 
@@ -168,8 +168,8 @@ bool storm_end_nodes(struct storm *storm, struct error *error)
         }
         if (process_state == NODE_DOWN || nodes_exit_status(nodes, id) != 0) {
             struct error reason;
-            error_set(&reason, "node %u has ended %s, with status %d: its log tells more", id,
-                      process_state == NODE_DOWN ? "by itself" : "as it was told to",
+            error_set(&reason, "node %u exited %s with status %d; see its log", id,
+                      process_state == NODE_DOWN ? "unexpectedly" : "on request",
                       nodes_exit_status(nodes, id));
             (void)record_not_healthy(storm, &reason);
         }
@@ -198,7 +198,7 @@ static bool tick_faults(struct storm *storm, struct error *error)
         if (active_fault->nemesis->tick != NULL) {
             storm->context.random = active_fault->random;
             if (!active_fault->nemesis->tick(&storm->context, active_fault->state, error)) {
-                return error_wrap(error, "%s can't go on", active_fault->nemesis->name);
+                return error_wrap(error, "%s cannot continue", active_fault->nemesis->name);
             }
             active_fault->random = storm->context.random;
         }

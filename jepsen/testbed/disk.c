@@ -82,7 +82,7 @@ bool disk_run_program(const char *const *arguments, struct error *error)
     }
     return (WIFEXITED(status) && WEXITSTATUS(status) == 0) ||
            error_set(error, "%s failed: %s", arguments[0],
-                     message[0] != '\0' ? message : "no words");
+                     message[0] != '\0' ? message : "no output");
 }
 
 /* Creates a sparse file and unlinks it. Returns its descriptor, or -1 on error. */
@@ -129,7 +129,7 @@ static bool attach(struct disk *disk, int control, int file, struct error *error
             return error_set(error, "can't set %s up: %s", disk->device, strerror(code));
         }
     }
-    return error_set(error, "others take every free loop device");
+    return error_set(error, "other processes took every free loop device");
 }
 
 static bool make_device(struct disk *disk, uint64_t bytes, struct error *error)

@@ -123,8 +123,8 @@ static void record_exit(struct nodes *nodes, struct node *node, int status, int 
     char line[128];
     struct error error;
     if (WIFEXITED(status)) {
-        snprintf(line, sizeof line, "(the node has ended %s, with status %d)\n",
-                 signal == 0 ? "by itself" : "as it was told to", node->exit_status);
+        snprintf(line, sizeof line, "(the node exited %s with status %d)\n",
+                 signal == 0 ? "unexpectedly" : "on request", node->exit_status);
     } else {
         const char *name = sigabbrev_np(WTERMSIG(status));
         snprintf(line, sizeof line, "(the node was ended by a signal: SIG%s%s)\n",
@@ -263,9 +263,9 @@ bool nodes_start(struct nodes *nodes, uint32_t id, struct error *error)
     struct node *node = nodes_of(nodes, id);
     poll_exit(nodes, node);
     if (node->process_state != NODE_DOWN) {
-        const char *reason = "runs already";
+        const char *reason = "is already running";
         if (node->process_state == NODE_ABSENT) {
-            reason = "was never there";
+            reason = "never existed";
         } else if (node->process_state == NODE_GONE) {
             reason = "is gone";
         }

@@ -234,7 +234,8 @@ static bool is_node_healthy(struct nodes *nodes, uint32_t id, const hf_status *l
                        status->applied_index, leader->commit_index);
     } else if (status->leader_id != leader->node_id || status->fetching != NULL) {
         ok = error_set(error, "node %u %s", id,
-                       status->fetching != NULL ? "fetches a state" : "follows another leader");
+                       status->fetching != NULL ? "is receiving a snapshot"
+                                                : "follows another leader");
     } else if (status->refuses[0] != '\0') {
         ok = error_set(error, "node %u refuses commands: %s", id, status->refuses);
     }
@@ -253,7 +254,7 @@ static bool is_healthy(struct nodes *nodes, struct error *error)
     }
     hf_status *leader = get_leader_status(nodes);
     if (leader == NULL) {
-        return error_set(error, "nobody leads");
+        return error_set(error, "there is no leader");
     }
     cache_cluster_id(nodes, leader);
     bool ok = true;
@@ -289,8 +290,9 @@ bool nodes_raise_ledger(struct nodes *nodes, uint32_t version, uint32_t timeout_
         hf_verdict verdict = hf_raise_ledger_version(client, 0, NULL, &upgrade);
         bool is_raised = verdict == HF_OK && upgrade->ledger_version >= version;
         if (!is_raised) {
-            error_set(error, "the ledger can't be raised to version %u: %.300s", version,
-                      verdict == HF_OK ? "its nodes do not know it" : upgrade->message);
+            error_set(error, "the ledger cannot be upgraded to version %u: %.300s", version,
+                      verdict == HF_OK ? "the nodes do not support that version"
+                                       : upgrade->message);
         }
         hf_free(upgrade);
         if (is_raised || clock_now_ms() > until_ms) {

@@ -91,7 +91,7 @@ static bool set_up(struct error *error)
         return error_set(error, "can't make the mounts private: %s", strerror(errno));
     }
     if (mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL) != 0) {
-        return error_set(error, "can't mount /proc anew: %s", strerror(errno));
+        return error_set(error, "cannot remount /proc: %s", strerror(errno));
     }
     return true;
 }
@@ -103,7 +103,7 @@ static void run_init(int channel, const sigset_t *signals_before)
     /* With no events requested, poll still reports POLLHUP if the parent's end is closed. */
     struct pollfd parent = {.fd = channel, .events = 0};
     if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || poll(&parent, 1, 0) < 0) {
-        error_set(&error, "can't ask to end with the parent: %s", strerror(errno));
+        error_set(&error, "cannot set the parent-death signal: %s", strerror(errno));
     } else if ((parent.revents & POLLHUP) != 0) {
         _exit(EXIT_FAILURE); /* the parent has already died */
     }

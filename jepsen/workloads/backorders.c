@@ -162,7 +162,7 @@ static void backorders_step(void *shared, struct client *client, uint32_t client
 
 const struct workload workload_backorders = {
     .name = "backorders",
-    .help = "orders wait for goods that are not there yet, deliveries come, many give up",
+    .help = "backorders wait for stock; deliveries fill some, and many are abandoned",
     .rate = 1000,
     .open = backorders_open,
     .close = shop_close,

@@ -167,7 +167,7 @@ static bool batches_end(void *shared, struct client *client, uint32_t client_num
 
 const struct workload workload_batches = {
     .name = "batches",
-    .help = "three orders at once or none, some refused in the middle, some said again",
+    .help = "atomic batches of three orders, some refused partway and some retried",
     .rate = 1500,
     .open = batches_open,
     .close = shop_close,

@@ -78,7 +78,7 @@ static bool catch_up(const struct shop *shop, struct client *client, uint32_t cl
         }
         requested_ms = clock_now_ms();
         if (requested_ms > began_ms + CATCH_UP_TIMEOUT_MS) {
-            return error_set(error, "a consumer of events does not come to their end");
+            return error_set(error, "a change feed consumer did not catch up in time");
         }
         consume_events(shop, client, client_number, false, &age_ms);
     }
@@ -94,7 +94,7 @@ static bool events_end(void *shared, struct client *client, uint32_t client_numb
 
 const struct workload workload_events = {
     .name = "events",
-    .help = "consumers of all changes are killed, and go on at any node from where they were",
+    .help = "change feed consumers crash, and resume from their stored position on any node",
     .rate = 600,
     .open = events_open,
     .close = shop_close,

@@ -218,7 +218,8 @@ static bool start_phase(struct load *load, enum phase phase, uint32_t count, str
         uint32_t client_number = load->running; /* join_phase resets it */
         request_stop(load);
         join_phase(load, &unused);
-        return error_set(error, "client %u has no thread: %s", client_number, strerror(status));
+        return error_set(error, "cannot start a thread for client %u: %s", client_number,
+                         strerror(status));
     }
     return true;
 }

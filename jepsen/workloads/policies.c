@@ -117,7 +117,8 @@ static void policies_step(void *shared, struct client *client, uint32_t client_n
 
 const struct workload workload_policies = {
     .name = "policies",
-    .help = "safety stocks, retired SKUs and disabled warehouses come and go while orders are made",
+    .help = "safety stocks, retired SKUs and disabled warehouses are set and cleared while orders "
+            "are placed",
     .rate = 1000,
     .open = policies_open,
     .close = shop_close,

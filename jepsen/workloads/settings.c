@@ -141,7 +141,7 @@ static bool settings_end(void *shared, struct client *client, uint32_t client_nu
 
 const struct workload workload_settings = {
     .name = "settings",
-    .help = "default ttl, largest adjustment and others change while orders are made",
+    .help = "default ttl, largest adjustment and others change while orders are placed",
     .rate = 1000,
     .open = settings_open,
     .close = shop_close,

@@ -182,7 +182,8 @@ static bool set_stock(struct shop *shop, struct client *client, uint32_t sku, ui
     if (client_command(client, &set, &result) == CLIENT_OK) {
         /* A replayed result means that an earlier run with this seed has already set the stock. */
         return !result->replayed ||
-               error_set(error, "the stock of %s is there: a run with this seed has been before",
+               error_set(error,
+                         "the stock of %s already exists: this seed was used in an earlier run",
                          set.sku);
     }
     return error_set(error, "the stock of %s can't be set: %s", set.sku,

@@ -27,7 +27,7 @@ static void single_step(void *shared, struct client *client, uint32_t client_num
 
 const struct workload workload_single = {
     .name = "single",
-    .help = "orders of one line over 20 SKUs, for the search that knows no log indexes",
+    .help = "single-line orders over 20 SKUs, for the linearizable checker",
     .rate = 500,
     .open = single_open,
     .close = shop_close,

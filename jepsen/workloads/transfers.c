@@ -187,8 +187,7 @@ static void transfers_step(void *shared, struct client *client, uint32_t client_
 
 const struct workload workload_transfers = {
     .name = "transfers",
-    .help =
-        "goods go from warehouse to warehouse, at once and over some time, and are sold meanwhile",
+    .help = "immediate and shipped transfers between warehouses, with concurrent orders",
     .rate = 1500,
     .open = transfers_open,
     .close = transfers_close,

@@ -77,7 +77,7 @@ class Against(harness.TestCase):
         self.assertEqual(process.returncode, 2)
         self.assertEqual((store / "history.edn").read_bytes(), first)
         process = self.against(cluster.endpoints, "single", self.directory / "other", "--time", 1, "--seed", 5)
-        self.assertIn("a run with this seed has been before", self.finish(process))
+        self.assertIn("this seed was used in an earlier run", self.finish(process))
         self.assertEqual(process.returncode, 2)
         done = subprocess.run([RECHECK, store], capture_output=True, text=True, timeout=seconds(60), check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
@@ -91,7 +91,7 @@ class Against(harness.TestCase):
             self.finish(process)
             self.assertEqual(process.returncode, 2, arguments)
         process = self.against("127.0.0.1:1", "nothing", self.directory / "no")
-        self.assertIn("no workload is called nothing", self.finish(process))
+        self.assertIn("unknown workload nothing", self.finish(process))
         self.assertEqual(process.returncode, 2)
 
 

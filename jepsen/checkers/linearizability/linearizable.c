@@ -350,8 +350,9 @@ static uint64_t search_part(struct check *check, const struct partition *partiti
         search_run(partition->history, part->items, part->count, deadline_ns, &report);
     if (outcome == SEARCH_IMPOSSIBLE) {
         check_invalid(check, CHECK_NAMES(report.stuck),
-                      "%.*s: no order of its %" PRIu32 " operations explains all answers; the "
-                      "longest explains %" PRIu32 ", and not this one next",
+                      "%.*s: no sequence of its %" PRIu32
+                      " operations explains all responses; the longest valid sequence has %" PRIu32
+                      " operations and cannot continue with this one",
                       (int)sku.len, (const char *)sku.data, part->count, report.furthest);
     } else if (outcome == SEARCH_GAVE_UP) {
         check_unknown(check, CHECK_NAMES(report.stuck),

@@ -116,10 +116,10 @@ static void check_invocation(struct witness *witness, uint32_t at)
         check_invalid(witness->check,
                       CHECK_NAMES(at, operation_with_key(witness, operation->invoked, reached)),
                       operation_is_command(operation)
-                          ? "the log has a command before something that had returned when it was "
-                            "invoked"
-                          : "a linearizable read does not hold what had returned when it was "
-                            "invoked");
+                          ? "a command is ordered in the log before an operation that completed "
+                            "before the command was invoked"
+                          : "a linearizable read misses an operation that completed before the "
+                            "read was invoked");
     }
 }
 
@@ -193,7 +193,7 @@ static void check_unique_positions(struct witness *witness, const uint32_t *sort
         if (operation_is_command(&operations[sorted[i]]) &&
             key_of(&operations[sorted[i]]) == key_of(&operations[sorted[i - 1]])) {
             check_invalid(witness->check, CHECK_NAMES(sorted[i - 1], sorted[i]),
-                          "two commands have the same place in the log");
+                          "two commands have the same log position");
         }
     }
 }
@@ -231,7 +231,7 @@ static void add_check_stock(struct witness *witness, uint32_t at)
         }
     }
     if (operation->verdict != HF_OK && operation->answered_count == 0) {
-        check_invalid(witness->check, CHECK_NAMES(at), "not available, but no line says why");
+        check_invalid(witness->check, CHECK_NAMES(at), "not available, but no line gives a reason");
     }
 }
 

@@ -406,18 +406,19 @@ static void report_mismatch(struct orders *orders, uint32_t position,
     uint32_t before = position > 0 ? orders->answers[position - 1] : NAME_NONE;
     const struct operation *operation = operation_at(orders, at);
     if (orders->dropped) {
-        check_unknown(check, CHECK_NAMES(at), "an order with too much that nobody knows");
+        check_unknown(check, CHECK_NAMES(at), "the order has too many possible pasts to check");
     } else if (operation->function == FUNCTION_READ_ORDER) {
         check_invalid(check, CHECK_NAMES(at, before),
-                      "the order is not as the log before this read makes it (%s, or other units; "
-                      "the model has %s)",
+                      "the order does not match the log before this read (%s, or other units; the "
+                      "model has %s)",
                       operation->verdict == HF_OK ? event_state_name(operation->state)
                                                   : "not found",
                       event_state_name(expected->state));
     } else if (expected->replayed != operation->replayed) {
         check_invalid(check, CHECK_NAMES(at, before),
-                      expected->replayed ? "done a second time: the order had done this already"
-                                         : "called a repetition, but nothing before it did this");
+                      expected->replayed
+                          ? "executed twice: the command had already been applied to the order"
+                          : "reported as replayed, but no earlier command matches");
     } else {
         check_invalid(check, CHECK_NAMES(at, before),
                       "the verdict is %s, state %s; by the log before it, it must be %s, state %s",
@@ -538,7 +539,7 @@ void orders_replay(struct orders *orders)
     if (orders->dropped) {
         orders->witness->broken = true;
         check_unknown(orders->witness->check, CHECK_NAMES(any_operation(orders)),
-                      "an order with too much that nobody knows");
+                      "the order has too many possible pasts to check");
     }
     orders_merge_effects(orders);
 }

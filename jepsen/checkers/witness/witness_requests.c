@@ -150,16 +150,16 @@ static void check_retries(const struct requests *requests, uint32_t original, ui
         bool equal = commands_equal(requests->history, one, other);
         if (equal && other->verdict == HF_IDEMPOTENCY_MISMATCH) {
             report_violation(requests, at, original,
-                             "refused as another request, but it is the same");
+                             "refused as a different request, but it is identical");
         } else if (equal && !other->replayed && other->verdict != HF_REQUEST_EXPIRED) {
-            report_violation(requests, at, original, "done twice under one request id");
+            report_violation(requests, at, original, "executed twice under one request id");
         } else if (equal && sure_verdict && other->replayed && other->verdict != one->verdict) {
             report_violation(requests, at, original,
-                             "a repetition has another verdict than its original");
+                             "a retry has a different verdict than the original request");
         } else if (!equal && other->verdict != HF_IDEMPOTENCY_MISMATCH &&
                    other->verdict != HF_REQUEST_EXPIRED) {
             report_violation(requests, at, original,
-                             "another command was taken under a request id in use");
+                             "a different command was accepted under a request id in use");
         }
     }
 }
@@ -221,7 +221,7 @@ static void check_request_id(const struct requests *requests)
     if (original == NAME_NONE) {
         report_violation(requests, at, NAME_NONE,
                          mismatch ? "refused for a request id in use, but nothing else used it"
-                                  : "called a repetition, but nothing before it did this");
+                                  : "reported as replayed, but no earlier command matches");
     } else if (mismatch) {
         add_indeterminate_effects(requests);
         check_retries(requests, original, 1, false);

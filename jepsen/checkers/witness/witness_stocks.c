@@ -223,7 +223,7 @@ static void describe(char *text, size_t size, bool found, int64_t on_hand, int64
         snprintf(text, size, "on hand %" PRId64 ", reserved %" PRId64 ", version %" PRIu64 "%s",
                  on_hand, reserved, version, way);
     } else {
-        snprintf(text, size, "it is not there");
+        snprintf(text, size, "it does not exist");
     }
 }
 
@@ -273,13 +273,14 @@ static void report_mismatch(const struct stocks *stocks)
     describe_fact(stocks, seen, sizeof seen);
     if (stocks->dropped) {
         check_unknown(witness->check, CHECK_NAMES(at),
-                      "stock %.*s%s: too much of which nobody knows the place", (int)sku.len,
+                      "stock %.*s%s: too many effects with an unknown log position", (int)sku.len,
                       (const char *)sku.data, place);
     } else {
-        check_invalid(witness->check, CHECK_NAMES(at),
-                      "stock %.*s%s does not add up: by the log before this, %s%s%s", (int)sku.len,
-                      (const char *)sku.data, place, before, seen,
-                      stocks->open_count > 0 ? ", and nothing of unknown outcome explains it" : "");
+        check_invalid(
+            witness->check, CHECK_NAMES(at),
+            "stock %.*s%s does not add up: by the log before this, %s%s%s", (int)sku.len,
+            (const char *)sku.data, place, before, seen,
+            stocks->open_count > 0 ? ", and no operation with an unknown outcome explains it" : "");
     }
 }
 

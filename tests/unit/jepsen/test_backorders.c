@@ -39,12 +39,12 @@ static void test_served(void **state)
     expect(check_record, CHECK_VALID, NULL,
            READ_WAITING(3, 3, 3, 6) READ_WAITING(4, 8, 8, 1)
                READ_ROWS(4, TWO_WAIT RECEIVED(4, 0, 5) COVER(4, 1, 2, "o") COVER(4, 2, 3, "p")));
-    expect(check_record, CHECK_INVALID,
-           "cover at 4/1 p is served before one that waits for longer: o",
+    expect(check_record, CHECK_INVALID, "cover at 4/1 p is filled before an older backorder: o",
            READ_ROWS(4, TWO_WAIT RECEIVED(4, 0, 4) COVER(4, 1, 4, "p")));
-    expect(check_record, CHECK_INVALID, "5 units are there, and orders that wait don't get them",
+    expect(check_record, CHECK_INVALID,
+           "5 units are available, but are not allocated to backorders",
            READ_WAITING(4, 8, 3, 6) READ_ROWS(4, TWO_WAIT RECEIVED(4, 0, 5)));
-    expect(check_record, CHECK_INVALID, "has units that others wait for",
+    expect(check_record, CHECK_INVALID, "takes units that backorders need",
            READ_ROWS(4, TWO_WAIT RECEIVED(4, 0, 5) HELD(4, 1, "q")));
     expect(check_record, CHECK_SKIPPED, NULL, READ_WAITING(3, 3, 3, 6));
 }
@@ -81,7 +81,7 @@ static void test_places(void **state)
     /* Who wants more goes to the end. */
     expect(check_record, CHECK_VALID, NULL,
            READ_ROWS(5, TWO_WAIT WAITS(4, 1, "o") RECEIVED(5, 0, 4) COVER(5, 1, 4, "p")));
-    expect(check_record, CHECK_INVALID, "waits for longer: p",
+    expect(check_record, CHECK_INVALID, "an older backorder: p",
            READ_ROWS(5, TWO_WAIT WAITS(4, 1, "o") RECEIVED(5, 0, 4) COVER(5, 1, 3, "o")));
     /* Who takes over from another one has its place. */
 #define CART_BECOMES_ORDER                                                                         \
@@ -92,7 +92,7 @@ static void test_places(void **state)
         ROW(4, 2, "backorder", ":backordered 2", "q") RECEIVED(5, 0, 2)
     expect(check_record, CHECK_VALID, NULL,
            CART_BECOMES_ORDER READ_ROWS(5, REPLACED COVER(5, 1, 2, "q")));
-    expect(check_record, CHECK_INVALID, "waits for longer: q",
+    expect(check_record, CHECK_INVALID, "an older backorder: q",
            CART_BECOMES_ORDER READ_ROWS(5, REPLACED COVER(5, 1, 2, "p")));
 }
 
@@ -105,7 +105,7 @@ static void test_closed(void **state)
            CANCELLED READ_ORDER(0, "o", 4, "released", ":reserved 5, :released 5") READ_ROWS(
                4, TWO_WAIT GIVEN_BACK(4, ":held -3, :backordered -2", "o") COVER(4, 1, 3, "p")));
     /* It gives back what it held, and waits on. */
-    expect(check_record, CHECK_INVALID, "history makes 0, 2, 0",
+    expect(check_record, CHECK_INVALID, "history adds up to 0, 2, 0",
            CANCELLED READ_ORDER(0, "o", 4, "released", ":reserved 5, :released 5")
                READ_ROWS(4, TWO_WAIT GIVEN_BACK(4, ":held -3", "o") COVER(4, 1, 2, "o") GIVEN_BACK(
                                 4, ":held -2", "o") WAITS(4, 2, "o") COVER(4, 2, 1, "p")));
@@ -117,12 +117,12 @@ static void test_closed(void **state)
 static void test_reads(void **state)
 {
     (void)state;
-    expect(check_record, CHECK_INVALID, "read with 3 on hand, 2 held, 6 waited for",
+    expect(check_record, CHECK_INVALID, "read with 3 on hand, 2 held, 6 backordered",
            READ_WAITING(3, 3, 2, 6) READ_ROWS(3, TWO_WAIT));
     expect(check_record, CHECK_INVALID, "holding 3, waiting for 1, sold 0",
            READ_ORDER(0, "o", 3, "active", ":reserved 4, :backordered 1") READ_ROWS(3, TWO_WAIT));
     /* A unit is gone that nobody has bought. */
-    expect(check_record, CHECK_INVALID, "sold 2; the stock's history makes 0, 0, 3",
+    expect(check_record, CHECK_INVALID, "sold 2; the stock's history adds up to 0, 0, 3",
            READ_ORDER(0, "o", 4, "deducted", ":reserved 2, :deducted 2") READ_ROWS(
                4, SET_ROW(3) HELD(2, 2, "o") ROW(4, 0, "deduct", ":on-hand -3, :held -2", "o")));
     /* Beyond what was read of its history. */
@@ -147,7 +147,7 @@ static void test_others(void **state)
                READ_ORDER(0, "o", 2, "active", ":reserved 5, :backordered 2"));
     expect(check_rows, CHECK_VALID, NULL,
            WAITING READ_ROWS(4, SET_ROW(3) HELD(2, 3, "o") WAITS(2, 2, "o")));
-    expect(check_rows, CHECK_INVALID, "a backorder at 2/1 that nobody was told of",
+    expect(check_rows, CHECK_INVALID, "a backorder at 2/1 that no acknowledged command explains",
            SET_A(3) RESERVE(1, "o", 5) OK(1, "reserve", 2, "")
                READ_ROWS(4, SET_ROW(3) HELD(2, 5, "o") WAITS(2, 2, "o")));
     expect(check_set, CHECK_VALID, NULL, WAITING READ_ROWS(4, WAITS(2, 5, "o")));

@@ -116,7 +116,7 @@ static void test_acknowledged(void **state)
         RESERVE(1, "o", 2) "{:type :invoke, :process 2, :f :read-order, :value {:order 'o'}}\n" OK(
             1, "reserve", 2, "") "{:type :ok, :process 2, :f :read-order, :value {:verdict "
                                  ":order-not-found, :log-index 1}}\n");
-    expect(check_acknowledged, CHECK_INVALID, "other lines",
+    expect(check_acknowledged, CHECK_INVALID, "lines that differ",
            RESERVE(1, "o", 2) OK(1, "reserve", 2, "")
                READ_ORDER(1, "o", 2, "active", ":reserved 1"));
     expect(check_acknowledged, CHECK_INVALID, "an acknowledged deduct is lost",
@@ -126,11 +126,11 @@ static void test_acknowledged(void **state)
            RESERVE(1, "o", 2) OK(1, "reserve", 2, "") ACT(1, "release", "o")
                OK(1, "release", 3, ", :existed true")
                    READ_ORDER(1, "o", 4, "active", ":reserved 2"));
-    expect(check_acknowledged, CHECK_INVALID, "done twice",
+    expect(check_acknowledged, CHECK_INVALID, "executed twice",
            RESERVE(1, "o", 2) OK(1, "reserve", 2, "") RESERVE(1, "o", 2) OK(1, "reserve", 3, ""));
-    expect(check_acknowledged, CHECK_INVALID, "surely not executed",
+    expect(check_acknowledged, CHECK_INVALID, "definitely not executed",
            RESERVE(1, "o", 2) FAIL(1, "reserve") READ_ORDER(1, "o", 2, "active", ":reserved 2"));
-    expect(check_acknowledged, CHECK_INVALID, "nobody reserved",
+    expect(check_acknowledged, CHECK_INVALID, "no client reserved",
            READ_ORDER(1, "o", 2, "active", ":reserved 2"));
 }
 
@@ -145,9 +145,9 @@ static void test_stale(void **state)
     (void)state;
 #define ACKNOWLEDGED RESERVE(0, "o", 1) OK(0, "reserve", 5, "") /* at 1 ms */
     expect(check_stale, CHECK_VALID, NULL, ACKNOWLEDGED READ_A(1, 5, 1, 1, 1));
-    expect(check_stale, CHECK_INVALID, "older than what was told",
+    expect(check_stale, CHECK_INVALID, "older than an earlier response",
            ACKNOWLEDGED READ_A(1, 4, 1, 1, 1));
-    expect(check_stale, CHECK_INVALID, "older than what was told",
+    expect(check_stale, CHECK_INVALID, "older than an earlier response",
            ACKNOWLEDGED READ_A(1, 7, 1, 1, 1) READ_A(2, 6, 1, 1, 1));
     expect(check_stale, CHECK_VALID, NULL, ACKNOWLEDGED STALE_READ(4, 1000, 500));
     expect(check_stale, CHECK_INVALID, "at most 100 ms old", ACKNOWLEDGED STALE_READ(4, 100, 500));
@@ -174,9 +174,9 @@ static void test_set(void **state)
            RESERVE(1, "o", 1) OK(1, "reserve", 2, "") READ_SET(1, 2, ROW("o")) READ_SET(1, 3, ""));
     expect(check_set, CHECK_INVALID, "stale",
            RESERVE(1, "o", 1) OK(1, "reserve", 2, "") READ_SET(1, 2, "") READ_SET(1, 3, ROW("o")));
-    expect(check_set, CHECK_INVALID, "there twice",
+    expect(check_set, CHECK_INVALID, "appears twice",
            RESERVE(1, "o", 1) OK(1, "reserve", 2, "") READ_SET(1, 2, ROW("o") ROW("o")));
-    expect(check_set, CHECK_INVALID, "nobody was granted",
+    expect(check_set, CHECK_INVALID, "never granted",
            RESERVE(1, "o", 1) FAIL(1, "reserve") READ_SET(1, 2, ROW("o")));
     /* unknown: may be there, and once shown must stay */
     expect(check_set, CHECK_VALID, NULL,
@@ -198,13 +198,13 @@ static void test_rows(void **state)
            HELD_AND_SOLD READ_SET(1, 3,
                                   ROW_AT(2, "reserve", ":held 2", "o")
                                       ROW_AT(3, "deduct", ":held -2, :on-hand -2", "o")));
-    expect(check_rows, CHECK_INVALID, "does not have it",
+    expect(check_rows, CHECK_INVALID, "missing from the stock history",
            HELD_AND_SOLD READ_SET(1, 3, ROW_AT(2, "reserve", ":held 2", "o")));
-    expect(check_rows, CHECK_INVALID, "does not have it",
+    expect(check_rows, CHECK_INVALID, "missing from the stock history",
            HELD_AND_SOLD READ_SET(1, 3,
                                   ROW_AT(2, "reserve", ":held 2", "o")
                                       ROW_AT(3, "deduct", ":held -1, :on-hand -2", "o")));
-    expect(check_rows, CHECK_INVALID, "that nobody was told of",
+    expect(check_rows, CHECK_INVALID, "that no acknowledged command explains",
            HELD_AND_SOLD READ_SET(1, 4,
                                   ROW_AT(2, "reserve", ":held 2", "o")
                                       ROW_AT(3, "deduct", ":held -2, :on-hand -2", "o")
@@ -216,7 +216,7 @@ static void test_rows(void **state)
     expect(check_rows, CHECK_VALID, NULL,
            RESERVE(1, "o", 2) INFO(1, "reserve")
                READ_SET(2, 3, ROW_AT(2, "reserve", ":held 2", "o")));
-    expect(check_rows, CHECK_INVALID, "that nobody was told of",
+    expect(check_rows, CHECK_INVALID, "that no acknowledged command explains",
            RESERVE(1, "o", 2) FAIL(1, "reserve")
                READ_SET(2, 3, ROW_AT(2, "reserve", ":held 2", "o")));
     expect(check_rows, CHECK_SKIPPED, NULL, HELD_AND_SOLD);

@@ -38,7 +38,7 @@ static void test_posted(void **state)
     expect(check_counts, CHECK_VALID, NULL,
            POSTED("") READ_ROWS(6, SOLD(5, 4) CORRECTED(6, -1, "c")));
     /* The bug that this is all about: eight are there again. */
-    expect(check_counts, CHECK_INVALID, "counted less what it had then",
+    expect(check_counts, CHECK_INVALID, "minus the quantity on hand at counting",
            POSTED("") READ_ROWS(6, SOLD(5, 4) CORRECTED(6, 3, "c")));
     expect(check_counts, CHECK_INVALID, "the difference is not in its history",
            POSTED("") READ_ROWS(6, ""));
@@ -51,7 +51,7 @@ static void test_too_old(void **state)
 {
     (void)state;
 #define REFUSED_POST(words) FOUND(words) COUNT("post", "", "r3") STALE
-    expect(check_counts, CHECK_INVALID, "and the count is strict",
+    expect(check_counts, CHECK_INVALID, "or the count is strict",
            POSTED(":strict true, ") READ_ROWS(6, SOLD(5, 4) CORRECTED(6, -1, "c")));
     expect(check_counts, CHECK_VALID, NULL,
            REFUSED_POST(":strict true, ") READ_ROWS(6, SOLD(5, 4)));
@@ -60,7 +60,7 @@ static void test_too_old(void **state)
     expect(check_counts, CHECK_INVALID, "nothing has changed since",
            REFUSED_POST(":strict true, ") READ_ROWS(6, SOLD(2, 4)));
     /* Somebody else has corrected it. */
-    expect(check_counts, CHECK_INVALID, "somebody else has corrected it since",
+    expect(check_counts, CHECK_INVALID, "another command has corrected the stock level since",
            POSTED("") READ_ROWS(6, CORRECTED(5, 1, "d") CORRECTED(6, -1, "c")));
     expect(check_counts, CHECK_VALID, NULL, REFUSED_POST("") READ_ROWS(6, CORRECTED(5, 1, "d")));
     expect(check_counts, CHECK_VALID, NULL,
@@ -86,7 +86,7 @@ static void test_doubts(void **state)
            SUBMITTED_AGAIN READ_ROWS(6, SOLD(4, 2) CORRECTED(6, -1, "c")));
     expect(check_counts, CHECK_VALID, NULL,
            SUBMITTED_AGAIN READ_ROWS(6, SOLD(4, 2) CORRECTED(6, 1, "c")));
-    expect(check_counts, CHECK_INVALID, "counted less what it had then",
+    expect(check_counts, CHECK_INVALID, "minus the quantity on hand at counting",
            SUBMITTED_AGAIN READ_ROWS(6, SOLD(4, 2) CORRECTED(6, 2, "c")));
     expect(check_witness, CHECK_VALID, NULL, SET_A(9) SUBMITTED_AGAIN);
 }
@@ -105,7 +105,7 @@ static void test_others(void **state)
                REFUSED(3, "deduct", "insufficient-stock", 7, ", :state :active"));
     expect(check_conservation, CHECK_SKIPPED, NULL, MISSING READ_A(0, 6, 8, 9, 2));
     expect(check_rows, CHECK_VALID, NULL, SET_A(9) POSTED("") READ_ROWS(6, CORRECTED(6, -1, "c")));
-    expect(check_rows, CHECK_INVALID, "that nobody was told of",
+    expect(check_rows, CHECK_INVALID, "that no acknowledged command explains",
            SET_A(9) FOUND("") READ_ROWS(6, CORRECTED(6, -1, "c")));
 }
 
@@ -123,7 +123,7 @@ static void test_shortfall(void **state)
     /* The count replaces the shortfall that was repaid: 8 were found, 9 left, and 5 arrived. */
     expect(check_counts, CHECK_VALID, NULL,
            POSTED("") READ_ROWS(6, SOLD_OUT RECEIVED(5, 5) REPAID(5, -2) CORRECTED(6, 1, "c")));
-    expect(check_counts, CHECK_INVALID, "counted less what it had then",
+    expect(check_counts, CHECK_INVALID, "minus the quantity on hand at counting",
            POSTED("") READ_ROWS(6, SOLD_OUT RECEIVED(5, 5) REPAID(5, -2) CORRECTED(6, -1, "c")));
 
     expect(check_rows, CHECK_VALID, NULL,

@@ -40,7 +40,7 @@ static void test_edited(void **state)
     expect(check_witness, CHECK_INVALID, "does not add up",
            SET_A(9) HELD(5) EDIT(1, "o", 6, "r2")
                REFUSED(1, "reserve", "insufficient-stock", 4, TOO_MUCH(6, 4)));
-    expect(check_witness, CHECK_INVALID, "not as the log before this read",
+    expect(check_witness, CHECK_INVALID, "does not match the log before this read",
            SET_A(9) HELD(5) EDIT(1, "o", 3, "r1") OK(1, "reserve", 3, "")
                READ_ORDER(1, "o", 4, "active", ":reserved 5"));
     expect(check_witness, CHECK_INVALID, "must be order-released",
@@ -59,7 +59,7 @@ static void test_late_attempt(void **state)
     OK(1, "reserve", 3, ", :attempts 2") EDIT(1, "o", 3, "r2") OK(1, "reserve", 4, "")
     expect(check_witness, CHECK_VALID, NULL,
            FIVE_THEN_THREE READ_ORDER(1, "o", 6, "active", ":reserved 3"));
-    expect(check_witness, CHECK_INVALID, "not as the log before this read",
+    expect(check_witness, CHECK_INVALID, "does not match the log before this read",
            FIVE_THEN_THREE READ_ORDER(1, "o", 6, "active", ":reserved 5"));
     /* Nobody knows what became of it: then it may. */
     expect(check_witness, CHECK_VALID, NULL,
@@ -77,7 +77,7 @@ static void test_sold_at_once(void **state)
                    ACT(1, "deduct", "o") OK(1, "deduct", 5, ", :replayed true"));
     expect(check_witness, CHECK_VALID, NULL,
            SET_A(9) HELD(2) SELL(1, "o", 2) REFUSED(1, "deduct-now", "order-conflict", 3, ""));
-    expect(check_witness, CHECK_INVALID, "a second time",
+    expect(check_witness, CHECK_INVALID, "executed twice: the command",
            SOLD SELL(1, "o", 2) OK(1, "deduct-now", 3, ""));
     expect(check_witness, CHECK_INVALID, "does not add up", SOLD READ_A(0, 2, 9, 0, 1));
     expect(check_witness, CHECK_INVALID, "does not add up",
@@ -86,7 +86,7 @@ static void test_sold_at_once(void **state)
            SOLD NO_ORDER(1, "o", 3));
     expect(check_acknowledged, CHECK_INVALID, "deduct is lost",
            SOLD READ_ORDER(1, "o", 3, "active", ":reserved 2"));
-    expect(check_acknowledged, CHECK_INVALID, "done twice",
+    expect(check_acknowledged, CHECK_INVALID, "executed twice",
            SOLD SELL(1, "o", 2) OK(1, "deduct-now", 3, ""));
     expect(check_conservation, CHECK_VALID, NULL, SOLD READ_A(0, 2, 7, 0, 2));
     expect(check_conservation, CHECK_INVALID, "sold is 7 to 7", SOLD READ_A(0, 2, 9, 0, 1));
@@ -142,7 +142,7 @@ static void test_extended(void **state)
     expect(check_witness, CHECK_VALID, NULL,
            HELD_FOR_A_MINUTE EXTEND(1, "o", 30000, "r1") OK(1, "extend", 3, ", :replayed true")
                EXPIRED_AFTER_TWO);
-    expect(check_witness, CHECK_INVALID, "not as the log before this read",
+    expect(check_witness, CHECK_INVALID, "does not match the log before this read",
            HELD_FOR_A_MINUTE EXTEND(1, "o", 600000, "r1") OK(1, "extend", 3, "") EXPIRED_AFTER_TWO);
     expect(check_witness, CHECK_INVALID, "must be order-released",
            CANCELLED EXTEND(1, "o", 600000, "r2") OK(1, "extend", 4, ", :state :active"));
@@ -165,10 +165,10 @@ static void test_rows(void **state)
     ROW(2, "reserve", ":held 5") ROW(3, "release", ":held -2") ROW(4, "reserve", ":held 1")
     expect(check_rows, CHECK_VALID, NULL, EDITED_TWICE READ_ROWS(4, THEIR_ROWS));
     expect(check_set, CHECK_VALID, NULL, EDITED_TWICE READ_ROWS(4, THEIR_ROWS));
-    expect(check_rows, CHECK_INVALID, "nobody was told of",
+    expect(check_rows, CHECK_INVALID, "no acknowledged command explains",
            EDITED_TWICE READ_ROWS(5, THEIR_ROWS ROW(5, "reserve", ":held 1")));
     expect(check_rows, CHECK_VALID, NULL, SOLD READ_ROWS(2, ROW(2, "deduct", ":on-hand -2")));
-    expect(check_rows, CHECK_INVALID, "does not have it", SOLD READ_ROWS(2, ""));
+    expect(check_rows, CHECK_INVALID, "missing from the stock history", SOLD READ_ROWS(2, ""));
     expect(check_rows, CHECK_VALID, NULL,
            SOLD CANCEL(1, "o", "r1") OK(1, "cancel", 3, "")
                READ_ROWS(3, ROW(2, "deduct", ":on-hand -2") ROW(3, "return", ":on-hand 2")));

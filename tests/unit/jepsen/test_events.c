@@ -28,13 +28,13 @@ static void test_once(void **state)
     (void)state;
     expect(check_events, CHECK_VALID, NULL,
            FOLLOW("", "", WAS_SET) KILLED FOLLOW(RESUMED, "", HELD(2) SOLD) THE_HISTORY);
-    expect(check_events, CHECK_INVALID, "told again, or not in order: the reserve of A at 2/0",
+    expect(check_events, CHECK_INVALID, "duplicate or out-of-order event: the reserve of A at 2/0",
            FOLLOW("", "", WAS_SET HELD(2)) FOLLOW(RESUMED, "", HELD(2) SOLD) THE_HISTORY);
-    expect(check_events, CHECK_INVALID, "never told: the reserve of A at 2/0",
+    expect(check_events, CHECK_INVALID, "missing event: the reserve of A at 2/0",
            FOLLOW("", "", WAS_SET) FOLLOW(RESUMED, "", SOLD) THE_HISTORY);
-    expect(check_events, CHECK_INVALID, "told otherwise",
+    expect(check_events, CHECK_INVALID, "event differs",
            FOLLOW("", "", WAS_SET HELD(3)) THE_HISTORY);
-    expect(check_events, CHECK_INVALID, "its history does not have it",
+    expect(check_events, CHECK_INVALID, "event has no history row",
            FOLLOW("", "",
                   WAS_SET HELD(2) "{:stock 'A', :log-index 2, :sub 1, :op :expire, "
                                   ":held -2, :order 'o'} ") THE_HISTORY);
@@ -52,7 +52,7 @@ static void test_up_to_date(void **state)
                 SOLD_BEFORE FOLLOW("", "", WAS_SET) THE_HISTORY);
     expect_with(check_events, &options, CHECK_VALID, NULL,
                 SOLD_BEFORE FOLLOW("", ", :age-ms 1", WAS_SET HELD(2) SOLD) THE_HISTORY);
-    expect_with(check_events, &options, CHECK_INVALID, "though it says to be up to date",
+    expect_with(check_events, &options, CHECK_INVALID, "older than the stream's reported age",
                 SOLD_BEFORE THE_HISTORY FOLLOW("", ", :age-ms 1", WAS_SET HELD(2)));
     /* It was sold later than that. */
     expect_with(check_events, &options, CHECK_VALID, NULL,

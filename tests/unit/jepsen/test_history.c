@@ -64,15 +64,15 @@ static void refuse(const char *text, const char *why)
 static void test_impossible(void **state)
 {
     (void)state;
-    refuse(INVOKE INVOKE, "while it waits");
+    refuse(INVOKE INVOKE, "while another is pending");
     refuse("{:type :info, :process 0, :f :deduct, :value {:order \"o\"}, :time 1}\n",
            "has not invoked");
     refuse(INVOKE "{:type :info, :process 0, :f :release, :value {:order \"o\"}, :time 2}\n",
            "but has invoked");
     refuse(INVOKE "{:type :info, :process 0, :f :deduct, :value {:order \"o\"}, :time 2}\n" INVOKE,
-           "time runs back");
+           "time goes backward");
     refuse(INVOKE "{:type :info, :process 0, :f :deduct, :value {:order \"o\"}, :time 1}\n" INVOKE,
-           "after an info");
+           "after an :info event");
     refuse("words\n", "no map");
     refuse("{:type :invoke, :process 0, :f :return-order, :value {:order \"o\", :to 2}, :time 1}\n",
            "needs :lines");

@@ -51,10 +51,10 @@ static void test_batch(void **state)
     /* What was done before the refusal stays. */
     expect(check_witness, CHECK_INVALID, "does not add up",
            BOTH(2) REFUSED_BOTH READ_TWO(0, 4, 1, 0));
-    expect(check_batches, CHECK_INVALID, "1 of a batch's 2 commands were done",
+    expect(check_batches, CHECK_INVALID, "1 of a batch's 2 commands were executed",
            BOTH(2) TOLD(1, 4, 0, "")
                NOT_TOLD(2, "insufficient-stock", 4, 1, TOO_MUCH("'B'", 2, 1)));
-    expect(check_batches, CHECK_INVALID, "0 of its commands say why",
+    expect(check_batches, CHECK_INVALID, "0 of its commands give a reason",
            BOTH(2) NOT_TOLD(1, "batch-refused", 4, 0, "") NOT_TOLD(2, "batch-refused", 4, 1, ""));
 }
 
@@ -67,7 +67,7 @@ static void test_batch_again(void **state)
     expect(check_witness, CHECK_VALID, NULL,
            RELEASED AGAIN TOLD(1, 6, 0, ", :replayed true") TOLD(2, 6, 1, ", :replayed true")
                READ_TWO(0, 6, 0, 1));
-    expect(check_witness, CHECK_INVALID, "done twice",
+    expect(check_witness, CHECK_INVALID, "executed twice",
            RELEASED AGAIN TOLD(1, 6, 0, "") TOLD(2, 6, 1, ", :replayed true"));
 }
 
@@ -85,9 +85,9 @@ static void test_batch_in_halves(void **state)
     expect(check_batches, CHECK_VALID, NULL, LOST ROWS("'A'", "") ROWS("'B'", ""));
     expect(check_batches, CHECK_VALID, NULL,
            LOST ROWS("'A'", HELD(5, "o")) ROWS("'B'", HELD(5, "p")));
-    expect(check_batches, CHECK_INVALID, "half of a batch",
+    expect(check_batches, CHECK_INVALID, "batch is not atomic",
            LOST ROWS("'A'", HELD(5, "o")) ROWS("'B'", ""));
-    expect(check_batches, CHECK_INVALID, "half of a batch",
+    expect(check_batches, CHECK_INVALID, "batch is not atomic",
            LOST ROWS("'A'", HELD(5, "o")) ROWS("'B'", HELD(6, "p")));
 }
 
@@ -105,7 +105,7 @@ static void test_replaced(void **state)
     expect(check_witness, CHECK_VALID, NULL,
            REPLACED READ_A(0, 5, 9, 9, 1)
                READ_ORDER(1, "p", 6, "released", ":reserved 8, :released 8"));
-    expect(check_witness, CHECK_INVALID, "not as the log before this read",
+    expect(check_witness, CHECK_INVALID, "does not match the log before this read",
            REPLACED READ_ORDER(1, "p", 6, "active", ":reserved 8"));
     expect(check_witness, CHECK_VALID, NULL,
            CART REPLACE(1, "o", 10, "p")
@@ -137,7 +137,7 @@ static void test_held_again(void **state)
     expect(check_witness, CHECK_VALID, NULL,
            FAILED_SHIPMENT("p") OK(1, "return-order", 6, ", :state :returned") READ_A(0, 6, 9, 9, 3)
                READ_ORDER(1, "p", 6, "active", ":reserved 9"));
-    expect(check_witness, CHECK_INVALID, "not as the log before this read",
+    expect(check_witness, CHECK_INVALID, "does not match the log before this read",
            FAILED_SHIPMENT("p") OK(1, "return-order", 6, ", :state :returned") NO_ORDER(1, "p", 6));
     expect(check_witness, CHECK_INVALID, "must be ok",
            FAILED_SHIPMENT("p") REFUSED(1, "return-order", "already-exists", 6, ""));

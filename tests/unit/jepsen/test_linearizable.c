@@ -33,9 +33,9 @@ static void test_in_sequence(void **state)
     expect(check_linearizable, CHECK_VALID, NULL,
            SET_A(3) ASK(1, "o", 2) OK(1, "reserve") READ(1) SEEN(1, 3, 2, 1) ASK(1, "p", 2)
                REFUSED(1, 2, 1) ACT(1, "deduct", "o") OK(1, "deduct") READ(1) SEEN(1, 1, 0, 2));
-    expect(check_linearizable, CHECK_INVALID, "no order of its",
+    expect(check_linearizable, CHECK_INVALID, "no sequence of its",
            SET_A(3) ASK(1, "o", 2) OK(1, "reserve") READ(1) SEEN(1, 3, 0, 1));
-    expect(check_linearizable, CHECK_INVALID, "no order of its",
+    expect(check_linearizable, CHECK_INVALID, "no sequence of its",
            SET_A(3) ASK(1, "o", 2) OK(1, "reserve") ASK(1, "p", 2) OK(1, "reserve"));
 }
 
@@ -49,7 +49,7 @@ static void test_at_once(void **state)
     expect(check_linearizable, CHECK_VALID, NULL,
            SET_A(3) ASK(1, "o", 2) READ(2) SEEN(2, 3, 0, 1) READ(2) SEEN(2, 3, 2, 1)
                OK(1, "reserve"));
-    expect(check_linearizable, CHECK_INVALID, "no order of its",
+    expect(check_linearizable, CHECK_INVALID, "no sequence of its",
            SET_A(3) ASK(1, "o", 2) READ(2) SEEN(2, 3, 2, 1) READ(2) SEEN(2, 3, 0, 1)
                OK(1, "reserve"));
 }
@@ -60,17 +60,17 @@ static void test_unknown_outcomes(void **state)
     expect(check_linearizable, CHECK_VALID, NULL,
            SET_A(3) ASK(1, "o", 2) INFO(1, "reserve") READ(2) SEEN(2, 3, 0, 1) READ(2)
                SEEN(2, 3, 2, 1));
-    expect(check_linearizable, CHECK_INVALID, "no order of its",
+    expect(check_linearizable, CHECK_INVALID, "no sequence of its",
            SET_A(3) ASK(1, "o", 2) INFO(1, "reserve") READ(2) SEEN(2, 3, 2, 1) READ(2)
                SEEN(2, 3, 0, 1));
-    expect(check_linearizable, CHECK_INVALID, "no order of its",
+    expect(check_linearizable, CHECK_INVALID, "no sequence of its",
            SET_A(3) READ(2) SEEN(2, 3, 2, 1) ASK(1, "o", 2) INFO(1, "reserve"));
     /* two chained: a hold that nobody saw was sold */
     expect(check_linearizable, CHECK_VALID, NULL,
            SET_A(3) ASK(1, "o", 2) INFO(1, "reserve") ACT(2, "deduct", "o") INFO(2, "deduct")
                READ(3) SEEN(3, 1, 0, 2));
     /* the order says that the hold never came */
-    expect(check_linearizable, CHECK_INVALID, "no order of its",
+    expect(check_linearizable, CHECK_INVALID, "no sequence of its",
            SET_A(3) ASK(1, "o", 2) INFO(1, "reserve") READ(3) SEEN(3, 3, 2, 1)
                ACT(3, "deduct",
                    "o") "{:type :fail, :process 3, :f :deduct, :value {:verdict :order-not-found, "
@@ -85,7 +85,7 @@ static void test_attempts(void **state)
                SEEN(2, 3, 2,
                     1) "{:type :ok, :process 1, :f :reserve, :value {:verdict :ok, :replayed true, "
                        ":attempts 2, :log-index 1}}\n");
-    expect(check_linearizable, CHECK_INVALID, "no order of its",
+    expect(check_linearizable, CHECK_INVALID, "no sequence of its",
            SET_A(3)
                ASK(1, "o",
                    2) "{:type :ok, :process 1, :f :reserve, :value {:verdict :ok, :replayed true, "

@@ -46,7 +46,7 @@ static void test_the_error_names_the_client_without_a_thread(void **state)
     assert_non_null(load);
     threads_left = 2;
     assert_false(load_start(load, &error));
-    assert_non_null(strstr(error.text, "client 2 has no thread"));
+    assert_non_null(strstr(error.text, "cannot start a thread for client 2"));
     load_close(load);
 }
 

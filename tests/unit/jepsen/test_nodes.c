@@ -210,7 +210,7 @@ static void test_disk_faults(void **state)
     set_stock(30);
     must(nodes_wait_exit(nodes, id, PATIENCE_MS, &error));
     assert_int_equal(nodes_exit_status(nodes, id), 1);
-    assert_true(log_has(id, "ended by itself, with status 1"));
+    assert_true(log_has(id, "exited unexpectedly with status 1"));
     assert_true(nodes_exited_on_its_own(nodes, id));
     must(nodes_set_disk_faults(nodes, id, NULL, &error));
     must(nodes_start(nodes, id, &error));

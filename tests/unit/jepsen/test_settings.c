@@ -25,9 +25,9 @@ static void test_adjustments(void **state)
     expect(check_settings, CHECK_VALID, NULL,
            FIVE_THEN_NINE ADJUST(10) TOO_MUCH("adjust-stock", 4));
     /* By the one that was valid before; by none at all. */
-    expect(check_settings, CHECK_INVALID, "largest_adjustment that was not valid",
+    expect(check_settings, CHECK_INVALID, "largest_adjustment that was not in effect",
            FIVE_THEN_NINE ADJUST(6) TOO_MUCH("adjust-stock", 4));
-    expect(check_settings, CHECK_INVALID, "largest_adjustment that was not valid",
+    expect(check_settings, CHECK_INVALID, "largest_adjustment that was not in effect",
            FIVE_THEN_NINE ADJUST(10) OK(1, "adjust-stock", 4, ""));
     expect(check_settings, CHECK_VALID, NULL,
            SETTING("largest_adjustment", 0, 2) ADJUST(1000) OK(1, "adjust-stock", 4, ""));
@@ -42,7 +42,7 @@ static void test_meanwhile(void **state)
     SETTING("largest_adjustment", 5, 2) ADJUST(6) SETTING("largest_adjustment", 9, 4) answer
     expect(check_settings, CHECK_VALID, NULL, MEANWHILE(TOO_MUCH("adjust-stock", 3)));
     expect(check_settings, CHECK_VALID, NULL, MEANWHILE(OK(1, "adjust-stock", 5, "")));
-    expect(check_settings, CHECK_INVALID, "not valid", MEANWHILE(OK(1, "adjust-stock", 3, "")));
+    expect(check_settings, CHECK_INVALID, "not in effect", MEANWHILE(OK(1, "adjust-stock", 3, "")));
 }
 
 /* Nobody knows whether it has changed, until somebody is told so. */
@@ -57,7 +57,7 @@ static void test_doubts(void **state)
     expect(check_settings, CHECK_VALID, NULL, PERHAPS TWO_LINES OK(1, "reserve", 3, ""));
     expect(check_settings, CHECK_VALID, NULL, PERHAPS TWO_LINES TOO_MUCH("reserve", 3));
     expect(check_settings, CHECK_VALID, NULL, PERHAPS SURELY TWO_LINES OK(1, "reserve", 5, ""));
-    expect(check_settings, CHECK_INVALID, "most_lines that was not valid",
+    expect(check_settings, CHECK_INVALID, "most_lines that was not in effect",
            PERHAPS SURELY TWO_LINES TOO_MUCH("reserve", 5));
 }
 
@@ -67,7 +67,7 @@ static void test_holds(void **state)
 #define HOUR_THEN_TWO SETTING("default_ttl", 3600000, 2) SETTING("default_ttl", 7200000, 3)
     expect(check_settings, CHECK_VALID, NULL,
            HOUR_THEN_TWO RESERVE(1, "o", 1) OK(1, "reserve", 4, ", :held-ms 7200250"));
-    expect(check_settings, CHECK_INVALID, "default_ttl that was not valid",
+    expect(check_settings, CHECK_INVALID, "default_ttl that was not in effect",
            HOUR_THEN_TWO RESERVE(1, "o", 1) OK(1, "reserve", 4, ", :held-ms 3600250"));
 #define HELD_FOR(ms)                                                                               \
     SETTING("longest_ttl", 5000, 2)                                                                \
@@ -75,7 +75,7 @@ static void test_holds(void **state)
     "}}\n"
     expect(check_settings, CHECK_VALID, NULL, HELD_FOR(5000) OK(1, "reserve", 4, ""));
     expect(check_settings, CHECK_VALID, NULL, HELD_FOR(5001) TOO_MUCH("reserve", 4));
-    expect(check_settings, CHECK_INVALID, "longest_ttl that was not valid",
+    expect(check_settings, CHECK_INVALID, "longest_ttl that was not in effect",
            HELD_FOR(5001) OK(1, "reserve", 4, ""));
 }
 

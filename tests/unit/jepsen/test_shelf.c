@@ -233,11 +233,11 @@ static void test_history_rows(void **state)
 #define HELD(index) "{:log-index " #index ", :sub 0, :op :reserve, :held 3, :order 'o'} "
     expect(check_record, CHECK_VALID, NULL,
            TEN MOVED(2, -2, 50) A(2, ":on-hand 10") ROWS(OFFSET_SALE));
-    expect(check_record, CHECK_INVALID, "its history makes 10",
+    expect(check_record, CHECK_INVALID, "its history adds up to 10",
            TEN MOVED(2, -2, 50) A(2, ":on-hand 8") ROWS(OFFSET_SALE));
     expect(check_set, CHECK_VALID, NULL,
            PAID DONE("deduct", 5, ":order 'o', :force true, :at-ms 200") ROWS(HELD(2) HELD(5)));
-    expect(check_set, CHECK_INVALID, "there twice", SOLD ROWS(HELD(2) HELD(4)));
+    expect(check_set, CHECK_INVALID, "appears twice", SOLD ROWS(HELD(2) HELD(4)));
 }
 
 static void test_items(void **state)

@@ -47,7 +47,7 @@ static void test_at_once(void **state)
     expect(check_witness, CHECK_VALID, NULL,
            MOVED MOVE(1, 4, "r1") OK(1, "transfer", 4, ", :replayed true")
                READ_BOTH(0, 4, STOCK(5, 2), STOCK(5, 2)));
-    expect(check_witness, CHECK_INVALID, "done twice under one request id",
+    expect(check_witness, CHECK_INVALID, "executed twice under one request id",
            MOVED MOVE(1, 4, "r1") OK(1, "transfer", 4, ""));
     expect(check_witness, CHECK_VALID, NULL,
            BOTH_SET MOVE(1, 10, "r1") REFUSED(1, "transfer", "insufficient-stock", 3,
@@ -150,10 +150,10 @@ static void test_rows(void **state)
     "{:log-index " #index ", :sub 0, :op :transfer-in, :on-hand " #count ", :order 't'}"
     expect(check_rows, CHECK_VALID, NULL,
            RECEIVED READ_ROWS("['A' 2]", "{:log-index 2, :sub 0, :op :set, :on-hand 1} " IN(4, 4)));
-    expect(check_rows, CHECK_INVALID, "that nobody was told of",
+    expect(check_rows, CHECK_INVALID, "that no acknowledged command explains",
            RECEIVED READ_ROWS("['A' 2]",
                               "{:log-index 2, :sub 0, :op :set, :on-hand 1} " IN(4, 4) IN(7, 4)));
-    expect(check_rows, CHECK_INVALID, "does not have it",
+    expect(check_rows, CHECK_INVALID, "missing from the stock history",
            SHIPPED READ_ROWS("'A'", "{:log-index 1, :sub 0, :op :set, :on-hand 9}"));
 }
 

@@ -40,10 +40,10 @@ static void test_wrong_verdicts(void **state)
     expect(check_witness, CHECK_INVALID, "it must be order-released",
            SET_A(3) RESERVE(1, "o", 2) OK(1, "reserve", 2, "") ACT(1, "release", "o")
                OK(1, "release", 3, ", :existed true") ACT(1, "deduct", "o") OK(1, "deduct", 4, ""));
-    expect(check_witness, CHECK_INVALID, "a second time",
+    expect(check_witness, CHECK_INVALID, "executed twice: the command",
            SET_A(3) RESERVE(1, "o", 2) OK(1, "reserve", 2, "") RESERVE(1, "o", 2)
                OK(1, "reserve", 3, ""));
-    expect(check_witness, CHECK_INVALID, "called a repetition",
+    expect(check_witness, CHECK_INVALID, "reported as replayed",
            SET_A(3) RESERVE(1, "o", 2) OK(1, "reserve", 2, ", :replayed true"));
 }
 
@@ -67,16 +67,16 @@ static void test_wrong_stocks(void **state)
     expect(check_witness, CHECK_INVALID, "version",
            SET_A(3) RESERVE(1, "o", 2) OK(1, "reserve", 2, "") ACT(1, "deduct", "o")
                OK(1, "deduct", 3, "") READ_A(0, 3, 1, 0, 1));
-    expect(check_witness, CHECK_INVALID, "it is not there",
+    expect(check_witness, CHECK_INVALID, "it does not exist",
            RESERVE(1, "o", 2) OK(1, "reserve", 2, ""));
 }
 
 static void test_lost_order(void **state)
 {
     (void)state;
-    expect(check_witness, CHECK_INVALID, "not as the log before this read",
+    expect(check_witness, CHECK_INVALID, "does not match the log before this read",
            SET_A(3) RESERVE(1, "o", 2) OK(1, "reserve", 2, "") NO_ORDER(1, "o", 2));
-    expect(check_witness, CHECK_INVALID, "not as the log before this read",
+    expect(check_witness, CHECK_INVALID, "does not match the log before this read",
            SET_A(3) RESERVE(1, "o", 2) OK(1, "reserve", 2, "")
                READ_ORDER(1, "o", 3, "active", ":reserved 1"));
 }
@@ -85,7 +85,7 @@ static void test_real_time(void **state)
 {
     (void)state;
     /* p returned before o was invoked, but the log has o first */
-    expect(check_witness, CHECK_INVALID, "before something that had returned",
+    expect(check_witness, CHECK_INVALID, "in the log before an operation that completed",
            SET_A(9) RESERVE(1, "p", 1) OK(1, "reserve", 5, "") RESERVE(2, "o", 1)
                OK(2, "reserve", 4, ""));
     /* at once: any order is right */
@@ -93,9 +93,9 @@ static void test_real_time(void **state)
            SET_A(9) RESERVE(1, "p", 1) RESERVE(2, "o", 1) OK(1, "reserve", 5, "")
                OK(2, "reserve", 4, ""));
     /* a read that is older than what was acknowledged */
-    expect(check_witness, CHECK_INVALID, "does not hold what had returned",
+    expect(check_witness, CHECK_INVALID, "misses an operation that completed",
            SET_A(9) RESERVE(1, "p", 1) OK(1, "reserve", 5, "") READ_A(2, 4, 9, 0, 1));
-    expect(check_witness, CHECK_INVALID, "the same place",
+    expect(check_witness, CHECK_INVALID, "the same log position",
            SET_A(9) RESERVE(1, "p", 1) RESERVE(2, "o", 1) OK(1, "reserve", 5, "")
                OK(2, "reserve", 5, ""));
 }
@@ -126,7 +126,7 @@ static void test_unknown_reserve(void **state)
     expect(check_witness, CHECK_INVALID, "does not add up",
            SET_A(9) RESERVE(1, "o", 2) INFO(1, "reserve") READ_A(0, 3, 9, 1, 1));
     /* nor did it happen before it was asked for. */
-    expect(check_witness, CHECK_INVALID, "not as the log before",
+    expect(check_witness, CHECK_INVALID, "does not match the log before",
            SET_A(9) READ_ORDER(0, "o", 3, "active", ":reserved 2") RESERVE(1, "o", 2)
                INFO(1, "reserve"));
 }
@@ -140,7 +140,7 @@ static void test_many_unknown(void **state)
         const char *reason;
     } cases[] = {
         {10, CHECK_INVALID, "does not add up"},
-        {300, CHECK_UNKNOWN, "too much of which nobody knows the place"},
+        {300, CHECK_UNKNOWN, "too many effects with an unknown log position"},
     };
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
@@ -198,7 +198,7 @@ static void test_attempts(void **state)
     expect(check_witness, CHECK_VALID, NULL,
            SET_A(9) RESERVE(1, "o", 2) READ_A(0, 4, 9, 2, 1)
                OK(1, "reserve", 7, ", :attempts 2, :replayed true"));
-    expect(check_witness, CHECK_INVALID, "called a repetition",
+    expect(check_witness, CHECK_INVALID, "reported as replayed",
            SET_A(9) RESERVE(1, "o", 2) READ_A(0, 4, 9, 2, 1)
                OK(1, "reserve", 7, ", :attempts 1, :replayed true"));
 }
@@ -213,7 +213,7 @@ static void test_paid_meanwhile(void **state)
            PAID OK(1, "reserve", 7, ", :attempts 2, :replayed true, :state :deducted"));
     expect(check_linearizable, CHECK_VALID, NULL,
            PAID OK(1, "reserve", 7, ", :attempts 2, :replayed true, :state :deducted"));
-    expect(check_witness, CHECK_INVALID, "the order had done this already",
+    expect(check_witness, CHECK_INVALID, "had already been applied to the order",
            PAID REFUSED(1, "reserve", "order-deducted", 7, ", :attempts 2, :state :deducted"));
     /* Another call is another wish. */
     expect(check_witness, CHECK_INVALID, "it must be order-deducted",
@@ -232,7 +232,7 @@ static void test_part_given_back(void **state)
            PART RESERVE(1, "o", 2) REFUSED(1, "reserve", "order-conflict", 4, ", :state :active")
                RESERVE(1, "o", 1) OK(1, "reserve", 5, ", :replayed true, :state :active")
                    ACT(1, "deduct", "o") OK(1, "deduct", 6, ", :state :deducted"));
-    expect(check_witness, CHECK_INVALID, "called a repetition",
+    expect(check_witness, CHECK_INVALID, "reported as replayed",
            PART RESERVE(1, "o", 2) OK(1, "reserve", 4, ", :replayed true, :state :active"));
 }
 
@@ -251,7 +251,7 @@ static void test_requests(void **state)
     snprintf(text, sizeof text, "%s%s%s%s%s", SET_A(9), adjust,
              OK(1, "adjust-stock", 2, ", :after {:on-hand 11, :reserved 0, :version 2}"), adjust,
              OK(1, "adjust-stock", 3, ", :after {:on-hand 13, :reserved 0, :version 3}"));
-    expect(check_witness, CHECK_INVALID, "done twice under one request id", text);
+    expect(check_witness, CHECK_INVALID, "executed twice under one request id", text);
     snprintf(text, sizeof text, "%s%s%s%s", SET_A(9), adjust, INFO(1, "adjust-stock"),
              READ_A(0, 4, 11, 0, 2) READ_A(0, 5, 11, 0, 2));
     expect(check_witness, CHECK_VALID, NULL, text);
@@ -313,7 +313,7 @@ static void test_late_attempt(void **state)
                  ACT(1, "release", "p") OK(1, "release", 4, ", :existed true"),
                  READ_ORDER(3, "o", 6, "active", ":reserved 2"));
         expect(check_witness, is_doubt ? CHECK_VALID : CHECK_INVALID,
-               is_doubt ? NULL : "the order is not as the log before this read makes it", text);
+               is_doubt ? NULL : "the order does not match the log before this read", text);
     }
 }
 
@@ -333,9 +333,9 @@ static void test_repeated_refusal(void **state)
                  ACT(1, "release", "p") OK(1, "release", 4, ", :existed true"), told,
                  is_held ? READ_ORDER(3, "o", 6, "active", ":reserved 2") : READ_A(3, 6, 3, 0, 1));
         expect(check_witness, is_held ? CHECK_INVALID : CHECK_VALID,
-               is_held ? "the order is not as the log before this read makes it" : NULL, text);
+               is_held ? "the order does not match the log before this read" : NULL, text);
         expect(check_linearizable, is_held ? CHECK_INVALID : CHECK_VALID,
-               is_held ? "no order of its" : NULL, text);
+               is_held ? "no sequence of its" : NULL, text);
     }
 }
 
@@ -348,10 +348,10 @@ static void test_repeated_refusal_of_a_deduct(void **state)
            SET_A(3) ACT(2, "deduct", "p") RESERVE(1, "p", 2) OK(1, "reserve", 2, "")
                READ_ORDER(3, "p", 4, "active", ":reserved 2") TOLD);
     /* The order was there when it was first sent. */
-    expect(check_witness, CHECK_INVALID, "called a repetition",
+    expect(check_witness, CHECK_INVALID, "reported as replayed",
            SET_A(3) RESERVE(1, "p", 2) OK(1, "reserve", 2, "") ACT(2, "deduct", "p") TOLD);
     /* What was refused is granted to another attempt, before the caller is told. */
-    expect(check_witness, CHECK_INVALID, "called a repetition",
+    expect(check_witness, CHECK_INVALID, "reported as replayed",
            SET_A(3) ACT(2, "deduct", "p") RESERVE(1, "p", 2) OK(1, "reserve", 2, "")
                READ_ORDER(3, "p", 4, "deducted", ":reserved 2, :deducted 2") TOLD);
 }
@@ -475,11 +475,11 @@ static void test_history_shows(void **state)
         enum check_verdict verdict;
         const char *reason;
     } cases[] = {
-        {-1, 0, CHECK_UNKNOWN, "too much of which nobody knows the place"},
+        {-1, 0, CHECK_UNKNOWN, "too many effects with an unknown log position"},
         {ENDED, 0, CHECK_VALID, NULL},
-        {ENDED, 1, CHECK_UNKNOWN, "too much of which nobody knows the place"},
+        {ENDED, 1, CHECK_UNKNOWN, "too many effects with an unknown log position"},
         {ENDED - 1, 0, CHECK_VALID, NULL}, /* one is easily found without */
-        {0, 0, CHECK_UNKNOWN, "too much of which nobody knows the place"},
+        {0, 0, CHECK_UNKNOWN, "too many effects with an unknown log position"},
     };
     struct check_options options = check_options_default();
     (void)state;
