@@ -533,7 +533,7 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
     }
     append_advice(line, request, result);
     if (result->verdict == HF_AWAITS_APPROVAL) {
-        buffer_printf(line, "; to approve it, they run: holdfast stock approve %" PRIu64,
+        buffer_printf(line, "; to approve it, another user runs: holdfast stock approve %" PRIu64,
                       message->adjustment);
     }
     if ((command->kind == HF_RELEASE || command->kind == HF_CANCEL) && result->verdict == HF_OK &&

@@ -233,8 +233,8 @@ void reader_rows_write(struct json *json, const struct import *import, struct ta
         break;
     default:
         import_add_error(import, errors, 0,
-                         "this looks like %s, which only the command holdfast import takes; if it "
-                         "is a stock list, choose its columns below",
+                         "this looks like %s, which can be imported only with the holdfast import "
+                         "command; if it is a stock list, choose its columns below",
                          layout->name);
         break;
     }

@@ -338,7 +338,7 @@ class Refusals(ArchiveCase):
         running.stop()
         self.assertEqual(contents(self.destination), before)
         self.assert_refused(cluster, "was re-created or rolled back")
-        self.assert_refused(self.open_cluster(1), "is not the cluster")
+        self.assert_refused(self.open_cluster(1), "is neither the archived cluster nor its successor")
 
     def test_a_cluster_that_was_rolled_back_differs_by_checksum(self) -> None:
         cluster = self.open_cluster(1)

@@ -78,7 +78,7 @@ class Stocks(ClusterCase):
             self.assertResult(asked, "AWAITS_APPROVAL")
             number = asked["adjustment"]
             said = self.holdfast("stock", "set", "cli-much", "30", "--actor", "tom", status=REFUSED).stdout
-            self.assertRegex(said, rf"^AWAITS_APPROVAL: .*; to approve it, they run: holdfast stock approve {number + 1}\n")
+            self.assertRegex(said, rf"^AWAITS_APPROVAL: .*; to approve it, another user runs: holdfast stock approve {number + 1}\n")
             self.assertRegex(self.holdfast("stock", "waiting").stdout, rf"(?m)^ *{number} +cli-much +1 +100 +-60 .* tom +stock adjust, DAMAGE$")
             (first, second) = self.json_lines("stock", "waiting")
             self.assertEqual([first[name] for name in ("adjustment", "set", "change", "on_hand", "request_id")], [number, False, -60, 100, "cli-much-1"])

@@ -48,8 +48,8 @@ static const hf_status *find_leader(struct cli *cli, const struct endpoints *end
     }
     cli_fail(cli, EXIT_CODE_UNREACHED,
              "nothing was changed: no leader was found. A majority of the voters must run with "
-             "their data. If it is lost permanently, see --force-new-cluster and --restore in "
-             "holdfastd(8)");
+             "their data. If the majority is lost permanently, see --force-new-cluster and "
+             "--restore in holdfastd(8)");
     return NULL;
 }
 

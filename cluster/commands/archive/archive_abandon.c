@@ -75,8 +75,8 @@ const struct subcommand archive_abandon_subcommand = {
         "Mark a timeline as abandoned, so that a restore never uses it by default. Use it if "
         "timelines have diverged, for example after a rehearsal was archived.",
     .details = "This command removes nothing and affects no cluster. `holdfastd --restore` still "
-               "restores the timeline if --timeline names it. An archiver with --keep prunes it to "
-               "its last point once it has not been written for that long.",
+               "restores the timeline if --timeline names it. Once the timeline has been idle for "
+               "the --keep period, the archiver prunes all but its last point.",
     .examples = "holdfast archive abandon /mnt/backup/holdfast 3f2a9c0d11aa22bb\n",
     .options = OPTIONS(FLAG_OPTION("undo", &is_undo, "Remove the mark")),
     .run = run_abandon,

@@ -72,8 +72,9 @@ const struct subcommand archive_prune_subcommand = {
     .name = "archive prune",
     .title = "Prune an archive by this machine's clock",
     .operands = "DEST",
-    .summary = "Remove what is not needed to restore the last --keep, as this machine's clock "
-               "measures it. Check that clock first. No cluster is needed.",
+    .summary =
+        "Remove data that is not needed to restore any time within the --keep period. Age is "
+        "measured by this machine's clock, so check that clock first. No cluster is needed.",
     .details =
         "The archiver counts only the time during which it runs, so it keeps more after an "
         "outage. This command prunes every timeline at once, but never its last point. It "

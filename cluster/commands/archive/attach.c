@@ -39,8 +39,8 @@ bool refuse_other_cluster(const struct archiver *archiver, const char *endpoint,
                         endpoint, log->cluster_id,
                         has_same_id ? "which was re-created or rolled back: its history differs "
                                       "from the one in"
-                                    : "which is not the cluster, or a successor of the cluster (a "
-                                      "rehearsal is none), that is archived in",
+                                    : "which is neither the archived cluster nor its successor (a "
+                                      "rehearsal does not count as a successor). The archive is",
                         archive_store_name(archiver->log_store));
 }
 

@@ -334,8 +334,8 @@ const struct subcommand count_due_subcommand = {
         "Each warehouse's SKUs are classified as in report abc, by default from the sales of the "
         "last 30 days. A stock level is due if the interval of its class has passed since its last "
         "posted count. Retired stock levels, and those in an open count, are skipped.\n\n"
-        "Counts are kept for 90 days. If none has the stock level and its interval is longer, the "
-        "interval runs from its last count or SetStock.\n\n"
+        "Counts are kept for 90 days. A stock level that is in none of them is due at once if its "
+        "interval is at most 90 days. A longer interval runs from its last count or SetStock.\n\n"
         "--open opens at most one count for each warehouse and day, with the id cycle-DATE-wN, so "
         "it is safe to run on a schedule.\n\n" REPORT_FILE_HELP,
     .examples = "holdfast count due --warehouse 1\n"

@@ -111,10 +111,9 @@ const struct subcommand import_subcommand = {
                "load an export.",
     .details =
         "The file is CSV, JSON lines or .xlsx (see Files in holdfast(1)). Its columns determine "
-        "what "
-        "is imported. The command first prints how it reads the file. It stops if the header is "
-        "ambiguous, if a column that it does not read would change the result, or if a row looks "
-        "like a total. Each message names the option that continues.\n\n"
+        "what is imported. The command first prints how it reads the file. It stops if the header "
+        "is ambiguous, if a column that it does not read would change the result, or if a row "
+        "looks like a total. Each message names the option that lets the import continue.\n\n"
         "A file of stock levels needs the columns sku and on_hand. Optional columns are "
         "warehouse, low_stock_threshold, safety_stock and backorder_limit (see stock policy). "
         "Names and barcodes in the columns name and barcode are imported too. "

@@ -429,10 +429,11 @@ void import_report_refused(const struct import *import, const struct line_errors
     }
     stdout_flush();
     line_errors_print(cli, line_errors);
-    cli_fail(cli, before != EXIT_CODE_DONE ? before : EXIT_CODE_REFUSED,
-             import->dry_run
-                 ? "%s would be refused"
-                 : "%s refused; lines that await approval need only that; fix any other errors and "
-                   "import the same file again (imported lines are not applied twice)",
-             readable_number((int64_t)line_errors->count, count));
+    cli_fail(
+        cli, before != EXIT_CODE_DONE ? before : EXIT_CODE_REFUSED,
+        import->dry_run
+            ? "%s would be refused"
+            : "%s refused; lines that await approval need not be imported again; fix any other "
+              "errors and import the same file again (imported lines are not applied twice)",
+        readable_number((int64_t)line_errors->count, count));
 }

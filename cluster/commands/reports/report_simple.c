@@ -166,8 +166,8 @@ const struct subcommand report_rates_subcommand = {
     .name = "report rates",
     .title = "Show the rates of stock-outs and expired holds",
     .operands = "[FILE]",
-    .summary = "Show the stock-out rate and the hold expiry rate, the SKUs that were sold out "
-               "longest first. The default period is the last 30 days.",
+    .summary = "Show the stock-out rate and the hold expiry rate. SKUs that were sold out longest "
+               "come first. The default period is the last 30 days.",
     .details = "The stock-out rate is the share of the time in which a stock level had nothing "
                "available. The expiry rate is the share of held units that expired, rather than "
                "being sold or released.\n\n" REPORT_FILE_HELP,

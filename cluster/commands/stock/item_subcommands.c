@@ -110,8 +110,8 @@ const struct subcommand item_search_subcommand = {
     .name = "item search",
     .title = "Find items by name or barcode",
     .operands = "[WORD]...",
-    .summary = "Find the items in whose name or barcode each WORD begins a word, ignoring case. "
-               "Without words and options, list all items.",
+    .summary = "Find items by name or barcode. Each WORD must match the start of a word, ignoring "
+               "case. Without words and options, list all items.",
     .examples = "holdfast item search red tea\n"
                 "holdfast item search --barcode 4006381333931\n",
     .options = OPTIONS(

@@ -104,9 +104,9 @@ const struct subcommand stock_set_subcommand = {
         "then are added to it. It is refused with COUNT_STALE if the stock level has a newer "
         "observation. A date means the start of that day, and is refused if units arrived on that "
         "day, because N may or may not include them.\n\n"
-        "N includes damaged units and units in inspection, unless it is --net-of unsellable. Their "
-        "numbers stay as they are, unless you state them or N is smaller. With --net-of confirmed "
-        "or backordered, N may be negative.",
+        "N includes damaged units and units in inspection, unless it is --net-of unsellable. The "
+        "damaged and inspection quantities change only if you give --damaged or --inspection, or "
+        "if N is less than their sum. With --net-of confirmed or backordered, N may be negative.",
     .examples = "holdfast stock set apple 100\n"
                 "holdfast stock set apple 97 --as-of 10m --net-of confirmed\n"
                 "holdfast stock set apple 100 --damaged 4\n"

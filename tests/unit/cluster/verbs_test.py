@@ -119,7 +119,7 @@ class Changes(unittest.TestCase):
                 (("transfer", "cancel", "t"), "TRANSFER_STATE", b"; to list open transfers, run: holdfast transfer list\n")):
             self.assertIn(way, holdfast(*verb, STAND_IN_FAULT=f"{verdict}:1").stdout)
         approvals = (*X, "settings largest_adjustment=1 larger_adjustments_wait=yes")
-        self.assertIn(b"; to approve it, they run: holdfast stock approve 1\n", holdfast("stock", "adjust", "x", "5", "--reason", "R", "--actor", "ann", given=approvals).stdout)
+        self.assertIn(b"; to approve it, another user runs: holdfast stock approve 1\n", holdfast("stock", "adjust", "x", "5", "--reason", "R", "--actor", "ann", given=approvals).stdout)
         # What was given already is no way out.
         self.assertNotIn(b"--reacquire", holdfast("order", "deduct", "o", "--reacquire", STAND_IN_FAULT="ORDER_RELEASED:1").stdout)
         self.assertIn(b"; to change existing lines, use --set-lines\n", holdfast("order", "reserve", "o", "x=1", "--add-lines", STAND_IN_FAULT="ORDER_CONFLICT:1").stdout)

@@ -85,16 +85,17 @@ static void print_warning(const struct undo_report *report, const hf_v1_failed_l
                  hf_verdict_name(line->reason), stays, line->available);
     } else if (is_corrected) {
         cli_fail(cli, EXIT_CODE_REFUSED,
-                 "%s %s back at %" PRId64 " on hand, but lacks a report that the import had "
-                 "displaced; send that report again, or count it",
+                 "%s %s back at %" PRId64
+                 " on hand, but lacks a reported quantity that was lost because of the import; "
+                 "send that report again, or count it",
                  level, is, line->available);
     } else {
-        cli_note(cli,
-                 "%s %s at %" PRId64 " on hand, because it was set or counted after the import%s",
-                 level, stays, line->available,
-                 report->has_displaced_reports
-                     ? ", or lacks a report that the import had displaced; check it"
-                     : "");
+        cli_note(
+            cli, "%s %s at %" PRId64 " on hand, because it was set or counted after the import%s",
+            level, stays, line->available,
+            report->has_displaced_reports
+                ? ", or lacks a reported quantity that was lost because of the import; check it"
+                : "");
     }
     buffer_free(&name);
 }
