@@ -146,7 +146,7 @@ bool shop_line_find_quantity(struct job *job, hf_command_kind kind, struct shop_
     if (verdict != HF_OK) {
         job_refuse(job, verdict, order->message);
     } else if (order_line == NULL) {
-        job_fail(job, RPC_NOT_FOUND, "order %s has nothing of product %s", line->order_id,
+        job_fail(job, RPC_NOT_FOUND, "order %s has no line for product %s", line->order_id,
                  line->sku);
     } else {
         line->quantity = quantity_to_close(kind, order_line);

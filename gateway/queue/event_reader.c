@@ -241,8 +241,8 @@ static bool parse_condition(struct event *event, const json_t *data, struct erro
     for (size_t i = 0; i < json_array_size(list); i++) {
         if (find_field(event, json_array_get(list, i), EVENT_CONDITION) != NULL) {
             return error_set(error,
-                             "a line has its own %s. Send one event for each condition, and set it "
-                             "beside the lines",
+                             "%s cannot be set on a line. Set it on the event, and send one event "
+                             "for each condition",
                              name_of(event, EVENT_CONDITION));
         }
     }

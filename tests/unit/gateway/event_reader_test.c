@@ -213,7 +213,7 @@ static void an_event_overrides_the_default_condition(void **state)
     assert_non_null(strstr(
         read_as("return", "\"items\": [{\"sku\": 1, \"num\": 1, \"condition\": \"damaged\"}]",
                 &request),
-        "its own"));
+        "cannot be set on a line"));
 }
 
 static void marks_and_force_apply_only_on_request(void **state)
