@@ -168,7 +168,7 @@ const struct option_row option_table[OPTION_COUNT] = {
                        .value = "off|on",
                        .default_text = "off",
                        .help = "on: this standby is at another site; it serves no backups, and "
-                               "records up to which time it has every write"},
+                               "records the time up to which it has received all writes"},
     [OPTION_ACCEPT_LOG_LOSS] =
         {.name = "accept-log-loss",
          .value = "TERM",
@@ -215,9 +215,8 @@ const struct option_row option_table[OPTION_COUNT] = {
     [OPTION_REHEARSAL] = {.name = "rehearsal",
                           .value = "off|on",
                           .default_text = "off",
-                          .help =
-                              "on: restore a copy that succeeds no cluster, so that neither the "
-                              "archive nor clients take it for the one in service"},
+                          .help = "on: restore a test copy; the archive and clients do not treat "
+                                  "it as the successor of the live cluster"},
     [OPTION_READ_ONLY] = {.name = "read-only",
                           .value = "off|on",
                           .default_text = "off",
@@ -231,12 +230,12 @@ const struct option_row option_table[OPTION_COUNT] = {
                             .help =
                                 "for --restore and --force-new-cluster: the highest log index "
                                 "that any earlier cluster reached; new indexes begin far above it"},
-    [OPTION_FENCE_PREDECESSOR] = {.name = "fence-predecessor",
-                                  .value = "off|on",
-                                  .default_text = "off",
-                                  .help = "for --restore and --force-new-cluster; on: the new "
-                                          "cluster replaces the old one, whose nodes stop serving "
-                                          "when they find it at a member's address"},
+    [OPTION_FENCE_PREDECESSOR] =
+        {.name = "fence-predecessor",
+         .value = "off|on",
+         .default_text = "off",
+         .help = "for --restore and --force-new-cluster; on: the new cluster replaces the old one; "
+                 "an old node stops serving when it finds the new cluster at a member's address"},
     [OPTION_CHECK_BACKUP] = {.name = "check-backup",
                              .value = "BACKUP",
                              .kind = OPTION_PATH,

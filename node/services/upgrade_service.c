@@ -115,8 +115,8 @@ void upgrade_service_raise(void *context, struct rpc_call *call, struct bytes me
     }
     unsigned version = request->to;
     if (version > UINT16_MAX) {
-        rpc_call_fail(call, RPC_INVALID_ARGUMENT, "to is %u; the maximum version is %u", version,
-                      UINT16_MAX);
+        rpc_call_fail(call, RPC_INVALID_ARGUMENT,
+                      "the target version (`to`) is %u; the maximum is %u", version, UINT16_MAX);
     } else if (!core_leads(requests->core)) {
         forwarder_add_hint(requests->peers->forwarder, call);
         peers_refuse_call(requests->peers, call, "");
