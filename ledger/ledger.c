@@ -373,7 +373,7 @@ void ledger_touch(struct ledger *ledger, uint32_t lines)
     if (ledger->max_touched != 0 && ledger->touched > ledger->max_touched &&
         !ledger_failed(ledger)) {
         ledger->gave_up = true;
-        error_set(&ledger->error, "the entry affects too many lines for a dry run");
+        error_set(&ledger->error, "the entry affects too many lines to be applied on this thread");
     }
 }
 

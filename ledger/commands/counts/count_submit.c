@@ -44,7 +44,7 @@ static const char *add_shelf(struct count_command *submit, const struct stock_sl
     if (refusal == NULL && moved) {
         return "units have moved since the other shelf was counted, and may have been on either; "
                "the line still holds only the first quantity, which posting would apply; count all "
-               "shelves again and submit the total in its place";
+               "shelves again and submit the total without add to replace the line";
     }
     /* If the earlier shelf is stale, so is the sum. Version 0 makes PostCount refuse the line. */
     if (ledger_review_count_line(submit->ledger, &submit->count->record, level, &earlier) != NULL) {
@@ -90,7 +90,8 @@ static const char *add_contributor(struct ledger *ledger, const struct count_lin
         return NULL;
     }
     if (count >= LIMIT_COUNT_CONTRIBUTORS) {
-        return "too many people have added to the line; submit the total in its place";
+        return "too many people have added to the line; submit the total without add to replace "
+               "the line";
     }
     struct buffer *names = ledger_encode_buffer(ledger);
     buffer_append_bytes(names, earlier->contributors);
