@@ -209,7 +209,8 @@ static bool choose_get_format(struct rpc_call *call, struct call_refusal *why)
     connect_query_read(web_query_of(call), &query);
     bool streams = call->target->method.streams;
     if (streams && (query.is_connect || call->headers.is_head)) {
-        call_refuse(why, RPC_UNIMPLEMENTED, "%s is a streaming method; Connect requires POST",
+        call_refuse(why, RPC_UNIMPLEMENTED,
+                    "%s is a streaming method; it does not support HEAD or a Connect GET. Use POST",
                     call->target->path);
         return set_http_error(why, 405, "allow", "GET, POST");
     }
