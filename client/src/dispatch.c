@@ -479,7 +479,8 @@ static void attempt(struct call *call)
             .class = call->attempts > 0 ? call->last_class : ATTEMPT_NOT_EXECUTED,
             .ran_out_of_time = true,
         };
-        end_after_attempt(call, last, "not sent", "the deadline passed before the first attempt");
+        end_after_attempt(call, last, "not sent",
+                          "the deadline passed before the attempt was sent");
         return;
     }
     struct gather *gather = &dispatch->gathers[call->gathered_as];
