@@ -13,13 +13,15 @@
 
 _Static_assert(DISK_RESERVE_BYTES >=
                    LOG_SEGMENT_BYTES + STATE_WRITE_BUFFERS * MAX_WRITE_BUFFER_BYTES,
-               "the reserve must hold the largest write buffers");
+               "the disk reserve must hold the largest write buffers");
 
 struct memory_plan memory_plan_of(uint64_t bytes)
 {
     assert(bytes >= MIN_MEMORY_BYTES && bytes <= MAX_MEMORY_BYTES);
     const uint64_t full = FULL_BUFFERS_MEMORY_BYTES;
-    /* Buffers and queues shrink by the factor scale / full, and together take scale / 2 bytes. */
+    /* Buffers and queues have their largest sizes at a budget of `full` bytes, and together take
+     * half of it. Below that budget they shrink in proportion. `scale` is the budget, in bytes,
+     * that they are sized for. */
     uint64_t scale = bytes < full ? bytes : full;
     /* The caches get what remains after the buffers and queues, and after both reserves. */
     uint64_t caches = bytes - scale / 2 - FIXED_RESERVE_BYTES - bytes / 8;

@@ -71,10 +71,11 @@ bool log_segments_list(const struct file_system *files, const char *directory,
 }
 
 /* Removes one segment, and adds its size to *bytes. The file stays open until the removal is
- * durable, so that `close` frees its disk space only when a crash can no longer bring the file
- * back. */
+ * durable, so that `close_removed` frees its disk space only when a crash can no longer bring the
+ * file back. */
 static bool remove_segment(const struct file_system *files, const char *directory, uint64_t segment,
-                           void (*close)(struct file *file), uint64_t *bytes, struct error *error)
+                           void (*close_removed)(struct file *file), uint64_t *bytes,
+                           struct error *error)
 {
     uint64_t size = 0;
     char *path = log_segment_path(directory, segment);
@@ -83,7 +84,7 @@ static bool remove_segment(const struct file_system *files, const char *director
                    files->remove(files->context, path, error) &&
                    files->sync_directory(files->context, directory, error);
     if (removed) {
-        close(file);
+        close_removed(file);
     } else if (file != NULL) {
         files->close(file);
     }

@@ -30,11 +30,12 @@ void ledger_check_backorder(const struct ledger *ledger, struct summed_line *lin
 {
     const struct stock_slot *stock = line->stock;
     if (line->reason == LEDGER_VERDICT_UNSPECIFIED) {
-        return;
+        return; /* the line is in stock; only a refused line can become a backorder */
     }
     /* The units that are already promised to other orders, and count against the limit. */
     int64_t other_backorders = stock->record.backordered - own.backordered;
-    if (ledger_has(ledger, FEATURE_OVERCOMMIT_IS_BACKORDER)) { /* held units that are missing */
+    if (ledger_has(ledger, FEATURE_OVERCOMMIT_IS_BACKORDER)) {
+        /* Units that orders hold, but that are missing, are promised too. */
         other_backorders += stock_overcommitted(&stock->record);
     }
     /* `allowance` is the maximum that this line may backorder. It is at least own.backordered,
