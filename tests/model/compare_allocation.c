@@ -181,7 +181,9 @@ bool allocation_check_sums(const struct model *model, struct error *error)
     bool is_same = true;
     add_orders(model, sums);
     for (uint32_t i = 0; is_same && i < model->quotas.count; i++) {
-        is_same = same("used units of a quota", sums.used[i], model->quotas.items[i].used, error);
+        const struct model_quota *quota = &model->quotas.items[i];
+        is_same =
+            same("used units of a quota", sums.used[i] + quota->not_restocked, quota->used, error);
     }
     /* A counter misses the changes that were made while a wrong clock had ended its limit. */
     for (uint32_t i = 0; is_same && model->rewound_ms == 0 && i < model->counters.count; i++) {

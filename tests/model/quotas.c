@@ -134,21 +134,10 @@ static void write_row(struct model *model, struct stock *stock,
     }
 }
 
-void quotas_report_return(struct model *model, const struct order_line *line,
-                          const struct ledger_command *command)
-{
-    struct stock *stock = state_stock(model, line->sku, line->warehouse);
-    struct stock_record record;
-    quotas_summarize(model, stock, &record);
-    if (record.quota_remaining != state_stock_now(stock)->quota_remaining) {
-        write_row(model, stock, command);
-    }
-}
-
 /* ---- orders ---- */
 
 void quotas_count(struct model *model, struct bytes channel, struct order_line *line,
-                  int64_t change)
+                  int64_t change, bool stays_used)
 {
     struct model_quota *quota = find(model, line->sku, line->warehouse, channel);
     if (quota == NULL || !is_same_id(quota->id, line->draw.quota)) {
@@ -164,6 +153,10 @@ void quotas_count(struct model *model, struct bytes channel, struct order_line *
     }
     line->draw.units += counted;
     line->draw.quota = line->draw.units > 0 ? quota->id : (struct row_link){0};
+    if (stays_used) {
+        quota->not_restocked -= counted;
+        return;
+    }
     model->has_saturated |= quota->used + counted > LIMIT_QUANTITY;
     quota->used = greater(within_limit(quota->used + counted), 0);
     evaluate(model, line->sku, line->warehouse);
@@ -198,6 +191,7 @@ static enum ledger_verdict put(struct model *model, const struct ledger_command 
     } else if (is_active(old, model->time_ms) && is_active(&quota, model->time_ms)) {
         quota.id = old->id;
         quota.used = old->used;
+        quota.not_restocked = old->not_restocked;
     }
     *old = quota;
     write_row(model, stock, command);

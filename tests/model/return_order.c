@@ -79,7 +79,7 @@ void rules_bring_back(struct model *model, const struct ledger_command *command,
         const struct origin origin = {line->warehouse, &line->departure,
                                       line->deducted - line->returned};
         line->returned += want->quantity;
-        terms_count(model, &version->record, line, -want->quantity);
+        terms_count_return(model, command, &version->record, line, want->quantity);
         arrivals_arrive(model,
                         (struct booking){line->sku,
                                          conditions_destination(command, line->warehouse),
@@ -88,7 +88,6 @@ void rules_bring_back(struct model *model, const struct ledger_command *command,
                                          command->order_id,
                                          command},
                         command->condition, &origin);
-        quotas_report_return(model, line, command);
     }
 }
 

@@ -308,6 +308,7 @@ struct model_quota {
     struct row_link id; /* the history row with which the campaign began */
     int64_t quantity;
     int64_t used;
+    int64_t not_restocked; /* the part of `used` that was returned elsewhere, or as unsellable */
     int64_t priority;
     int64_t starts_ms;
     int64_t ends_ms;
@@ -1012,10 +1013,7 @@ int64_t quotas_cap(const struct model *model, const struct want *want, int64_t h
 void quotas_summarize(const struct model *model, const struct stock *stock,
                       struct stock_record *record);
 void quotas_count(struct model *model, struct bytes channel, struct order_line *line,
-                  int64_t change);
-/* Writes a row if a return to another warehouse has credited a quota of the line's stock level. */
-void quotas_report_return(struct model *model, const struct order_line *line,
-                          const struct ledger_command *command);
+                  int64_t change, bool stays_used);
 void quotas_judge(struct model *model, const struct ledger_command *command,
                   struct ledger_result *result);
 void quotas_sweep(struct model *model);
@@ -1057,6 +1055,9 @@ void terms_apply(struct model *model, const struct ledger_command *command);
 /* Counts a change of the units that the line holds or has bought. Call it before the line's row. */
 void terms_count(struct model *model, const struct order_record *order, struct order_line *line,
                  int64_t change);
+/* Like terms_count, for `units` that the command returns. */
+void terms_count_return(struct model *model, const struct ledger_command *command,
+                        const struct order_record *order, struct order_line *line, int64_t units);
 void terms_purge_counter(struct model *model, struct bytes id);
 
 /* ---- pools.c ---- */

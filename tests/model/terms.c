@@ -246,11 +246,23 @@ void terms_count(struct model *model, const struct order_record *order, struct o
                  int64_t change)
 {
     if (change != 0 && order->terms.channel.len != 0) {
-        quotas_count(model, order->terms.channel, line, change);
+        quotas_count(model, order->terms.channel, line, change, false);
     }
     if (change != 0 && order->terms.limits.len != 0) {
         count_units(model, order->terms.limits, (struct bytes){0}, line->sku, change);
     }
+}
+
+void terms_count_return(struct model *model, const struct ledger_command *command,
+                        const struct order_record *order, struct order_line *line, int64_t units)
+{
+    bool stays_used = conditions_destination(command, line->warehouse) != line->warehouse ||
+                      command->condition == LEDGER_DAMAGED ||
+                      command->condition == LEDGER_INSPECTION || command->discard;
+    if (order->terms.channel.len != 0) {
+        quotas_count(model, order->terms.channel, line, -units, stays_used);
+    }
+    count_units(model, order->terms.limits, (struct bytes){0}, line->sku, -units);
 }
 
 void terms_apply(struct model *model, const struct ledger_command *command)

@@ -128,7 +128,7 @@ void ledger_check_line_in_quotas(struct ledger *ledger, struct summed_line *line
 }
 
 void ledger_count_in_quota(struct ledger *ledger, struct bytes channel, struct order_line *line,
-                           int64_t change)
+                           int64_t change, bool stays_used)
 {
     struct stock_slot *level = ledger_load_stock(ledger, STOCK_KEY_OF(line));
     struct quota_draw *draw = &line->draw;
@@ -152,8 +152,10 @@ void ledger_count_in_quota(struct ledger *ledger, struct bytes channel, struct o
     }
     draw->units += counted;
     draw->quota = draw->units != 0 ? quota->id : (struct row_link){0};
-    quota->used = clamp(quota->used + counted, 0, LIMIT_QUANTITY);
-    ledger_save_quotas(ledger, quotas, level);
+    if (!stays_used) {
+        quota->used = clamp(quota->used + counted, 0, LIMIT_QUANTITY);
+        ledger_save_quotas(ledger, quotas, level);
+    }
 }
 
 /* ---- starts and ends ---- */

@@ -51,9 +51,9 @@ void ledger_check_line_in_quotas(struct ledger *ledger, struct summed_line *line
                                  struct bytes channel, struct own_units own, int64_t channel_held);
 /* Adds `change` to the used units of the channel's quota. Call it when the units that an order
  * line holds or has bought change. As with ledger_save_quotas, the caller must then write a
- * history row. */
+ * history row. With `stays_used`, the line gives up units without crediting the quota. */
 void ledger_count_in_quota(struct ledger *ledger, struct bytes channel, struct order_line *line,
-                           int64_t change);
+                           int64_t change, bool stays_used);
 
 /* Sets ledger->first_quota_ms and last_quota_ms from the store. */
 void ledger_load_quota_due(struct ledger *ledger);

@@ -59,6 +59,13 @@ static inline void describe_order(const struct ledger *ledger, const struct orde
     }
 }
 
+/* Returns whether a return brings the line's units back to its own stock level as sellable. */
+static bool restocks_line(const struct ledger_command *command, const struct order_line *line)
+{
+    return ledger_destination(command, line->warehouse) == line->warehouse &&
+           command->condition <= LEDGER_SELLABLE && !command->discard;
+}
+
 /* Counts the change in the order's quota and purchase limits. Selling held units changes neither.
  */
 static void count_under_terms(struct ledger *ledger, const struct order_terms *terms,
@@ -67,7 +74,8 @@ static void count_under_terms(struct ledger *ledger, const struct order_terms *t
     int64_t kept = change->ordered - change->released - change->expired - change->returned;
     int64_t limited = PLANTED(PURCHASE_NOT_COUNTED) ? kept - change->deducted : kept;
     if (terms->channel.len != 0 && kept != 0) {
-        ledger_count_in_quota(ledger, terms->channel, line, kept);
+        bool stays_used = change->returned != 0 && !restocks_line(change->command, line);
+        ledger_count_in_quota(ledger, terms->channel, line, kept, stays_used);
     }
     if (terms->limits.len != 0 && limited != 0) {
         ledger_count_purchase(ledger, terms->limits, bytes_of(NULL, 0), line->sku, limited);
@@ -85,11 +93,6 @@ static void post_return(struct ledger *ledger, struct order_line *line,
                                                  .source = STOCK_KEY_OF(line),
                                                  .away = line->deducted - line->returned +
                                                          posting->change.on_hand});
-    /* A return to another warehouse still credits the quota of the line's own stock level. */
-    struct stock_slot *source = ledger_load_stock(ledger, STOCK_KEY_OF(line));
-    if (source->quota_change != 0) {
-        ledger_record_quota(ledger, source, posting->command);
-    }
 }
 
 void ledger_change_line(struct ledger *ledger, const struct order_slot *order,

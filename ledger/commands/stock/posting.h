@@ -66,7 +66,7 @@ void ledger_record_edit(struct ledger *ledger, struct stock_slot *slot,
                         const struct stock_record *before, const struct ledger_command *command,
                         bool more_follows);
 /* Saves a stock level whose quotas have changed, and writes its history row and alerts. `command`
- * is the PutQuota or RemoveQuota, or the return that credited a quota, or NULL for the sweep. */
+ * is the PutQuota or RemoveQuota, or NULL for the sweep. */
 void ledger_record_quota(struct ledger *ledger, struct stock_slot *slot,
                          const struct ledger_command *command);
 /* Records that units of the command's transfer were lost in transit. No quantity changes, because

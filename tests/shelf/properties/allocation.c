@@ -60,9 +60,12 @@ static void check_takings(struct shop *shop, const struct ledger_command *comman
     const struct booked_quota *quota = &auditor->after.quotas[at][channel];
     const struct division before = book_divide(&auditor->before, at);
     const struct division after = book_divide(&auditor->after, at);
-    /* Units that come back are credited to the quota even if they are not sellable. */
-    bool gives_back = command->kind == LEDGER_RETURN_ORDER || command->kind == LEDGER_CANCEL ||
-                      (command->kind == LEDGER_RELEASE && command->occurred_at_ms != 0);
+    /* Restocked units are credited to the quota, even if they only make up for missing ones. A
+     * backdated return of unsellable units can mark units that a count took for sellable. */
+    bool is_return = command->kind == LEDGER_RETURN_ORDER || command->kind == LEDGER_CANCEL;
+    bool is_backdated = command->occurred_at_ms != 0;
+    bool gives_back = (is_return && (book_restocks(command, shelf) || is_backdated)) ||
+                      (command->kind == LEDGER_RELEASE && is_backdated);
     if (!gives_back) {
         check_other_shares(shop, shelf, channel, &before, &after);
     }

@@ -39,6 +39,7 @@ static void enter_quota(struct book *book, const struct request *request)
                                  .borrow = command->borrow};
     if (book_is_active(book, old) && book_is_active(book, &quota)) {
         quota.campaign = old->campaign;
+        quota.not_restocked = old->not_restocked;
     }
     *old = command->kind == LEDGER_PUT_QUOTA ? quota : (struct booked_quota){0};
 }
@@ -88,6 +89,9 @@ struct division book_divide(const struct book *book, size_t shelf)
 {
     const struct stock_record *level = &book->levels[shelf];
     struct division division = {0};
+    for (uint32_t channel = 0; channel < CHANNELS; channel++) {
+        division.used[channel] = book->quotas[shelf][channel].not_restocked;
+    }
     for (uint32_t i = 0; i < book->order_count; i++) {
         const struct booked_line *line = &book->orders[i].lines[shelf];
         uint32_t channel = book->orders[i].channel;
@@ -303,6 +307,12 @@ static void enter_release(struct book *book, struct booked_order *order,
     }
 }
 
+bool book_restocks(const struct ledger_command *command, const struct shelf *shelf)
+{
+    bool goes_elsewhere = command->has_destination && command->destination != shelf->warehouse;
+    return !goes_elsewhere && command->condition <= LEDGER_SELLABLE && !command->discard;
+}
+
 static void enter_return(struct book *book, struct booked_order *order,
                          const struct request *request, const struct reply *reply)
 {
@@ -315,6 +325,11 @@ static void enter_return(struct book *book, struct booked_order *order,
     }
     for (size_t at = 0; at < book->shop->shelf_count; at++) {
         int64_t units = listed_units(book, request, at, order->lines[at].sold);
+        struct booked_quota *quota = &book->quotas[at][order->channel];
+        if (!book_restocks(&request->command, &book->shop->shelves[at]) &&
+            order->lines[at].campaign == quota->campaign) {
+            quota->not_restocked += minimum(units, order->lines[at].drawn);
+        }
         change_line(book, order, at, 0, -units);
         if (again != NULL) {
             change_line(book, again, at, units, 0);

@@ -31,6 +31,7 @@ struct booked_order {
 struct booked_quota {
     uint64_t campaign; /* the log index at which it began; 0 if the channel has no quota */
     int64_t quantity;
+    int64_t not_restocked; /* drawn units that came back, but not for sale on this shelf */
     int64_t priority;
     int64_t starts_ms;
     int64_t ends_ms; /* INT64_MAX if it never ends */
@@ -68,6 +69,8 @@ void book_enter(struct book *book, const struct request *request, const struct r
 struct booked_order *book_order(struct book *book, struct bytes id);
 /* Returns the order as it would be with the request's channel and limits. */
 struct booked_order book_terms(struct book *book, const struct request *request);
+/* Returns whether a return or Cancel puts the shelf's sold units back on sale there. */
+bool book_restocks(const struct ledger_command *command, const struct shelf *shelf);
 bool book_is_active(const struct book *book, const struct booked_quota *quota);
 struct division book_divide(const struct book *book, size_t shelf);
 /* Returns whether the limit exists, has not ended, and covers the shelf. */

@@ -127,12 +127,26 @@ static const struct fixture_case cases[] = {
      "reserve o A=7 channel=app => OK ACTIVE\n"
      "release o => OK RELEASED existed\n"
      "availability A => SET:0>10 QUOTA:10>4 RESERVE:4>3 RELEASE:3>4\n"},
-    {"a return to another warehouse credits the quota, with an event",
+    {"a return that does not restock the line's stock level leaves the units used",
+     "set D 15 => OK 15/0 v1\n"
+     "quota D 5 channel=par cap => OK 15/0 v1\n"
+     "quota D 10 channel=app => OK 15/0 v1\n"
+     "sell o D=5 channel=par limit=ann:5:1d => OK DEDUCTED\n"
+     "return o D=1 into=2 => OK DEDUCTED\n"
+     "return o D=1 as=damaged => OK DEDUCTED\n"
+     "return o D=1 as=inspection => OK DEDUCTED\n"
+     "return o D=1 discard => OK DEDUCTED\n"
+     "quotas D => public=0 par:5/5,share=0,available=0 app:0/10,share=10,available=10\n"
+     "sell p D=1 channel=par => INSUFFICIENT_STOCK | D 1>0 INSUFFICIENT_STOCK\n"
+     "return o into=1 => OK RETURNED\n"
+     "quotas D => public=0 par:4/5,share=1,available=1 app:0/10,share=10,available=10\n"
+     "sell q D=5 channel=app limit=ann:5:1d => OK DEDUCTED\n"},
+    {"a return to another warehouse writes no row for the line's stock level",
      "set A 10 => OK 10/0 v1\n"
      "quota A 6 channel=app => OK 10/0 v1\n"
      "sell o A=2 channel=app => OK DEDUCTED\n"
      "return o into=2 => OK RETURNED\n"
-     "availability A => SET:0>10 QUOTA:10>4 DEDUCT:4>4 QUOTA:4>2\n"},
+     "availability A => SET:0>10 QUOTA:10>4 DEDUCT:4>4\n"},
     {"a successor inherits the channel, and cannot have another",
      "set A 10 => OK 10/0 v1\n"
      "quota A 10 channel=app => OK 10/0 v1\n"
