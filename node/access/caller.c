@@ -46,13 +46,11 @@ static struct caller_channel channel_of(struct bytes name)
     return channel;
 }
 
-void caller_grant_in_channel(struct caller *caller, enum access_need role, struct bytes sku_prefix,
-                             uint32_t warehouse, struct bytes channel)
+/* A grant for a channel is in effect only in the copy that caller_in_channel makes for that
+ * channel. A grant that is not in effect allows only reading. */
+static void add_grant(struct caller *caller, enum access_need role, struct bytes sku_prefix,
+                      uint32_t warehouse, struct bytes channel, bool is_in_effect)
 {
-    /* A grant for a channel is in effect only in the copy that caller_in_channel makes for that
-     * channel. In any other caller, the grant allows only reading. */
-    bool is_in_effect =
-        channel.len == 0 || bytes_equal(channel, caller_channel_name(&caller->channel));
     bool is_unscoped = sku_prefix.len == 0 && warehouse == 0;
     if ((role == NEED_ADMIN || role == NEED_BACKUP) && (!is_unscoped || channel.len != 0)) {
         return; /* these roles apply to the whole cluster and cannot be scoped */
@@ -72,6 +70,12 @@ void caller_grant_in_channel(struct caller *caller, enum access_need role, struc
     caller->needs |= needs_of(role);
     caller->unscoped_needs |= is_unscoped ? grant.needs : 0;
     caller->has_channel_grants |= channel.len != 0;
+}
+
+void caller_grant_in_channel(struct caller *caller, enum access_need role, struct bytes sku_prefix,
+                             uint32_t warehouse, struct bytes channel)
+{
+    add_grant(caller, role, sku_prefix, warehouse, channel, channel.len == 0);
 }
 
 void caller_grant(struct caller *caller, enum access_need role, struct bytes sku_prefix,
@@ -109,7 +113,8 @@ static bool has_channel(const struct caller *caller, struct bytes channel)
     return false;
 }
 
-struct caller *caller_in_channel(const struct caller *caller, struct bytes channel)
+struct caller *caller_in_channel(const struct caller *caller, struct bytes channel,
+                                 bool is_backdated)
 {
     if (channel.len == 0 || !has_channel(caller, channel)) {
         return NULL;
@@ -118,8 +123,13 @@ struct caller *caller_in_channel(const struct caller *caller, struct bytes chann
     copy->channel = channel_of(channel);
     for (size_t i = 0; i < caller->grant_count; i++) {
         const struct caller_grant *grant = &caller->grants[i];
-        caller_grant_in_channel(copy, grant->role, caller_grant_prefix(caller, grant),
-                                grant->warehouse, caller_channel_name(&grant->channel));
+        struct bytes prefix = caller_grant_prefix(caller, grant);
+        struct bytes granted = caller_channel_name(&grant->channel);
+        bool may_backdate = grant->role == NEED_RECORD ||
+                            caller_may_touch(caller, NEED_RECORD, prefix, grant->warehouse);
+        bool is_in_effect =
+            granted.len == 0 || (bytes_equal(granted, channel) && (may_backdate || !is_backdated));
+        add_grant(copy, grant->role, prefix, grant->warehouse, granted, is_in_effect);
     }
     return copy;
 }

@@ -62,8 +62,10 @@ void caller_grant_in_channel(struct caller *caller, enum access_need role, struc
                              uint32_t warehouse, struct bytes channel);
 
 /* Returns a new caller, with one reference, in which the grants for `channel` are in effect.
- * Returns NULL if the caller has no such grant. */
-struct caller *caller_in_channel(const struct caller *caller, struct bytes channel);
+ * Returns NULL if the caller has no such grant. A backdated sale and its return can create public
+ * units, so with `is_backdated` a channel's `sell` needs `record` or `stock` besides it. */
+struct caller *caller_in_channel(const struct caller *caller, struct bytes channel,
+                                 bool is_backdated);
 
 static inline struct caller *caller_retain(struct caller *caller)
 {

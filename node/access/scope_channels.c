@@ -73,7 +73,8 @@ enum scope_answer scope_enter_channel(struct scope_call *call, enum access_need 
     if (answer != SCOPE_WITHIN) {
         return answer;
     }
-    *in_channel = caller_in_channel(caller, channel_of_command(caller, need, command, &order));
+    *in_channel = caller_in_channel(caller, channel_of_command(caller, need, command, &order),
+                                    command->occurred_at_ms != 0);
     if (*in_channel == NULL || command->replaces.len == 0) {
         return SCOPE_WITHIN;
     }

@@ -719,6 +719,12 @@ static enum scope_answer authorize_in_channel(struct scope_call *call, struct ca
     return answer;
 }
 
+static void append_hint(struct error *error, const char *hint)
+{
+    const struct error why = *error;
+    error_set(error, "%.360s. %.140s", why.text, hint);
+}
+
 enum scope_answer scope_authorize(struct scope_call *call, enum access_need need,
                                   struct ledger_command *command, struct error *error)
 {
@@ -733,15 +739,16 @@ enum scope_answer scope_authorize(struct scope_call *call, enum access_need need
     if (in_channel != NULL) {
         answer = authorize_in_channel(call, in_channel, need, command, error);
         caller_release(in_channel);
+        if (answer == SCOPE_OUTSIDE && command->occurred_at_ms != 0) {
+            append_hint(error, "`sell` for a channel does not cover a command with occurred_at; "
+                               "that needs `record` for the channel, or a role without a channel");
+        }
         return answer;
     }
     answer = authorize(call, need, command, error);
     if (answer == SCOPE_OUTSIDE) {
-        const struct error why = *error;
-        error_set(error,
-                  "%.380s. A role for a channel covers only that channel's orders, and a new order "
-                  "must set `channel`",
-                  why.text);
+        append_hint(error, "A role for a channel covers only that channel's orders, and a new "
+                           "order must set `channel`");
     }
     return answer;
 }

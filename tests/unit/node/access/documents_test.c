@@ -638,6 +638,38 @@ static void force_is_limited_to_the_channel_of_its_role(void **state)
     assert_false(is_limited("sell/web stock", COMMAND(CANCEL, .order_id = TEXT("of web"))));
 }
 
+static bool is_denied_with(const char *grants, struct ledger_command command, const char *text)
+{
+    struct caller *caller = caller_with(grants);
+    struct error error = {0};
+    enum scope_answer answer = scope_command(caller, NEED_SELL, ledger, &command, &error);
+    caller_release(caller);
+    return answer == SCOPE_OUTSIDE && strstr(error.text, text) != NULL;
+}
+
+static void sell_for_a_channel_does_not_cover_backdating(void **state)
+{
+    (void)state;
+    execute(order_in("app", "of app"));
+    const struct ledger_command commands[] = {
+        COMMAND(DEDUCT_NOW, .order_id = TEXT("new"), LINES(A_IN(1)), .channel = TEXT("app")),
+        COMMAND(DEDUCT, .order_id = TEXT("of app")),
+        COMMAND(RELEASE, .order_id = TEXT("of app")),
+        COMMAND(RETURN_ORDER, .order_id = TEXT("of app")),
+    };
+    for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
+        struct ledger_command command = commands[i];
+        assert_true(may("sell/app", command));
+        command.occurred_at_ms = 1;
+        assert_true(is_denied_with("sell/app", command, "occurred_at; that needs `record`"));
+        assert_false(may("sell/app record/web", command));
+        assert_false(may("sell/app record/app@2 sell@2 stock@2", command));
+        assert_true(may("record/app", command));
+        assert_true(may("sell/app sell@1", command));
+        assert_true(may("sell/app stock", command));
+    }
+}
+
 static void an_order_cannot_appear_in_another_channel_under_a_command(void **state)
 {
     (void)state;
@@ -933,6 +965,7 @@ int main(void)
         LEDGER_TEST(a_channel_role_changes_only_orders_of_its_channel),
         LEDGER_TEST(a_channel_role_can_release_an_unknown_order_and_retry_that),
         LEDGER_TEST(force_is_limited_to_the_channel_of_its_role),
+        LEDGER_TEST(sell_for_a_channel_does_not_cover_backdating),
         LEDGER_TEST(an_order_cannot_appear_in_another_channel_under_a_command),
         LEDGER_TEST(an_order_accepted_for_its_channel_is_not_accepted_for_another),
         LEDGER_TEST(a_pool_needs_its_skus_in_all_warehouses),
