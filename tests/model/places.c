@@ -199,6 +199,9 @@ bool places_choose(struct model *model, const struct ledger_command *command,
     struct ledger_line *lines =
         memory_alloc((count * (1 + 4 * sources->count) + 1) * sizeof *lines);
     memcpy(lines, command->lines, count * sizeof *lines);
+    if (command->fill == LEDGER_FILL_UNITS && order == NULL) {
+        terms_reduce_to_allowances(model, command, lines);
+    }
     if (command->split_lines || command->fill == LEDGER_FILL_UNITS) {
         count = choose_parts(model, command, order, lines);
     } else {

@@ -1047,6 +1047,9 @@ bool terms_refuse_old_units(struct model *model, const struct ledger_command *co
 /* Adds the lines of model->wants that exceed a limit to the failed lines. */
 void terms_check_limits(struct model *model, const struct ledger_command *command,
                         struct ledger_result *result);
+/* Reduces each of the command's lines, copied to `lines`, to its SKU's allowance if it has one. */
+void terms_reduce_to_allowances(struct model *model, const struct ledger_command *command,
+                                struct ledger_line *lines);
 /* Reduces model->wants to what a partial order is granted, and clears the failed lines. Returns
  * false if the order is not partial, or if nothing would be left. */
 bool terms_reduce(struct model *model, const struct ledger_command *command);

@@ -463,6 +463,25 @@ void terms_check_limits(struct model *model, const struct ledger_command *comman
 
 /* ---- partial orders ---- */
 
+void terms_reduce_to_allowances(struct model *model, const struct ledger_command *command,
+                                struct ledger_line *lines)
+{
+    const struct limit_list limits = terms_read_limits(model->terms.limits);
+    for (uint32_t i = 0; i < command->line_count; i++) {
+        int64_t allowed = lines[i].quantity;
+        for (uint32_t k = 0; k < limits.count; k++) {
+            const struct purchase_limit *limit = &limits.items[k];
+            if (limit->until_ms <= model->time_ms) {
+                continue;
+            }
+            int64_t left =
+                ceiling_of(model, limit) - units_without_wants(model, command, &limits, limit);
+            allowed = applies_to(limit, lines[i].sku) ? lesser(allowed, left) : allowed;
+        }
+        lines[i].quantity = allowed > 0 ? allowed : lines[i].quantity;
+    }
+}
+
 static int64_t granted_units(const struct model *model, const struct ledger_command *command,
                              const struct want *want)
 {

@@ -16,7 +16,7 @@
  * units that it already has in the sources.
  *
  * A partial order takes what it can get, so FILL_LINES implies `split`, and FILL_UNITS implies
- * `split_lines`.
+ * `split_lines`. With FILL_UNITS, the lines are first reduced to what the purchase limits allow.
  *
  * The entry is charged for looking up every line in every source, even if the search ends early.
  */
@@ -26,6 +26,7 @@
 #include "commands/command_lines.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
+#include "commands/orders/terms.h"
 
 struct placement {
     struct order_context *context;
@@ -246,6 +247,9 @@ static void place_in(struct order_context *context, const struct pool_record *so
     space->items = array_grow(space->items, &space->capacity, 2 * max_lines, sizeof *space->items);
     struct placement placement = {context, sources, space->items, count, space->items + max_lines};
     memcpy(placement.lines, command->lines, count * sizeof *placement.lines);
+    if (command->fill == LEDGER_FILL_UNITS && !context->order->found) {
+        ledger_reduce_to_allowances(context, placement.lines, count);
+    }
     if (divides_lines(command)) {
         place_divided(&placement);
     } else {

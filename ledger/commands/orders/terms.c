@@ -179,6 +179,23 @@ void ledger_check_purchase_limits(const struct order_context *context, bool is_e
     }
 }
 
+void ledger_reduce_to_allowances(const struct order_context *context, struct ledger_line *lines,
+                                 uint32_t count)
+{
+    struct bytes limits = context->terms.limits;
+    if (limits.len == 0) {
+        return;
+    }
+    ledger_begin_purchase_check(context->ledger, limits);
+    plan_existing_units(context, false);
+    for (uint32_t i = 0; i < count; i++) {
+        int64_t allowance = ledger_purchase_allowance(context->ledger, limits, lines[i].sku);
+        if (allowance > 0) {
+            lines[i].quantity = smaller(lines[i].quantity, allowance);
+        }
+    }
+}
+
 void ledger_apply_terms(const struct order_context *context)
 {
     struct order_record *order = &context->order->record;

@@ -39,6 +39,10 @@ enum ledger_verdict ledger_check_added_limits(const struct order_context *contex
  * Lines that are already refused are skipped. With `is_edit`, the lines replace the order's open
  * units. */
 void ledger_check_purchase_limits(const struct order_context *context, bool is_edit);
+/* Reduces each line of a new order to its SKU's remaining allowance. A line without any allowance
+ * stays as it is, for ledger_check_purchase_limits to refuse. */
+void ledger_reduce_to_allowances(const struct order_context *context, struct ledger_line *lines,
+                                 uint32_t count);
 /* Gives the order context->terms, and counts its existing units against its new limits. Call it
  * before the command changes a line of the order. */
 void ledger_apply_terms(const struct order_context *context);

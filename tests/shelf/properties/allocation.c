@@ -211,7 +211,8 @@ static void check_line(struct shop *shop, const struct ledger_command *command,
                    line->quantity, TEXT(line->sku), granted, left);
     }
     if (command->line_count == 1 && command->replaces.len == 0) {
-        check_preference(shop, order, &candidates, line->quantity, granted);
+        /* An order that takes any quantity is placed like an order for what it is granted. */
+        check_preference(shop, order, &candidates, takes_any ? granted : line->quantity, granted);
     }
 }
 

@@ -50,6 +50,17 @@ static const struct fixture_case cases[] = {
      "set B@2 1 => OK 1/0 v1\n"
      "reserve o A=4 B=1 C=1 sources=1,2,3 fill=lines => OK ACTIVE placed A@3=4 B@2=1\n"
      "reserve p A=9 sources=1,2,3 fill=units => OK ACTIVE placed A=2 A@2=3\n"},
+    {"a line that a purchase limit reduces is placed like a line for its allowance",
+     "set A@1 3 => OK 3/0 v1\n"
+     "set A@2 5 => OK 5/0 v1\n"
+     "set B@1 6 => OK 6/0 v1\n"
+     "set B@2 20 => OK 20/0 v1\n"
+     "reserve o A=20 sources=2,1 fill=units limit=a:6:1d => OK ACTIVE placed A=1 A@2=5\n"
+     "release o => OK RELEASED existed\n"
+     "reserve p A=20 sources=1,2 fill=units limit=a:6:1d => OK ACTIVE placed A=3 A@2=3\n"
+     "reserve q B=20 sources=1,2 fill=units limit=b:6:1d => OK ACTIVE placed B=6\n"
+     "sell r B=20 sources=1,2 fill=units replaces=q => OK DEDUCTED placed B=6\n"
+     "sell s B=20 sources=2 fill=units limit=b:6:1d => LIMIT_EXCEEDED | B@2 20>0 LIMIT_EXCEEDED\n"},
     {"a divided line is granted completely or not at all",
      "set A@1 2 => OK 2/0 v1\n"
      "set A@2 3 => OK 3/0 v1\n"
