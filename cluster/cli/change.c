@@ -310,7 +310,9 @@ static void append_advice(struct buffer *line, const hf_request *request, const 
     }
     bool lacks_stock =
         result->verdict == HF_INSUFFICIENT_STOCK || result->verdict == HF_WAREHOUSE_DISABLED;
-    if (lacks_stock && !request->force && request->fill == HF_V1_FILL_ALL &&
+    /* --force would take the units that quotas protect for other channels. */
+    bool is_about_quotas = strstr(result->message, "holdfast quota list") != NULL;
+    if (lacks_stock && !is_about_quotas && !request->force && request->fill == HF_V1_FILL_ALL &&
         force_advice(request) != NULL) {
         buffer_printf(line, "; %s", force_advice(request));
     }

@@ -67,6 +67,11 @@ enum ledger_verdict ledger_lines_verdict(struct ledger *ledger, struct line_set 
                                                                line->quantity, line->available,
                                                                line->reason});
         }
+        if (line->reason == LEDGER_INSUFFICIENT_STOCK && line->meets_quotas &&
+            result->message == NULL) {
+            result->message = "not enough stock is available: quotas or a cap limit what this "
+                              "request can take; to see them, run: holdfast quota list";
+        }
     }
     assert(result->failed_line_count == count);
     return result->failed_lines[0].reason;

@@ -23,6 +23,7 @@ struct summed_line {
     enum ledger_verdict reason;
     bool keeps_place;   /* inherits the replaced order's position in the backorder queue */
     bool is_over_cap;   /* exceeds a quota's cap, which applies even to a backdated sale */
+    bool meets_quotas;  /* quotas have determined its `available` */
     bool is_incomplete; /* another part of the same divided line is refused (fill.c) */
     int64_t available;
     int64_t backordered;         /* the part of `quantity` that is to be backordered */

@@ -103,10 +103,12 @@ enum scope_answer scope_command(const struct caller *caller, enum access_need ne
 /* ---- scope_channels.c ---- */
 
 /* Sets *in_channel to the caller with its grants for the channel of an order command in effect
- * (caller_in_channel). Sets it to NULL if no such grant applies, or none is needed. */
+ * (caller_in_channel). Sets it to NULL if no such grant applies, or none is needed. Sets
+ * *replaces_foreign if that is because the command replaces an order outside the channel. */
 enum scope_answer scope_enter_channel(struct scope_call *call, enum access_need need,
                                       const struct ledger_command *command,
-                                      struct caller **in_channel, struct error *error);
+                                      struct caller **in_channel, bool *replaces_foreign,
+                                      struct error *error);
 
 /* ---- scope_warehouses.c ---- */
 

@@ -59,11 +59,13 @@ static struct bytes channel_of_command(const struct caller *caller, enum access_
 
 enum scope_answer scope_enter_channel(struct scope_call *call, enum access_need need,
                                       const struct ledger_command *command,
-                                      struct caller **in_channel, struct error *error)
+                                      struct caller **in_channel, bool *replaces_foreign,
+                                      struct error *error)
 {
     const struct caller *caller = call->caller;
     struct named_order order;
     *in_channel = NULL;
+    *replaces_foreign = false;
     /* No channel grant is needed if the caller's unscoped grants allow the command, including
      * its `force`. */
     if (caller_may_all(caller, need) && (!command->force || caller_may_all(caller, NEED_RECORD))) {
@@ -80,9 +82,9 @@ enum scope_answer scope_enter_channel(struct scope_call *call, enum access_need 
     }
     /* The replaced order must not belong to another channel. */
     answer = read_order(call, command->replaces, &order, error);
-    bool is_foreign =
+    *replaces_foreign =
         order.exists && !bytes_equal(order.channel, caller_channel_name(&(*in_channel)->channel));
-    if (answer != SCOPE_WITHIN || is_foreign) {
+    if (answer != SCOPE_WITHIN || *replaces_foreign) {
         caller_release(*in_channel);
         *in_channel = NULL;
     }

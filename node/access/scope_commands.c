@@ -732,7 +732,9 @@ enum scope_answer scope_authorize(struct scope_call *call, enum access_need need
         return authorize(call, need, command, error);
     }
     struct caller *in_channel;
-    enum scope_answer answer = scope_enter_channel(call, need, command, &in_channel, error);
+    bool replaces_foreign;
+    enum scope_answer answer =
+        scope_enter_channel(call, need, command, &in_channel, &replaces_foreign, error);
     if (answer != SCOPE_WITHIN) {
         return answer;
     }
@@ -746,7 +748,10 @@ enum scope_answer scope_authorize(struct scope_call *call, enum access_need need
         return answer;
     }
     answer = authorize(call, need, command, error);
-    if (answer == SCOPE_OUTSIDE) {
+    if (answer == SCOPE_OUTSIDE && replaces_foreign) {
+        append_hint(error, "The order in `replaces` belongs to another channel or to none, and a "
+                           "role for a channel covers only that channel's orders");
+    } else if (answer == SCOPE_OUTSIDE) {
         append_hint(error, "A role for a channel covers only that channel's orders, and a new "
                            "order must set `channel`");
     }

@@ -51,6 +51,12 @@ class Allocation(CommandCase):
         self.assertIn("A 1 80 0 30 1 50 in quotas", run("quota put A app --quantity 50 --cap"))
         self.assertIn(f"from {NEXT_YEAR}-06-01 00:00:00", run(f"quota put A vip --quantity 9 --from {NEXT_YEAR}-06-01"))
         run("stock check A=31", REFUSED)
+        for command in ("order sell x A=31", "order sell x A=51 --channel app", "stock transfer A=31 --to 2"):
+            refusal = run(command, REFUSED)
+            self.assertIn("holdfast quota list", refusal)
+            self.assertNotIn("--force", refusal)
+        run("stock set B 1")
+        self.assertIn("--force", run("order sell x A=1 B=2", REFUSED))
         run("stock check A=50 --channel app")
         run("order reserve o A=40 --channel app")
         self.assertIn("channel app", run("order get o"))

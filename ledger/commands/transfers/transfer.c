@@ -26,6 +26,7 @@ static void check_source(const struct ledger *ledger, const struct ledger_comman
         return;
     }
     ledger_check_line_replacing(line, (struct own_units){0});
+    line->meets_quotas = line->stock->record.quota_count != 0;
     ledger_allow_observed_departure(ledger, command, line);
 }
 

@@ -551,6 +551,15 @@ static struct ledger_command order_in(const char *channel, const char *order_id)
                    .channel = bytes_of_string(channel), .lines = &in_1, .line_count = 1);
 }
 
+static bool is_denied_with(const char *grants, struct ledger_command command, const char *text)
+{
+    struct caller *caller = caller_with(grants);
+    struct error error = {0};
+    enum scope_answer answer = scope_command(caller, NEED_SELL, ledger, &command, &error);
+    caller_release(caller);
+    return answer == SCOPE_OUTSIDE && strstr(error.text, text) != NULL;
+}
+
 static void a_channel_role_must_name_its_channel_on_a_new_order(void **state)
 {
     (void)state;
@@ -605,7 +614,7 @@ static void a_channel_role_changes_only_orders_of_its_channel(void **state)
     successor.replaces = BYTES_LITERAL("of app");
     assert_true(may("sell/app", successor));
     successor.replaces = BYTES_LITERAL("of web");
-    assert_false(may("sell/app", successor));
+    assert_true(is_denied_with("sell/app", successor, "`replaces` belongs to another channel"));
     successor.replaces = BYTES_LITERAL("one");
     assert_false(may("sell/app", successor));
     assert_true(may("sell/app sell@1", successor));
@@ -636,15 +645,6 @@ static void force_is_limited_to_the_channel_of_its_role(void **state)
         may("sell record/app", COMMAND(DEDUCT, .order_id = TEXT("of web"), .force = true)));
     assert_true(is_limited("sell/web", COMMAND(CANCEL, .order_id = TEXT("of web"))));
     assert_false(is_limited("sell/web stock", COMMAND(CANCEL, .order_id = TEXT("of web"))));
-}
-
-static bool is_denied_with(const char *grants, struct ledger_command command, const char *text)
-{
-    struct caller *caller = caller_with(grants);
-    struct error error = {0};
-    enum scope_answer answer = scope_command(caller, NEED_SELL, ledger, &command, &error);
-    caller_release(caller);
-    return answer == SCOPE_OUTSIDE && strstr(error.text, text) != NULL;
 }
 
 static void sell_for_a_channel_does_not_cover_backdating(void **state)
