@@ -142,6 +142,27 @@ class Allocation(CommandCase):
         channels = [user["grants"][0]["channel"] for user in self.ledger.read("user list")]
         self.assertEqual(channels, ["app", "web"])
 
+    def test_a_quota_moves_to_a_new_cluster_as_the_manual_describes(self) -> None:
+        source, target = self.ledger, Ledger(self)
+        source.batch(
+            "stock set A 10",
+            "quota put A app --quantity 7 --cap",
+            "order sell sold A=2 --channel app",
+            "order reserve held A=5 --channel app",
+            "order reserve public A=3",
+        )
+        target.run("import -", text=source.output("export stock"))
+        target.run("quota put A app --quantity 0")
+        target.run("import -", text=source.output("export orders"))
+        old, new = source.read("quota list")[0], target.read("quota list")[0]
+        quantity = int(old["quantity"]) - int(old["used"]) + int(new["used"])
+        target.run(f"quota put A app --quantity {quantity} --cap")
+        for ledger in (source, target):
+            ledger.run("stock check A=1 --channel app", REFUSED)
+            ledger.run("order release held")
+            ledger.run("stock check A=1", REFUSED)
+            ledger.run("stock check A=5 --channel app")
+
     def test_exports_keep_channels_limits_and_positions(self) -> None:
         source = self.ledger
         source.batch(
