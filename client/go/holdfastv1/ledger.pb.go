@@ -770,7 +770,7 @@ const (
 	HistoryRow_WAREHOUSE_DISABLED HistoryRow_Op = 33
 	HistoryRow_WAREHOUSE_ENABLED  HistoryRow_Op = 34
 	HistoryRow_LOST               HistoryRow_Op = 35 // units in transit were written off; recorded at their source, or at an external delivery's destination
-	HistoryRow_QUOTA              HistoryRow_Op = 36 // a quota was put or removed, started or ended, or was credited with a return to another warehouse
+	HistoryRow_QUOTA              HistoryRow_Op = 36 // a quota was put or removed, or it started or ended
 	// With the setting unusual_units: follows a correction, adjustment or write-off that is unusually large.
 	HistoryRow_UNUSUAL HistoryRow_Op = 37
 )
@@ -5835,7 +5835,7 @@ type Grant struct {
 	SkuPrefix string     `protobuf:"bytes,2,opt,name=sku_prefix,json=skuPrefix,proto3" json:"sku_prefix,omitempty"` // empty: all SKUs
 	Warehouse uint32     `protobuf:"varint,3,opt,name=warehouse,proto3" json:"warehouse,omitempty"`                 // 0: all
 	// SELL and RECORD only: the role creates and changes only orders of this channel. It does not limit reads. Empty: all
-	// orders. Requires ledger version 5.
+	// orders. SELL for a channel does not cover a command with occurred_at. Requires ledger version 5.
 	Channel string `protobuf:"bytes,4,opt,name=channel,proto3" json:"channel,omitempty"`
 }
 
@@ -10763,7 +10763,7 @@ type Quota struct {
 	Borrow    bool                   `protobuf:"varint,9,opt,name=borrow,proto3" json:"borrow,omitempty"`
 	Active    bool                   `protobuf:"varint,10,opt,name=active,proto3" json:"active,omitempty"` // it has started and not ended
 	// The units that the channel's orders took while the quota was active, and still hold or have bought. They include
-	// public and borrowed units.
+	// public and borrowed units, and returned units that did not come back to this stock level as sellable.
 	Used      int64 `protobuf:"varint,11,opt,name=used,proto3" json:"used,omitempty"`
 	Share     int64 `protobuf:"varint,12,opt,name=share,proto3" json:"share,omitempty"`         // the units that the quota protects now
 	Available int64 `protobuf:"varint,13,opt,name=available,proto3" json:"available,omitempty"` // what a new order of the channel can reserve

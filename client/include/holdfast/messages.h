@@ -467,7 +467,8 @@ typedef struct hf_v1_quota {
     bool borrow;
     bool active; /* it has started and not ended */
     /* The units that the channel's orders took while the quota was active, and still hold or
-     * have bought. They include public and borrowed units. */
+     * have bought. They include public and borrowed units, and returned units that did not come
+     * back to this stock level as sellable. */
     int64_t used;
     int64_t share; /* the units that the quota protects now */
     int64_t available; /* what a new order of the channel can reserve */
@@ -659,7 +660,8 @@ typedef struct hf_v1_grant {
     const char *sku_prefix; /* empty: all SKUs */
     uint32_t warehouse; /* 0: all */
     /* SELL and RECORD only: the role creates and changes only orders of this channel. It does
-     * not limit reads. Empty: all orders. Requires ledger version 5. */
+     * not limit reads. Empty: all orders. SELL for a channel does not cover a command with
+     * occurred_at. Requires ledger version 5. */
     const char *channel;
 } hf_v1_grant;
 
