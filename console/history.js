@@ -2,8 +2,9 @@
 import { href } from './address.js';
 import { actorColumn, itemColumn, warehouseColumn } from './columns.js';
 import { el } from './dom.js';
+import { hasLedgerVersion } from './live.js';
 import { Table } from './table.js';
-import { change, name, number, word } from './words.js';
+import { change, name, nameText, number, word } from './words.js';
 
 /** @typedef {import('./messages.d.ts').HistoryRow} HistoryRow */
 /** @template Row @typedef {import('./table.js').Column<Row>} Column */
@@ -25,6 +26,14 @@ function conditionText({ damagedChange, inspectionChange }) {
   return [damagedChange !== 0 && `damaged ${change(damagedChange)}`, inspectionChange !== 0 && `inspection ${change(inspectionChange)}`].filter(Boolean).join(', ');
 }
 
+/** A removed quota has the quantity 0. @param {HistoryRow} row */
+function quotaText({ channel, requested, orderId }) {
+  if (channel === '') {
+    return orderId ? 'a return was credited to a quota' : 'a quota started or ended';
+  }
+  return `quota for ${nameText(channel)} ${requested > 0 ? `set to ${number(requested)}` : 'removed or set to 0'}`;
+}
+
 /** What has no units to show says something in words. @param {HistoryRow} row */
 function told(row) {
   switch (row.op) {
@@ -37,6 +46,10 @@ function told(row) {
       return `${number(row.requested)} requested, ${number(row.available)} available`;
     case 'REJECTED':
       return `${change(row.requested)}, requested by ${row.askedBy}`;
+    case 'QUOTA':
+      return quotaText(row);
+    case 'UNUSUAL':
+      return `unusually large change of ${change(row.requested)}`;
     case 'POLICY':
       return policyText(row);
     case 'CONFIRM':
@@ -58,7 +71,7 @@ export function pageOf(row) {
   return row.op.startsWith('TRANSFER') || row.op === 'LOST' || row.op === 'CREATE' ? 'transfer' : row.op === 'COUNT' ? 'count' : 'order';
 }
 
-const alarms = new Set(['LOW_STOCK', 'OVERCOMMITTED', 'RESERVE_FAILED']);
+const alarms = new Set(['LOW_STOCK', 'OVERCOMMITTED', 'RESERVE_FAILED', 'UNUSUAL']);
 
 /** @type {Column<HistoryRow>[]} */
 const columns = [
@@ -84,13 +97,28 @@ const columns = [
     quiet: true,
     value: (row) => row.orderId,
     // These rows follow an order or a transfer, and do not say which.
-    show: (row) => (row.op === 'WRITE_OFF' || row.op === 'CORRECTION' ? name(row.orderId) : el('a', { href: href([pageOf(row), row.orderId]) }, name(row.orderId))),
+    show: (row) => (['WRITE_OFF', 'CORRECTION', 'UNUSUAL'].includes(row.op) ? name(row.orderId) : el('a', { href: href([pageOf(row), row.orderId]) }, name(row.orderId))),
   },
   { head: 'Reason', csv: 'Why', quiet: true, value: (row) => [row.forced && 'forced', told(row), conditionText(row), row.reason, row.remark].filter(Boolean).join(', ') },
   { head: 'Import', csv: null, quiet: true, value: (row) => row.importId, show: (row) => name(row.importId) },
   actorColumn,
   { head: 'Approved by', quiet: true, value: (row) => row.approvedBy, show: (row) => name(row.approvedBy) },
+  { head: 'Metadata', csvLast: true, quiet: true, value: (row) => row.metadata, show: (row) => el('bdi', { class: 'metadata' }, row.metadata) },
 ];
+
+/** A choice of the activities that are rare among the others. @param {string | null} chosen */
+export function activityChoice(chosen) {
+  const choices = [
+    ['', 'All activity'],
+    ['QUOTA', 'Quotas'],
+    ['UNUSUAL', 'Unusual changes'],
+  ];
+  const options = choices.map(([value, text]) => el('option', { value, selected: value === chosen }, text));
+  return el('select', { name: 'activity', 'aria-label': 'Activity', hidden: !hasLedgerVersion(5) }, options);
+}
+
+/** The table's filter for such a choice. @param {string} op empty: all rows */
+export const activityFilter = (op) => (op ? (/** @type {HistoryRow} */ row) => row.op === op : undefined);
 
 /** @param {string} title @param {string[]} known heads of columns in which all rows are the same */
 export function historyTable(title, known) {

@@ -33,6 +33,16 @@ export const mayRead = (sku, warehouse) => covers(grants, sku, warehouse);
 /** @param {string} sku or a prefix @param {number} warehouse 0: all warehouses */
 export const mayStock = (sku, warehouse) => covers(stockGrants(), sku, warehouse);
 
+const sellGrants = () => grants.filter(({ role }) => ["SELL", "RECORD", "ADMIN"].includes(role));
+
+export const maySell = () => grants.length === 0 || sellGrants().length > 0;
+
+/** The channels that the user's orders must name, or none if there is no such limit. */
+export function ownChannels() {
+  const channels = [...new Set(sellGrants().map(({ channel }) => channel))];
+  return channels.includes("") ? [] : channels;
+}
+
 /** An item is shared by all warehouses. */
 export const mayEditSomeItems = () => grants.length === 0 || stockGrants().some(({ warehouse }) => warehouse === 0);
 

@@ -56,6 +56,8 @@ export class Table {
   onArranged = () => {
     void this.show(this.rows);
   };
+  /** A filter besides the user's words. It takes effect with the next show(). @type {((row: Row) => boolean) | undefined} */
+  only;
   /** Called after the rows were drawn. */
   onRendered = () => {};
   /** @type {Map<string, {line: HTMLTableRowElement, texts: Value[]}>} */
@@ -106,7 +108,7 @@ export class Table {
   }
 
   get isFiltered() {
-    return this.finder.value.trim() !== "";
+    return this.only !== undefined || this.finder.value.trim() !== "";
   }
 
   /** The rows that match the filter, including those that "Show more" would add. */
@@ -179,7 +181,8 @@ export class Table {
       const text = searched.map((column) => String(textOf(column, row) ?? "").toLowerCase()).join(" ");
       return words.every((word) => text.includes(word));
     };
-    const found = words.length > 0 ? rows.filter(matches) : rows;
+    const kept = this.only ? rows.filter(this.only) : rows;
+    const found = words.length > 0 ? kept.filter(matches) : kept;
     const column = this.#sortedBy;
     if (column === null) {
       return found;

@@ -1,7 +1,7 @@
 // What happens, as it happens; and what has happened before, page by page.
 import { el, fill } from '../dom.js';
 import { filterForm } from '../filter.js';
-import { historyTable } from '../history.js';
+import { activityChoice, activityFilter, historyTable } from '../history.js';
 import { List, MAX_ARRANGED_ROWS } from '../list.js';
 import { heading, panel } from '../page.js';
 import { dayRange } from '../reports/period.js';
@@ -35,7 +35,8 @@ export function changesPage(address, again) {
 
   /** @param {string} field @param {string} label */
   const day = (field, label) => el('label', { class: 'inline' }, label, el('input', { type: 'date', name: field, value: address.query.get(field) }));
-  const filter = filterForm(address, again, [day('since', 'From'), day('until', 'To')]);
+  const activity = activityChoice(address.query.get('activity'));
+  const filter = filterForm(address, again, [activity, day('since', 'From'), day('until', 'To')]);
   let shownRange = '';
 
   function turn() {
@@ -61,9 +62,10 @@ export function changesPage(address, again) {
     async refresh(signal) {
       const asked = sku ? { sku, warehouse: warehouse || (ownWarehouses()[0] ?? 1) } : { allSkus: true, warehouse };
       const range = dayRange(address);
+      table.only = activityFilter(activity.value);
       const rows = await list.read('ListHistory', 'rows', { ...asked, ...range, newestFirst: true }, signal);
-      if (JSON.stringify(range) !== shownRange) {
-        shownRange = JSON.stringify(range);
+      if (JSON.stringify([range, activity.value]) !== shownRange) {
+        shownRange = JSON.stringify([range, activity.value]);
         [table.rows, waiting, isHeld] = [[], [], false];
       }
       const read = new Set(rows.map(keyOf));

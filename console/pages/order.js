@@ -2,6 +2,7 @@
 import { read } from '../calls.js';
 import { itemColumn, warehouseColumn } from '../columns.js';
 import { el, fill } from '../dom.js';
+import { purchaseLimitText } from '../forms/order_terms.js';
 import { historyTable } from '../history.js';
 import { action, facts, heading, resumable, section } from '../page.js';
 import { readAll } from '../paging.js';
@@ -34,6 +35,8 @@ function factsOf(order) {
     ['Status', stateMark(order)],
     ['Expires in', order.state === 'ACTIVE' && !order.confirmedAt && left(order.expiresAt)],
     ['Confirmed', time(order.confirmedAt)],
+    ['Channel', order.channel && name(order.channel)],
+    ['Purchase limits', order.purchaseLimits.map(purchaseLimitText).join('; ')],
     ['Replaced by', order.replacedBy],
     ['Created', time(order.createdAt)],
     ['Closed', time(order.closedAt)],

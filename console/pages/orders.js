@@ -5,8 +5,10 @@ import { el } from '../dom.js';
 import { choice, filterForm } from '../filter.js';
 import { itemLabel, itemName } from '../items.js';
 import { List } from '../list.js';
-import { heading, panel } from '../page.js';
+import { heading, panel, primaryAction, resumable } from '../page.js';
+import { maySell } from '../scope.js';
 import { Table } from '../table.js';
+import { newOrderTask } from '../tasks/new_order.js';
 import { left, name, nameText, number, word } from '../words.js';
 
 /** @typedef {import('../messages.d.ts').Order} Order */
@@ -112,18 +114,20 @@ export function ordersPage(address, again) {
       ['any', 'All'],
     ]),
   ]);
+  const newOrder = newOrderTask();
+  const create = maySell() && resumable('order', primaryAction('New order', 'n', newOrder.open));
 
   return {
     title: sku ? `Orders with ${nameText(sku)}` : 'Orders',
-    node: el('div', {}, heading(sku ? ['Orders with ', name(sku)] : 'Orders', table.saver), panel([filter, table.finder], list.node)),
-    refresh(signal) {
+    node: el('div', {}, heading(sku ? ['Orders with ', name(sku)] : 'Orders', table.saver, create), panel([filter, table.finder], list.node)),
+    async refresh(signal) {
       const state = address.query.get('state') ?? 'ACTIVE';
       if (state !== sortedFor) {
         sortedFor = state;
         table.sortBy(state === 'confirmed' ? '' : 'Created', -1);
       }
       const which = state === 'confirmed' ? { confirmedOnly: true } : { state: state === 'any' ? 'STATE_UNSPECIFIED' : state };
-      return list.show('ListOrders', 'orders', { ...which, sku, warehouse }, signal);
+      await Promise.all([list.show('ListOrders', 'orders', { ...which, sku, warehouse }, signal), create && newOrder.refresh(signal)]);
     },
     heeds: ({ rows, left: others }) => others > 0 || rows.some((row) => row.orderId !== ''),
   };

@@ -3,8 +3,9 @@ import { href, stockHref } from '../address.js';
 import { read, unlessDenied } from '../calls.js';
 import { el, fill } from '../dom.js';
 import { Graph } from '../graph.js';
-import { historyTable } from '../history.js';
+import { activityChoice, activityFilter, historyTable } from '../history.js';
 import { hasItems, readItems } from '../items.js';
+import { hasLedgerVersion } from '../live.js';
 import { action, facts, heading, section } from '../page.js';
 import { readAll } from '../paging.js';
 import { drawPast } from '../past.js';
@@ -13,12 +14,14 @@ import { readSums } from '../stock_sums.js';
 import { Table } from '../table.js';
 import { editItem } from '../tasks/catalog.js';
 import { editPolicy } from '../tasks/policies.js';
+import { editQuota } from '../tasks/quotas.js';
 import { adjustStock, markStock, setStock } from '../tasks/stock.js';
 import { expectDelivery, moveStock } from '../tasks/transfers.js';
 import { inWarehouse, isImplied, warehouseName } from '../warehouse_names.js';
 import { counted, name, nameText, number, time } from '../words.js';
 import { MAX_PENDING, pendingTable } from './approvals.js';
 import { linesWith, orderColumns } from './orders.js';
+import { quotasSection } from './quotas.js';
 import { marks, stockNumbers } from './stocks.js';
 
 /** @typedef {import('../messages.d.ts').Item} Item */
@@ -28,12 +31,14 @@ import { marks, stockNumbers } from './stocks.js';
 
 /** Of each list: it has a page of its own. */
 const ROWS = 20;
+/** The ledger cannot filter the history by activity, so this many rows are searched. */
+const SEARCHED_ROWS = 1000;
 
 /* ---- the numbers ---- */
 
 /** Why so many are available. @param {Stock} stock */
 function sum(stock) {
-  const offSale = stock.sellable - stock.reserved - stock.safetyStock - stock.backordered - stock.available;
+  const offSale = stock.sellable - stock.reserved - stock.safetyStock - stock.backordered - stock.inQuotas - stock.available;
   /** @param {string} sign @param {number} value @param {string} what */
   const part = (sign, value, what) => el('div', {}, el('dt', {}, what), el('dd', {}, sign && el('span', { class: 'sign' }, sign), number(value)));
   return el(
@@ -45,6 +50,7 @@ function sum(stock) {
     part('−', stock.reserved, 'Reserved'),
     stock.safetyStock > 0 && part('−', stock.safetyStock, 'Safety stock'),
     stock.backordered > 0 && part('−', stock.backordered, 'Backordered'),
+    stock.inQuotas > 0 && part('−', stock.inQuotas, 'In quotas'),
     offSale > 0 && part('−', offSale, stock.retired ? 'Retired' : 'Warehouse disabled'),
     part('=', stock.available, 'Available'),
   );
@@ -71,9 +77,9 @@ function factsOf(stock, item) {
 /** @param {Sum} sum @returns {Stock[]} each warehouse, and all together where there are several */
 function placesOf({ places, onHand, reserved, available, incoming }) {
   const stocks = places.flatMap(({ stock }) => stock ?? []);
-  /** @param {'confirmed' | 'damaged' | 'inspection'} part */
+  /** @param {'confirmed' | 'damaged' | 'inspection' | 'inQuotas'} part */
   const total = (part) => stocks.reduce((units, stock) => units + stock[part], 0);
-  const parts = { confirmed: total('confirmed'), damaged: total('damaged'), inspection: total('inspection') };
+  const parts = { confirmed: total('confirmed'), damaged: total('damaged'), inspection: total('inspection'), inQuotas: total('inQuotas') };
   const all = { onHand, reserved, available, incoming, ...parts, warehouse: 0, lowStockThreshold: 0, safetyStock: 0, backordered: 0, overcommitted: 0, retired: false };
   return stocks.length > 1 ? [...stocks, /** @type {Stock} */ (/** @type {unknown} */ (all))] : stocks;
 }
@@ -140,7 +146,12 @@ export function stockPage(address, again) {
   const history = historyTable(`History of ${nameText(sku)}`, ['SKU', 'Warehouse']);
   const [allOrders, allChanges] = [el('a', {}, 'View all'), el('a', {}, 'View all')];
   const holders = section('Open orders', [allOrders, orders.saver], orders.node);
-  const past = section('History', [days, allChanges, history.saver], graph.node, history.node);
+  const activity = activityChoice('');
+  activity.addEventListener('input', again);
+  fill(history.noMatch, `None among the last ${number(SEARCHED_ROWS)} changes.`);
+  const quotas = quotasSection(key);
+  const addQuota = action('Add quota', 'q', () => editQuota(key));
+  const past = section('History', [days, activity, allChanges, history.saver], graph.node, history.node);
   const set = action('Set', 's', () => setStock(key, stock));
   const ifStocked = [
     action('Adjust', 'a', () => stock && adjustStock(stock)),
@@ -150,16 +161,15 @@ export function stockPage(address, again) {
     action('Policy', 'p', () => stock && editPolicy(stock)),
   ];
   const edit = action('Edit item', 'e', () => editItem(sku, item));
-  [set, ...ifStocked, edit, byWarehouse, awaiting].forEach((each) => (each.hidden = true));
+  [set, ...ifStocked, addQuota, edit, byWarehouse, awaiting].forEach((each) => (each.hidden = true));
 
   /** @param {AbortSignal} signal */
   async function refresh(signal) {
     const [total] = await readSums([sku], signal);
     key.warehouse = asked || (total.places[0]?.stock?.warehouse ?? ownWarehouses()[0] ?? 1);
     allOrders.href = href(['orders'], key);
-    allChanges.href = href(['changes'], key);
-    /** @type {Promise<import('../messages.d.ts').ListHistoryResponse>} */
-    const latest = read('ListHistory', { ...key, newestFirst: true, pageSize: ROWS }, signal);
+    allChanges.href = href(['changes'], activity.value ? { ...key, activity: activity.value } : key);
+    const latest = readAll('ListHistory', 'rows', { ...key, newestFirst: true }, activity.value ? SEARCHED_ROWS : ROWS, signal);
     const [{ rows }, items, waiting] = await Promise.all([latest, readItems([sku]), readAll('ListWaitingAdjustments', 'adjustments', {}, MAX_PENDING, signal)]);
     signal.throwIfAborted(); // a newer refresh may have finished meanwhile
     await Promise.all([places.show(placesOf(total)), pending.show(waiting.rows.filter((row) => row.sku === sku))]);
@@ -171,9 +181,12 @@ export function stockPage(address, again) {
     fill(subtitle, [item?.name, where].filter(Boolean).join(' · '));
     [...ifStocked, holders, past].forEach((each) => (each.hidden = stock === undefined));
     set.hidden = false;
+    addQuota.hidden = !stock || !hasLedgerVersion(5) || !mayStock(sku, key.warehouse);
     edit.hidden = !hasItems() || !mayStock(sku, 0);
     fill(head, stock ? [sum(stock), el('div', {}, marks(stock)), factsOf(stock, item)] : el('p', {}, `This SKU is not stocked${inWarehouse(key.warehouse)}. Use Set to add it.`));
+    await quotas.refresh(stock !== undefined, signal);
     if (stock) {
+      history.only = activityFilter(activity.value);
       await history.show(rows);
       signal.throwIfAborted();
       const [held] = await Promise.all([unlessDenied(holdersOf(stock, signal)), drawPast(graph, stock, Number(days.value), signal)]);
@@ -187,9 +200,10 @@ export function stockPage(address, again) {
     node: el(
       'div',
       {},
-      heading([name(sku), ' ', subtitle], set, ...ifStocked, edit),
+      heading([name(sku), ' ', subtitle], set, ...ifStocked, addQuota, edit),
       head,
       awaiting,
+      quotas.node,
       byWarehouse,
       holders,
       past,

@@ -33,7 +33,8 @@ function marksOf(stock) {
     marks.push(['warehouse disabled', 'warn']);
   }
   if (marks.length === 0 && stock.available <= stock.lowStockThreshold) {
-    marks.push(stock.available === 0 ? ['sold out', 'bad'] : ['low', 'warn']);
+    const none = stock.inQuotas > 0 ? 'only in quotas' : 'sold out';
+    marks.push(stock.available === 0 ? [none, 'bad'] : ['low', 'warn']);
   }
   if (stock.shortfall > 0) {
     marks.push([`shortfall of ${number(stock.shortfall)}`, 'bad']);
@@ -55,6 +56,7 @@ export const stockNumbers = [
   { head: 'Damaged', csvLast: true, kind: 'number', quiet: true, value: (stock) => stock.damaged },
   { head: 'Inspection', csvLast: true, kind: 'number', quiet: true, value: (stock) => stock.inspection },
   { head: 'Safety stock', csv: 'Kept back', kind: 'number', quiet: true, value: (stock) => stock.safetyStock },
+  { head: 'In quotas', csvLast: true, kind: 'number', quiet: true, value: (stock) => stock.inQuotas },
   { head: 'Incoming', csv: 'Coming', kind: 'number', quiet: true, value: (stock) => stock.incoming },
   { head: 'Backordered', kind: 'number', quiet: true, value: (stock) => stock.backordered },
   { head: 'Low-stock threshold', csv: 'Low from', kind: 'number', quiet: true, value: (stock) => stock.lowStockThreshold },

@@ -10,6 +10,7 @@ import { Table } from '../table.js';
 import { editWarehouse } from '../tasks/catalog.js';
 import { loadWarehouses, warehouseName, warehouses } from '../warehouse_names.js';
 import { counted, name } from '../words.js';
+import { poolsSection } from './pools.js';
 
 /** @typedef {import('../messages.d.ts').Stock} Stock */
 /** @typedef {import('../messages.d.ts').Warehouse} Warehouse */
@@ -42,6 +43,7 @@ const columns = [
   { head: 'Low or sold out', kind: 'number', quiet: true, value: (row) => row.low },
   { head: 'Contact', quiet: true, value: (row) => row.contact },
   { head: 'Address', quiet: true, value: (row) => row.address },
+  { head: 'Position', csvLast: true, quiet: true, value: (row) => row.position },
   { head: 'Edit', csv: null, kind: 'actions', main: true, value: (row) => String(row.lastIndex), show: (row) => mayStock('', row.warehouse) && action('Edit', '', () => editWarehouse(row)) },
 ];
 
@@ -79,6 +81,7 @@ export function warehousesPage() {
   /** @type {Map<number, Partial<Sum>>} */
   let sums = new Map();
   const told = el('p', { role: 'status' });
+  const pools = poolsSection();
   const adder = el('button', { type: 'button', onclick: () => addUp() }, 'Calculate totals');
 
   function show() {
@@ -109,10 +112,10 @@ export function warehousesPage() {
 
   return {
     title: 'Warehouses',
-    node: el('div', {}, heading('Warehouses', table.saver, adder, mayStock('', 0) && primaryAction('Add warehouse', 'n', () => editWarehouse())), panel([table.finder], table.node), told),
+    node: el('div', {}, heading('Warehouses', table.saver, adder, mayStock('', 0) && primaryAction('Add warehouse', 'n', () => editWarehouse())), panel([table.finder], table.node), told, pools.node),
     async refresh(signal) {
       await loadWarehouses(0, signal);
-      await show();
+      await Promise.all([show(), pools.refresh(signal)]);
     },
   };
 }

@@ -5,6 +5,7 @@ import {
   checkField,
   field,
   fieldRow,
+  hint,
   positiveQuantityOf,
   quantityField,
   Slip,
@@ -12,6 +13,7 @@ import {
   wordField,
 } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
+import { hasLedgerVersion } from "../live.js";
 import { warehouseName, warehouses } from "../warehouse_names.js";
 import { nameText } from "../words.js";
 
@@ -67,6 +69,7 @@ const WAREHOUSE_LABELS = {
   kind: "Kind",
   address: "Address",
   contact: "Contact",
+  position: "Position",
   enabled: "Accepts orders",
 };
 
@@ -113,6 +116,13 @@ export function editWarehouse(shown = {}) {
       ),
       field("Address", "address", { value: shown.address }),
       field("Contact", "contact", { value: shown.contact }),
+      hasLedgerVersion(5) &&
+        field(
+          "Position",
+          "position",
+          { value: shown.position, placeholder: "52.52,13.405" },
+          hint("Latitude and longitude, for orders that ask for the nearest warehouse."),
+        ),
       checkField("Accepts orders", "enabled", shown.enabled ?? true),
     ],
     reasons: ["EDIT"],

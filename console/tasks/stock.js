@@ -19,10 +19,12 @@ import { approvalCaution } from "../forms/review.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { hasItems } from "../items.js";
+import { hasLedgerVersion } from "../live.js";
 import { mayEditSomeItems } from "../scope.js";
 import { inWarehouse } from "../warehouse_names.js";
 import { counted, nameText, number } from "../words.js";
 import { levelNotice, levelNow, movementRows, onHandAfter, shift } from "./levels.js";
+import { quotasNow } from "./quotas.js";
 
 /** @typedef {import('../forms/task_dialog.js').Plan} Plan */
 /** @typedef {import('../messages.d.ts').Stock} Stock */
@@ -35,7 +37,12 @@ export const sellableWith = (stock, onHand) => Math.max(0, onHand - (stock?.dama
 export async function availableWith({ warehouse }, stock, sellable) {
   /** @type {import('../messages.d.ts').GetWarehouseResponse} */
   const response = await readNow("GetWarehouse", { warehouse });
-  const taken = stock ? stock.reserved + stock.safetyStock + stock.backordered : 0;
+  const quotas = stock && hasLedgerVersion(5) ? await quotasNow(stock) : [];
+  const unused = quotas.reduce(
+    (sum, { active, quantity, used }) => sum + (active ? Math.max(0, quantity - used) : 0),
+    0,
+  );
+  const taken = stock ? stock.reserved + stock.safetyStock + stock.backordered + unused : 0;
   return response.warehouse?.enabled === false ? 0 : Math.max(0, sellable - taken);
 }
 

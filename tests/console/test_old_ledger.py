@@ -29,6 +29,7 @@ PAGES = {
     "changes": "TEAPOT",
     "search?q=tea": "TEAPOT",
     "reports/best-sellers": "All rows",
+    "warehouses": "No named warehouses",
 }
 
 
@@ -50,6 +51,16 @@ class OldLedger(harness.TestCase):
         user.sees("On hand 20")
         for address, text in PAGES.items():
             user.visit(f"#/{address}", text)
+            self.assertNotRegex(user.page.text("main"), "Add quota|Pools|All activity", address)
+
+        user.visit("#/orders", "order-1")
+        user.press("New order")
+        user.fill(id="order-2", actor="Ann")
+        user.enter("TEAPOT")
+        self.assertNotIn("More options", user.page.text("dialog"))
+        user.press("Continue", "dialog")
+        user.press("Hold 1 unit", "dialog .preview")
+        user.sees("Order order-2 holds 1 unit", "#notices")
 
         sheet = harness.WORK.new("sheet") / "stock.csv"
         sheet.write_text("sku,on_hand,name\nTEAPOT,30,Red teapot\n")

@@ -1,0 +1,172 @@
+// Creating an order: a hold, a confirmed order or an immediate sale.
+import { href } from "../address.js";
+import { CallError, readNow, unlessDenied } from "../calls.js";
+import { el } from "../dom.js";
+import { field, fieldRow, selectField, Slip, textOf } from "../forms/fields.js";
+import { LineEditor } from "../forms/lines.js";
+import { termsFields, termsOf } from "../forms/order_terms.js";
+import { openTask } from "../forms/task_dialog.js";
+import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
+import { itemLabel, loadItems } from "../items.js";
+import { hasLedgerVersion } from "../live.js";
+import { warn } from "../notices.js";
+import { Draft } from "../scanning/draft.js";
+import { counted, name, nameText, number, word } from "../words.js";
+import { suggestId, unitsOf } from "./levels.js";
+import { membersText, readPools } from "./pools.js";
+
+/** @typedef {import('../forms/task_dialog.js').Plan} Plan */
+/** @typedef {import('../messages.d.ts').FailedLine} FailedLine */
+/** @typedef {import('../messages.d.ts').Line} Line */
+
+const MAX_LINES_NAMED = 20;
+
+/** @type {Record<string, {label: string, verb: string, result: string, method: string, confirm?: true}>} */
+const KINDS = {
+  hold: { label: "Hold until paid", verb: "Hold", result: "holds", method: "Reserve" },
+  paid: { label: "Paid, to be shipped", verb: "Reserve", result: "holds", method: "Reserve", confirm: true },
+  sale: { label: "Sold now", verb: "Sell", result: "has sold", method: "DeductNow" },
+};
+
+/** @param {string[]} texts */
+const listText = (texts) => texts.slice(0, MAX_LINES_NAMED).join("; ") + (texts.length > MAX_LINES_NAMED ? "; …" : "");
+
+/** @param {FailedLine} line */
+function shortageText({ sku, reason, available, requested }) {
+  switch (reason) {
+    case "INSUFFICIENT_STOCK":
+      return `${nameText(sku)}: only ${number(available)} of ${number(requested)} available`;
+    case "LIMIT_EXCEEDED":
+      return `${nameText(sku)}: the purchase limit allows ${number(available)} more`;
+    default:
+      return `${nameText(sku)}: ${word(reason)}`;
+  }
+}
+
+/** Names the lines of a partial order that were reduced or dropped. @param {Line[]} requested @param {Line[]} granted */
+function reductions(requested, granted) {
+  return requested.flatMap(({ sku, quantity }) => {
+    const units = unitsOf(granted.filter((line) => line.sku === sku));
+    return units < quantity ? `${nameText(sku)}: ${number(units)} of ${number(quantity)}` : [];
+  });
+}
+
+/** @param {string} orderId */
+async function requireUnusedId(orderId) {
+  /** @type {import('../messages.d.ts').GetOrderResponse | undefined} */
+  const existing = await unlessDenied(readNow("GetOrder", { orderId }));
+  if (existing?.order) {
+    throw new Slip(`The order ${nameText(orderId)} already exists. Choose another id.`);
+  }
+}
+
+/** @param {Line[]} lines @param {ReturnType<typeof termsOf>} terms */
+async function checkStock(lines, terms) {
+  /** @type {import('../messages.d.ts').CheckStockResponse} */
+  let check;
+  try {
+    check = await readNow("CheckStock", { lines, ...terms.placement });
+  } catch (error) {
+    const isInvalid = error instanceof CallError && error.code === "invalid_argument";
+    throw isInvalid ? new Slip(`${error.message}.`) : error;
+  }
+  if (check.failedLines.length > 0 && !terms.fill) {
+    throw new Slip(`${listText(check.failedLines.map(shortageText))}.`);
+  }
+  return check;
+}
+
+/** @param {LineEditor} editor @param {FormData} data @returns {Promise<Plan>} */
+async function planOrder(editor, data) {
+  const orderId = textOf(data, "id");
+  const { verb, result, method, confirm } = KINDS[textOf(data, "kind")];
+  const terms = termsOf(data);
+  const { placement, fill, purchaseLimits } = terms;
+  const warehouse = placement.pool ? 0 : await warehouseOf(data, "warehouse");
+  const entered = (await editor.lines()).filter(({ quantity }) => quantity > 0);
+  const lines = entered.map(({ sku, quantity }) => ({ sku, warehouse, quantity }));
+  if (lines.length === 0) {
+    throw new Slip("Add at least one SKU with a quantity.");
+  }
+  await requireUnusedId(orderId);
+  const check = await checkStock(lines, terms);
+  await loadItems(lines.map(({ sku }) => sku));
+  const short = new Set(check.failedLines.map(({ sku }) => sku));
+  const places = warehouse ? [warehouse] : [...new Set(check.placedLines.map((line) => line.warehouse))];
+  const link = () => el("a", { href: href(["order", orderId]) }, name(orderId));
+  return {
+    steps: [{ method, request: { orderId, lines, confirm, ...placement, fill, purchaseLimits } }],
+    warehouse: places[0] ?? 1,
+    words: `${verb} ${fill ? "up to " : ""}${counted(unitsOf(lines), "unit")}`,
+    heads: ["Available", "Order"],
+    changes: [
+      ...lines.map(
+        ({ sku, quantity }) =>
+          /** @type {import('../forms/task_dialog.js').Change} */ ([
+            itemLabel(sku),
+            short.has(sku) ? "not all" : "yes",
+            number(quantity),
+          ]),
+      ),
+      ...terms.changes,
+      ["From", "", membersText(places) || "any warehouse of the pool"],
+    ],
+    cautions: [
+      fill !== undefined && "Units that are not granted are dropped from the order. They are not backordered.",
+    ],
+    done({ placedLines }) {
+      const granted = fill ? placedLines : lines;
+      const reduced = reductions(lines, granted);
+      if (reduced.length > 0) {
+        warn("Order ", link(), ` was granted only in part. ${listText(reduced)}.`);
+      }
+      return ["Order ", link(), ` ${result} ${counted(unitsOf(granted), "unit")}.`];
+    },
+    refused: ({ failedLines }) => failedLines.length > 0 && `Refused. ${listText(failedLines.map(shortageText))}.`,
+  };
+}
+
+/** @param {string[]} pools */
+function openForm(pools) {
+  const editor = new LineEditor(new Draft("order", "New order", href(["orders"], { task: "order" })));
+  /** @type {[string, string][]} */
+  const kinds = Object.entries(KINDS)
+    .filter(([, { confirm }]) => !confirm || hasLedgerVersion(4))
+    .map(([kind, { label }]) => [kind, label]);
+  const warehouse = warehouseField("Warehouse", "warehouse");
+  const terms = hasLedgerVersion(5) && termsFields(pools);
+  if (terms) {
+    const pool = /** @type {HTMLSelectElement | null} */ (terms.querySelector("[name=pool]"));
+    pool?.addEventListener("input", () => (warehouse.hidden = pool.value !== ""));
+  }
+  openTask({
+    list: editor,
+    title: "New order",
+    wide: true,
+    fields: [
+      fieldRow(
+        field("Order id", "id", { required: true, value: suggestId("order") }),
+        selectField("Status", "kind", kinds),
+        warehouse,
+      ),
+      editor.node,
+      terms,
+    ],
+    reasons: ["ORDER", "PHONE_ORDER"],
+    reason: "ORDER",
+    plan: (data) => planOrder(editor, data),
+  });
+}
+
+/** The page refreshes the pools in advance, so that the form opens at once and misses no scan. */
+export function newOrderTask() {
+  /** @type {string[]} */
+  let pools = [];
+  return {
+    open: () => openForm(pools),
+    /** @param {AbortSignal} signal */
+    async refresh(signal) {
+      pools = hasLedgerVersion(5) ? (await readPools(signal)).map(({ pool }) => pool) : [];
+    },
+  };
+}
