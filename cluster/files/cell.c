@@ -433,10 +433,11 @@ bool cell_is_total(struct bytes cell)
 bool cell_is_total_label(struct bytes cell)
 {
     static const char *const labels[] = {
-        "合计",   "总计",          "小计",        "共计",           "汇总",          "总数",
-        "总合计", "合計",          "總計",        "総計",           "小計",          "합계",
-        "summe",  "gesamt",        "gesamtsumme", "gesamtergebnis", "zwischensumme", "totale",
-        "totaal", "total_general", "total_geral", "Итого",          "ИТОГО",         "Всего"};
+        "合计",           "总计",          "小计",   "共计",   "汇总",
+        "总数",           "总合计",        "合計",   "總計",   "総計",
+        "小計",           "합계",          "summe",  "gesamt", "gesamtsumme",
+        "gesamtergebnis", "zwischensumme", "totale", "totaal", "total_general",
+        "total_geral",    "Итого",         "ИТОГО",  "Всего",  "ergebnis"};
     static const char *const colons[] = {":", "："};
     for (size_t i = 0; i < sizeof colons / sizeof *colons; i++) {
         size_t len = strlen(colons[i]);

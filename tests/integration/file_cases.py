@@ -111,6 +111,14 @@ TOTALS = [
         stop="missing sku",
         remedy=["--skip-no-sku"],
     ),
+    Case(
+        "subtotal-of-one-row",
+        text("sku,qty", "MUG,12", "东仓小计,12", "POT,5", "Pots Total,5"),
+        BOTH,
+        stop=SUM,
+        remedy=("--skip-rows", "东仓小计,Pots Total"),
+    ),
+    Case("label-without-sum", text("sku,qty", "MUG,12", "Paste Total,5"), {"MUG": 12, "Paste Total": 5}),
     Case("sum-by-chance", text("sku,qty", "MUG,12", "POT,5", "JUG,17"), BOTH | {"JUG": 17}),
     Case(
         "sum-by-chance-early", text("sku,qty,note", "A,1,x", "B,1,x", "C,2,", "D,9,"), {"A": 1, "B": 1, "C": 2, "D": 9}

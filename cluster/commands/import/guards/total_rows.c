@@ -34,6 +34,7 @@ struct suspect {
     uint64_t line;
     uint64_t traits;
     bool is_unlikely; /* true if it is the sum of at least UNLIKELY_SUM_ROWS rows */
+    bool is_labelled; /* true if it ends with a label, and is the sum of its section */
     char sku[LIMIT_ID_BYTES + 1];
 };
 
@@ -76,6 +77,18 @@ static bool is_unlike(const struct total_rows *totals, uint64_t traits)
     return (traits & WORD_TRAITS & ~totals->some_traits) != 0 || (common & ~traits) != 0;
 }
 
+/* Returns true for a SKU such as "Mugs Total" or "东仓小计". */
+static bool ends_with_label(struct bytes sku)
+{
+    for (size_t i = 1; i < sku.len; i++) {
+        bool may_begin_word = sku.data[i - 1] == ' ' || sku.data[i] >= 0x80;
+        if (may_begin_word && cell_is_total_label(bytes_of(sku.data + i, sku.len - i))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool is_sum(struct running_sum sum, uint64_t units, uint64_t min_rows)
 {
     return sum.rows >= min_rows && sum.units == units;
@@ -87,11 +100,8 @@ static void add_units(struct running_sum *sum, uint64_t units)
     sum->rows += units != 0 ? 1 : 0;
 }
 
-static void add_suspect(struct total_rows *totals, const struct table_file *file, uint64_t traits,
-                        bool is_unlikely)
+static void add_suspect(struct total_rows *totals, struct bytes sku, struct suspect suspect)
 {
-    struct bytes sku = table_file_text(file, totals->sku_column);
-    struct suspect suspect = {table_file_line(file), traits, is_unlikely, ""};
     if (sku.len <= LIMIT_ID_BYTES && totals->suspects.len < SUSPECTS_MAX * sizeof suspect) {
         memcpy(suspect.sku, sku.data, sku.len);
         buffer_append(&totals->suspects, &suspect, sizeof suspect);
@@ -114,11 +124,13 @@ void total_rows_add(struct total_rows *totals, const struct table_file *file)
         quantity > 0 && (is_sum(totals->all, units, 2) || is_sum(totals->ordinary, units, 2) ||
                          is_sum(totals->section, units, 2));
     bool is_unlikely = has_sum && is_sum(totals->ordinary, units, UNLIKELY_SUM_ROWS);
-    bool looks_like_total = has_sum && is_unlike(totals, traits);
+    bool is_labelled = is_sum(totals->section, units, 1) && ends_with_label(sku);
+    bool looks_like_total = is_labelled || (has_sum && is_unlike(totals, traits));
     totals->last_line = table_file_line(file);
     add_units(&totals->all, units);
     if (looks_like_total || is_unlikely) {
-        add_suspect(totals, file, traits, is_unlikely);
+        add_suspect(totals, sku,
+                    (struct suspect){table_file_line(file), traits, is_unlikely, is_labelled, ""});
     }
     if (looks_like_total) {
         total_rows_end_section(totals);
@@ -169,7 +181,7 @@ void total_rows_report(const struct total_rows *totals, const struct table_file 
     for (size_t i = 0; i < totals->suspects.len / sizeof *suspects; i++) {
         const struct suspect *suspect = &suspects[i];
         struct error error;
-        if (is_unlike(totals, suspect->traits) ||
+        if (suspect->is_labelled || is_unlike(totals, suspect->traits) ||
             (suspect->is_unlikely && suspect->line == totals->last_line)) {
             refuse(file, bytes_of_string(suspect->sku),
                    ", because its quantity is the sum of the rows above", &error);
