@@ -119,6 +119,21 @@ TOTALS = [
         remedy=("--skip-rows", "东仓小计,Pots Total"),
     ),
     Case("label-without-sum", text("sku,qty", "MUG,12", "Paste Total,5"), {"MUG": 12, "Paste Total": 5}),
+    Case(
+        "total-on-top",
+        text("sku,qty", "All products,17", "MUG,12", "POT,5"),
+        BOTH,
+        stop="is the sum of the rows below",
+        remedy=("--skip-rows", "All products"),
+    ),
+    Case(
+        "totals-of-a-pivot-table",
+        text("货号,数量", "杯类,17", "MUG,12", "POT,5", "壶类,7", "JUG,7"),
+        BOTH | {"JUG": 7},
+        stop="is the sum of the rows below",
+        remedy=("--skip-rows", "杯类,壶类"),
+    ),
+    Case("sum-by-chance-on-top", text("sku,qty", "JUG,17", "MUG,12", "POT,5"), BOTH | {"JUG": 17}),
     Case("sum-by-chance", text("sku,qty", "MUG,12", "POT,5", "JUG,17"), BOTH | {"JUG": 17}),
     Case(
         "sum-by-chance-early", text("sku,qty,note", "A,1,x", "B,1,x", "C,2,", "D,9,"), {"A": 1, "B": 1, "C": 2, "D": 9}

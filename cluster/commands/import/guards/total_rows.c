@@ -4,6 +4,10 @@
  * A row's traits are the kinds of character in its SKU, and which of its cells are filled. A row
  * becomes a suspect if it has the sum, and is unlike the ordinary rows above it. It is reported if
  * it is still unlike them after the whole file is read, so that an early 1, 1, 2 raises no alarm.
+ *
+ * A pivot table has each total above its rows. The first row is therefore taken for the head of a
+ * group, and so is the row after each complete group. Heads are reported if they are unlike all
+ * members.
  */
 #include "total_rows.h"
 
@@ -71,10 +75,16 @@ static uint64_t traits_of_row(const struct table_file *file, struct bytes sku)
 
 /* Returns true if the SKU has characters that no ordinary row has, or if the row lacks a digit or a
  * cell that they all have. */
-static bool is_unlike(const struct total_rows *totals, uint64_t traits)
+static bool is_unlike(struct seen_traits ordinary, uint64_t traits)
 {
-    uint64_t common = ~totals->absent_traits & ~(uint64_t)WORD_TRAITS;
-    return (traits & WORD_TRAITS & ~totals->some_traits) != 0 || (common & ~traits) != 0;
+    uint64_t common = ~ordinary.absent & ~(uint64_t)WORD_TRAITS;
+    return (traits & WORD_TRAITS & ~ordinary.present) != 0 || (common & ~traits) != 0;
+}
+
+static void add_traits(struct seen_traits *seen, uint64_t traits)
+{
+    seen->present |= traits;
+    seen->absent |= ~traits;
 }
 
 /* Returns true for a SKU such as "Mugs Total" or "东仓小计". */
@@ -100,11 +110,31 @@ static void add_units(struct running_sum *sum, uint64_t units)
     sum->rows += units != 0 ? 1 : 0;
 }
 
-static void add_suspect(struct total_rows *totals, struct bytes sku, struct suspect suspect)
+static bool add_suspect(struct buffer *suspects, struct bytes sku, struct suspect suspect)
 {
-    if (sku.len <= LIMIT_ID_BYTES && totals->suspects.len < SUSPECTS_MAX * sizeof suspect) {
-        memcpy(suspect.sku, sku.data, sku.len);
-        buffer_append(&totals->suspects, &suspect, sizeof suspect);
+    if (sku.len > LIMIT_ID_BYTES || suspects->len == SUSPECTS_MAX * sizeof suspect) {
+        return false;
+    }
+    memcpy(suspect.sku, sku.data, sku.len);
+    buffer_append(suspects, &suspect, sizeof suspect);
+    return true;
+}
+
+/* Makes the row the head of a new group, or a member of the open one. */
+static void add_to_group(struct total_rows *totals, struct bytes sku, struct suspect row,
+                         int64_t quantity)
+{
+    if (totals->open_head_units == 0) {
+        bool is_head = quantity > 0 && add_suspect(&totals->heads, sku, row);
+        totals->open_head_units = is_head ? (uint64_t)quantity : 0;
+        totals->members = (struct running_sum){0};
+        return;
+    }
+    add_units(&totals->members, (uint64_t)quantity);
+    add_traits(&totals->member_traits, row.traits);
+    if (totals->members.units == totals->open_head_units) {
+        totals->has_group = totals->has_group || totals->members.rows > 1;
+        totals->open_head_units = 0;
     }
 }
 
@@ -125,11 +155,11 @@ void total_rows_add(struct total_rows *totals, const struct table_file *file)
                          is_sum(totals->section, units, 2));
     bool is_unlikely = has_sum && is_sum(totals->ordinary, units, UNLIKELY_SUM_ROWS);
     bool is_labelled = is_sum(totals->section, units, 1) && ends_with_label(sku);
-    bool looks_like_total = is_labelled || (has_sum && is_unlike(totals, traits));
+    bool looks_like_total = is_labelled || (has_sum && is_unlike(totals->ordinary_traits, traits));
     totals->last_line = table_file_line(file);
     add_units(&totals->all, units);
     if (looks_like_total || is_unlikely) {
-        add_suspect(totals, sku,
+        add_suspect(&totals->suspects, sku,
                     (struct suspect){table_file_line(file), traits, is_unlikely, is_labelled, ""});
     }
     if (looks_like_total) {
@@ -138,8 +168,9 @@ void total_rows_add(struct total_rows *totals, const struct table_file *file)
     }
     add_units(&totals->ordinary, units);
     add_units(&totals->section, units);
-    totals->some_traits |= traits;
-    totals->absent_traits |= ~traits;
+    add_traits(&totals->ordinary_traits, traits);
+    add_to_group(totals, sku, (struct suspect){.line = table_file_line(file), .traits = traits},
+                 quantity);
 }
 
 void total_rows_end_section(struct total_rows *totals)
@@ -174,24 +205,49 @@ bool total_rows_check_label(struct total_rows *totals, const struct table_file *
     return table_file_add_location(file, error);
 }
 
+static void report(const struct suspect *suspect, const char *reason, const struct table_file *file,
+                   struct line_errors *line_errors)
+{
+    struct error error;
+    refuse(file, bytes_of_string(suspect->sku), reason, &error);
+    table_file_add_line(file, suspect->line, &error);
+    line_errors_add_with(line_errors, suspect->line, error.text, table_file_remedies(file));
+}
+
+static void report_heads(const struct total_rows *totals, const struct table_file *file,
+                         struct line_errors *line_errors)
+{
+    const struct suspect *heads = (const void *)totals->heads.data;
+    size_t count = totals->heads.len / sizeof *heads;
+    /* If the last group is incomplete, the earlier sums were chance. */
+    if (!totals->has_group || totals->open_head_units != 0) {
+        return;
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (is_unlike(totals->member_traits, heads[i].traits)) {
+            report(&heads[i], ", because its quantity is the sum of the rows below", file,
+                   line_errors);
+        }
+    }
+}
+
 void total_rows_report(const struct total_rows *totals, const struct table_file *file,
                        struct line_errors *line_errors)
 {
     const struct suspect *suspects = (const void *)totals->suspects.data;
     for (size_t i = 0; i < totals->suspects.len / sizeof *suspects; i++) {
         const struct suspect *suspect = &suspects[i];
-        struct error error;
-        if (suspect->is_labelled || is_unlike(totals, suspect->traits) ||
+        if (suspect->is_labelled || is_unlike(totals->ordinary_traits, suspect->traits) ||
             (suspect->is_unlikely && suspect->line == totals->last_line)) {
-            refuse(file, bytes_of_string(suspect->sku),
-                   ", because its quantity is the sum of the rows above", &error);
-            table_file_add_line(file, suspect->line, &error);
-            line_errors_add_with(line_errors, suspect->line, error.text, table_file_remedies(file));
+            report(suspect, ", because its quantity is the sum of the rows above", file,
+                   line_errors);
         }
     }
+    report_heads(totals, file, line_errors);
 }
 
 void total_rows_free(struct total_rows *totals)
 {
     buffer_free(&totals->suspects);
+    buffer_free(&totals->heads);
 }

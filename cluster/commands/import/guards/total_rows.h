@@ -2,13 +2,19 @@
  * total_rows.h - stops a stock list or a count if a row is a total rather than a SKU.
  *
  * A total is recognized by its label, such as "Total". In any language, it is also recognized by
- * its structure: its quantity is the sum of the rows above it, and it looks unlike the other rows.
+ * its structure: its quantity is the sum of the rows above or below it, and it looks unlike the
+ * other rows.
  */
 #ifndef CLUSTER_TOTAL_ROWS_H
 #define CLUSTER_TOTAL_ROWS_H
 
 #include "files/line_errors.h"
 #include "files/table_file.h"
+
+struct seen_traits {
+    uint64_t present; /* in some row */
+    uint64_t absent;  /* from some row */
+};
 
 /* Set the two columns, and zero the other members. */
 struct total_rows {
@@ -20,10 +26,16 @@ struct total_rows {
         uint64_t units;
         uint64_t rows; /* that have units */
     } all, ordinary, section;
-    uint64_t some_traits;   /* the traits that some ordinary row has */
-    uint64_t absent_traits; /* the traits that some ordinary row lacks */
+    struct seen_traits ordinary_traits;
     struct buffer suspects;
     uint64_t last_line;
+
+    /* For totals above their rows. A head is a row that may be the sum of the members below it. */
+    struct buffer heads;
+    uint64_t open_head_units; /* 0 if the members of the last head are complete */
+    struct running_sum members;
+    struct seen_traits member_traits;
+    bool has_group; /* true if some head is the sum of several members */
 };
 
 /* Returns false and sets `error` if the current row's SKU is a label such as "Total". */
