@@ -333,6 +333,37 @@ QUANTITIES = [
         stop=RIVAL,
         remedy=("--map", "counted=Gezählt"),
     ),
+    *(
+        Case(
+            name,
+            text(f"sku,{book},{counted}", "MUG,12,9"),
+            {"MUG": 9},
+            "count",
+            stop=stop,
+            remedy=("--map", f"counted={counted}"),
+        )
+        for name, book, counted, stop in (
+            ("count-book-beside-year", "Qty", "Inventur 2026", RIVAL),
+            ("count-book-beside-stock", "Qty", "Found stock", RIVAL),
+            ("count-book-beside-chinese", "Qty", "库存实数", RIVAL),
+            ("count-book-beside-shelf", "Qty", "Shelf count", "may be the counted"),
+            ("count-beside-second", "Count", "Count 2", "may be the counted"),
+            ("count-beside-recount", "counted", "复盘数量", "may be the counted"),
+        )
+    ),
+    *(
+        Case(
+            name,
+            text(f"货号,{book},{actual}", "MUG,12,9"),
+            {"MUG": 9},
+            stop="may be the quantity",
+            remedy=("--map", f"on_hand={actual}"),
+        )
+        for name, book, actual in (
+            ("count-sheet-as-stock", "库存数量", "实盘数量"),
+            ("opening-beside-closing", "数量", "结存数"),
+        )
+    ),
     Case("count-chinese", text("序号,货号,账面数量,实盘数量", "1,MUG,12,9"), {"MUG": 9}, "count"),
     Case("count-beside-expected", text("SKU,Expected,Qty,Price", "MUG,12,9,3"), {"MUG": 9}, "count"),
     Case(

@@ -28,12 +28,15 @@ static const char *const details[] = {
     "*size*", "*year*",  "version",  "description", "序号",   "行号",    "*批*",     "*库位*",
     "*货位*", "*货架*",  "*备注*",   "*人",         "*时间*", "*日期*",  "*价*",     "*金额*",
     "*重量*", "*规格*",  NULL};
-/* The names of quantities that are evidently not the one to read. Digits indicate a period. */
+/* The names of quantities that are evidently not the one to read. */
 static const char *const other_quantities[] = {
-    "*avail*", "*reserv*", "*commit*",  "*alloc*",      "*sellable*", "*expect*", "book*",
-    "system*", "*onhand*", "*stock",    "*diff*",       "varian*",    "min*",     "max*",
-    "*order*", "*pack*",   "incoming*", "*[0-9][0-9]*", "*可用*",     "*可售*",   "*锁定*",
-    "*账面*",  "*系统*",   "*差异*",    "库存*",        NULL};
+    "*avail*", "*reserv*", "*commit*", "*alloc*",   "*sellable*", "*expect*", "book*",
+    "system*", "*onhand*", "stock",    "instock",   "*diff*",     "varian*",  "min*",
+    "max*",    "*order*",  "*pack*",   "incoming*", "*可用*",     "*可售*",   "*锁定*",
+    "*账面*",  "*系统*",   "*差异*",   "库存",      "库存数*",    "库存量",   NULL};
+/* These names are also not the quantity of a stock list, but may be that of a count, such as "Found
+ * stock" or "Inventur 2026". */
+static const char *const other_stock_quantities[] = {"*stock", "*[0-9][0-9]*", "库存*", NULL};
 
 struct surveyed {
     size_t position;
@@ -281,8 +284,11 @@ static bool could_be_quantity(const struct column_survey *survey, const struct s
     }
     /* On a count sheet, such a name often stands for the book quantity. In a stock list, it is in
      * doubt only beside a column that mostly agrees with it, as a recount does. */
-    return kind == FILE_COUNT ||
-           (column->equal >= 2 && 2 * column->equal >= survey->rows_above_one);
+    if (kind == FILE_COUNT) {
+        return true;
+    }
+    return !column_matches(heading_of(survey, column), other_stock_quantities) &&
+           column->equal >= 2 && 2 * column->equal >= survey->rows_above_one;
 }
 
 bool column_survey_check(const struct column_survey *survey, const struct locations *locations,

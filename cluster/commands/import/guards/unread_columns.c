@@ -26,6 +26,7 @@ enum trigger {
     IF_MIXED_CURRENCY, /* likewise, and both are currency codes */
     IF_NOT_MAPPED,     /* the value differs from `column`, which was matched by an alias */
     IF_DIFFERENT,      /* the value differs from `column`, which was matched by an ambiguous name */
+    IF_CONTRADICTING,  /* the value differs from `column`, whatever that is named */
 };
 
 static const struct rule {
@@ -74,10 +75,15 @@ static const struct rule {
      "sku", false},
     {COLUMN_NAMES("onhandq*", "q*onhand", "stockonhand", "newq*ty", "counted", "countedq*",
                   "countq*", "stockq*ty", "stocklevel", "库存数量", "实际库存", "现存量", "实盘*",
-                  "盘点数*"),
+                  "盘点数*", "结存", "结存数*", "期末数*"),
      IN_STOCK, IF_DIFFERENT, "may be the quantity on hand", "on_hand", false},
+    {COLUMN_NAMES("counted", "countedq*", "实盘", "实盘数*", "盘点数*"), IN_STOCK, IF_CONTRADICTING,
+     "may be the quantity on hand", "on_hand", false},
+    {COLUMN_NAMES("recount", "recounted", "recountq*", "复盘", "复盘数*"), IN_COUNT,
+     IF_CONTRADICTING, "may be the counted quantity", "counted", false},
     {COLUMN_NAMES("counted[qsu]*", "[qsu]*counted", "actual", "actual[qcs]*", "physical",
-                  "physical[qcs]*", "recount*", "newq*ty", "实盘*", "盘点数*", "实际数*"),
+                  "physical[qcs]*", "count[0-9]*", "shelfcount*", "recount*", "newq*ty", "实盘*",
+                  "盘点数*", "实际数*"),
      IN_COUNT, IF_DIFFERENT, "may be the counted quantity", "counted", false},
     {COLUMN_NAMES("currency*", "*currency", "币种", "币别", "货币", "幣別"), IN_COSTS, IF_MIXED,
      "indicates a second currency", NULL, true},
@@ -118,6 +124,10 @@ static bool rule_applies(const struct table_file *file, const struct suspect *su
         return suspect->column != TABLE_NO_CELL &&
                table_file_column_name(file, suspect->column) != NULL &&
                strcmp(table_file_column_name(file, suspect->column), rule->column) != 0;
+    }
+    if (rule->trigger == IF_CONTRADICTING) {
+        return suspect->column != TABLE_NO_CELL &&
+               table_file_column_name(file, suspect->column) != NULL;
     }
     if (rule->trigger == IF_VARYING || rule->trigger == IF_DIFFERENT) {
         return suspect->column != TABLE_NO_CELL && !is_unambiguous(file, suspect->column);
@@ -209,6 +219,7 @@ static bool changes_result(struct unread_columns *unread, const struct table_fil
         return is_currency(value) && is_second_value(unread, name, value);
     case IF_NOT_MAPPED:
     case IF_DIFFERENT:
+    case IF_CONTRADICTING:
         return !bytes_equal(value, table_file_text(file, suspect->column));
     }
     return false;
