@@ -647,6 +647,14 @@ ITEMS = [
 COST_SHEET = row("sku", "unit_cost") + row("MUG", 3)
 COSTS = [
     Case(
+        "cost-of-all-units",
+        text("sku,Qty,Cost,Avg cost", "MUG,10,35,3.50"),
+        {"MUG": "3.50"},
+        "costs",
+        stop="may be the unit cost",
+        remedy=("--map", "unit_cost=Avg cost"),
+    ),
+    Case(
         "cost-currency",
         text("sku,cost,currency", "MUG,3,USD", "POT,700,JPY"),
         {"MUG": "3.00", "POT": "700.00"},

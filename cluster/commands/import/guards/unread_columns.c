@@ -85,6 +85,8 @@ static const struct rule {
                   "physical[qcs]*", "count[0-9]*", "shelfcount*", "recount*", "newq*ty", "实盘*",
                   "盘点数*", "实际数*"),
      IN_COUNT, IF_DIFFERENT, "may be the counted quantity", "counted", false},
+    {COLUMN_NAMES("avgcost", "averagecost", "*unitcost", "costperunit", "costeach"), IN_COSTS,
+     IF_DIFFERENT, "may be the unit cost", "unit_cost", false},
     {COLUMN_NAMES("currency*", "*currency", "币种", "币别", "货币", "幣別"), IN_COSTS, IF_MIXED,
      "indicates a second currency", NULL, true},
     {COLUMN_NAMES("*"), IN_COSTS, IF_MIXED_CURRENCY, "indicates a second currency", NULL, false},
@@ -104,7 +106,7 @@ static bool is_unambiguous(const struct table_file *file, size_t column)
     return name != NULL &&
            !column_matches(bytes_of_string(name),
                            COLUMN_NAMES("item", "article", "productid", "goods*", "quantity", "qty",
-                                        "stock", "instock", "count", "数量", "數量"));
+                                        "stock", "instock", "count", "cost", "数量", "數量"));
 }
 
 /* Returns true if the suspect's rule applies to this file. A rule that proposes an alternative for
