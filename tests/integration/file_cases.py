@@ -295,6 +295,28 @@ WAREHOUSES = [
         stop="separates rows",
         remedy=("--ignore", "Lieu"),
     ),
+    Case(
+        "warehouses-as-columns",
+        text("sku,North,South,qty", "MUG,10,2,12", "POT,4,1,5"),
+        warehouses=NAMED,
+        stop='"North" names a warehouse',
+    ),
+    Case(
+        "warehouse-as-mapped-column",
+        text("sku,North", "MUG,12"),
+        {"MUG@2": 12},
+        options=("--map", "on_hand=North"),
+        warehouses=NAMED,
+        stop='"North" names a warehouse',
+        remedy=("--empty-warehouse", "2"),
+    ),
+    Case(
+        "warehouses-as-sections",
+        text("sku,qty", "North,", "MUG,12", "South,", "POT,5"),
+        options=["--skip-empty"],
+        warehouses=NAMED,
+        stop='"North" names a warehouse',
+    ),
     Case("count-of-two-shelves", text("sku,Shelf,qty", "MUG,1,7", "MUG,2,5"), {"MUG": 12}, "count"),
     Case("holds-of-two-places", text("order,sku,Lieu,quantity", "A,MUG,Nord,1", "A,MUG,Sud,1"), stop="separates rows"),
 ]

@@ -3,6 +3,7 @@
 #include "column_survey.h"
 
 #include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/hash.h"
@@ -60,7 +61,8 @@ struct column_survey {
     bool lacks_warehouse; /* true if the layout has that column, but the file does not */
     struct surveyed columns[SURVEY_COLUMNS];
     size_t count;
-    uint64_t rows_above_one; /* the rows whose quantity is more than a flag could be */
+    uint64_t rows_above_one;      /* the rows whose quantity is more than a flag could be */
+    struct id_table skipped_skus; /* the first SAMPLE_TEXTS */
     struct id_table keys;
     struct buffer first_rows; /* for each key, a uint64_t for each column: the hash of its cell */
 };
@@ -99,6 +101,7 @@ void column_survey_free(struct column_survey *survey)
         id_table_free(&survey->columns[i].texts);
     }
     id_table_free(&survey->headings);
+    id_table_free(&survey->skipped_skus);
     id_table_free(&survey->keys);
     buffer_free(&survey->first_rows);
     free(survey);
@@ -233,7 +236,86 @@ bool column_survey_add(struct column_survey *survey, struct error *error)
            check_repetition(survey, error);
 }
 
+void column_survey_add_skipped(struct column_survey *survey)
+{
+    if (survey->sku_column == TABLE_NO_CELL || survey->skipped_skus.count == SAMPLE_TEXTS) {
+        return;
+    }
+    struct bytes sku = table_file_text(survey->file, survey->sku_column);
+    if (sku.len <= LIMIT_TEXT_BYTES && has_letter(sku)) {
+        id_table_add(&survey->skipped_skus, sku);
+    }
+}
+
 /* ---- the names of warehouses ---- */
+
+static bool names_other_warehouse(const struct locations *locations, const char *text)
+{
+    uint32_t warehouse;
+    return locations_is_name(locations, text, &warehouse) && warehouse != 1;
+}
+
+/* Returns true if the quantity was read with --map from a column that is named after a warehouse
+ * other than 1. */
+static bool find_mapped_warehouse(const struct column_survey *survey,
+                                  const struct locations *locations,
+                                  char name[LIMIT_TEXT_BYTES + 1])
+{
+    const char *alias = table_file_column_name(survey->file, survey->quantity_column);
+    if (alias == NULL) {
+        return false;
+    }
+    struct bytes heading = table_file_names(survey->file)
+                               .each[table_file_position(survey->file, survey->quantity_column)];
+    snprintf(name, LIMIT_TEXT_BYTES + 1, "%.*s", (int)heading.len, (const char *)heading.data);
+    return !column_is_named(heading, alias) && names_other_warehouse(locations, name);
+}
+
+/* Returns the heading of a column of quantities, or of a section, that names a warehouse other than
+ * 1; or NULL. */
+static const char *find_warehouse_heading(const struct column_survey *survey,
+                                          const struct locations *locations)
+{
+    for (size_t i = 0; i < survey->count; i++) {
+        const char *heading = id_table_text(&survey->headings, survey->columns[i].heading);
+        if (survey->columns[i].whole > 0 && names_other_warehouse(locations, heading)) {
+            return heading;
+        }
+    }
+    for (uint32_t i = 0; i < survey->skipped_skus.count; i++) {
+        const char *heading = id_table_text(&survey->skipped_skus, i);
+        if (names_other_warehouse(locations, heading)) {
+            return heading;
+        }
+    }
+    return NULL;
+}
+
+/* Refuses a stock list that would go to warehouse 1 by default, although a heading names another.
+ */
+static bool check_headings(const struct column_survey *survey, const struct locations *locations,
+                           struct error *error)
+{
+    const struct table_layout *layout = table_file_layout(survey->file);
+    char mapped[LIMIT_TEXT_BYTES + 1];
+    if (layout->kind != FILE_STOCK || layout->marks != NULL || !survey->lacks_warehouse ||
+        locations->for_empty != NULL) {
+        return true;
+    }
+    const char *heading = find_mapped_warehouse(survey, locations, mapped)
+                              ? mapped
+                              : find_warehouse_heading(survey, locations);
+    if (heading == NULL) {
+        return true;
+    }
+    remedies_add_blank(table_file_remedies(survey->file), "empty-warehouse", bytes_of(NULL, 0),
+                       REMEDY_NEEDS_WAREHOUSE);
+    return error_set(
+        error,
+        "the heading \"%.*s\" names a warehouse, but the rows have none; add a warehouse column, "
+        "or import one warehouse at a time with --empty-warehouse NUMBER",
+        bytes_shown_len(bytes_of_string(heading), SHOWN_BYTES), heading);
+}
 
 /* Returns true if at least half of the column's texts are names of warehouses, and reading them
  * would change the result. A count has its own warehouse; any other file defaults to 1. */
@@ -308,5 +390,7 @@ bool column_survey_check(const struct column_survey *survey, const struct locati
             return table_file_add_line(survey->file, *line, error);
         }
     }
-    return true;
+    *line = 1;
+    return check_headings(survey, locations, error) ||
+           table_file_add_line(survey->file, *line, error);
 }

@@ -4,6 +4,8 @@
  *
  * A column matters if it holds the names of warehouses, if it separates rows that would be added
  * up, or if it could be the quantity. The user resolves the error with --map or --ignore.
+ * A stock list is also stopped if it names its warehouses only in the headings of columns or
+ * sections.
  *
  * The survey covers the first SURVEY_COLUMNS unread columns. In JSON Lines, it ends at the first
  * object that has other members than the first.
@@ -24,6 +26,8 @@ struct column_survey *column_survey_begin(const struct table_file *file,
 /* Examines the current row, which the reader has accepted. Returns false if an unread column
  * separates it from an earlier row that it was added to. */
 bool column_survey_add(struct column_survey *survey, struct error *error);
+/* Examines a row that the reader has left out, which may be the heading of a section. */
+void column_survey_add_skipped(struct column_survey *survey);
 /* Judges the columns after the last row. On failure, *line is a line that shows the problem. */
 bool column_survey_check(const struct column_survey *survey, const struct locations *locations,
                          uint64_t *line, struct error *error);

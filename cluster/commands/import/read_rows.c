@@ -270,6 +270,7 @@ static bool take_row(struct reading_state *state, struct error *error)
         return false;
     }
     if (*reader->left_out > left_out) {
+        column_survey_add_skipped(state->survey);
         return true;
     }
     if (state->may_have_totals && !total_rows_check_label(&state->totals, file, error)) {
