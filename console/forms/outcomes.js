@@ -135,5 +135,5 @@ export function offerUnconfirmed() {
       forget(command);
     }
   }
-  drafts().forEach((draft) => draft.read().sent.forEach(({ command }) => offerAgain(command)));
+  drafts().forEach((draft) => draft.shareSent().forEach((command) => offerAgain(command)));
 }

@@ -423,6 +423,9 @@ class TaskDialog {
       if (!(error instanceof CallError)) {
         throw error;
       }
+      if (this.task.list && !this.task.list.draft.isOnlySender(command)) {
+        command.inDoubt = true; // another tab may apply it, so its entries must not get a new request id
+      }
       if (!needsRetry(command)) {
         endSending(command, false);
       }

@@ -37,7 +37,7 @@ import { userName } from "../session.js";
  * @property {string} address of the page on which the task continues
  * @property {Scan[]} scans oldest first
  * @property {Entry[]} entries the most recently scanned one is last
- * @property {{command: Command, entries: Entry[]}[]} sent
+ * @property {{command: Command, entries: Entry[], isShared?: boolean}[]} sent a shared command is also sent by another tab
  * @property {Record<string, string>} fields the other fields of the task's form
  */
 
@@ -121,6 +121,19 @@ export class Draft {
       content.entries = [...current.values()];
       content.sent.push({ command: { ...command, sent: true, inDoubt: true }, entries });
     });
+  }
+
+  /** Returns the commands without a verdict, which this tab will resend. The tab that sent them may still be trying. */
+  shareSent() {
+    if (this.read().sent.length > 0) {
+      this.update(({ sent }) => sent.forEach((each) => (each.isShared = true)));
+    }
+    return this.read().sent.map(({ command }) => command);
+  }
+
+  /** Whether no other tab can have sent the command. @param {Command} command */
+  isOnlySender(command) {
+    return this.read().sent.some((each) => each.command.id === command.id && !each.isShared);
   }
 
   /** The entries of a command that was not applied return to the list. @param {Command} command @param {boolean} isApplied */

@@ -338,6 +338,30 @@ class Failures(ScanCase):
         self.apply("Receive 2 units", "1 still in transit")
         self.assertEqual(level(self.pot), [22])
 
+    def test_scans_that_another_tab_resends_do_not_return_to_the_list(self) -> None:
+        self.open_count()
+        other = self.open_tab()
+        self.expect((self.pot, 6))
+        self.user.scan(self.barcode, self.barcode)
+        self.preview("20 22")
+        held: list[Any] = []
+        for page in (self.page, other.page):
+            page.tab.route("**/*.Ledger/ReceiveTransfer", lambda route: held.append(route), times=1)  # noqa: PLW0108
+        self.user.press("Receive 2 units", "dialog")
+        harness.wait_until(lambda: self.page.run("true") and len(held) == 1, "the first tab has sent the scans")
+        other.page.reload()
+        harness.wait_until(lambda: self.page.run("true") and len(held) == 2, "the second tab has resent them")
+        refusal = {"code": "failed_precondition", "message": "read-only"}
+        held[0].fulfill(status=400, headers={"holdfast-node": "1"}, json=refusal)
+        self.user.sees("read-only", "dialog .told")
+        self.assertIn("could not be confirmed", self.page.text("dialog .told"))
+        held[1].continue_()
+        other.sees("Receive 2 units: done", "#notices")
+        self.user.press("Retry", "dialog")
+        self.page.wait("!document.querySelector('dialog')")
+        self.assertEqual(level(self.pot), [22])
+        self.assertNotIn("Not sent yet", self.page.text("main"))
+
     def test_a_refused_receipt_returns_its_scans(self) -> None:
         self.expect((self.pot, 3))
         self.user.scan(self.barcode, self.barcode)
