@@ -45,8 +45,13 @@ const changes = new EventTarget();
 const announce = () => changes.dispatchEvent(new Event("change"));
 addEventListener("storage", announce);
 
-/** Users who share a browser do not share their scans. */
-const keyPrefix = () => `holdfast.draft ${JSON.stringify(userName())} `;
+let owner = userName();
+
+/** Users who share a browser do not share their scans. After a logout, an open tab still stores them for its last user. */
+function keyPrefix() {
+  owner = userName() || owner;
+  return `holdfast.draft ${JSON.stringify(owner)} `;
+}
 
 /** Reports changes to any draft, by any tab. @param {() => void} listener @param {AbortSignal} [signal] */
 export function whenDraftsChange(listener, signal) {
