@@ -295,6 +295,9 @@ static bool read_row(struct reading_state *state, struct error *error)
         return take_row(state, error);
     }
     noted_rows_add(reason, state->file);
+    if (reason == &state->named && state->may_have_totals) {
+        total_rows_add_skipped(&state->totals, state->file);
+    }
     total_rows_end_section(&state->totals);
     (*reader->left_out)++;
     return reader->skip == NULL || reader->skip(reader->user, state->file, error);

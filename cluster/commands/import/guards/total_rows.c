@@ -39,6 +39,7 @@ struct suspect {
     uint64_t traits;
     bool is_unlikely; /* true if it is the sum of at least UNLIKELY_SUM_ROWS rows */
     bool is_labelled; /* true if it ends with a label, and is the sum of its section */
+    bool is_skipped;  /* true for a head that --skip-rows has left out */
     char sku[LIMIT_ID_BYTES + 1];
 };
 
@@ -138,14 +139,30 @@ static void add_to_group(struct total_rows *totals, struct bytes sku, struct sus
     }
 }
 
+static bool read_quantity(const struct total_rows *totals, const struct table_file *file,
+                          int64_t *quantity)
+{
+    struct error ignored;
+    return cell_number_with(table_file_text(file, totals->quantity_column),
+                            table_file_decimal_mark(file, totals->quantity_column), -LIMIT_QUANTITY,
+                            LIMIT_QUANTITY, quantity, &ignored);
+}
+
+void total_rows_add_skipped(struct total_rows *totals, const struct table_file *file)
+{
+    struct bytes sku = table_file_text(file, totals->sku_column);
+    int64_t quantity;
+    if (totals->open_head_units == 0 && !cell_is_total_label(sku) &&
+        read_quantity(totals, file, &quantity)) {
+        add_to_group(totals, sku, (struct suspect){.is_skipped = true}, quantity);
+    }
+}
+
 void total_rows_add(struct total_rows *totals, const struct table_file *file)
 {
     struct bytes sku = table_file_text(file, totals->sku_column);
-    struct error ignored;
     int64_t quantity;
-    if (sku.len == 0 || !cell_number_with(table_file_text(file, totals->quantity_column),
-                                          table_file_decimal_mark(file, totals->quantity_column),
-                                          -LIMIT_QUANTITY, LIMIT_QUANTITY, &quantity, &ignored)) {
+    if (sku.len == 0 || !read_quantity(totals, file, &quantity)) {
         return;
     }
     uint64_t units = (uint64_t)quantity;
@@ -159,8 +176,9 @@ void total_rows_add(struct total_rows *totals, const struct table_file *file)
     totals->last_line = table_file_line(file);
     add_units(&totals->all, units);
     if (looks_like_total || is_unlikely) {
-        add_suspect(&totals->suspects, sku,
-                    (struct suspect){table_file_line(file), traits, is_unlikely, is_labelled, ""});
+        add_suspect(
+            &totals->suspects, sku,
+            (struct suspect){table_file_line(file), traits, is_unlikely, is_labelled, false, ""});
     }
     if (looks_like_total) {
         total_rows_end_section(totals);
@@ -220,11 +238,11 @@ static void report_heads(const struct total_rows *totals, const struct table_fil
     const struct suspect *heads = (const void *)totals->heads.data;
     size_t count = totals->heads.len / sizeof *heads;
     /* If the last group is incomplete, the earlier sums were chance. */
-    if (!totals->has_group || totals->open_head_units != 0) {
+    if (!totals->has_group || (totals->open_head_units != 0 && totals->members.rows > 0)) {
         return;
     }
     for (size_t i = 0; i < count; i++) {
-        if (is_unlike(totals->member_traits, heads[i].traits)) {
+        if (!heads[i].is_skipped && is_unlike(totals->member_traits, heads[i].traits)) {
             report(&heads[i], ", because its quantity is the sum of the rows below", file,
                    line_errors);
         }

@@ -43,6 +43,8 @@ bool total_rows_check_label(struct total_rows *totals, const struct table_file *
                             struct error *error);
 /* Examines the structure of the current row. */
 void total_rows_add(struct total_rows *totals, const struct table_file *file);
+/* Call this for a row that --skip-rows names, so that the heads of later groups are still found. */
+void total_rows_add_skipped(struct total_rows *totals, const struct table_file *file);
 /* Call this for a row that is skipped, because it may be a subtotal. */
 void total_rows_end_section(struct total_rows *totals);
 /* After the last row, adds an error for each row that looks like a total. */
