@@ -190,7 +190,9 @@ class Files(NewNode):
         for option, value in entries_of(case.options):
             if option == "as-of":
                 self.enter_now("asOf")
-            elif option != "map" or not case.stop:  # headings in another encoding cannot be chosen yet
+            elif (
+                option != "map" or "--encoding" not in case.remedy
+            ):  # headings in another encoding cannot be chosen yet
                 self.set_option(option, value)
         if case.kind == "count":
             self.enter_now("countedAt")
