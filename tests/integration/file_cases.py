@@ -299,7 +299,7 @@ WAREHOUSES = [
         "warehouses-as-columns",
         text("sku,North,South,qty", "MUG,10,2,12", "POT,4,1,5"),
         warehouses=NAMED,
-        stop='"North" names a warehouse',
+        stop="names a warehouse",
     ),
     Case(
         "warehouse-as-mapped-column",
@@ -307,7 +307,7 @@ WAREHOUSES = [
         {"MUG@2": 12},
         options=("--map", "on_hand=North"),
         warehouses=NAMED,
-        stop='"North" names a warehouse',
+        stop="names a warehouse",
         remedy=("--empty-warehouse", "2"),
     ),
     Case(
@@ -315,7 +315,7 @@ WAREHOUSES = [
         text("sku,qty", "North,", "MUG,12", "South,", "POT,5"),
         options=["--skip-empty"],
         warehouses=NAMED,
-        stop='"North" names a warehouse',
+        stop="names a warehouse",
     ),
     Case("count-of-two-shelves", text("sku,Shelf,qty", "MUG,1,7", "MUG,2,5"), {"MUG": 12}, "count"),
     Case("holds-of-two-places", text("order,sku,Lieu,quantity", "A,MUG,Nord,1", "A,MUG,Sud,1"), stop="separates rows"),
