@@ -111,6 +111,29 @@ TOTALS = [
         stop="missing sku",
         remedy=["--skip-no-sku"],
     ),
+    Case(
+        "subtotal-of-one-row",
+        text("sku,qty", "MUG,12", "东仓小计,12", "POT,5", "Pots Total,5"),
+        BOTH,
+        stop=SUM,
+        remedy=("--skip-rows", "东仓小计,Pots Total"),
+    ),
+    Case("label-without-sum", text("sku,qty", "MUG,12", "Paste Total,5"), {"MUG": 12, "Paste Total": 5}),
+    Case(
+        "total-on-top",
+        text("sku,qty", "All products,17", "MUG,12", "POT,5"),
+        BOTH,
+        stop="is the sum of the rows below",
+        remedy=("--skip-rows", "All products"),
+    ),
+    Case(
+        "totals-of-a-pivot-table",
+        text("货号,数量", "杯类,17", "MUG,12", "POT,5", "壶类,7", "JUG,7"),
+        BOTH | {"JUG": 7},
+        stop="is the sum of the rows below",
+        remedy=("--skip-rows", "杯类,壶类"),
+    ),
+    Case("sum-by-chance-on-top", text("sku,qty", "JUG,17", "MUG,12", "POT,5"), BOTH | {"JUG": 17}),
     Case("sum-by-chance", text("sku,qty", "MUG,12", "POT,5", "JUG,17"), BOTH | {"JUG": 17}),
     Case(
         "sum-by-chance-early", text("sku,qty,note", "A,1,x", "B,1,x", "C,2,", "D,9,"), {"A": 1, "B": 1, "C": 2, "D": 9}
@@ -272,6 +295,28 @@ WAREHOUSES = [
         stop="separates rows",
         remedy=("--ignore", "Lieu"),
     ),
+    Case(
+        "warehouses-as-columns",
+        text("sku,North,South,qty", "MUG,10,2,12", "POT,4,1,5"),
+        warehouses=NAMED,
+        stop="names a warehouse",
+    ),
+    Case(
+        "warehouse-as-mapped-column",
+        text("sku,North", "MUG,12"),
+        {"MUG@2": 12},
+        options=("--map", "on_hand=North"),
+        warehouses=NAMED,
+        stop="names a warehouse",
+        remedy=("--empty-warehouse", "2"),
+    ),
+    Case(
+        "warehouses-as-sections",
+        text("sku,qty", "North,", "MUG,12", "South,", "POT,5"),
+        options=["--skip-empty"],
+        warehouses=NAMED,
+        stop="names a warehouse",
+    ),
     Case("count-of-two-shelves", text("sku,Shelf,qty", "MUG,1,7", "MUG,2,5"), {"MUG": 12}, "count"),
     Case("holds-of-two-places", text("order,sku,Lieu,quantity", "A,MUG,Nord,1", "A,MUG,Sud,1"), stop="separates rows"),
 ]
@@ -309,6 +354,37 @@ QUANTITIES = [
         "count",
         stop=RIVAL,
         remedy=("--map", "counted=Gezählt"),
+    ),
+    *(
+        Case(
+            name,
+            text(f"sku,{book},{counted}", "MUG,12,9"),
+            {"MUG": 9},
+            "count",
+            stop=stop,
+            remedy=("--map", f"counted={counted}"),
+        )
+        for name, book, counted, stop in (
+            ("count-book-beside-year", "Qty", "Inventur 2026", RIVAL),
+            ("count-book-beside-stock", "Qty", "Found stock", RIVAL),
+            ("count-book-beside-chinese", "Qty", "库存实数", RIVAL),
+            ("count-book-beside-shelf", "Qty", "Shelf count", "may be the counted"),
+            ("count-beside-second", "Count", "Count 2", "may be the counted"),
+            ("count-beside-recount", "counted", "复盘数量", "may be the counted"),
+        )
+    ),
+    *(
+        Case(
+            name,
+            text(f"货号,{book},{actual}", "MUG,12,9"),
+            {"MUG": 9},
+            stop="may be the quantity",
+            remedy=("--map", f"on_hand={actual}"),
+        )
+        for name, book, actual in (
+            ("count-sheet-as-stock", "库存数量", "实盘数量"),
+            ("opening-beside-closing", "数量", "结存数"),
+        )
     ),
     Case("count-chinese", text("序号,货号,账面数量,实盘数量", "1,MUG,12,9"), {"MUG": 9}, "count"),
     Case("count-beside-expected", text("SKU,Expected,Qty,Price", "MUG,12,9,3"), {"MUG": 9}, "count"),
@@ -592,6 +668,14 @@ ITEMS = [
 
 COST_SHEET = row("sku", "unit_cost") + row("MUG", 3)
 COSTS = [
+    Case(
+        "cost-of-all-units",
+        text("sku,Qty,Cost,Avg cost", "MUG,10,35,3.50"),
+        {"MUG": "3.50"},
+        "costs",
+        stop="may be the unit cost",
+        remedy=("--map", "unit_cost=Avg cost"),
+    ),
     Case(
         "cost-currency",
         text("sku,cost,currency", "MUG,3,USD", "POT,700,JPY"),

@@ -3,6 +3,7 @@
 #include "column_survey.h"
 
 #include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/hash.h"
@@ -31,13 +32,15 @@ static const char *const details[] = {
     "*size*", "*year*",  "version",  "description", "序号",   "行号",    "*批*",     "*库位*",
     "*货位*", "*货架*",  "*备注*",   "*人",         "*时间*", "*日期*",  "*价*",     "*金额*",
     "*重量*", "*规格*",  NULL};
-/* Name patterns of columns that hold a quantity, but clearly not the quantity to import. Two
- * adjacent digits in a name indicate a period, as in "Sales 2026". */
+/* The names of quantities that are evidently not the one to read. */
 static const char *const other_quantities[] = {
-    "*avail*", "*reserv*", "*commit*",  "*alloc*",      "*sellable*", "*expect*", "book*",
-    "system*", "*onhand*", "*stock",    "*diff*",       "varian*",    "min*",     "max*",
-    "*order*", "*pack*",   "incoming*", "*[0-9][0-9]*", "*可用*",     "*可售*",   "*锁定*",
-    "*账面*",  "*系统*",   "*差异*",    "库存*",        NULL};
+    "*avail*", "*reserv*", "*commit*", "*alloc*",   "*sellable*", "*expect*", "book*",
+    "system*", "*onhand*", "stock",    "instock",   "*diff*",     "varian*",  "min*",
+    "max*",    "*order*",  "*pack*",   "incoming*", "*可用*",     "*可售*",   "*锁定*",
+    "*账面*",  "*系统*",   "*差异*",   "库存",      "库存数*",    "库存量",   NULL};
+/* These names are also not the quantity of a stock list, but may be that of a count, such as "Found
+ * stock" or "Inventur 2026". */
+static const char *const other_stock_quantities[] = {"*stock", "*[0-9][0-9]*", "库存*", NULL};
 
 /* The statistics of one unread column. The counters count its cells. */
 struct surveyed {
@@ -62,7 +65,8 @@ struct column_survey {
     bool lacks_warehouse; /* the layout has a warehouse column, but the file does not */
     struct surveyed columns[SURVEY_COLUMNS];
     size_t count;
-    uint64_t rows_above_one; /* rows with a quantity above 1, which cannot be a yes/no flag */
+    uint64_t rows_above_one;      /* rows with a quantity above 1, which cannot be a yes/no flag */
+    struct id_table skipped_skus; /* the first SAMPLE_TEXTS */
     struct id_table keys;
     struct buffer first_rows; /* for each key, a uint64_t for each column: the hash of its cell */
 };
@@ -102,6 +106,7 @@ void column_survey_free(struct column_survey *survey)
         id_table_free(&survey->columns[i].texts);
     }
     id_table_free(&survey->headings);
+    id_table_free(&survey->skipped_skus);
     id_table_free(&survey->keys);
     buffer_free(&survey->first_rows);
     free(survey);
@@ -239,7 +244,86 @@ bool column_survey_add(struct column_survey *survey, struct error *error)
            check_repetition(survey, error);
 }
 
+void column_survey_add_skipped(struct column_survey *survey)
+{
+    if (survey->sku_column == TABLE_NO_CELL || survey->skipped_skus.count == SAMPLE_TEXTS) {
+        return;
+    }
+    struct bytes sku = table_file_text(survey->file, survey->sku_column);
+    if (sku.len <= LIMIT_TEXT_BYTES && has_letter(sku)) {
+        id_table_add(&survey->skipped_skus, sku);
+    }
+}
+
 /* ---- the names of warehouses ---- */
+
+static bool names_other_warehouse(const struct locations *locations, const char *text)
+{
+    uint32_t warehouse;
+    return locations_is_name(locations, text, &warehouse) && warehouse != 1;
+}
+
+/* Returns true if the quantity was read with --map from a column that is named after a warehouse
+ * other than 1. */
+static bool find_mapped_warehouse(const struct column_survey *survey,
+                                  const struct locations *locations,
+                                  char name[LIMIT_TEXT_BYTES + 1])
+{
+    const char *alias = table_file_column_name(survey->file, survey->quantity_column);
+    if (alias == NULL) {
+        return false;
+    }
+    struct bytes heading = table_file_names(survey->file)
+                               .each[table_file_position(survey->file, survey->quantity_column)];
+    snprintf(name, LIMIT_TEXT_BYTES + 1, "%.*s", (int)heading.len, (const char *)heading.data);
+    return !column_is_named(heading, alias) && names_other_warehouse(locations, name);
+}
+
+/* Returns the heading of a column of quantities, or of a section, that names a warehouse other than
+ * 1; or NULL. */
+static const char *find_warehouse_heading(const struct column_survey *survey,
+                                          const struct locations *locations)
+{
+    for (size_t i = 0; i < survey->count; i++) {
+        const char *heading = id_table_text(&survey->headings, survey->columns[i].heading);
+        if (survey->columns[i].whole > 0 && names_other_warehouse(locations, heading)) {
+            return heading;
+        }
+    }
+    for (uint32_t i = 0; i < survey->skipped_skus.count; i++) {
+        const char *heading = id_table_text(&survey->skipped_skus, i);
+        if (names_other_warehouse(locations, heading)) {
+            return heading;
+        }
+    }
+    return NULL;
+}
+
+/* Refuses a stock list that would go to warehouse 1 by default, although a heading names another.
+ */
+static bool check_headings(const struct column_survey *survey, const struct locations *locations,
+                           struct error *error)
+{
+    const struct table_layout *layout = table_file_layout(survey->file);
+    char mapped[LIMIT_TEXT_BYTES + 1];
+    if (layout->kind != FILE_STOCK || layout->marks != NULL || !survey->lacks_warehouse ||
+        locations->for_empty != NULL) {
+        return true;
+    }
+    const char *heading = find_mapped_warehouse(survey, locations, mapped)
+                              ? mapped
+                              : find_warehouse_heading(survey, locations);
+    if (heading == NULL) {
+        return true;
+    }
+    remedies_add_blank(table_file_remedies(survey->file), "empty-warehouse", bytes_of(NULL, 0),
+                       REMEDY_NEEDS_WAREHOUSE);
+    return error_set(
+        error,
+        "the heading \"%.*s\" names a warehouse, but the rows have none; add a warehouse column, "
+        "or import one warehouse at a time with --empty-warehouse NUMBER",
+        bytes_shown_len(bytes_of_string(heading), SHOWN_BYTES), heading);
+}
 
 /* Returns true if at least half of the column's sampled texts are names of warehouses, and one of
  * them differs from the expected warehouse. For most files, the expected warehouse is the default,
@@ -299,8 +383,11 @@ static bool could_be_quantity(const struct column_survey *survey, const struct s
      * often the book quantity, so the unread column may be the counted one. In a stock list, the
      * unread column is suspect only if it looks like a recount: it equals the quantity in at least
      * two rows, and in at least half of the rows with a quantity above 1. */
-    return kind == FILE_COUNT ||
-           (column->equal >= 2 && 2 * column->equal >= survey->rows_above_one);
+    if (kind == FILE_COUNT) {
+        return true;
+    }
+    return !column_matches(heading_of(survey, column), other_stock_quantities) &&
+           column->equal >= 2 && 2 * column->equal >= survey->rows_above_one;
 }
 
 bool column_survey_check(const struct column_survey *survey, const struct locations *locations,
@@ -320,5 +407,7 @@ bool column_survey_check(const struct column_survey *survey, const struct locati
             return table_file_add_line(survey->file, *line, error);
         }
     }
-    return true;
+    *line = 1;
+    return check_headings(survey, locations, error) ||
+           table_file_add_line(survey->file, *line, error);
 }

@@ -273,6 +273,7 @@ static bool take_row(struct reading_state *state, struct error *error)
     }
     /* The reader skipped this row, so the remaining checks do not apply. */
     if (*reader->left_out > left_out) {
+        column_survey_add_skipped(state->survey);
         return true;
     }
     if (state->may_have_totals && !total_rows_check_label(&state->totals, file, error)) {
@@ -298,6 +299,9 @@ static bool read_row(struct reading_state *state, struct error *error)
         return take_row(state, error);
     }
     noted_rows_add(reason, state->file);
+    if (reason == &state->named && state->may_have_totals) {
+        total_rows_add_skipped(&state->totals, state->file);
+    }
     total_rows_end_section(&state->totals);
     (*reader->left_out)++;
     return reader->skip == NULL || reader->skip(reader->user, state->file, error);

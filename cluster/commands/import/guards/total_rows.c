@@ -8,6 +8,10 @@
  * A row that looks like a total is at first only a suspect. It is reported if it is still unlike
  * the ordinary rows after the whole file is read. This avoids a false alarm for a file that begins
  * with the quantities 1, 1, 2, where there are too few rows to compare with.
+ *
+ * A pivot table has each total above its rows. The first row is therefore taken for the head of a
+ * group, and so is the row after each complete group. Heads are reported if they are unlike all
+ * members.
  */
 #include "total_rows.h"
 
@@ -40,6 +44,8 @@ struct suspect {
     uint64_t line;
     uint64_t traits;
     bool is_unlikely; /* true if it is the sum of at least UNLIKELY_SUM_ROWS rows */
+    bool is_labelled; /* true if it ends with a label, and is the sum of its section */
+    bool is_skipped;  /* true for a head that --skip-rows has left out */
     char sku[LIMIT_ID_BYTES + 1];
 };
 
@@ -77,10 +83,28 @@ static uint64_t traits_of_row(const struct table_file *file, struct bytes sku)
 /* Returns true if a row with these traits is unlike the ordinary rows, in one of two ways:
  * - It has one of the WORD_TRAITS that no ordinary row has.
  * - It lacks a trait that every ordinary row has: a digit in the SKU, or a certain filled cell. */
-static bool is_unlike(const struct total_rows *totals, uint64_t traits)
+static bool is_unlike(struct seen_traits ordinary, uint64_t traits)
 {
-    uint64_t common = ~totals->absent_traits & ~(uint64_t)WORD_TRAITS;
-    return (traits & WORD_TRAITS & ~totals->some_traits) != 0 || (common & ~traits) != 0;
+    uint64_t common = ~ordinary.absent & ~(uint64_t)WORD_TRAITS;
+    return (traits & WORD_TRAITS & ~ordinary.present) != 0 || (common & ~traits) != 0;
+}
+
+static void add_traits(struct seen_traits *seen, uint64_t traits)
+{
+    seen->present |= traits;
+    seen->absent |= ~traits;
+}
+
+/* Returns true for a SKU such as "Mugs Total" or "东仓小计". */
+static bool ends_with_label(struct bytes sku)
+{
+    for (size_t i = 1; i < sku.len; i++) {
+        bool may_begin_word = sku.data[i - 1] == ' ' || sku.data[i] >= 0x80;
+        if (may_begin_word && cell_is_total_label(bytes_of(sku.data + i, sku.len - i))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool is_sum(struct running_sum sum, uint64_t units, uint64_t min_rows)
@@ -94,25 +118,58 @@ static void add_units(struct running_sum *sum, uint64_t units)
     sum->rows += units != 0 ? 1 : 0;
 }
 
-static void add_suspect(struct total_rows *totals, const struct table_file *file, uint64_t traits,
-                        bool is_unlikely)
+static bool add_suspect(struct buffer *suspects, struct bytes sku, struct suspect suspect)
+{
+    if (sku.len > LIMIT_ID_BYTES || suspects->len == SUSPECTS_MAX * sizeof suspect) {
+        return false;
+    }
+    memcpy(suspect.sku, sku.data, sku.len);
+    buffer_append(suspects, &suspect, sizeof suspect);
+    return true;
+}
+
+/* Makes the row the head of a new group, or a member of the open one. */
+static void add_to_group(struct total_rows *totals, struct bytes sku, struct suspect row,
+                         int64_t quantity)
+{
+    if (totals->open_head_units == 0) {
+        bool is_head = quantity > 0 && add_suspect(&totals->heads, sku, row);
+        totals->open_head_units = is_head ? (uint64_t)quantity : 0;
+        totals->members = (struct running_sum){0};
+        return;
+    }
+    add_units(&totals->members, (uint64_t)quantity);
+    add_traits(&totals->member_traits, row.traits);
+    if (totals->members.units == totals->open_head_units) {
+        totals->has_group = totals->has_group || totals->members.rows > 1;
+        totals->open_head_units = 0;
+    }
+}
+
+static bool read_quantity(const struct total_rows *totals, const struct table_file *file,
+                          int64_t *quantity)
+{
+    struct error ignored;
+    return cell_number_with(table_file_text(file, totals->quantity_column),
+                            table_file_decimal_mark(file, totals->quantity_column), -LIMIT_QUANTITY,
+                            LIMIT_QUANTITY, quantity, &ignored);
+}
+
+void total_rows_add_skipped(struct total_rows *totals, const struct table_file *file)
 {
     struct bytes sku = table_file_text(file, totals->sku_column);
-    struct suspect suspect = {table_file_line(file), traits, is_unlikely, ""};
-    if (sku.len <= LIMIT_ID_BYTES && totals->suspects.len < SUSPECTS_MAX * sizeof suspect) {
-        memcpy(suspect.sku, sku.data, sku.len);
-        buffer_append(&totals->suspects, &suspect, sizeof suspect);
+    int64_t quantity;
+    if (totals->open_head_units == 0 && !cell_is_total_label(sku) &&
+        read_quantity(totals, file, &quantity)) {
+        add_to_group(totals, sku, (struct suspect){.is_skipped = true}, quantity);
     }
 }
 
 void total_rows_add(struct total_rows *totals, const struct table_file *file)
 {
     struct bytes sku = table_file_text(file, totals->sku_column);
-    struct error ignored;
     int64_t quantity;
-    if (sku.len == 0 || !cell_number_with(table_file_text(file, totals->quantity_column),
-                                          table_file_decimal_mark(file, totals->quantity_column),
-                                          -LIMIT_QUANTITY, LIMIT_QUANTITY, &quantity, &ignored)) {
+    if (sku.len == 0 || !read_quantity(totals, file, &quantity)) {
         return;
     }
     uint64_t units = (uint64_t)quantity;
@@ -121,11 +178,14 @@ void total_rows_add(struct total_rows *totals, const struct table_file *file)
         quantity > 0 && (is_sum(totals->all, units, 2) || is_sum(totals->ordinary, units, 2) ||
                          is_sum(totals->section, units, 2));
     bool is_unlikely = has_sum && is_sum(totals->ordinary, units, UNLIKELY_SUM_ROWS);
-    bool looks_like_total = has_sum && is_unlike(totals, traits);
+    bool is_labelled = is_sum(totals->section, units, 1) && ends_with_label(sku);
+    bool looks_like_total = is_labelled || (has_sum && is_unlike(totals->ordinary_traits, traits));
     totals->last_line = table_file_line(file);
     add_units(&totals->all, units);
     if (looks_like_total || is_unlikely) {
-        add_suspect(totals, file, traits, is_unlikely);
+        add_suspect(
+            &totals->suspects, sku,
+            (struct suspect){table_file_line(file), traits, is_unlikely, is_labelled, false, ""});
     }
     if (looks_like_total) {
         total_rows_end_section(totals);
@@ -133,8 +193,9 @@ void total_rows_add(struct total_rows *totals, const struct table_file *file)
     }
     add_units(&totals->ordinary, units);
     add_units(&totals->section, units);
-    totals->some_traits |= traits;
-    totals->absent_traits |= ~traits;
+    add_traits(&totals->ordinary_traits, traits);
+    add_to_group(totals, sku, (struct suspect){.line = table_file_line(file), .traits = traits},
+                 quantity);
 }
 
 void total_rows_end_section(struct total_rows *totals)
@@ -171,24 +232,49 @@ bool total_rows_check_label(struct total_rows *totals, const struct table_file *
     return table_file_add_location(file, error);
 }
 
+static void report(const struct suspect *suspect, const char *reason, const struct table_file *file,
+                   struct line_errors *line_errors)
+{
+    struct error error;
+    refuse(file, bytes_of_string(suspect->sku), reason, &error);
+    table_file_add_line(file, suspect->line, &error);
+    line_errors_add_with(line_errors, suspect->line, error.text, table_file_remedies(file));
+}
+
+static void report_heads(const struct total_rows *totals, const struct table_file *file,
+                         struct line_errors *line_errors)
+{
+    const struct suspect *heads = (const void *)totals->heads.data;
+    size_t count = totals->heads.len / sizeof *heads;
+    /* If the last group is incomplete, the earlier sums were chance. */
+    if (!totals->has_group || (totals->open_head_units != 0 && totals->members.rows > 0)) {
+        return;
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (!heads[i].is_skipped && is_unlike(totals->member_traits, heads[i].traits)) {
+            report(&heads[i], ", because its quantity is the sum of the rows below", file,
+                   line_errors);
+        }
+    }
+}
+
 void total_rows_report(const struct total_rows *totals, const struct table_file *file,
                        struct line_errors *line_errors)
 {
     const struct suspect *suspects = (const void *)totals->suspects.data;
     for (size_t i = 0; i < totals->suspects.len / sizeof *suspects; i++) {
         const struct suspect *suspect = &suspects[i];
-        struct error error;
-        if (is_unlike(totals, suspect->traits) ||
+        if (suspect->is_labelled || is_unlike(totals->ordinary_traits, suspect->traits) ||
             (suspect->is_unlikely && suspect->line == totals->last_line)) {
-            refuse(file, bytes_of_string(suspect->sku),
-                   ", because its quantity is the sum of the rows above", &error);
-            table_file_add_line(file, suspect->line, &error);
-            line_errors_add_with(line_errors, suspect->line, error.text, table_file_remedies(file));
+            report(suspect, ", because its quantity is the sum of the rows above", file,
+                   line_errors);
         }
     }
+    report_heads(totals, file, line_errors);
 }
 
 void total_rows_free(struct total_rows *totals)
 {
     buffer_free(&totals->suspects);
+    buffer_free(&totals->heads);
 }

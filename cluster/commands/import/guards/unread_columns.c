@@ -27,6 +27,7 @@ enum trigger {
     IF_MIXED_CURRENCY, /* like IF_MIXED, but only currency codes are compared */
     IF_NOT_MAPPED,     /* the value differs from `column`, which was matched by an alias */
     IF_DIFFERENT,      /* the value differs from `column`, which was matched by an ambiguous name */
+    IF_CONTRADICTING,  /* the value differs from `column`, whatever that is named */
 };
 
 static const struct rule {
@@ -75,11 +76,18 @@ static const struct rule {
      "sku", false},
     {COLUMN_NAMES("onhandq*", "q*onhand", "stockonhand", "newq*ty", "counted", "countedq*",
                   "countq*", "stockq*ty", "stocklevel", "库存数量", "实际库存", "现存量", "实盘*",
-                  "盘点数*"),
+                  "盘点数*", "结存", "结存数*", "期末数*"),
      IN_STOCK, IF_DIFFERENT, "may be the quantity on hand", "on_hand", false},
+    {COLUMN_NAMES("counted", "countedq*", "实盘", "实盘数*", "盘点数*"), IN_STOCK, IF_CONTRADICTING,
+     "may be the quantity on hand", "on_hand", false},
+    {COLUMN_NAMES("recount", "recounted", "recountq*", "复盘", "复盘数*"), IN_COUNT,
+     IF_CONTRADICTING, "may be the counted quantity", "counted", false},
     {COLUMN_NAMES("counted[qsu]*", "[qsu]*counted", "actual", "actual[qcs]*", "physical",
-                  "physical[qcs]*", "recount*", "newq*ty", "实盘*", "盘点数*", "实际数*"),
+                  "physical[qcs]*", "count[0-9]*", "shelfcount*", "recount*", "newq*ty", "实盘*",
+                  "盘点数*", "实际数*"),
      IN_COUNT, IF_DIFFERENT, "may be the counted quantity", "counted", false},
+    {COLUMN_NAMES("avgcost", "averagecost", "*unitcost", "costperunit", "costeach"), IN_COSTS,
+     IF_DIFFERENT, "may be the unit cost", "unit_cost", false},
     {COLUMN_NAMES("currency*", "*currency", "币种", "币别", "货币", "幣別"), IN_COSTS, IF_MIXED,
      "indicates a second currency", NULL, true},
     {COLUMN_NAMES("*"), IN_COSTS, IF_MIXED_CURRENCY, "indicates a second currency", NULL, false},
@@ -100,7 +108,7 @@ static bool is_unambiguous(const struct table_file *file, size_t column)
     return name != NULL &&
            !column_matches(bytes_of_string(name),
                            COLUMN_NAMES("item", "article", "productid", "goods*", "quantity", "qty",
-                                        "stock", "instock", "count", "数量", "數量"));
+                                        "stock", "instock", "count", "cost", "数量", "數量"));
 }
 
 /* Returns true if the suspect's rule applies to this file. Some rules suggest that the unread
@@ -120,6 +128,10 @@ static bool rule_applies(const struct table_file *file, const struct suspect *su
         return suspect->column != TABLE_NO_CELL &&
                table_file_column_name(file, suspect->column) != NULL &&
                strcmp(table_file_column_name(file, suspect->column), rule->column) != 0;
+    }
+    if (rule->trigger == IF_CONTRADICTING) {
+        return suspect->column != TABLE_NO_CELL &&
+               table_file_column_name(file, suspect->column) != NULL;
     }
     if (rule->trigger == IF_VARYING || rule->trigger == IF_DIFFERENT) {
         return suspect->column != TABLE_NO_CELL && !is_unambiguous(file, suspect->column);
@@ -213,6 +225,7 @@ static bool changes_result(struct unread_columns *unread, const struct table_fil
         return is_currency(value) && is_second_value(unread, name, value);
     case IF_NOT_MAPPED:
     case IF_DIFFERENT:
+    case IF_CONTRADICTING:
         return !bytes_equal(value, table_file_text(file, suspect->column));
     }
     return false;
