@@ -31,7 +31,7 @@ foreach each : [
     ['api', api_lib, [base_dep, reflection_proto_dep]],
     ['client', client_lib, [base_dep, proto_dep, rpc_dep]],
     ['cluster', cluster_lib, [base_dep, archive_dep, client_dep, tls_issue_dep, tls_token_dep, zlib, jansson, libzip, expat, threads, math]],
-    ['gateway', gateway_lib, [base_dep, daemon_dep, trace_dep, client_dep, rpc_server_dep, gateway_proto_dep, tls_token_dep, jansson, rabbitmq, rdkafka, zlib]],
+    ['gateway', gateway_lib, [base_dep, daemon_dep, libcurl_dep, trace_dep, client_dep, rpc_server_dep, gateway_proto_dep, tls_token_dep, jansson, rabbitmq, rdkafka, zlib]],
     ['jepsen', jepsen_lib, [base_dep, threads, math]],
   ]
   link_checks += executable('link-' + each[0], 'empty.c',
