@@ -161,6 +161,15 @@ bool warehouse_name_is_registered(struct cli *cli, const char *text, uint32_t *w
     return may_read_names(cli) && warehouse_find_name(cli, text, warehouse, &ignored);
 }
 
+const char *warehouse_name_at(struct cli *cli, size_t index, uint32_t *warehouse)
+{
+    if (!may_read_names(cli) || !read_names(cli) || index >= registered.count) {
+        return NULL;
+    }
+    *warehouse = registered.items[index].number;
+    return registered.items[index].name;
+}
+
 static bool resolve_name(struct cli *cli, const char *what, const char *name, uint32_t *warehouse)
 {
     /* A line of a batch has no connection of its own, and uses the batch's. */

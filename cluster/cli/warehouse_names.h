@@ -30,6 +30,9 @@ bool warehouse_names_are_unused(void);
  * is not an error. Also returns false if the user lacks permission to list the warehouses. Reports
  * an error only if the cluster does not answer. */
 bool warehouse_name_is_registered(struct cli *cli, const char *text, uint32_t *warehouse);
+/* Returns the registered name with this index, and sets *warehouse. Returns NULL after the last
+ * name, or if the names cannot be read (see warehouse_name_is_registered). */
+const char *warehouse_name_at(struct cli *cli, size_t index, uint32_t *warehouse);
 
 /* Makes the lookups use the names from warehouse_names_add, and never ask the cluster. */
 void warehouse_names_preset(void);

@@ -429,8 +429,11 @@ bool layout_match_check(const struct layout_match *match, struct column_names na
                          match->layout->name, b_len, b_text, match->rival->name, a_len, a_text);
     }
     if (match->layout->name == NULL || names_match(a, b)) {
-        return error_set(error, "the header has two columns %s, \"%.*s\" and \"%.*s\"; rename one",
-                         duplicate_column, a_len, a_text, b_len, b_text);
+        return error_set(
+            error,
+            "the header has two columns %s, \"%.*s\" and \"%.*s\"; if two tables are side by side, "
+            "move the rows of the second below the first; otherwise rename one column",
+            duplicate_column, a_len, a_text, b_len, b_text);
     }
     return error_set(error,
                      "the header has two columns %s; choose one with --map %s=\"%.*s\" or --map "

@@ -545,6 +545,11 @@ const char *table_file_sheet(const struct table_file *file)
     return file->workbook != NULL ? xlsx_sheet_name(file->workbook, file->sheet) : NULL;
 }
 
+struct bytes table_file_title(const struct table_file *file)
+{
+    return bytes_of(file->head, file->header.offset);
+}
+
 bool table_file_is_export(const struct table_file *file)
 {
     return file->is_export;

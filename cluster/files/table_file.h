@@ -98,6 +98,8 @@ struct table_file *table_file_open_any_source(text_source source, void *user, co
 const struct table_layout *table_file_layout(const struct table_file *file);
 /* Returns the name of the sheet being read, or NULL if the file is not a workbook. */
 const char *table_file_sheet(const struct table_file *file);
+/* Returns the lines above the header, which may be empty. */
+struct bytes table_file_title(const struct table_file *file);
 /* Returns true if the file has a column named log_index, which shows that `holdfast export` wrote
  * it. */
 bool table_file_is_export(const struct table_file *file);

@@ -56,6 +56,7 @@ CHINESE_NAMED = {2: "东仓", 3: "西仓"}
 NOW = ("--as-of", "now")
 TOTAL = "looks like a total row"
 SUM = "is the sum of the rows above"
+ROW_COUNT = "is the number of rows above"
 RIVAL = "could be the quantity"
 NO_WAREHOUSE = "the warehouse is empty"
 
@@ -134,6 +135,28 @@ TOTALS = [
         remedy=("--skip-rows", "杯类,壶类"),
     ),
     Case("sum-by-chance-on-top", text("sku,qty", "JUG,17", "MUG,12", "POT,5"), BOTH | {"JUG": 17}),
+    *(
+        Case(
+            name,
+            text("sku,qty", "MUG,12", "POT,5", "JUG,0", f"{label},3"),
+            BOTH | {"JUG": 0},
+            stop=ROW_COUNT,
+            remedy=("--skip-rows", label),
+        )
+        for name, label in (("row-count", "Number of items"), ("row-count-chinese", "品种数"))
+    ),
+    Case("row-count-above-a-total", text("sku,qty", "A1,12", "A2,5", "Pozycje,2", "Razem,17"), stop=ROW_COUNT),
+    Case("row-count-in-a-count", text("sku,counted", "MUG,12", "POT,5", "Rivejä,2"), kind="count", stop=ROW_COUNT),
+    Case("row-count-by-chance", text("sku,qty", "MUG,12", "POT,5", "JUG,2"), BOTH | {"JUG": 2}),
+    Case("row-count-in-mid-file", text("sku,qty", "MUG,12", "POT,5", "Set,2", "JUG,7"), BOTH | {"Set": 2, "JUG": 7}),
+    Case(
+        "header-repeated",
+        text("Item,Qty", "MUG,12", "Item,Qty", "POT,5"),
+        BOTH,
+        stop="repeats the header",
+        remedy=("--skip-rows", "Item"),
+    ),
+    Case("tables-side-by-side", text("sku,qty,,sku,qty", "MUG,12,,POT,5"), stop="move the rows of the second below"),
     Case("sum-by-chance", text("sku,qty", "MUG,12", "POT,5", "JUG,17"), BOTH | {"JUG": 17}),
     Case(
         "sum-by-chance-early", text("sku,qty,note", "A,1,x", "B,1,x", "C,2,", "D,9,"), {"A": 1, "B": 1, "C": 2, "D": 9}
@@ -317,6 +340,30 @@ WAREHOUSES = [
         warehouses=NAMED,
         stop="names a warehouse",
     ),
+    *(
+        Case(
+            f"warehouse-in-{name}",
+            content,
+            {"MUG@2": 12},
+            warehouses=names,
+            stop="mentions the warehouse",
+            remedy=("--empty-warehouse", "2"),
+        )
+        for name, content, names in (
+            ("title", text("Stock list: NORTH (May),", "sku,qty", "MUG,12"), NAMED),
+            ("chinese-title", text("东仓库存表,", "货号,数量", "MUG,12"), CHINESE_NAMED),
+            ("sheet-name", workbook({"North 2026": row(*HEAD) + row("MUG", 12)}), NAMED),
+        )
+    ),
+    Case(
+        "warehouse-in-title-of-holds",
+        text("North", "order,sku,quantity", "A,MUG,1"),
+        warehouses=NAMED,
+        stop="mentions the warehouse",
+    ),
+    Case("title-and-column", text("North,,", "sku,qty,warehouse", "MUG,12,2", "POT,5,3"), APART, warehouses=NAMED),
+    Case("title-without-warehouse", text("Northern Tea,", "sku,qty", "MUG,12", "POT,5"), BOTH, warehouses=NAMED),
+    Case("title-of-first-warehouse", text("Main,", "sku,qty", "MUG,12", "POT,5"), BOTH, warehouses={1: "Main"} | NAMED),
     Case("count-of-two-shelves", text("sku,Shelf,qty", "MUG,1,7", "MUG,2,5"), {"MUG": 12}, "count"),
     Case("holds-of-two-places", text("order,sku,Lieu,quantity", "A,MUG,Nord,1", "A,MUG,Sud,1"), stop="separates rows"),
 ]
@@ -387,6 +434,16 @@ QUANTITIES = [
         )
     ),
     Case("count-chinese", text("序号,货号,账面数量,实盘数量", "1,MUG,12,9"), {"MUG": 9}, "count"),
+    Case(
+        "count-not-filled-in",
+        text("SKU,Qty,Ist", "MUG,12,", "POT,5,"),
+        BOTH,
+        "count",
+        stop="may be the book quantity",
+        remedy=("--ignore", "Ist"),
+    ),
+    Case("count-with-empty-notes", text("SKU,Qty,Notes,Bemerkung", "MUG,12,,", "POT,5,,"), BOTH, "count"),
+    Case("counted-beside-empty-column", text("SKU,Counted,Ist", "MUG,12,", "POT,5,"), BOTH, "count"),
     Case("count-beside-expected", text("SKU,Expected,Qty,Price", "MUG,12,9,3"), {"MUG": 9}, "count"),
     Case(
         "count-unfinished",

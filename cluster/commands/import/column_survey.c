@@ -41,6 +41,13 @@ static const char *const other_quantities[] = {
 /* These names are also not the quantity of a stock list, but may be that of a count, such as "Found
  * stock" or "Inventur 2026". */
 static const char *const other_stock_quantities[] = {"*stock", "*[0-9][0-9]*", "库存*", NULL};
+/* Further columns that may be left empty on a count sheet, because they are not for a quantity. */
+static const char *const annotations[] = {
+    "*name",      "*barcode",   "ean",        "gtin",   "upc",       "unit",     "uom",
+    "location",   "category",   "reason",     "status", "sign*",     "initials", "memo",
+    "bemerkung*", "anmerkung*", "kommentar*", "notiz*", "remarque*", "observa*", "nota",
+    "notas",      "coment*",    "opmerking*", "uwagi",  "*名称",     "*条码",    "单位",
+    "说明",       "*備註*",     "備考",       NULL};
 
 /* The statistics of one unread column. The counters count its cells. */
 struct surveyed {
@@ -325,6 +332,33 @@ static bool check_headings(const struct column_survey *survey, const struct loca
         bytes_shown_len(bytes_of_string(heading), SHOWN_BYTES), heading);
 }
 
+/* Refuses a file that would go to warehouse 1 by default, although its title or the name of its
+ * sheet mentions another. */
+static bool check_title(const struct table_file *file, const struct locations *locations,
+                        struct error *error)
+{
+    const struct table_layout *layout = table_file_layout(file);
+    if ((layout->kind != FILE_STOCK && layout->kind != FILE_HOLDS) || layout->marks != NULL ||
+        locations_are_stated(locations) || locations->for_empty != NULL) {
+        return true;
+    }
+    const char *place = "the title";
+    struct bytes name = locations_find_mention(locations, table_file_title(file));
+    if (name.len == 0 && table_file_sheet(file) != NULL) {
+        place = "the sheet's name";
+        name = locations_find_mention(locations, bytes_of_string(table_file_sheet(file)));
+    }
+    if (name.len == 0) {
+        return true;
+    }
+    remedies_add_blank(table_file_remedies(file), "empty-warehouse", bytes_of(NULL, 0),
+                       REMEDY_NEEDS_WAREHOUSE);
+    return error_set(error,
+                     "%s mentions the warehouse \"%.*s\", but the rows have none; add a warehouse "
+                     "column, or use --empty-warehouse NUMBER",
+                     place, bytes_shown_len(name, SHOWN_BYTES), (const char *)name.data);
+}
+
 /* Returns true if at least half of the column's sampled texts are names of warehouses, and one of
  * them differs from the expected warehouse. For most files, the expected warehouse is the default,
  * 1. A count can be of any single warehouse, so `expected` starts at 0 and is set by the first
@@ -355,6 +389,41 @@ static bool has_quantity_named(const struct column_survey *survey, const char *c
     return name != NULL && column_matches(bytes_of_string(name), patterns);
 }
 
+static bool has_generic_quantity(const struct column_survey *survey)
+{
+    return has_quantity_named(survey, COLUMN_NAMES("quantity", "qty", "stock", "数量", "數量"));
+}
+
+/* Returns true if the column may be where the counted quantity was to be written. The quantity that
+ * is read is then the book quantity. */
+static bool is_unfilled_count(const struct column_survey *survey, const struct surveyed *column)
+{
+    const struct table_file *file = survey->file;
+    struct bytes heading = heading_of(survey, column);
+    return table_file_layout(file)->kind == FILE_COUNT && !table_file_is_json(file) &&
+           column->filled == 0 && has_generic_quantity(survey) &&
+           column->position > table_file_position(file, survey->quantity_column) &&
+           !column->is_detail && !column_matches(heading, annotations) &&
+           !column_matches(heading, other_quantities);
+}
+
+static bool refuse_unfilled(const struct column_survey *survey, const struct surveyed *column,
+                            struct error *error)
+{
+    struct bytes name = heading_of(survey, column);
+    if (!bytes_is_utf8(name)) {
+        return refuse(survey, column, "is empty", "counted", error);
+    }
+    int len = bytes_shown_len(name, SHOWN_BYTES);
+    const char *text = (const char *)name.data;
+    remedies_add_item(table_file_remedies(survey->file), "ignore", NULL, name);
+    return error_set(error,
+                     "the column \"%.*s\" is empty, so the quantity before it may be the book "
+                     "quantity; fill in the column, or use --ignore \"%.*s\" if that quantity was "
+                     "counted",
+                     len, text, len, text);
+}
+
 /* Returns true if the unread column may be the quantity that the user meant to import. */
 static bool could_be_quantity(const struct column_survey *survey, const struct surveyed *column)
 {
@@ -375,7 +444,7 @@ static bool could_be_quantity(const struct column_survey *survey, const struct s
     }
     /* There is no doubt if the column that is read has a specific name, or if the unread column's
      * name shows that it is a different quantity. */
-    if (!has_quantity_named(survey, COLUMN_NAMES("quantity", "qty", "stock", "数量", "數量")) ||
+    if (!has_generic_quantity(survey) ||
         column_matches(heading_of(survey, column), other_quantities)) {
         return false;
     }
@@ -408,6 +477,14 @@ bool column_survey_check(const struct column_survey *survey, const struct locati
         }
     }
     *line = 1;
-    return check_headings(survey, locations, error) ||
-           table_file_add_line(survey->file, *line, error);
+    for (size_t i = 0; i < survey->count; i++) {
+        if (is_unfilled_count(survey, &survey->columns[i])) {
+            refuse_unfilled(survey, &survey->columns[i], error);
+            return table_file_add_line(survey->file, *line, error);
+        }
+    }
+    if (check_headings(survey, locations, error) && check_title(survey->file, locations, error)) {
+        return true;
+    }
+    return table_file_add_line(survey->file, *line, error);
 }

@@ -4,8 +4,8 @@
  *
  * A column matters if it holds the names of warehouses, if it separates rows that would be added
  * up, or if it could be the quantity. The user resolves the error with --map or --ignore.
- * A stock list is also stopped if it names its warehouses only in the headings of columns or
- * sections.
+ * A file is also stopped if it names its warehouses only in its title, its sheet's name, or the
+ * headings of columns or sections. A count is stopped if an empty column may be the counted one.
  *
  * The survey covers the first SURVEY_COLUMNS unread columns. In JSON Lines, it ends as soon as an
  * object's members differ from those of the first object.

@@ -259,11 +259,37 @@ static bool stop_reading(struct error *error)
     return false;
 }
 
+static bool repeats_header(const struct table_file *file)
+{
+    struct column_names names = table_file_names(file);
+    for (size_t i = 0; i < names.count; i++) {
+        if (!bytes_equal(table_file_text_at(file, i), names.each[i])) {
+            return false;
+        }
+    }
+    return !table_file_is_json(file);
+}
+
+/* Refuses a copy of the header, such as a report has on each page. Returns false. */
+static bool refuse_repeated_header(const struct reading_state *state, struct error *error)
+{
+    struct bytes heading = table_file_text(state->file, state->sku_column);
+    remedies_add_item(table_file_remedies(state->file), "skip-rows", NULL, heading);
+    error_set(error,
+              "the row repeats the header; skip it with --skip-rows \"%.*s\", or split the file "
+              "if the rows below are for another warehouse",
+              bytes_shown_len(heading, SHOWN_NAME_BYTES), (const char *)heading.data);
+    return table_file_add_location(state->file, error);
+}
+
 static bool take_row(struct reading_state *state, struct error *error)
 {
     const struct table_file *file = state->file;
     const struct row_reader *reader = state->reader;
     uint64_t left_out = *reader->left_out;
+    if (state->sku_column != TABLE_NO_CELL && !lacks_sku(state) && repeats_header(file)) {
+        return refuse_repeated_header(state, error);
+    }
     if (!unread_columns_check(&state->unread, file, &state->import->form->choices, error)) {
         return stop_reading(error);
     }

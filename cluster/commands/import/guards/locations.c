@@ -324,6 +324,52 @@ bool locations_is_name(const struct locations *locations, const char *text, uint
            warehouse_name_is_registered(locations->cli, text, warehouse);
 }
 
+/* Returns true if this position is inside a word. Only ASCII is considered, because scripts such as
+ * Chinese do not separate their words. */
+static bool splits_word(struct bytes text, size_t at)
+{
+    return at > 0 && at < text.len && isalnum(text.data[at - 1]) && isalnum(text.data[at]);
+}
+
+/* A name that is a number is never found, because it could be a part of a date. */
+static bool mentions(struct bytes text, struct bytes name)
+{
+    struct error ignored;
+    int64_t number;
+    if (cell_number(name, INT64_MIN, INT64_MAX, &number, &ignored)) {
+        return false;
+    }
+    for (size_t at = 0; at + name.len <= text.len; at++) {
+        if (!splits_word(text, at) && !splits_word(text, at + name.len) &&
+            strncasecmp((const char *)text.data + at, (const char *)name.data, name.len) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct bytes locations_find_mention(const struct locations *locations, struct bytes text)
+{
+    const char *given = locations->given;
+    struct bytes name;
+    uint32_t warehouse;
+    while (given != NULL && next_mapping(&given, &name, &warehouse)) {
+        if (warehouse != 1 && mentions(text, name)) {
+            return name;
+        }
+    }
+    for (size_t i = 0; text.len > 0; i++) {
+        const char *registered = warehouse_name_at(locations->cli, i, &warehouse);
+        if (registered == NULL) {
+            break;
+        }
+        if (warehouse != 1 && mentions(text, bytes_of_string(registered))) {
+            return bytes_of_string(registered);
+        }
+    }
+    return bytes_of(NULL, 0);
+}
+
 void locations_report(const struct locations *locations)
 {
     const uint32_t *warehouses = (const void *)locations->warehouses.data;

@@ -65,6 +65,9 @@ void locations_end_file(struct locations *locations, const struct table_file *fi
 
 /* Returns true if the text is a name in --location or of a registered warehouse. */
 bool locations_is_name(const struct locations *locations, const char *text, uint32_t *warehouse);
+/* Returns such a name that occurs in the text as a whole word, and is not that of warehouse 1. The
+ * result is empty if there is none. */
+struct bytes locations_find_mention(const struct locations *locations, struct bytes text);
 
 /* Prints the warehouse that each name was resolved to, if the file had any names. */
 void locations_report(const struct locations *locations);

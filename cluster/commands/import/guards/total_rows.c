@@ -12,6 +12,9 @@
  * A pivot table has each total above its rows. The first row is therefore taken for the head of a
  * group, and so is the row after each complete group. Heads are reported if they are unlike all
  * members.
+ *
+ * A footer may state the number of rows. Such small quantities often occur by chance, so the row is
+ * reported only if it and all later rows are unlike the rows above it.
  */
 #include "total_rows.h"
 
@@ -146,6 +149,20 @@ static void add_to_group(struct total_rows *totals, struct bytes sku, struct sus
     }
 }
 
+/* Updates the suspected footer. Call this before the row is added to the ordinary rows. */
+static void track_footer(struct total_rows *totals, struct bytes sku, struct suspect row,
+                         uint64_t units)
+{
+    if (!is_unlike(totals->traits_above_footer, row.traits)) {
+        buffer_clear(&totals->footer); /* the table continues */
+    }
+    bool is_row_count = totals->ordinary_rows >= 2 && units == totals->ordinary_rows;
+    if (totals->footer.len == 0 && is_row_count && is_unlike(totals->ordinary_traits, row.traits)) {
+        add_suspect(&totals->footer, sku, row);
+        totals->traits_above_footer = totals->ordinary_traits;
+    }
+}
+
 static bool read_quantity(const struct total_rows *totals, const struct table_file *file,
                           int64_t *quantity)
 {
@@ -191,11 +208,13 @@ void total_rows_add(struct total_rows *totals, const struct table_file *file)
         total_rows_end_section(totals);
         return;
     }
+    struct suspect row = {.line = table_file_line(file), .traits = traits};
+    track_footer(totals, sku, row, units);
+    totals->ordinary_rows++;
     add_units(&totals->ordinary, units);
     add_units(&totals->section, units);
     add_traits(&totals->ordinary_traits, traits);
-    add_to_group(totals, sku, (struct suspect){.line = table_file_line(file), .traits = traits},
-                 quantity);
+    add_to_group(totals, sku, row, quantity);
 }
 
 void total_rows_end_section(struct total_rows *totals)
@@ -270,6 +289,10 @@ void total_rows_report(const struct total_rows *totals, const struct table_file 
                    line_errors);
         }
     }
+    if (totals->footer.len > 0) {
+        report((const void *)totals->footer.data,
+               ", because its quantity is the number of rows above", file, line_errors);
+    }
     report_heads(totals, file, line_errors);
 }
 
@@ -277,4 +300,5 @@ void total_rows_free(struct total_rows *totals)
 {
     buffer_free(&totals->suspects);
     buffer_free(&totals->heads);
+    buffer_free(&totals->footer);
 }

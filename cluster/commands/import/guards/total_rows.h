@@ -2,8 +2,8 @@
  * total_rows.h - stops a stock list or a count if a row is a total rather than a SKU.
  *
  * A total is recognized by its label, such as "Total". In any language, it is also recognized by
- * its structure: its quantity is the sum of the rows above or below it, and it looks unlike the
- * other rows.
+ * its structure: its quantity is the sum of the rows above or below it, or the number of rows above
+ * it, and it looks unlike the other rows.
  */
 #ifndef CLUSTER_TOTAL_ROWS_H
 #define CLUSTER_TOTAL_ROWS_H
@@ -39,6 +39,11 @@ struct total_rows {
     struct running_sum members;
     struct seen_traits member_traits;
     bool has_group; /* true if some head is the sum of several members */
+
+    /* For a footer such as "Number of items". */
+    uint64_t ordinary_rows;
+    struct buffer footer; /* at most one suspect */
+    struct seen_traits traits_above_footer;
 };
 
 /* Returns false and sets `error` if the current row's SKU is a label such as "Total". */
