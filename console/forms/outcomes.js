@@ -76,6 +76,23 @@ export const outcomeFor = (plan, reply) => plan?.outcomeOf?.(reply) ?? reply;
 /** @param {Outcome} outcome */
 export const isAccepted = ({ verdict }) => verdict === "OK" || verdict === "AWAITS_APPROVAL";
 
+/** Whether the ledger no longer knows if it has booked the command's scans. @param {Command} command @param {Outcome} outcome */
+export const hasExpiredScans = (command, { verdict }) => command.draft !== undefined && verdict === "REQUEST_EXPIRED";
+
+/** The scans stay with their command until the user decides, so they cannot be sent again by accident. @param {Command} command */
+export function askAboutExpired(command) {
+  /** @param {string} label @param {boolean} isApplied */
+  const answer = (label, isApplied) =>
+    el("button", { type: "button", onclick: () => (endSending(command, isApplied), close()) }, label);
+  const close = warn(
+    el("strong", {}, command.words),
+    " is too old to be confirmed, and may have been applied. Check the history, then choose: ",
+    answer("Applied: discard the scans", true),
+    " ",
+    answer("Not applied: return them to the list", false),
+  );
+}
+
 /** Offers to retry a command that got no reply. One with scans is retried without asking. @param {Command} command @param {Plan} [plan] lost in a reload */
 export function offerAgain(command, plan) {
   const status = el("span", {}, "This change could not be confirmed.");
@@ -98,6 +115,11 @@ export function offerAgain(command, plan) {
     try {
       const reply = await send(command, (error) => fill(status, `Request failed: ${error.message}. Retrying…`));
       const outcome = outcomeFor(plan, reply);
+      if (hasExpiredScans(command, outcome)) {
+        close();
+        askAboutExpired(command);
+        return;
+      }
       const isComplete = (outcome.results ?? [outcome]).every(({ verdict }) => verdict === "OK");
       endSending(command, isAccepted(outcome));
       close();

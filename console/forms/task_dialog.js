@@ -17,9 +17,11 @@ import { counted, nameText } from "../words.js";
 import { checkField, field, fieldRow, Question, Slip, textOf, wordField } from "./fields.js";
 import { canForce, forceFields, Shortage } from "./force.js";
 import {
+  askAboutExpired,
   endSending,
   failureText,
   finish,
+  hasExpiredScans,
   isAccepted,
   needsRetry,
   offerAgain,
@@ -416,6 +418,11 @@ class TaskDialog {
     try {
       const outcome = outcomeFor(plan, await send(command, onWait));
       this.#unanswered = null;
+      if (hasExpiredScans(command, outcome)) {
+        this.dialog.close();
+        askAboutExpired(command);
+        return;
+      }
       endSending(command, isAccepted(outcome));
       onChanged();
       this.#answer(outcome, plan, command);

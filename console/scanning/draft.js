@@ -5,6 +5,10 @@
 //   scans    it has not been matched to a SKU yet
 //   entries  it is part of a line's quantity
 //   sent     it belongs to a command without a verdict. The command is stored too, so a retry has the same request id.
+//
+// Browsers have no lock for this storage (Web Locks need HTTPS), so a tab can overwrite what another has just written.
+// Each scan and each submission is therefore first written to a journal, under a key of its own. The content lists the
+// journal keys that it includes, and read() replays the others. An overwritten change thus returns, exactly once.
 import { newId } from "../calls.js";
 import { Slip } from "../forms/fields.js";
 import { userName } from "../session.js";
@@ -39,7 +43,13 @@ import { userName } from "../session.js";
  * @property {Entry[]} entries the most recently scanned one is last
  * @property {{command: Command, entries: Entry[], isShared?: boolean}[]} sent a shared command is also sent by another tab
  * @property {Record<string, string>} fields the other fields of the task's form
+ * @property {string[]} [included] the keys of the journal records that the content includes
  */
+
+/** @typedef {{scan: Scan} | {submission: {command: Command, entries: Entry[]}}} Change */
+
+/** A write reaches the other tabs in far less time, so an older journal record is not needed. */
+const JOURNAL_MS = 60_000;
 
 const changes = new EventTarget();
 const announce = () => changes.dispatchEvent(new Event("change"));
@@ -53,6 +63,24 @@ function keyPrefix() {
   return `holdfast.draft ${JSON.stringify(owner)} `;
 }
 
+/** A journal key continues with the draft's name, a line break, the time and an id. */
+const journalPrefix = () => `journal ${keyPrefix()}`;
+
+/** @param {string} prefix */
+const keysWith = (prefix) =>
+  Object.keys(localStorage)
+    .filter((key) => key.startsWith(prefix))
+    .sort();
+
+/** @param {string} key @param {object} value */
+function store(key, value) {
+  try {
+    localStorage.setItem(key, JSON.stringify(value));
+  } catch {
+    throw new Slip("The browser has no space left to store the list. Send or discard other lists first.");
+  }
+}
+
 /** Reports changes to any draft, by any tab. @param {() => void} listener @param {AbortSignal} [signal] */
 export function whenDraftsChange(listener, signal) {
   changes.addEventListener("change", listener, { signal });
@@ -60,6 +88,24 @@ export function whenDraftsChange(listener, signal) {
 
 /** A field with invalid text counts as 0. @param {Entry} entry */
 export const unitsIn = (entry) => Number(entry.quantity.replace(/\s/g, "")) || 0;
+
+/** @param {Content} content @param {Change} change */
+function replay(content, change) {
+  if ("scan" in change) {
+    content.scans.push(change.scan);
+    return;
+  }
+  const { command, entries } = change.submission;
+  const sentUnits = new Map(entries.map((entry) => [entry.id, unitsIn(entry)]));
+  content.entries = content.entries.flatMap((entry) => {
+    if (!sentUnits.has(entry.id)) {
+      return [entry];
+    }
+    const rest = unitsIn(entry) - (sentUnits.get(entry.id) ?? 0);
+    return rest > 0 ? [{ ...entry, id: newId(), quantity: String(rest) }] : [];
+  });
+  content.sent.push({ command, entries });
+}
 
 export class Draft {
   /** @param {string} name identifies the task @param {string} [title] @param {string} [address] */
@@ -73,7 +119,23 @@ export class Draft {
   read() {
     const stored = localStorage.getItem(keyPrefix() + this.name);
     const { title, address } = this;
-    return stored ? JSON.parse(stored) : { title, address, scans: [], entries: [], sent: [], fields: {} };
+    /** @type {Content} */
+    const content = stored ? JSON.parse(stored) : { title, address, scans: [], entries: [], sent: [], fields: {} };
+    const included = new Set(content.included);
+    content.included = keysWith(this.#journal);
+    for (const key of content.included.filter((each) => !included.has(each))) {
+      const record = JSON.parse(localStorage.getItem(key) ?? "null");
+      if (record !== null) {
+        content.title ||= record.title;
+        content.address ||= record.address;
+        replay(content, record);
+      }
+    }
+    return content;
+  }
+
+  get #journal() {
+    return `${journalPrefix()}${this.name}\n`;
   }
 
   /** Whether there is anything that has not been sent. */
@@ -82,25 +144,37 @@ export class Draft {
     return scans.length + entries.length > 0;
   }
 
-  /** Nothing is stored if `edit` throws. @param {(content: Content) => void} edit */
+  /** Nothing is stored if `edit` throws. Add scans with addScan(). @param {(content: Content) => void} edit */
   update(edit) {
     const content = this.read();
+    const { included = [] } = content;
     edit(content);
     if (content.scans.length + content.entries.length + content.sent.length === 0) {
-      localStorage.removeItem(keyPrefix() + this.name);
+      [...included, keyPrefix() + this.name].forEach((key) => localStorage.removeItem(key));
     } else {
-      this.#store(content);
+      store(keyPrefix() + this.name, content);
+      const timeAt = this.#journal.length;
+      const old = included.filter((key) => Date.now() - parseInt(key.slice(timeAt), 10) > JOURNAL_MS);
+      old.forEach((key) => localStorage.removeItem(key));
     }
     announce();
   }
 
-  /** @param {Content} content */
-  #store(content) {
+  /** Stores nothing if it throws. @param {Change} change */
+  #record(change) {
+    const key = `${this.#journal}${Date.now()} ${newId()}`;
+    store(key, { title: this.title, address: this.address, ...change });
     try {
-      localStorage.setItem(keyPrefix() + this.name, JSON.stringify(content));
-    } catch {
-      throw new Slip("The browser has no space left to store the list. Send or discard other lists first.");
+      this.update(() => {});
+    } catch (error) {
+      localStorage.removeItem(key);
+      throw error;
     }
+  }
+
+  /** @param {Scan} scan */
+  addScan(scan) {
+    this.#record({ scan });
   }
 
   discard() {
@@ -109,23 +183,11 @@ export class Draft {
 
   /** Moves the previewed entries to their command. Units that were scanned since stay. @param {Command} command @param {Entry[]} entries */
   beginSending(command, entries) {
-    this.update((content) => {
-      const current = new Map(content.entries.map((entry) => [entry.id, entry]));
-      for (const entry of entries) {
-        const now = current.get(entry.id);
-        if (now === undefined) {
-          throw new Slip("Nothing was changed, because the list was edited or sent in another tab. Review it again.");
-        }
-        const rest = unitsIn(now) - unitsIn(entry);
-        if (rest > 0) {
-          Object.assign(now, { id: newId(), quantity: String(rest) });
-        } else {
-          current.delete(entry.id);
-        }
-      }
-      content.entries = [...current.values()];
-      content.sent.push({ command: { ...command, sent: true, inDoubt: true }, entries });
-    });
+    const current = new Set(this.read().entries.map(({ id }) => id));
+    if (!entries.every(({ id }) => current.has(id))) {
+      throw new Slip("Nothing was changed, because the list was edited or sent in another tab. Review it again.");
+    }
+    this.#record({ submission: { command: { ...command, sent: true, inDoubt: true }, entries } });
   }
 
   /** Returns the commands without a verdict, which this tab will resend. The tab that sent them may still be trying. */
@@ -160,7 +222,10 @@ export class Draft {
 
 /** The drafts of this user. */
 export function drafts() {
-  const prefix = keyPrefix();
-  const keys = Object.keys(localStorage).filter((key) => key.startsWith(prefix));
-  return keys.sort().map((key) => new Draft(key.slice(prefix.length)));
+  const [prefix, journal] = [keyPrefix(), journalPrefix()];
+  const names = new Set([
+    ...keysWith(prefix).map((key) => key.slice(prefix.length)),
+    ...keysWith(journal).map((key) => key.slice(journal.length, key.lastIndexOf("\n"))),
+  ]);
+  return [...names].sort().map((name) => new Draft(name));
 }

@@ -96,6 +96,9 @@ export class ScanList {
         removed.abort();
       } else {
         this.#show();
+        if (this.#outage === "" && this.#nextScan()) {
+          this.#matchLater(); // no tab may be looking it up, if it has returned from the draft's journal
+        }
       }
     };
     whenDraftsChange(onChange, removed.signal);
@@ -165,7 +168,7 @@ export class ScanList {
       this.scanner.focus({ preventScroll: true }); // digits that are typed next are not meant for that line
     }
     try {
-      this.draft.update(({ scans }) => scans.push({ id: newId(), code, at }));
+      this.draft.addScan({ id: newId(), code, at });
     } catch (error) {
       fill(this.waiting, `“${code}” was not counted. ${/** @type {Error} */ (error).message}`);
       navigator.vibrate?.(VIBRATION_MS);
@@ -188,7 +191,7 @@ export class ScanList {
     const { scans, entries, sent } = this.draft.read();
     if (sent.length > 0) {
       throw new Slip(
-        "The previous part of this list is not confirmed yet. Wait for it, or retry it in its notification.",
+        "The previous part of this list is not confirmed yet. Wait for it, or see its notification. Reload the page to show that again.",
       );
     }
     if (this.#nextScan()) {
@@ -232,6 +235,11 @@ export class ScanList {
     return this.#matching;
   }
 
+  #matchLater() {
+    clearTimeout(this.#retryTimer);
+    this.#retryTimer = setTimeout(() => this.node.isConnected && this.#matchSoon(), RETRY_MS);
+  }
+
   async #matchAll() {
     clearTimeout(this.#retryTimer);
     for (let scan = this.#nextScan(); scan; scan = this.#nextScan()) {
@@ -242,7 +250,7 @@ export class ScanList {
           throw error;
         }
         this.#outage = error.message;
-        this.#retryTimer = setTimeout(() => this.node.isConnected && this.#matchSoon(), RETRY_MS);
+        this.#matchLater();
         this.#show();
         return;
       }

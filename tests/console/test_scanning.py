@@ -380,6 +380,67 @@ class Failures(ScanCase):
         self.reload()
         self.user.quantity(f"Quantity of {self.pot}", 2)
 
+    def overwrite_draft_later(self) -> str:
+        """Returns a script that acts as a tab which has read the draft now, and writes it when the script runs."""
+        key = self.page.run("Object.keys(localStorage).find((key) => key.startsWith('holdfast.draft '))")
+        content = self.page.run(f"localStorage[{json.dumps(key)}]")
+        return f"localStorage.setItem({json.dumps(key)}, {json.dumps(content)})"
+
+    def test_a_tab_that_overwrites_the_list_loses_no_scan(self) -> None:
+        self.open_count()
+        other = self.open_tab()
+        self.user.scan(self.barcode)
+        self.user.quantity(f"Quantity of {self.pot}", 1)
+        overwrite = self.overwrite_draft_later()
+        self.user.scan(self.barcode, self.barcode)
+        other.quantity(f"Quantity of {self.pot}", 3)
+        other.page.run(overwrite)
+        other.scan(self.barcode)
+        self.user.quantity(f"Quantity of {self.pot}", 4)
+        self.user.press("Submit 1 SKU")
+        self.preview("Red teapot 4")
+        self.apply("Submit 1 SKU", "Submitted")
+        self.assertEqual(self.counted()[self.pot]["counted"], 4)
+
+    def test_a_tab_that_overwrites_the_list_does_not_restore_sent_scans(self) -> None:
+        self.expect((self.pot, 6))
+        self.user.scan(self.barcode, self.barcode)
+        self.preview("20 22")
+        overwrite = self.overwrite_draft_later()
+        held: list[Any] = []
+        self.page.tab.route("**/*.Ledger/ReceiveTransfer", lambda route: held.append(route), times=1)  # noqa: PLW0108
+        self.user.press("Receive 2 units", "dialog")
+        harness.wait_until(lambda: self.page.run("true") and len(held) == 1, "the scans are sent")
+        self.page.run(overwrite)
+        held[0].continue_()
+        self.page.wait("!document.querySelector('dialog')")
+        self.assertEqual(level(self.pot), [22])
+        self.assertEqual(self.page.run("Object.keys(localStorage).filter((key) => key.includes('draft'))"), [])
+
+    def test_scans_of_an_expired_request_wait_for_a_decision(self) -> None:
+        expired = {"verdict": "REQUEST_EXPIRED", "message": "expired", "failedLines": [], "logIndex": "0"}
+        self.expect((self.pot, 6))
+        for answer, is_returned in (("Applied: discard", False), ("Not applied: return", True)):
+            self.user.scan(self.barcode, self.barcode)
+            self.preview("20 22")
+            self.page.tab.route(
+                "**/*.Ledger/ReceiveTransfer",
+                lambda route: route.fulfill(headers={"holdfast-node": "1"}, json=expired),
+                times=2,
+            )
+            self.user.press("Receive 2 units", "dialog")
+            self.assertIn("Not applied: return", self.page.wait("window.notices.shift()"))
+            self.page.reload()
+            self.user.sees("may have been applied", "#notices")
+            self.user.sees("Receive")
+            self.assertNotIn("Not sent yet", self.page.text())
+            self.page.click("#notices button", answer)
+            self.user.keep_notices()
+            self.assertEqual("Not sent yet" in self.page.settled("document.body.innerText"), is_returned)
+        self.user.press("Receive")
+        self.preview("20 22")
+        self.apply("Receive 2 units", "4 still in transit")
+
     def test_a_refused_receipt_returns_its_scans(self) -> None:
         self.expect((self.pot, 3))
         self.user.scan(self.barcode, self.barcode)
