@@ -394,6 +394,15 @@ static bool has_generic_quantity(const struct column_survey *survey)
     return has_quantity_named(survey, COLUMN_NAMES("quantity", "qty", "stock", "数量", "數量"));
 }
 
+/* If the SKU comes after the quantity, the sheet may run from right to left, so either side counts.
+ */
+static bool follows_quantity(const struct column_survey *survey, const struct surveyed *column)
+{
+    size_t quantity = table_file_position(survey->file, survey->quantity_column);
+    return column->position > quantity ||
+           table_file_position(survey->file, survey->sku_column) > quantity;
+}
+
 /* Returns true if the column may be where the counted quantity was to be written. The quantity that
  * is read is then the book quantity. */
 static bool is_unfilled_count(const struct column_survey *survey, const struct surveyed *column)
@@ -402,9 +411,8 @@ static bool is_unfilled_count(const struct column_survey *survey, const struct s
     struct bytes heading = heading_of(survey, column);
     return table_file_layout(file)->kind == FILE_COUNT && !table_file_is_json(file) &&
            column->filled == 0 && has_generic_quantity(survey) &&
-           column->position > table_file_position(file, survey->quantity_column) &&
-           !column->is_detail && !column_matches(heading, annotations) &&
-           !column_matches(heading, other_quantities);
+           follows_quantity(survey, column) && !column->is_detail &&
+           !column_matches(heading, annotations) && !column_matches(heading, other_quantities);
 }
 
 static bool refuse_unfilled(const struct column_survey *survey, const struct surveyed *column,
@@ -418,7 +426,7 @@ static bool refuse_unfilled(const struct column_survey *survey, const struct sur
     const char *text = (const char *)name.data;
     remedies_add_item(table_file_remedies(survey->file), "ignore", NULL, name);
     return error_set(error,
-                     "the column \"%.*s\" is empty, so the quantity before it may be the book "
+                     "the column \"%.*s\" is empty, so the quantity that is read may be the book "
                      "quantity; fill in the column, or use --ignore \"%.*s\" if that quantity was "
                      "counted",
                      len, text, len, text);
