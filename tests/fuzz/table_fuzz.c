@@ -140,7 +140,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     }
     struct remedies offered = {0};
     struct id_table headings = {0};
-    const struct table_form form = {.offered = &offered, .headings = &headings, .unquoted = (data[0] & 16) != 0, .decimal_mark = (data[0] >> 5) % 3, .exact_ids = (data[0] & 1) != 0,
+    const struct table_form form = {.offered = &offered,
+                                    .headings = &headings,
+                                    .unquoted = (data[0] & 16) != 0,
+                                    .decimal_mark = (data[0] >> 5) % 3,
+                                    .exact_ids = (data[0] & 1) != 0,
                                     .guarded_ids = (data[0] & 2) != 0,
                                     .encoding = (data[0] & 4) != 0 ? "CP1252" : NULL,
                                     .columns = (data[0] & 8) != 0 ? "sku,on_hand,remark" : NULL};

@@ -22,7 +22,8 @@ void write_seeds(void)
     write_text(8, BYTES_LITERAL("MUG\t12\t\\N\nA\\\\B\t1\ta\\\tb\\\nc\n"));
     write_text(8, BYTES_LITERAL("\"MUG\",12,\"a \\\"b\\\", c\"\r\nCUP,1,\\\\\n"));
     write_text(0, BYTES_LITERAL("sku\ton_hand\tremark\nMUG\t12\t[{\"a\": 1}]\nCUP\t1\tNULL\n"));
-    write_text(0, BYTES_LITERAL("sku\ton_hand\tremark\nJUG\t12.000\t\"Tall\"  jug\nA\t1250.000\t\n"));
+    write_text(0,
+               BYTES_LITERAL("sku\ton_hand\tremark\nJUG\t12.000\t\"Tall\"  jug\nA\t1250.000\t\n"));
     write_text(0, BYTES_LITERAL("sku;on_hand;remark\n\xb2\xe8;1.234.567;20261226081500\n"
                                 "B;1.200;2026年12月26日 下午8时15分\n"));
     write_text(4, BYTES_LITERAL("sku\ton_hand\ncaf\xe9\t5\n"));
