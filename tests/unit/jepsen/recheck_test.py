@@ -100,7 +100,7 @@ class Recheck(unittest.TestCase):
         self.put(good_history(300) + '{:type :invoke, :f :re')
         done = self.run_recheck()
         self.assertEqual(done.returncode, 3)
-        self.assertIn("died", done.stdout)
+        self.assertIn("ended prematurely", done.stdout)
 
     def test_logs(self):
         self.put(good_history(300))

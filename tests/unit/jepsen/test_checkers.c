@@ -234,7 +234,7 @@ static void test_digests(void **state)
            DIGEST(1, 5, "aa") DIGEST(2, 5, "aa") DIGEST(3, 6, "bb"));
     expect(check_digests, CHECK_INVALID, "nodes 1 and 3",
            DIGEST(1, 5, "aa") DIGEST(2, 6, "bb") DIGEST(3, 5, "cc"));
-    expect(check_digests, CHECK_INVALID, "not sound: {:node",
+    expect(check_digests, CHECK_INVALID, "failed verification: {:node",
            DIGEST(1, 5, "aa") DIGEST(2, 5, "aa") "{:type :info, :process :nemesis, :f :not-sound, "
                                                  ":value {:node 'n2'}, :time 9000000000}\n");
     expect(check_digests, CHECK_SKIPPED, NULL, SET_A(1));
