@@ -318,7 +318,7 @@ static void one_of_a_oneof(void **state)
                    "{\"set_policy\": {\"safety_stock\": 0, \"backorder_limit\": null}}",
                    "{\"setPolicy\":{\"sku\":\"\",\"warehouse\":0,\"safetyStock\":0,"
                    "\"requestId\":\"\",\"actor\":\"\",\"reason\":\"\",\"remark\":\"\","
-                   "\"traceId\":\"\",\"resent\":false,\"importId\":\"\"}}");
+                   "\"traceId\":\"\",\"resent\":false,\"importId\":\"\",\"metadata\":\"\"}}");
 }
 
 static void needed_numbers(void **state)

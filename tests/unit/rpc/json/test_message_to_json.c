@@ -97,12 +97,12 @@ static void fields_in_any_order(void **state)
                                  "1234\x10\x01"),
                    "{\"sku\":\"\",\"warehouse\":1,\"quantity\":0}");
     /* A message in two records is both of them; a list's elements may have others in between. */
-    assert_written(
-        &holdfast__v1__get_order_response__descriptor,
-        BYTES_LITERAL("\x12\x03\x0a\x01"
-                      "A\x08\x01\x12\x02\x10\x01"),
-        "{\"verdict\":\"OK\",\"order\":{\"orderId\":\"A\",\"state\":\"ACTIVE\","
-        "\"lines\":[],\"actor\":\"\",\"reason\":\"\",\"replacedBy\":\"\"},\"logIndex\":0}");
+    assert_written(&holdfast__v1__get_order_response__descriptor,
+                   BYTES_LITERAL("\x12\x03\x0a\x01"
+                                 "A\x08\x01\x12\x02\x10\x01"),
+                   "{\"verdict\":\"OK\",\"order\":{\"orderId\":\"A\",\"state\":\"ACTIVE\","
+                   "\"lines\":[],\"actor\":\"\",\"reason\":\"\",\"replacedBy\":\"\",\"channel\":"
+                   "\"\",\"purchaseLimits\":[]},\"logIndex\":0}");
     assert_written(&holdfast__v1__sum_stock_request__descriptor,
                    BYTES_LITERAL("\x0a\x01"
                                  "A\x18\x01\x0a\x01"
