@@ -94,6 +94,7 @@ class Options(harness.TestCase):
             "address": new_address(),
             "endpoints": new_address(),
             "broker-url": f"amqps://{new_address()}",
+            "expiry-check-url": f"https://{new_address()}/holds",
             "tls": "require",
             "access": "on",
             "client-tokens": self.directory,
