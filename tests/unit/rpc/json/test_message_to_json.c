@@ -103,11 +103,12 @@ static void fields_in_any_order(void **state)
                    "{\"verdict\":\"OK\",\"order\":{\"orderId\":\"A\",\"state\":\"ACTIVE\","
                    "\"lines\":[],\"actor\":\"\",\"reason\":\"\",\"replacedBy\":\"\",\"channel\":"
                    "\"\",\"purchaseLimits\":[]},\"logIndex\":0}");
-    assert_written(&holdfast__v1__sum_stock_request__descriptor,
-                   BYTES_LITERAL("\x0a\x01"
-                                 "A\x18\x01\x0a\x01"
-                                 "B"),
-                   "{\"skus\":[\"A\",\"B\"],\"consistency\":\"STALE\",\"minLogIndex\":0}");
+    assert_written(
+        &holdfast__v1__sum_stock_request__descriptor,
+        BYTES_LITERAL("\x0a\x01"
+                      "A\x18\x01\x0a\x01"
+                      "B"),
+        "{\"skus\":[\"A\",\"B\"],\"consistency\":\"STALE\",\"minLogIndex\":0,\"pool\":\"\"}");
     /* Of a oneof the last member counts. */
     assert_written(&holdfast__v1__command__descriptor, BYTES_LITERAL("\x1a\x00\x4a\x00\x1a\x00"),
                    "{\"reserve\":{\"orderId\":\"\",\"lines\":[],\"mode\":\"WHOLE\","
