@@ -220,6 +220,19 @@ export const CHANNEL_CASES = {
     await expectLevels(context, product, [6, 2], [0, 0]);
   },
 
+  async "a cancellation is refused if its reservation's location is sold out"(context) {
+    const { api } = context;
+    const product = await api.product([2, 1]);
+    const order = await api.buy(product, 2);
+    const fulfillment = await api.fulfill(order, 1, { location_id: api.store.locations[1] });
+    await api.buy(product, 1);
+    await assert.rejects(api.cancelFulfillment(order, fulfillment), /400 Not enough stock/);
+    await expectLevels(context, product, [2, 2], [0, 0]);
+    await api.setStock(product, 3);
+    await api.cancelFulfillment(order, fulfillment);
+    await expectLevels(context, product, [3, 3], [1, 0]);
+  },
+
   async "cancelled units go back to the location that they came from"(context) {
     const { api } = context;
     const product = await api.product([0, 2]);

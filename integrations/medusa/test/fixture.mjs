@@ -22,7 +22,7 @@ const MEDUSA_TABLES = {
   order_payment_collection: "order_id text, payment_collection_id text",
   payment_session: "payment_collection_id text, status text",
   fulfillment: `id text, location_id text, requires_shipping boolean, metadata jsonb, shipped_at timestamptz,
-    delivered_at timestamptz, canceled_at timestamptz`,
+    delivered_at timestamptz, canceled_at timestamptz, created_at timestamptz default now()`,
   fulfillment_item: "id text, fulfillment_id text, line_item_id text, inventory_item_id text, quantity numeric",
   return: "id text, location_id text",
   order_change: "id text, return_id text, status text, confirmed_at timestamptz",

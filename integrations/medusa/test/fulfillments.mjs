@@ -25,22 +25,30 @@ async function shopWithOrder(context, deductAt, stocked, ordered) {
     return shop[step](["r1"], sql, { movesStockAt: () => location, ...cause }, run);
   };
   const stamp = (id, column) => db.query(`update fulfillment set ${column} = now() where id = ?`, String(id));
+  /** Adds a fulfillment to Medusa's tables only. */
+  const create = async (units, named = "berlin", ships = true, time = undefined) => {
+    const id = fulfillments.push({ units, named }) - 1;
+    const metadata = JSON.stringify({ holdfast_shipped_at: time });
+    await db.query("insert into fulfillment values (?, ?, ?, ?::text::jsonb)", String(id), named, ships, metadata);
+    await db.query("insert into fulfillment_item values (?, ?, 'line-r1', 'TEAPOT', ?)", `item-${id}`, `${id}`, units);
+    return id;
+  };
   return {
     ...shop,
     move,
     stamp,
+    create,
+
+    /** Does the work of the background tasks, and returns the stock in Berlin. */
+    async settled() {
+      await recordShipments(db);
+      await settleDue(shop);
+      return shop.stock("TEAPOT");
+    },
 
     /** `location` is where Medusa takes the units, and `named` the fulfillment's own location. */
-    async fulfill(units, { location = "berlin", named = location, ships = true, time, ...options } = {}) {
-      const id = fulfillments.push({ units, named }) - 1;
-      const metadata = JSON.stringify({ holdfast_shipped_at: time });
-      await db.query("insert into fulfillment values (?, ?, ?, ?::text::jsonb)", String(id), named, ships, metadata);
-      await db.query(
-        "insert into fulfillment_item values (?, ?, 'line-r1', 'TEAPOT', ?)",
-        `item-${id}`,
-        String(id),
-        units,
-      );
+    async fulfill(units, { location = "berlin", named = location, ships, time, ...options } = {}) {
+      const id = await create(units, named, ships, time);
       await move(-units, location, options).catch(async (error) => {
         await stamp(id, "canceled_at");
         throw error;
@@ -313,6 +321,92 @@ test("a deducted fulfillment that is never shipped does not hide the shipment of
   await shop.ship(await shop.fulfill(2));
   assert.deepEqual(await shop.stock("TEAPOT"), [1, 0, 0]);
 });
+
+for (const [end, expected] of [
+  ["ship", [8, 0, 0]],
+  ["cancel", [10, 2, 2]],
+]) {
+  test(`of two racing fulfillments, the one that is left keeps the packed units (${end})`, async (context) => {
+    const shop = await shopWithOrder(context, "shipment", 10, 2);
+    const [winner, loser] = [await shop.create(2), await shop.create(2)];
+    await shop.move(-2, "berlin");
+    await shop.stamp(loser, "canceled_at");
+    assert.deepEqual(await shop.settled(), [10, 2, 2]);
+    await shop.feed(10);
+    await shop[end](winner);
+    assert.deepEqual(await shop.settled(), expected);
+  });
+}
+
+test("a fulfillment from before the import does not take over a cancelled claim", async (context) => {
+  const shop = await shopWithOrder(context, "shipment", 10, 2);
+  await shop.create(2);
+  await shop.db.query("update fulfillment set created_at = now() - interval '1 day'");
+  await shop.cancel(await shop.fulfill(2));
+  await shop.ship(await shop.fulfill(2));
+  assert.deepEqual(await shop.stock("TEAPOT"), [8, 0, 0]);
+});
+
+for (const ordered of [2, 3]) {
+  test(`the admin's quantity does not add packed units that a warehouse has deducted (${ordered})`, async (context) => {
+    const shop = await shopWithOrder(context, "shipment", 10, ordered);
+    const fulfillment = await shop.fulfill(2);
+    const lines = [{ sku: "TEAPOT", quantity: 2 }];
+    assertOk(await shop.ledger.deductLines({ orderId: await shop.orderOf("r1"), lines }));
+    await shop.set(8);
+    await shop.ship(fulfillment);
+    assert.deepEqual(await shop.stock("TEAPOT"), [8, ordered - 2, ordered - 2]);
+  });
+}
+
+for (const cancelled of ["deducted", "packed"]) {
+  test(`of a deducted and a packed fulfillment of equal size, the ${cancelled} one is cancelled`, async (context) => {
+    const shop = await shopWithOrder(context, "fulfillment", 10, 4);
+    const deducted = await shop.fulfill(2);
+    shop.settings.deductAt = "shipment";
+    const packed = await shop.fulfill(2);
+    await shop.cancel(cancelled === "packed" ? packed : deducted);
+    assert.deepEqual(await shop.settled(), cancelled === "packed" ? [8, 2, 2] : [10, 4, 4]);
+    await shop.ship(cancelled === "packed" ? deducted : packed);
+    assert.deepEqual(await shop.stock("TEAPOT"), [8, 2, 2]);
+  });
+}
+
+test("fulfillments that name different locations share the packed units of one warehouse", async (context) => {
+  const shop = await shopWithOrder(context, "shipment", 10, 3);
+  await shop.addLevel("TEAPOT", 0, "hamburg");
+  const [first, second] = [await shop.fulfill(1), await shop.fulfill(2, { named: "hamburg" })];
+  assert.deepEqual(await shop.settled(), [10, 3, 3]);
+  await shop.cancel(first);
+  assert.deepEqual(await shop.settled(), [10, 3, 3]);
+  await shop.ship(second);
+  assert.deepEqual(await shop.stock("TEAPOT"), [8, 1, 1]);
+});
+
+test("a shipment is deducted in its own warehouse, although another fulfillment names the same", async (context) => {
+  const shop = await shopWithOrder(context, "shipment", 5, 2);
+  await shop.addLevel("TEAPOT", 1, "hamburg");
+  await shop.fulfill(1, { named: "hamburg" });
+  await shop.ship(await shop.fulfill(1, { location: "hamburg" }));
+  assert.deepEqual(await shop.stock("TEAPOT"), [5, 1, 1]);
+  assert.deepEqual(await shop.stock("TEAPOT", 2), [0, 0, 0]);
+});
+
+for (const deductAt of ["fulfillment", "shipment"]) {
+  test(`a cancellation is refused if its reservation's location lacks the units (${deductAt})`, async (context) => {
+    const shop = await shopWithOrder(context, deductAt, 2, 2);
+    await shop.addLevel("TEAPOT", 1, "hamburg");
+    const fulfillment = await shop.fulfill(1, { location: "hamburg" });
+    await shop.reserve("r2", "TEAPOT", 1);
+    await assert.rejects(shop.cancel(fulfillment), /Not enough stock available for item TEAPOT at location berlin/);
+    assert.deepEqual(await shop.settled(), [2, 2, 2]);
+    assert.deepEqual(await shop.stock("TEAPOT", 2), deductAt === "shipment" ? [1, 1, 1] : [0, 0, 0]);
+    await shop.set(3);
+    await shop.cancel(fulfillment);
+    assert.deepEqual(await shop.settled(), [3, 3, 3]);
+    assert.deepEqual(await shop.stock("TEAPOT", 2), [1, 0, 0]);
+  });
+}
 
 test("an order edit does not give packed units to another line", async (context) => {
   const shop = await shopWithOrder(context, "shipment", 3, 3);

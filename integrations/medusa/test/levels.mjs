@@ -85,7 +85,7 @@ test("stock can be set and adjusted below what is reserved, but not below zero",
   await assert.rejects(adjust(1, -3), /Cannot remove 3 of item MUG/);
   assert.deepEqual(await shop.stock("TEAPOT"), [3, 4, 4]);
   assert.deepEqual(await shop.stock("MUG"), [2, 0, 0]);
-  await setLevels(shop, [{ ...levels[0], stocked: 1 }]);
+  await setLevels(shop, shop.db, [{ ...levels[0], stocked: 1 }]);
   assert.deepEqual(await shop.stock("TEAPOT"), [1, 4, 4]);
 });
 

@@ -8,7 +8,7 @@ import type { Database, Parameter } from "./database";
 import type { Place } from "./links";
 import { ACTOR, type Shop } from "./shop";
 
-/** The units of one order line and inventory item that are fulfilled at one location, in any number of fulfillments. */
+/** Fulfilled units of one order line and inventory item. The location is that of their latest fulfillment. */
 export interface Parcel {
   lineItemId: string;
   itemId: string;

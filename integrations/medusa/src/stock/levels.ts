@@ -1,6 +1,7 @@
 /** Reads and changes the quantities of inventory levels in Holdfast. */
 import { assertOk, HoldfastError, VerdictError } from "@holdfast/client";
 import type { Database } from "./database";
+import { readOrder } from "./holds";
 import { allLevels, findLevels, isAt, linkLevels, placeOf, type Level, type Place } from "./links";
 import { returnCommands } from "./sales";
 import { recordShipments } from "./shipments";
@@ -103,12 +104,29 @@ async function withRetries(work: () => Promise<QuantityMap>): Promise<QuantityMa
   }
 }
 
+/** Counts the packed units that are still on hand. A warehouse system may have deducted some from their orders. */
+async function packedOnHand(shop: Shop, db: Database, { sku, warehouse }: Place): Promise<number> {
+  const holds = await db.query<{ orderId: string; packed: number; shipped: number }>(
+    `select order_id as "orderId", packed::float8, shipped::float8 from holdfast_hold
+     where packed > 0 and sku = ? and warehouse = ?`,
+    ...[sku, warehouse],
+  );
+  let units = 0;
+  for (const { orderId, packed, shipped } of holds) {
+    const { deducted } = await readOrder(shop, orderId);
+    units += Math.max(0, Math.min(packed, packed + shipped - deducted));
+  }
+  return units;
+}
+
 /** Sets on_hand to each level's `stocked` plus its packed units. As in Medusa, that may be less than is reserved. */
-export async function setLevels(shop: Shop, levels: Level[]): Promise<QuantityMap> {
-  const commands = levels.map((level) => {
-    const onHand = wholeNumber(level.stocked, -level.packed) + level.packed;
-    return { setStock: { ...placeOf(level), onHand, force: true, actor: ACTOR } };
-  });
+export async function setLevels(shop: Shop, db: Database, levels: Level[]): Promise<QuantityMap> {
+  const commands: Command[] = [];
+  for (const level of levels) {
+    const packed = level.packed === 0 ? 0 : await packedOnHand(shop, db, placeOf(level));
+    const onHand = wholeNumber(level.stocked, -packed) + packed;
+    commands.push({ setStock: { ...placeOf(level), onHand, force: true, actor: ACTOR } });
+  }
   return byLevel(levels, await change(shop, levels, commands));
 }
 
@@ -141,7 +159,7 @@ export async function updateLevels(
   return new Map([
     ...(await readLevels(shop, unchanged)),
     ...(await createLevels(shop, transaction, unlinked)),
-    ...(await setLevels(shop, linked)),
+    ...(await setLevels(shop, transaction, linked)),
   ]);
 }
 

@@ -1,11 +1,11 @@
 /** Changes the holds of one reservation to fit it. Holdfast is only read here. */
+import { claimNew, findCancelled, findFailed, shippedAtOf } from "./claims";
 import type { Database } from "./database";
 import { newHold, type Hold, type Parcel } from "./holds";
 import { readStocks } from "./levels";
 import { findPlace, isAt, type Place } from "./links";
 import type { Run } from "./runs";
 import { sell, takeSales, type Sale } from "./sales";
-import { claimFulfillment } from "./shipments";
 import { wholeNumber, type Shop } from "./shop";
 
 export interface Reservation {
@@ -65,11 +65,15 @@ async function relocate({ transaction }: Plan, reservation: Reservation, locatio
 async function fulfill(plan: Plan, reservation: Reservation, adjusted: Parcel, units: number): Promise<void> {
   const { shop, transaction, run } = plan;
   const place = run.origins.get(reservation.id) ?? (await findPlace(transaction, adjusted.itemId, adjusted.locationId));
-  const restores = plan.cause.compensates === true;
-  const { locationId, packs, shippedAt } = await claimFulfillment(shop, transaction, adjusted, units, restores);
-  const parcel = { ...adjusted, locationId };
+  // When a cancellation is undone, the fulfillment's first claim still stands.
+  const claim =
+    plan.cause.compensates === true
+      ? await findCancelled(transaction, adjusted, units, place.warehouse)
+      : await claimNew(shop, transaction, adjusted, units, place.warehouse);
+  const shippedAt = shippedAtOf(claim);
+  const parcel = { ...adjusted, locationId: claim.locationId };
   const book = async (hold: Hold, part: number): Promise<void> => {
-    if (packs) {
+    if (claim.packed) {
       Object.assign(hold, { parcel, packed: hold.packed + part, promised: true });
     } else {
       await sell(transaction, hold, parcel, part, shippedAt);
@@ -97,12 +101,11 @@ async function keepRest(plan: Plan, reservation: Reservation, previous: Reservat
   }
 }
 
-/** Takes up to `units` out of the packed units of a parcel, or of its line at `place`. */
-function unpack(holds: Hold[], { lineItemId, itemId, locationId }: Parcel, place: Place, units: number) {
+/** Takes up to `units` out of the packed units of a line, first those in `warehouse`. */
+function unpack(holds: Hold[], { lineItemId, itemId }: Parcel, warehouse: number, units: number) {
   const ofLine = holds.filter(({ parcel }) => parcel?.lineItemId === lineItemId && parcel.itemId === itemId);
-  const ofParcel = ofLine.filter(({ parcel }) => parcel?.locationId === locationId);
   const taken: { hold: Hold; units: number }[] = [];
-  for (const hold of [...ofParcel, ...ofLine.filter((each) => isAt(each, place))]) {
+  for (const hold of [...ofLine.filter((each) => each.warehouse === warehouse), ...ofLine]) {
     const part = Math.min(hold.packed, units);
     if (part > 0) {
       hold.packed -= part;
@@ -125,13 +128,18 @@ async function follow(plan: Plan, reservation: Reservation, { warehouse }: Place
   }
 }
 
-/** Gives the units of a cancelled fulfillment to its reservation. They return to the stock level that they left. */
+/**
+ * Gives the units of a cancelled fulfillment to its reservation. They return to the stock level that they left. If the
+ * reservation is elsewhere, planHolds releases them and requests others at its location, which Holdfast may refuse.
+ */
 async function takeBack(plan: Plan, reservation: Reservation, parcel: Parcel, units: number): Promise<void> {
   const { transaction, cause, run } = plan;
   const sum = (parts: { units: number }[]): number => parts.reduce((total, part) => total + part.units, 0);
   const adjusted = await findPlace(transaction, parcel.itemId, parcel.locationId);
-  const unpacked = unpack(plan.holds, parcel, adjusted, units);
-  const sales = await takeSales(transaction, parcel, adjusted.warehouse, units - sum(unpacked));
+  const find = cause.compensates === true ? findFailed : findCancelled;
+  const claim = await find(transaction, parcel, units, adjusted.warehouse);
+  const unpacked = claim.packed ? unpack(plan.holds, parcel, claim.warehouse, units) : [];
+  const sales = await takeSales(transaction, parcel, claim.warehouse, units - sum(unpacked));
   const { sku, warehouse } = unpacked[0]?.hold ?? sales[0] ?? adjusted;
   if (cause.compensates !== true) {
     run.origins.set(reservation.id, { sku, warehouse });
@@ -144,14 +152,14 @@ async function takeBack(plan: Plan, reservation: Reservation, parcel: Parcel, un
   for (const { hold, units: quantity } of unpacked) {
     if (isAt(hold, home) && (hold.quantity === 0 || hold.reservationId === reservation.id)) {
       Object.assign(hold, { reservationId: reservation.id, quantity: hold.quantity + quantity });
-    } else {
+    } else if (hold.warehouse === home.warehouse) {
       addHold(plan, reservation, home, { quantity, promised: true });
     }
   }
   const restock = (quantity: number, from: Place, sale?: Sale): void => {
     const source = { restockOrder: sale?.orderId ?? null, restockAt: sale?.occurredAt ?? null };
     const fields = { quantity, restock: quantity, restockWarehouse: from.warehouse, promised: true };
-    addHold(plan, reservation, home, { ...fields, ...source });
+    addHold(plan, reservation, { sku: home.sku, warehouse: from.warehouse }, { ...fields, ...source });
   };
   for (const sale of sales) {
     restock(sale.units, sale, sale);

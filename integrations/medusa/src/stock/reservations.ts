@@ -102,7 +102,7 @@ async function admit(plan: Plan, stored: StoredHold[], holds: StoredHold[], adde
   await checkFulfillments(shop, await refusable(shop, fulfilling));
   // A hold that may need units which the edit is about to release is placed after the commit instead.
   const shrinking = holds.filter(({ id, quantity }) => quantity < (run.kept.get(id) ?? 0));
-  const takesBack = (hold: Hold): boolean => hold.promised && hold.quantity > 0;
+  const takesBack = (hold: Hold): boolean => hold.restock > 0 || (hold.promised && hold.quantity > 0);
   const wanted = added.filter((hold) => !takesBack(hold) && !shrinking.some((other) => isAt(other, hold)));
   await acquire(plan, await refusable(shop, wanted));
 }

@@ -38,7 +38,7 @@ export async function sell(
   );
 }
 
-/** Removes up to `units` from the sales of a parcel, or of its line in `warehouse`, and returns what it removed. */
+/** Removes up to `units` from the sales of a line in `warehouse`, then from those of the parcel, and returns them. */
 export async function takeSales(
   transaction: Database,
   { lineItemId, itemId, locationId }: Parcel,
@@ -50,8 +50,8 @@ export async function takeSales(
        round(extract(epoch from occurred_at) * 1000)::float8 as "occurredAt"
      from holdfast_sale s
      where line_item_id = ? and inventory_item_id = ? and (location_id = ? or warehouse = ?) and units > 0
-     order by location_id <> ?, s.id desc for update`,
-    ...[lineItemId, itemId, locationId, warehouse, locationId],
+     order by warehouse <> ?, location_id <> ?, s.id desc for update`,
+    ...[lineItemId, itemId, locationId, warehouse, warehouse, locationId],
   );
   const taken: Sale[] = [];
   for (const sale of sales) {

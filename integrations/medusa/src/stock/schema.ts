@@ -54,8 +54,12 @@ export const ADD_FULFILLMENTS = [
     add promised boolean not null default false`,
   "create index on holdfast_hold (sku, warehouse) where packed > 0",
   "create index on holdfast_hold (line_item_id) where packed > 0",
-  // The fulfillment items whose units were packed instead of deducted. See shipments.ts.
-  "create table holdfast_packed (fulfillment_item_id text primary key)",
+  // See claims.ts.
+  `create table holdfast_claim (
+    fulfillment_item_id text primary key,
+    packed boolean not null,
+    warehouse bigint not null
+  )`,
   // See sales.ts.
   `create table holdfast_sale (
     id bigserial primary key,
@@ -75,7 +79,7 @@ export const ADD_FULFILLMENTS = [
 export const DROP_FULFILLMENTS = [
   // Packed units that were forgotten would go on sale again. They are deducted instead.
   "update holdfast_hold set shipped = shipped + packed, due_at = now() where packed > 0",
-  "drop table holdfast_sale, holdfast_packed",
+  "drop table holdfast_sale, holdfast_claim",
   `alter table holdfast_hold drop packed, drop line_item_id, drop inventory_item_id, drop fulfillment_location_id,
     drop shipped_at, drop restock_order_id, drop restock_at, drop promised`,
   "alter table holdfast_level drop created_version",
