@@ -115,7 +115,9 @@ static void fields_in_any_order(void **state)
                    "\"replaces\":\"\",\"sources\":[],\"split\":false,\"allowBackorder\":false,"
                    "\"confirm\":false,\"splitLines\":false,"
                    "\"requestId\":\"\",\"actor\":\"\",\"reason\":\"\",\"remark\":\"\","
-                   "\"traceId\":\"\",\"resent\":false,\"force\":false}}");
+                   "\"traceId\":\"\",\"resent\":false,\"force\":false,\"channel\":\"\","
+                   "\"purchaseLimits\":[],\"fill\":\"FILL_ALL\",\"pool\":\"\",\"near\":\"\","
+                   "\"metadata\":\"\"}}");
 }
 
 static void lists_may_be_packed_or_not(void **state)
