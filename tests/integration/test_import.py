@@ -423,6 +423,8 @@ class Limits(harness.TestCase):
     def test_sheets_styles_and_merged_ranges(self) -> None:
         self.assert_refused(workbook({str(each): "" for each in range(257)}), "the limit of 256 sheets")
         self.assert_refused(workbook({"S": ""}, formats=["0"] * 4097), "the limit of 4096 number formats")
+        tables = workbook({"S": row("sku", "on_hand")}, table='ref="A1:B2"', table_count=257)
+        self.assert_refused(tables, "the limit of 256 tables")
         wide = row("sku", "on_hand") + row("A", 1, "x" * 40_000) + row("B", "y" * 40_000)
         self.assert_refused(workbook({"S": wide}, merged=["C2:C3"]), "line 3: the row exceeds the limit of 64 KiB")
 

@@ -62,11 +62,12 @@ def workbook(
     formats: Sequence[str | int] = FORMATS,
     merged: Sequence[str] = (),
     table: str = "",
+    table_count: int = 1,
     folder: str = "xl",
 ) -> bytes:
     """A workbook with these rows in each sheet. A sheet whose name begins with a dot is hidden.
 
-    Each sheet has the `merged` ranges. `table` has the attributes of a table in the first sheet.
+    Each sheet has the `merged` ranges. The first sheet has `table_count` tables with the attributes in `table`.
     """
     listed = "".join(
         f'<sheet name="{name}" state="{"hidden" if name[0] == "." else "visible"}" r:id="s{i}"/>'
@@ -87,7 +88,8 @@ def workbook(
             f"<x:mergeCells>{ranges}</x:mergeCells></x:worksheet>"
         )
     if table:
-        parts["worksheets/_rels/0.xml.rels"] = relationships(("a", "table", "../tables/1.xml"))
+        tables = [(f"a{i}", "table", "../tables/1.xml") for i in range(table_count)]
+        parts["worksheets/_rels/0.xml.rels"] = relationships(*tables)
         parts["tables/1.xml"] = f"<table {table}/>"
     out = io.BytesIO()
     with zipfile.ZipFile(out, "w", zipfile.ZIP_DEFLATED) as archive:
