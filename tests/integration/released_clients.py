@@ -88,7 +88,8 @@ class ReleasedClients:
     def sell(self) -> None:
         """Sells one order with each client: four mugs and a plate in all."""
         by_c, by_command, by_python = (f"released-{len(self.orders) + each}" for each in range(3))
-        self.run(self.release.example, self.cluster.endpoints, by_c)
+        # The released example has no sanitizer, but it loads this build's libholdfast, which may have one.
+        self.run("env", "ASAN_OPTIONS=verify_asan_link_order=0", self.release.example, self.cluster.endpoints, by_c)
         self.holdfast("order", "sell", by_command, "mug=1")
         self.run(*self.python, PYTHON_SALE, self.cluster.endpoints, by_python)
         self.orders += [by_c, by_command, by_python]
