@@ -675,7 +675,7 @@ FORMS = [
         "unknown-headings",
         gzip.compress(text("Lager 1", "Nr;Menge;Name", "MUG;12;Becher")),
         {"MUG": 12},
-        stop='sku=COLUMN,on_hand=COLUMN; found "Nr;Menge;Name"',
+        stop='--map sku=COLUMN,on_hand=COLUMN; found "Nr;Menge;Name"',
         remedy=("--map", "sku=Nr,on_hand=Menge"),
     ),
 ]
