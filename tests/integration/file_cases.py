@@ -487,7 +487,7 @@ QUANTITIES = [
         "console-damaged",
         text("sku,on_hand,damaged,retired", "MUG,12,4,0", "POT,5,0,1"),
         {"MUG": 12},
-        note=", damaged, ",
+        note="read: sku, on_hand, damaged, ",
     ),
     Case("console-deleted", text("sku,quantity,deleted_at", "MUG,12,", "POT,5,2026-01-02 10:00"), {"MUG": 12}),
     Case(
