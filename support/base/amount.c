@@ -45,7 +45,7 @@ bool amount_parse(const char *text, const struct amount_unit *units, uint64_t de
                 return false;
             }
         }
-        /* A bare number is the whole text, and is the only number that needs no unit. */
+        /* The unit may be omitted only if the whole text is a single number. */
         bool is_bare = at == text && at[len] == '\0';
         const char *name = at + len + strspn(at + len, " ");
         size_t name_len = strcspn(name, "0123456789 ");

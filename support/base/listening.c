@@ -185,8 +185,9 @@ bool listening_bind(struct listening *listening, const char *text, struct error 
     }
     struct address address;
     bool any_port = address_parse(text, ADDRESS_TO_LISTEN, &address, error) && address.port == 0;
-    /* With port 0, the port that the first address got may be in use on another. Start over
-     * then, so that the system chooses a new one. */
+    /* If port 0 was requested, the system chooses a port for the first address. That port may be in
+     * use on another of the addresses. In that case start over, so that the system chooses a new
+     * port. */
     for (int tries = 1; !bind_all(listening, text, endpoints, count, error); tries++) {
         if (!any_port || errno != EADDRINUSE || tries == PORT_TRIES) {
             return false;

@@ -264,7 +264,8 @@ static size_t send_query(const struct question *question, uint8_t *answer, struc
         len = res_nsearch(&resolver, question->name, ns_c_in, ns_t_srv, answer, NS_MAXMSG);
     }
     bool is_unknown = resolver.res_h_errno == HOST_NOT_FOUND || resolver.res_h_errno == NO_DATA;
-    resolver.nscount = system_server_count; /* res_nclose uses the count to free its servers */
+    /* Restore the count, because res_nclose uses it to free the resolver's list of servers. */
+    resolver.nscount = system_server_count;
     res_nclose(&resolver);
     if (len <= 0) {
         error_set(error,

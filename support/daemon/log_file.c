@@ -179,8 +179,9 @@ static void retire_current_file(void)
     if (file.old_fd < 0) {
         file.old_fd = file.fd;
     } else {
-        /* The file was switched twice before the thread took over old_fd. The lines that were
-         * just moved go to old_fd too, so the current file can be closed at once. */
+        /* The log file was switched twice in quick succession, and the writer thread has not picked
+         * up old_fd yet. The lines that were moved above will be written to old_fd too, so the
+         * current file can be closed at once. */
         close(file.fd);
     }
     pthread_cond_signal(&file.work);

@@ -79,7 +79,8 @@ void raw_options_print(const struct raw_options *raw_options)
         const struct option_row *row = &raw_options->list->rows[i];
         char number[NUMBER_BYTES];
         const char *value = effective_value(raw_options, i, number);
-        /* Hidden values and --config cannot be set by the printed file, so they become comments. */
+        /* Print hidden values and --config as comments. The output must work as a configuration
+         * file, and it cannot set those options. */
         if (raw_options->value[i] != NULL &&
             (is_hidden(row, value) || i == raw_options->list->config)) {
             printf("# %s: %s", row->name, is_hidden(row, value) ? "set (hidden)" : value);

@@ -64,7 +64,8 @@ enum watched_file_status watched_file_poll(struct watched_file *file, uint64_t n
         return WATCHED_FILE_UNCHANGED;
     }
     bool ok = watched_file_read(file, max_bytes, text, error);
-    file->last_read = now; /* even after a failure, so that it is reported only once */
+    /* Record this version even if it cannot be read, so that a failure is reported only once. */
+    file->last_read = now;
     file->last_checked = now;
     return ok ? WATCHED_FILE_CHANGED : WATCHED_FILE_UNREADABLE;
 }

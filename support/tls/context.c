@@ -332,7 +332,8 @@ enum tls_reload_result tls_context_poll(struct tls_context *context, uint64_t no
     if (!is_stable || stamps_equal(&now, &context->used)) {
         return TLS_UNCHANGED;
     }
-    context->used = now; /* even if the files are invalid, so that they are reported once */
+    /* Record these files even if they are invalid, so that a failure is reported only once. */
+    context->used = now;
     SSL_CTX *renewed = found ? build_ssl_context(context, why) : NULL;
     if (renewed == NULL) {
         return TLS_REFUSED;

@@ -14,8 +14,8 @@ const char *session_host(const struct tls_session *session);
 bool session_needs_node(const struct tls_session *session);
 /* Returns the path of the CA file, or a description of the system's trust store, for messages. */
 const char *session_authorities(const struct tls_session *session);
-/* Records the permitted uses of the peer's certificate, given the CA that it chains to. Returns
- * false if there are none. */
+/* Records whether the peer's certificate may identify a client, a node or both, which depends on
+ * the CA that it chains to. Returns false if the certificate has no permitted use. */
 bool session_note_issuer(struct tls_session *session, X509 *certificate, const X509 *authority);
 /* Returns the path of the second CA file, or NULL if there is none. */
 const char *session_other_authorities(const struct tls_session *session);

@@ -27,8 +27,8 @@ struct error {
 };
 
 /* Standard advice for damaged data. A node without its log or manifest does not know what it has
- * acknowledged or voted for, so the node must be replaced. A lost state can be rebuilt from the
- * log, provided that the log has never been trimmed. If the log has been trimmed, the node
+ * acknowledged or voted for, so the node must be replaced. A lost state database can be rebuilt
+ * from the log, provided that the log has never been trimmed. If the log has been trimmed, the node
  * reports the problem when it starts. */
 #define ADVICE_NODE_LOST                                                                           \
     "leave this node stopped, keep its directory, and replace it (holdfast cluster remove, then "  \

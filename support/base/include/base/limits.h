@@ -19,31 +19,34 @@
 /* Maximum lines in an order, or in all commands of an Execute. Applying this many takes 70 ms on
  * every node. */
 #define LIMIT_LINES 10000
-/* Maximum source warehouses in a command. Each line may be looked up in each source, so the product
- * of lines and sources is also limited to LIMIT_LINES. */
+/* Maximum source warehouses in a command. Each line may be looked up in each source, so the number
+ * of lines times the number of sources is also limited, to LIMIT_LINES. */
 #define LIMIT_SOURCES 16
-/* The warehouses of a pool, and the product of that number and the lines of an order. An order
- * through a pool thus stays within LIMIT_ENTRY_LINES, also if it is sorted by distance. */
+/* Maximum warehouses in a pool, and maximum lookups for an order that uses a pool. The number of
+ * lookups is the number of warehouses times the number of lines. These limits keep the order's work
+ * within LIMIT_ENTRY_LINES, even if the warehouses are sorted by distance. */
 #define LIMIT_POOL_WAREHOUSES 256
 #define LIMIT_POOL_LOOKUPS    3072
-/* The quotas of a stock level, and the length of a channel's name. */
+/* Maximum quotas of one stock level, and maximum length of a sales channel's name. */
 #define LIMIT_QUOTAS        8
 #define LIMIT_CHANNEL_BYTES 64
-/* The stock levels in which one log entry starts or ends quotas. */
+/* Maximum stock levels in which one log entry starts or ends quotas. */
 #define LIMIT_SWEPT_QUOTA_LEVELS 200
-/* The purchase limits of an order and of one of its SKUs, the length of a limit's key, and how far
- * ahead it may end. */
+/* A purchase limit caps the units that one buyer may order. These are the maximum number of
+ * purchase limits for one order and for one SKU of an order, the maximum length of a limit's key,
+ * and the maximum time until a limit expires. */
 #define LIMIT_PURCHASE_LIMITS         64
 #define LIMIT_PURCHASE_LIMITS_PER_SKU 2
 #define LIMIT_PURCHASE_KEY_BYTES      128
 #define LIMIT_PURCHASE_LIMIT_YEARS    10
-/* Maximum number of users, and of grants and tokens per user. Four tokens allow an old and a new
- * one on each of two kinds of machine. With names and prefixes of full length, a user takes 5
- * kB. */
+/* Maximum number of users, and of grants and tokens per user. With four tokens, two kinds of
+ * machine can each have an old and a new token during a rotation. With names and prefixes of full
+ * length, a user takes 5 kB. */
 #define LIMIT_USERS       10000
 #define LIMIT_GRANTS      16
 #define LIMIT_USER_TOKENS 4
-/* Maximum number of per-method rate limits for one user, and the highest rate in one. */
+/* Maximum number of per-method rate limits for one user, and the highest rate that a limit may
+ * specify. */
 #define LIMIT_CALL_LIMITS 8
 #define LIMIT_CALL_RATE   1000000
 /* Maximum TTL of a token that expires. A larger value is probably in the wrong unit. */
@@ -56,10 +59,11 @@
 /* Default for the longest total duration of a hold, including all extensions. It is a quarter of a
  * year, the same as the retention of closed orders. */
 #define DEFAULT_LONGEST_HOLD_DAYS 90
-/* The work of a log entry is measured in lines: those in its commands, those of the orders that the
- * commands read, and one more for each command. A line takes about 8 us, half of that in the
- * database. An entry with up to this many lines is applied on the event loop. A larger one is
- * applied in the thread pool while the loop keeps running (node/core/applier.h). */
+/* The work of a log entry is measured in lines. The count includes the lines of the entry's
+ * commands, the lines of the orders that those commands read, and one extra line for each command.
+ * A line takes about 8 us, half of that in the database. An entry with up to this many lines is
+ * applied on the event loop. A larger one is applied in the thread pool while the loop keeps
+ * running (node/core/applier.h). */
 #define LIMIT_LIGHT_LINES 1000
 /* Once an entry has touched this many lines, its remaining commands are deferred to the next entry.
  * This allows at least a thousand orders of up to three lines. A single command may have more
@@ -87,8 +91,8 @@
 #define LIMIT_QUERY_ITEMS 10000
 #define LIMIT_PAGE_ROWS   1000
 #define DEFAULT_PAGE_ROWS 100
-/* A page of users ends with the user that reaches this size. A thousand users of maximum size would
- * take 5 MB. */
+/* A page of users ends as soon as it has reached this size. Without the limit, a page of a thousand
+ * users could take 5 MB. */
 #define LIMIT_USERS_PAGE_BYTES (1u << 20)
 /* Maximum SKUs in a SumStock. Each takes two searches in the state. The stock levels and arrivals
  * that are found count against LIMIT_PAGE_RECORDS. */
@@ -101,8 +105,9 @@
 /* Maximum transfers in a page of history. Each needs a lookup of the other warehouse, which takes
  * about 20 us. */
 #define LIMIT_PAGE_TRANSFERS 400
-/* Maximum failed lines in the result that is stored for retries. The first reply lists all of them.
- * A refused command that has no lines of its own stores only one. */
+/* Maximum failed lines in the result that is stored for retries. The reply to the original request
+ * lists all failed lines. If the refused command itself lists no lines, only one failed line is
+ * stored. */
 #define LIMIT_STORED_FAILED_LINES 100
 /* A CHANGES record, the unit of the change feed, refers to several history rows. These are the
  * maximum and minimum number of rows. The maximum keeps a record within 67 kB, because the feed
@@ -128,17 +133,18 @@
  * warehouse, and for one SKU prefix in a warehouse. */
 #define LIMIT_CUTOFFS            256
 #define LIMIT_CUTOFFS_PER_PREFIX 4
-/* Two steps that belong together, such as a departure and an arrival, create or destroy stock if
- * only one of them changes the books. The units involved are called unmatched
- * (docs/guides/adjustments.md). Each stock level has an allowance for unmatched units. While
- * approvals are turned off, that allowance is at least this large. */
+/* Some movements have two steps, such as the departure and the arrival of a transfer. If only one
+ * of the steps changes the recorded stock, units are created or destroyed. Those units are called
+ * unmatched (docs/guides/adjustments.md). Each stock level has an allowance for unmatched units.
+ * While approvals are turned off, the allowance is at least this large. */
 #define LIMIT_SMALLEST_ALLOWANCE 100
 /* An as_of or occurred_at up to this far ahead of ledger time is treated as the current time. */
 #define LIMIT_TIME_AHEAD_MS 10000
-/* Maximum backdated movements and corrections of one stock level that an observation may look back
- * over. */
+/* Maximum history rows of one stock level, such as backdated movements and corrections, that the
+ * ledger examines to evaluate a count or another report about a past time. */
 #define LIMIT_DATED_ROWS 10000
-/* Maximum absolute value of the quantity that is expected at a past time. */
+/* A stock count is compared with the quantity that the ledger expects for the time of the count.
+ * This is the maximum absolute value of that expected quantity. */
 #define LIMIT_EXPECTED (INT64_C(1) << 60)
 /* Maximum records that a node reads to check the documents and warehouses of one call against the
  * caller's scope. It bounds the size of an import that a scoped user can undo. */
@@ -166,8 +172,9 @@
 #define LIMIT_LEAD_TIME_DAYS 366
 /* Maximum SKUs with sales in one ABC report, which keeps 8 bytes for each. */
 #define LIMIT_ABC_SKUS 4000000
-/* Maximum change times stored in an order's record (800 bytes), besides the times of creation and
- * closing. Later changes to the order's lines are found by scanning all changes. */
+/* An order's record stores the times at which the order changed, so that its history rows can be
+ * found. This is the maximum number of those times (800 bytes), not counting creation and closing.
+ * Any later changes to the order's lines are found by scanning all changes. */
 #define LIMIT_ORDER_TIMES 100
 /* Latest valid time, in Unix milliseconds: the end of the year 9999, as for protobuf's Timestamp.
  * The sum of two such times cannot overflow an int64_t. */
@@ -175,8 +182,8 @@
 /* Latest expiry time, which is a time plus a lifetime. */
 #define LIMIT_DUE_MS (2 * LIMIT_TIME_MS)
 /* Maximum expiry and trimming work at the start of one log entry. Each limit is raised by the
- * amount that the entry's own commands can create (ledger/commands/orders/due.c). Otherwise the
- * backlog could grow without bound when entries carry thousands of commands. */
+ * amount of future work that the entry's own commands can create (ledger/commands/orders/due.c).
+ * Otherwise the backlog could grow without bound when entries carry thousands of commands. */
 #define LIMIT_EXPIRED_ORDERS_PER_ENTRY  200
 #define LIMIT_EXPIRED_LINES_PER_ENTRY   10000
 #define LIMIT_TRIMMED_RECORDS_PER_ENTRY 200
@@ -334,8 +341,9 @@
 /* ---- replication ---- */
 
 #define LIMIT_NODES 9
-/* Maximum nodes in a state's lineage (lineage.h). This equals LIMIT_NODES, because a state is
- * unlikely to be copied more often than that before it is verified. */
+/* Maximum nodes in a state's lineage, the list of nodes that the state was copied from (lineage.h).
+ * It equals LIMIT_NODES, because a state is unlikely to be copied more than LIMIT_NODES times
+ * before it is verified. */
 #define LIMIT_LINEAGE 9
 /* Maximum peers that a replica tracks: the members, plus some former and future ones. */
 #define LIMIT_PEERS_KNOWN 18
@@ -545,7 +553,7 @@
 #define LIMIT_CHECKPOINT_READERS    4
 /* Default and minimum rate for sending snapshots, in bytes per second for all receivers together.
  * The default is half of a gigabit network, which leaves the other half for Raft. The minimum
- * ensures that every receiver gets its part before it gives up. */
+ * ensures that each requested part of a file arrives before its receiver times out. */
 #define SNAPSHOT_RATE_BYTES     (UINT64_C(64) << 20)
 #define MIN_SNAPSHOT_RATE_BYTES (UINT64_C(1) << 20)
 /* An unanswered request for a part is repeated every CHECKPOINT_ASK_MS, up to LIMIT_CHECKPOINT_ASKS
@@ -573,7 +581,7 @@
 #define LIMIT_HELD_LOG_ENTRIES 1000000
 /* Maximum archivers for which a node retains log entries at once, within the two limits above. */
 #define LIMIT_LOG_HOLDS 8
-/* A ReadLog reply ends with the entry that reaches either of these. */
+/* A ReadLog reply ends as soon as it has reached either of these limits. */
 #define LIMIT_READ_LOG_BYTES   (2u << 20)
 #define LIMIT_READ_LOG_ENTRIES 8192
 /* Maximum calls waiting for a snapshot. */
@@ -736,12 +744,13 @@ _Static_assert(LIMIT_INFLIGHT_ENTRIES < LIMIT_LOG_WRITES, "a leader's writes mus
 #define GATEWAY_THREADS          "64"
 #define GATEWAY_OWN_DESCRIPTORS  64
 #define LIMIT_METHOD_PATH_BYTES  96
-/* Maximum distance, in changes, from the newest change to the end of a requested history page. */
+/* A requested page of history must lie within this many of the most recent changes. */
 #define LIMIT_SHOP_HISTORY_ROWS 100000
 /* Maximum stock levels that are counted for a paginated list. */
 #define LIMIT_SHOP_LIST_ROWS 100000
-/* A request to clean up expired holds returns the number that expired within this time. At most
- * SHOP_EXPIRED_PARTS pages of LIMIT_PAGE_ROWS recent changes are examined. */
+/* When a shop asks to clean up expired holds, the gateway returns the number of holds that expired
+ * within the last SHOP_EXPIRED_LATELY_MS. To count them, it examines at most SHOP_EXPIRED_PARTS
+ * pages of recent changes, each with LIMIT_PAGE_ROWS rows. */
 #define SHOP_EXPIRED_LATELY_MS 3600000
 #define SHOP_EXPIRED_PARTS     20
 

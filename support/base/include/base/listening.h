@@ -37,7 +37,7 @@ void listening_close(struct listening *listening);
 /* Returns true if at least one of the addresses belongs to this machine. Does not bind the
  * requested port. */
 bool listening_check(const char *text, struct error *error);
-/* Returns true if the two have a socket with the same address and port. */
+/* Returns true if `a` and `b` both have a socket with the same address and port. */
 bool listening_overlap(const struct listening *a, const struct listening *b);
 
 #endif

@@ -57,9 +57,9 @@ enum tls_reload_result {
  * Existing connections are not affected.
  *
  * A server waits until two consecutive checks find the same files, because the files are replaced
- * one at a time. A client reloads immediately, because it may connect, and thus check, only once a
- * day. If the client's certificate and key do not match yet, they are rejected, and a later check
- * loads them.
+ * one at a time. A client reloads immediately, because it checks only when it connects, which may
+ * be once a day. If the client's certificate and key do not match yet, they are rejected, and a
+ * later check loads them.
  */
 enum tls_reload_result tls_context_poll(struct tls_context *context, uint64_t now_ms,
                                         struct error *why);

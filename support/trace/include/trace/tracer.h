@@ -43,8 +43,8 @@ struct trace_span {
  * `instance` identify the process in its spans. Both are copied. */
 struct tracer *tracer_open(uv_loop_t *loop, const char *service, const char *instance);
 /* Configures the tracer. `collector` is a host:port that the caller has validated, or NULL to
- * disable tracing. The string is copied. `sample_fraction`, from 0 to 1, is the fraction of calls
- * to sample among those whose caller has made no sampling decision. */
+ * disable tracing. The string is copied. `sample_fraction`, from 0 to 1, is the probability that a
+ * call is sampled if its caller has made no sampling decision. */
 void tracer_set(struct tracer *tracer, const char *collector, double sample_fraction);
 bool tracer_is_on(const struct tracer *tracer);
 /* Tries for up to a second to export the queued spans, and drops any that are added later. Calls
