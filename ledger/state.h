@@ -81,7 +81,7 @@ struct ledger {
     struct undo_log undo;
     bool is_in_batch;
     struct limit_excess excess;
-    struct ledger_result *result; /* of the current command, for the warnings of its postings */
+    struct ledger_result *result; /* the current command's result; postings add warnings to it */
     struct record_cache cache;
     bool has_looked_for_shared_ids; /* commands/shared_ids.h */
     bool may_have_shared_ids;
@@ -93,8 +93,8 @@ struct ledger {
     struct clock_record clock; /* in ledger time; the stored record adds rewound_ms */
     bool clock_stored;
     struct hash128 clock_hash; /* valid if clock_stored */
-    uint64_t nodes_registered; /* since the ledger was opened */
-    uint32_t counts_opened;    /* by the current entry */
+    uint64_t nodes_registered; /* registrations since the ledger was opened */
+    uint32_t counts_opened;    /* counts opened by the current entry */
 
     /* Lower bounds on the times of the first expiry and purge rows, or INT64_MAX if there are none.
      * The bounds let most entries skip the scan for due rows. A sweep makes the bounds exact, and a

@@ -325,7 +325,7 @@ bool ledger_replay_request(struct ledger *ledger, const struct ledger_command *c
     replay_result(ledger, &record, command, result);
     if (ledger_is_on_count(command->kind)) {
         ledger_report_count(ledger_load_count(ledger, command->count_id),
-                            result); /* current state */
+                            result); /* its current totals */
     }
     import_update_replay(&import, command, result);
     bool shows_hold = command->kind == LEDGER_RESERVE || command->kind == LEDGER_DEDUCT_NOW ||
@@ -333,7 +333,7 @@ bool ledger_replay_request(struct ledger *ledger, const struct ledger_command *c
     if (shows_hold && record.verdict == LEDGER_OK) {
         const struct order_context context = ledger_order_context(ledger, command, result);
         if (context.order->found) {
-            ledger_report_hold(&context); /* current state */
+            ledger_report_hold(&context); /* the order's current state, not the stored one */
         }
     }
     return true;
@@ -346,7 +346,8 @@ bool ledger_should_store_request(const struct ledger *ledger, const struct ledge
         return false; /* the id belongs to the request that created the order */
     }
     if (command->dry_run) {
-        return false; /* it changes nothing, and a retry should show the current state */
+        /* A dry run changes nothing, and its retry should show the current state. */
+        return false;
     }
     if ((command->resent && result->verdict != LEDGER_OK) ||
         ledger_should_record_refusal(ledger, command, result)) {

@@ -27,7 +27,7 @@ struct summed_line {
     bool is_incomplete; /* another part of the same divided line is refused (fill.c) */
     int64_t available;
     int64_t backordered;         /* the part of `quantity` that is to be backordered */
-    int64_t confirmed;           /* the part that stays confirmed until it is sold (deduct_now.c) */
+    int64_t confirmed;           /* units that stay confirmed until a backdated sale */
     struct stock_slot *stock;    /* NULL until ledger_load_stocks */
     struct order_line *selected; /* the order's line for the same stock level, once matched */
 };

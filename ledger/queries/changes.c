@@ -130,8 +130,8 @@ void ledger_register_change(struct ledger *ledger, struct stock_key level, struc
 
 void ledger_end_changes(struct ledger *ledger)
 {
-    /* The count can reach the threshold only if this entry added changes. The last change therefore
-     * belongs to this entry, as store_changes assumes. */
+    /* store_changes requires that the last buffered change belongs to this entry. That holds,
+     * because the count can reach the threshold only in an entry that adds changes. */
     if (ledger->state.changes_count >= MIN_CHANGES_PER_RECORD) {
         store_changes(ledger);
     }

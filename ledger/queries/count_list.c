@@ -146,7 +146,7 @@ bool ledger_list_counts(struct ledger *ledger, struct bytes cursor, ledger_count
 
 enum {
     BATCH_SKUS = 128,
-    SKU_LOOKUP_COST = 5 /* in records, for reading a SKU's count line and stock level */
+    SKU_LOOKUP_COST = 5 /* a SKU lookup costs as much as scanning this many records */
 };
 
 /* The state of a line listing. SKUs are collected in batches before their lines and stock levels

@@ -85,7 +85,8 @@ bool time_record_decode(struct bytes value, struct time_record *record, struct e
 
 int64_t time_after_rewind(const struct time_rewind *rewind, int64_t time_ms)
 {
-    /* Times before the end of the gap were right. Later ones move back, but not past the pivot. */
+    /* A time before the end of the gap was correct, and is unchanged. A later time is set back, but
+     * never to before pivot_ms (see struct time_rewind). */
     if (time_ms < rewind->gap_end_ms) {
         return time_ms;
     }

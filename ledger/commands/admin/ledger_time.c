@@ -141,8 +141,9 @@ static struct time_gap gap_causing_lead(const struct ledger *ledger, int64_t lea
         const struct time_jump *jump = &ledger->times.jumps[i];
         if (jump->to_ms - jump->from_ms >= lead_ms - LIMIT_CLOCK_STEP_MS &&
             ledger_elapsed_ms(ledger, jump->to_ms) <= SUSPECT_JUMP_MS) {
-            /* When the list is full, its oldest jump may come from merge_oldest_jumps. A merged
-             * jump also spans times that were not skipped, so the end of the gap is unknown (0). */
+            /* When the list is full, its oldest jump may be the result of merge_oldest_jumps. The
+             * range of a merged jump includes times that the ledger did not skip. The end of the
+             * gap is then unknown, which is reported as 0. */
             bool is_merged = i == 0 && ledger->times.jump_count == LIMIT_TIME_JUMPS;
             return (struct time_gap){jump->from_ms + 1, is_merged ? 0 : jump->to_ms};
         }
@@ -195,9 +196,10 @@ bool ledger_accepts_request_time(const struct ledger *ledger, int64_t requested_
             requested_at_ms <= latest_ms - accepted_lead_ms(ledger));
 }
 
-/* Returns how far the request's timestamp is ahead of the present, beyond the margin. The
- * request stays valid longer by this amount. The present is ledger time minus any accepted lead.
- * The result is at most the known difference between ledger time and the voters' clocks. */
+/* Returns how much longer than usual the request stays valid because its timestamp is in the
+ * future. This is the amount by which requested_at exceeds the present plus the margin, where the
+ * present is ledger time minus any accepted lead. The result is capped at the known difference
+ * between ledger time and the voters' clocks. */
 static int64_t request_lead_ms(const struct ledger *ledger, const struct ledger_command *command)
 {
     int64_t lead_ms = accepted_lead_ms(ledger);
@@ -220,8 +222,9 @@ bool ledger_request_outlasts_order(const struct ledger *ledger,
 
 int64_t ledger_order_purge_ms(const struct ledger *ledger, int64_t created_ms)
 {
-    /* delay_purges postpones only the purge times that exist, and an open order has none yet. An
-     * order that was open during a delay therefore gets the delay here. */
+    /* delay_purges postpones all scheduled purges by setting retention time back. An order that was
+     * open at that moment had no scheduled purge, but needs the same delay. Its retention therefore
+     * starts no earlier than the retention time from before the delay. */
     int64_t from_ms = created_ms <= ledger->times.delayed_at_ms ? ledger->times.delayed_from_ms : 0;
     return larger(ledger_retention_now_ms(ledger), from_ms) +
            ledger->state.settings.order_retention;
@@ -375,9 +378,10 @@ static void record_jump(struct ledger *ledger, int64_t size_ms, bool is_confirme
         ledger_extend_tokens(ledger, size_ms);
     } else if (size_ms + ledger->state.settings.request_retention >
                ledger->state.settings.order_retention) {
-        /* An order that was closed while the jump awaited confirmation could be purged while a
-         * retry of its request is still valid. Refuse all earlier requests, so that no retry runs
-         * twice. */
+        /* The confirmed jump counts as elapsed time, so it ages all closed orders at once. An order
+         * that was closed while the jump awaited confirmation could then be purged while a client
+         * can still retry its request. Refuse all requests from before now, so that no request is
+         * executed twice. */
         refuse_requests_before(ledger, now_ms);
     }
     save_times(ledger);
@@ -419,13 +423,16 @@ static void rewind_time(struct ledger *ledger, int64_t by_ms)
                                        .gap_end_ms = larger(smaller(gap.end_ms, to_ms), pivot_ms),
                                        .by_ms = by_ms,
                                        .to_ms = to_ms};
-    /* Requests that were too old must remain too old, but new requests must be accepted. */
+    /* Setting time back must not make an expired request valid again, so store the oldest request
+     * time that is accepted now. That limit is capped at the new ledger time, so that new requests
+     * are still accepted. */
     set_wall_offset(ledger, -by_ms, true);
     int64_t life_ms = ledger_request_life_ms(ledger, to_ms);
     refuse_requests_before(ledger, smaller(oldest_kept_request_ms(ledger, life_ms),
                                            oldest_by_clocks_ms(ledger, life_ms)));
     times->oldest_request_ms = smaller(times->oldest_request_ms, to_ms);
-    if (accepted_lead_ms(ledger) == 0) { /* otherwise set_wall_offset has delayed the purges */
+    if (accepted_lead_ms(ledger) == 0) {
+        /* If the lead had been accepted, set_wall_offset would already have done this. */
         delay_purges(ledger, by_ms);
     }
     times->accepted_lead_ms = 0;

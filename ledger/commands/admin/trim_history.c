@@ -5,11 +5,11 @@
  * is purged together with all the rows that it lists, once the newest of them has expired. The
  * remaining history therefore starts at the same position for every stock level.
  *
- * The newest change-feed record is always kept, as are rows that are not yet in a record. There is
- * thus always a first change, and a consumer whose position is before it can be notified
- * (ledger_first_change). Nothing is purged until the rows of ledger version 1 have been added to
- * the change feed (old_changes.c). With history_awaits_export, a row is kept until history_exported
- * has passed it.
+ * The newest change-feed record is always kept, as are rows that are not yet in a record. The feed
+ * therefore never becomes empty. A consumer's position can always be compared with the oldest
+ * remaining change (ledger_first_change) to detect that it has missed changes. Nothing is purged
+ * until the rows of ledger version 1 have been added to the change feed (old_changes.c). With
+ * history_awaits_export, a row is kept until history_exported has passed it.
  *
  * Orders and stock levels may outlive their rows. Commands that read past quantities (SubmitCount,
  * and the users of past.h) refuse a time whose rows may have been purged. Purging fails only on a

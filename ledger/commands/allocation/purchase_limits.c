@@ -232,7 +232,9 @@ void ledger_purge_purchase_counter(struct ledger *ledger, int64_t when_ms, struc
     ledger_remove_row(ledger, ledger_key_purge(&row, when_ms, LEDGER_KIND_PURCHASE_COUNTER, id));
     if (slot.until_ms <= ledger_now_ms(ledger)) {
         ledger_remove(ledger, &key, slot.hash);
-    } else { /* the limit has not ended: the purge was scheduled while ledger time was ahead */
+    } else {
+        /* The purge was scheduled while ledger time was ahead, and the limit has not ended yet.
+         * Schedule the purge again. */
         schedule_purge(ledger, &slot);
         save_counter(ledger, &slot);
     }

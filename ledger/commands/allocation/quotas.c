@@ -103,9 +103,9 @@ void ledger_check_line_in_quotas(struct ledger *ledger, struct summed_line *line
     const struct quota_shares divided = quota_table_divide(table, units, now_ms);
     int64_t available =
         quota != NULL ? divided.available[quota - table->quotas] : divided.public_units;
-    /* The line may take the order's own units plus `available`. So `units - available` units are
-     * withheld from it for other channels. The check below assumes that all of quota_remaining
-     * is withheld, and own.unprotected corrects that by the difference. */
+    /* The check below subtracts all of quota_remaining from the units that the line can take.
+     * However, only `units - available` units are set aside for other channels. The check adds
+     * own.unprotected back, so set that to the difference. */
     own.unprotected = stock->quota_remaining - (units - available);
     ledger_check_line_hold(line, own);
     line->meets_quotas = true;
@@ -113,17 +113,20 @@ void ledger_check_line_in_quotas(struct ledger *ledger, struct summed_line *line
     if (quota == NULL || !quota->cap || !quota_is_active(quota, now_ms)) {
         return;
     }
-    /* The check above does not fully enforce a cap, because a line can get units that are not in
-     * the quota's share. These are the units of a replaced order that had no channel, and the
-     * units of a backdated sale that a count or SetStock already reflects. The cap applies to
-     * them too. */
+    /* The check above does not fully enforce a cap, because a line can get two kinds of units from
+     * outside the quota's share:
+     * - units of a replaced order that had no channel
+     * - units of a backdated sale that a count or SetStock already reflects
+     * The cap must apply to those units too. */
     int64_t allowed = channel_held + quota_remaining(quota, now_ms);
     line->is_over_cap = line->quantity > allowed;
     if (line->is_over_cap && line->reason == LEDGER_VERDICT_UNSPECIFIED) {
         line->reason = LEDGER_INSUFFICIENT_STOCK;
     }
     line->available = smaller(line->available, allowed);
-    if (line->is_over_cap && line->quantity <= own.held) { /* no check has set `available` */
+    if (line->is_over_cap && line->quantity <= own.held) {
+        /* The order already holds these units, so ledger_check_line_hold returned without setting
+         * line->available. */
         line->available = allowed;
     }
 }

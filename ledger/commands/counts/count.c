@@ -153,7 +153,8 @@ static enum ledger_verdict check_open_command(struct count_command *open)
         .observes = ledger_has(ledger, FEATURE_OBSERVATIONS),
         .opened_ms = ledger_now_ms(ledger),
         .opened_index = ledger->index,
-        .opened_sub = ledger->counts_opened++, /* a refused count uses up a number too */
+        /* The counter advances even if the command is refused below. */
+        .opened_sub = ledger->counts_opened++,
         .purge_ms = ledger_retention_now_ms(ledger) + LEDGER_COUNT_RETENTION_MS,
         .actor = command->actor,
         .reason = command->reason,

@@ -144,7 +144,8 @@ static bool needs_other_approver(const struct count_command *post, const struct 
 {
     int64_t change = line->counted - line->expected;
     if (ledger_has(post->ledger, FEATURE_SIGNED_STOCK)) {
-        /* A shortfall means that the books are below zero. The count corrects that part too. */
+        /* A shortfall is the amount by which the recorded stock is below zero. Posting the line
+         * also clears the shortfall, so it is part of the correction. */
         change += level->record.observed.shortfall;
     }
     if (post->ledger->state.settings.larger_adjustments_wait == 0 ||
@@ -248,7 +249,8 @@ static void post_line(struct count_command *post, const struct summed_line *line
                                     .document = post->command->count_id,
                                     .command = post->command});
     posted.is_posted = true;
-    if (post->count->record.observes) { /* the line's own correction must not make it stale */
+    if (post->count->record.observes) {
+        /* Update the line, so that the correction just posted does not make it look stale. */
         posted.version = level->record.version;
     }
     ledger_save_count_line(ledger, post->count, line->sku, slot, &posted);

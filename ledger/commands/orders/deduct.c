@@ -51,10 +51,11 @@ static int64_t mistaken_release_ms(const struct order_context *deduct,
 
 /* Returns whether on_hand may already reflect this shipment. That can happen if the goods left
  * before the newest observation, which is a count or SetStock that reported the units on hand.
- * Returns false in two cases:
+ *
+ * The observation cannot reflect the shipment in two cases:
  * - The units were backordered.
- * - The observed quantity excluded the units anyway, because their order was confirmed and open
- *   at that time. */
+ * - The order was confirmed and open at that time, and the reported quantity excluded the units of
+ *   such orders. The quantity is then the same whether or not the goods had left. */
 static bool may_be_observed(const struct order_context *deduct, const struct summed_line *line)
 {
     const struct order_record *order = &deduct->order->record;

@@ -68,9 +68,10 @@ static void check_line(const struct order_context *sale, struct summed_line *lin
     if (replaced != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED) {
         ledger_check_line_available(line, ledger_shippable(sale->replaced, stock));
     }
-    /* Units that left before the last observation (a count or SetStock) need not be in stock now,
-     * because that observation already reflects the sale. The exception is confirmed units that the
-     * observed quantity excluded anyway. Those must be in stock. */
+    /* If the units left before the last observation (a count or SetStock), on_hand already reflects
+     * the sale, so they need not be in stock now. This does not apply if the reported quantity
+     * excluded the confirmed units of the replaced order. The ledger added those units back to
+     * on_hand, so they must still be in stock. */
     if (replaced == NULL || line->confirmed <= stock_sellable(stock) ||
         !ledger_observation_omits_order(sale->ledger, stock, sale->replaced->record.confirmed_ms)) {
         ledger_allow_observed_departure(sale->ledger, sale->command, line);

@@ -28,7 +28,8 @@ static int64_t granted_units(const struct summed_line *line, enum ledger_fill fi
     if (line->reason == LEDGER_VERDICT_UNSPECIFIED) {
         return line->is_incomplete ? 0 : line->quantity;
     }
-    assert(line->available < line->quantity); /* so each round reduces the order */
+    /* This guarantees that the caller's loop ends, because each round reduces the order. */
+    assert(line->available < line->quantity);
     return fill == LEDGER_FILL_UNITS ? line->available : 0;
 }
 
@@ -61,6 +62,7 @@ bool ledger_reduce_to_granted(const struct order_context *context)
         }
     }
     lines->count = kept;
-    context->result->message = NULL; /* it explained a refusal that no longer applies */
+    /* Clear the message of the refusal, which no longer applies. */
+    context->result->message = NULL;
     return true;
 }

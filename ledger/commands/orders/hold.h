@@ -21,8 +21,8 @@ int64_t ledger_confirmation_ms(const struct order_context *context);
  * hold must also be physically present. */
 void ledger_check_availability(struct order_context *context, struct order_slot *edited,
                                bool may_backorder);
-/* Like ledger_check_line_hold, under the stock level's quotas. `freed` are the replaced order's
- * units, and `kept` the order's own. */
+/* Like ledger_check_line_hold, but also applies the stock level's quotas. `freed` describes the
+ * units of the replaced order, and `kept` the units that this order already has. */
 void ledger_check_line_for_order(const struct order_context *context, struct summed_line *line,
                                  struct own_units freed, struct own_units kept);
 /* Refuses to confirm an existing order if any of its held units are missing. Overwrites

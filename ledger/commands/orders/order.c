@@ -221,7 +221,9 @@ void ledger_release_open_units(struct ledger *ledger, struct order_slot *order,
             .released = command != NULL ? open : 0,
             .expired = command != NULL ? 0 : open,
             .backordered = -line->backordered,
-            .confirmed = next != NULL ? next->confirmed : 0, /* these units stay confirmed */
+            /* Keep the units that a backdated sale takes over in the stock level's `confirmed`. The
+             * sale subtracts them itself (deduct_now.c). */
+            .confirmed = next != NULL ? next->confirmed : 0,
             .more_follows = next != NULL && next->quantity > 0,
         };
         ledger_change_line(ledger, order, line, &change);

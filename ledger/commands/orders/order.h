@@ -14,9 +14,10 @@ struct order_context {
     struct ledger_result *result;
     struct order_slot *order;
     struct order_slot *replaced; /* NULL if the command replaces no order */
-    struct order_terms terms;    /* the order's, after the command (terms.h) */
+    struct order_terms terms;    /* the order's terms after the command */
     struct line_set *lines;      /* the units that the command acts on */
-    /* The order's confirmation time after the command (ledger_confirmation_ms). */
+    /* The time at which the order is confirmed once the command is applied, or 0 if it stays
+     * unconfirmed (ledger_confirmation_ms). */
     int64_t confirmed_ms;
 };
 

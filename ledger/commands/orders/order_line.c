@@ -138,9 +138,9 @@ void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
     }
     ledger_post(ledger, &posting);
     if (change->deducted != 0 && line->departure.unmatched != 0) {
-        /* `unmatched` counts the units that left without lowering on_hand, and `owed` is a part of
-         * it. A backdated hold and its sale may both have counted the same units, so cap both
-         * numbers at the units that are really out. */
+        /* `unmatched` counts the units that left without lowering on_hand, and `owed` is the part
+         * of them that took the stock below zero. A backdated hold and its sale may both have
+         * counted the same units. Cap both numbers at the units that were sold and not returned. */
         struct departure *departure = &line->departure;
         departure->unmatched = smaller(departure->unmatched, line->deducted - line->returned);
         departure->owed = smaller(departure->owed, departure->unmatched);

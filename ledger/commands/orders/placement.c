@@ -138,7 +138,9 @@ enum share {
     SHARE_OWN,       /* units that the existing order already has there */
     SHARE_IN_STOCK,  /* available units */
     SHARE_BACKORDER, /* units that can be backordered */
-    SHARE_REST,      /* the rest, to be refused at a source that sells the SKU */
+    /* The units that no source can supply. They are assigned to a source that sells the SKU, so
+     * that the availability check refuses them there. */
+    SHARE_REST,
 };
 
 /* Checks the unplaced lines together with those already placed at the source. Sets each summed

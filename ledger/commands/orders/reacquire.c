@@ -57,8 +57,8 @@ enum ledger_verdict ledger_check_closed(const struct order_context *context, boo
     if (ledger_asks_to_reacquire(context->command) && is_final(context)) {
         return verdict;
     }
-    /* If units could still be reacquired, report how they were lost, even if part of the order was
-     * sold. */
+    /* If the order has units that could be reacquired, the verdict says whether they expired or
+     * were released. This applies even if another part of the order was sold. */
     if (ledger_has(context->ledger, FEATURE_REACQUIRE_REST) &&
         ledger_order_has_units(order, expired_units)) {
         return LEDGER_ORDER_EXPIRED;
@@ -66,7 +66,8 @@ enum ledger_verdict ledger_check_closed(const struct order_context *context, boo
     return ledger_order_has_units(order, released_units) ? LEDGER_ORDER_RELEASED : verdict;
 }
 
-/* A hold ends only once, so the units either expired or were released. */
+/* The reacquirable units of a line are either all expired or all released, because a hold ends only
+ * once. */
 void line_change_reacquire(struct line_change *change, const struct order_line *line,
                            int64_t quantity)
 {

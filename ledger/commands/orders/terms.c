@@ -117,7 +117,8 @@ static void plan_existing_units(const struct order_context *context, bool is_edi
     }
 }
 
-/* Checks one line, and plans the units that it is granted. Returns their number. */
+/* Checks one line against the purchase limits. Adds the granted units to the planned values of the
+ * counters (purchase_limits.h), and returns the number of granted units. */
 static int64_t plan_line(const struct order_context *context, struct summed_line *line)
 {
     if (line->reason != LEDGER_VERDICT_UNSPECIFIED) {

@@ -1,10 +1,10 @@
 /*
  * terms.h - an order's channel and purchase limits (struct order_terms).
  *
- * An order keeps its terms, so that commands without them still count in the right quotas and
- * counters. A new order inherits the terms of the order that it replaces, or whose returned units
- * it holds again. The channel never changes. Later commands can add limits, and change their
- * maximums.
+ * The terms are stored in the order. A later command, such as a Release, therefore updates the
+ * right quotas and counters without repeating the terms. A new order inherits the terms of the
+ * order that it replaces, or whose returned units it holds again. The channel never changes. Later
+ * commands can add limits, and change their maximums.
  */
 #ifndef LEDGER_COMMANDS_ORDERS_TERMS_H
 #define LEDGER_COMMANDS_ORDERS_TERMS_H

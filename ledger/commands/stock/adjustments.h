@@ -54,7 +54,7 @@ struct approved_observation {
     int64_t time_ms;
     struct row_link from; /* as in struct observation */
     int64_t change;       /* as it was computed at the time of the request */
-    bool has_difference;  /* otherwise the observation is measured again */
+    bool has_difference;  /* if false, the difference is computed again */
     int64_t difference;
 };
 /* Executes a SetStock (stock_commands.c). `approved` is NULL unless the command is a pending

@@ -108,7 +108,8 @@ static void load_requested_command(struct approval *approval)
     struct ledger_command *requested = &approval->requested;
     if (record->command.len == 0 ||
         !ledger_adjustment_command(ledger, record, &ledger->command_lines, requested)) {
-        *requested = legacy_command_of(record); /* after a storage error, nothing is applied */
+        /* This is also reached after a storage error, but the command is then never applied. */
+        *requested = legacy_command_of(record);
     }
     /* Take the times from the record. If ledger time is corrected, the record's times are corrected
      * too, but those in the encoded command are not. */
@@ -116,8 +117,9 @@ static void load_requested_command(struct approval *approval)
         requested->as_of_ms = record->given_ms;
         requested->orders_until_ms = record->orders_until_ms;
     } else if (requested->kind != LEDGER_UNDO_IMPORT) {
-        /* Keep a stated time that is earlier than the request, and drop any other. A MarkStock gets
-         * the time of the request instead of none, because `force` needs a time (mark_stock.c). */
+        /* Keep the client's occurred_at only if it is earlier than the request. Otherwise clear it,
+         * except in a MarkStock, where it is replaced with the time of the request. A forced
+         * MarkStock needs an occurred_at to take units that are missing (mark_stock.c). */
         bool needs_time = requested->kind == LEDGER_MARK_STOCK && record->given_ms != 0;
         requested->occurred_at_ms = record->given_ms < record->asked_ms ? record->given_ms
                                     : needs_time                        ? record->asked_ms

@@ -1,5 +1,14 @@
 /*
- * arrival.c - see arrival.h.
+ * arrival.c - posts the units that arrive at a stock level, and matches them with their departure.
+ *
+ * Terms used here:
+ * - Observation: a report of the units on hand at a given time, such as a count.
+ * - Offset: a departure or arrival is offset if an observation already includes it. Booking it then
+ *   leaves the recorded quantity unchanged.
+ * - Unmatched: units are unmatched if only one of their departure and their arrival changed the
+ *   recorded quantity. Each stock level has a limited allowance of such units (limits.h).
+ * - Shortfall: the amount by which the recorded quantity is below zero.
+ * - Marks: the units that are damaged or in inspection.
  */
 #include "commands/stock/arrival.h"
 
@@ -15,8 +24,9 @@ static void remove_unmatched(struct departure *departure, int64_t units)
     departure->owed = smaller(departure->owed, departure->unmatched);
 }
 
-/* Returns the unmatched units whose departure the source's books do not show. The books do show the
- * units that became a shortfall (`owed`), but only until an observation replaces that shortfall. */
+/* Returns the units that have left without lowering the source's recorded quantity. The `owed`
+ * units did lower it, by causing a shortfall. They are therefore excluded, unless a later
+ * observation has replaced that shortfall. */
 static int64_t units_off_the_books(const struct departure *departure,
                                    const struct stock_record *source)
 {
@@ -59,16 +69,24 @@ static bool is_at_source(const struct arrival *arrival)
 /* ---- matching an arrival with its departure ---- */
 
 struct match {
-    struct departure departure; /* after the arrival */
-    int64_t explained;          /* offset units that explain an observation's difference */
-    int64_t created;            /* units that arrive on the books, but never left them */
-    int64_t destroyed;          /* units that left the books, but do not arrive on them */
-    int64_t marked;             /* other offset units that make sellable units unsellable */
+    struct departure departure; /* the departure record, updated for this arrival */
+    /* Offset units that account for a surplus that an observation found. */
+    int64_t explained;
+    /* Units whose arrival raises the recorded quantity, although their departure did not lower
+     * it. */
+    int64_t created;
+    /* Units whose departure lowered the recorded quantity, although their arrival does not raise
+     * it. */
+    int64_t destroyed;
+    /* Units that were offset on both departure and arrival, but arrive with a mark. They reduce the
+     * sellable units. */
+    int64_t marked;
     /* Returned units that are dated before the order's last departure. An observation that is dated
      * between the return and that departure may still be reported. It would offset the return but
      * not the sale, and so destroy these units. */
     int64_t early;
-    /* Returned marks beyond on_hand, which would make the next deliveries unsellable. */
+    /* Units that are returned with a mark, but only repay a shortfall. Their marks exceed on_hand,
+     * so they would make the units of the next delivery unsellable. */
     int64_t hidden;
 };
 
@@ -89,11 +107,14 @@ static struct match match_with_departure(struct ledger *ledger, const struct arr
     struct match match = {.departure = *arrival->departure};
     bool is_observed = stock_basis_ms(source) >= match.departure.first_ms;
     if (!is_observed && arrival->posting.op == HISTORY_RETURN) {
-        /* Only an observation offsets a sale, so an undo has put any offset units on the books. */
+        /* The source has no observation since the sale. If an observation offset the sale, it must
+         * have been undone since then. All unmatched units have therefore lowered the recorded
+         * quantity, like the `owed` units. */
         match.departure.owed = match.departure.unmatched;
     }
-    /* Of the arriving units, `added` raise the quantity, and `offset` do not. `left_the_books`
-     * counts the units still away whose departure lowered the source's quantity. */
+    /* The arriving units consist of `added` units, which raise the recorded quantity, and `offset`
+     * units, which do not. `left_the_books` is the number of units that lowered the source's
+     * quantity when they left, and had not arrived before this command. */
     int64_t units = arrival->posting.change.on_hand;
     int64_t added = clamp(plan->effect.quantity, 0, units);
     int64_t offset = units - added;
@@ -105,7 +126,8 @@ static struct match match_with_departure(struct ledger *ledger, const struct arr
     int64_t only_arrival_offset = offset - both_offset;
     remove_unmatched(&match.departure, larger(only_arrival_offset - left_the_books, 0));
     left_the_books = larger(left_the_books - only_arrival_offset, 0);
-    /* An observation cannot have seen units come back before they left. */
+    /* Units cannot return to their source before they left it. A return can therefore explain a
+     * surplus only if the surplus was observed after the departure. */
     int64_t arrived_ms = plan->movement.time_ms;
     if (is_at_source(arrival)) {
         arrived_ms = larger(arrived_ms, match.departure.last_ms);
@@ -137,8 +159,8 @@ static struct match match_with_departure(struct ledger *ledger, const struct arr
     return match;
 }
 
-/* Charges the unmatched units to the allowance of the stock level whose books they change:
- * destroyed units to the source, and all others to the target. */
+/* Charges the unmatched units to the allowance of the stock level that they affect. Destroyed units
+ * are charged to the source, and all others to the target. */
 static void count_match(struct ledger *ledger, const struct arrival *arrival,
                         const struct match *match)
 {
@@ -173,8 +195,8 @@ static void keep_after_departure(struct ledger *ledger, struct arrival *arrival)
     }
 }
 
-/* A return that would create or mark too many units is still recorded. Discards the unmatched units
- * that exceed the allowance, and returns their number. */
+/* Discards the unmatched units of a return that exceed the allowance, and returns their number.
+ * This lets the ledger record a return that would otherwise create or mark too many units. */
 static int64_t discard_excess(struct ledger *ledger, struct arrival *arrival,
                               const struct match *match)
 {

@@ -1,7 +1,9 @@
 /*
- * cutoffs.c - CompleteImport, and the lookup of cutoffs. See cutoffs.h.
+ * cutoffs.c - CompleteImport, and the lookup of cutoffs.
  *
- * Each warehouse has one record that lists its cutoffs, the newest first.
+ * A cutoff records that a stock feed was complete for a warehouse, or for a SKU prefix in it. Any
+ * stock level that the feed did not list had 0 units at the time of the feed (cutoffs.h). Each
+ * warehouse has one record that lists its cutoffs, the newest first.
  */
 #include "commands/stock/cutoffs.h"
 
@@ -44,9 +46,9 @@ static bool is_in_force(struct ledger *ledger, const struct cutoff *cutoff)
 
 /* ---- the row of a stock level that a feed left out ---- */
 
-/* Returns whether the ledger must supply the feed's row for this stock level. It does so only for
- * levels that did not exist when the cutoff was booked. The importer sends the rows for the
- * rest. */
+/* Returns whether the ledger must add a feed row with 0 units for this stock level. It does so only
+ * for levels that did not exist when the cutoff was booked. For the levels that did exist, the
+ * client that imported the feed sends those rows. */
 static bool left_out(const struct ledger *ledger, const struct cutoff *cutoff,
                      const struct stock_slot *level)
 {
@@ -79,7 +81,9 @@ void ledger_observe_cutoff(struct ledger *ledger, struct stock_slot *level, int6
                                                .import_id = cutoff->import_id};
             /* If the row is refused, the stock level stays as if no feed had left it out. */
             struct ledger_result unreported = {0};
-            const struct ledger_command *sent = ledger->sent; /* the row has a time of its own */
+            /* Hide the client's original command, so that the row is executed with its own
+             * as_of. */
+            const struct ledger_command *sent = ledger->sent;
             ledger->sent = NULL;
             ledger_set_stock(ledger, &row, NULL, &unreported);
             ledger->sent = sent;
@@ -106,7 +110,7 @@ static void append(struct cutoff_list *list, const struct cutoff *cutoff, struct
     }
 }
 
-/* Lists the stored cutoffs that are still in force, with `added` in its place by time. */
+/* Fills `list` with `added` and the stored cutoffs that are still in force, the newest first. */
 static void merge(struct ledger *ledger, const struct cutoffs_slot *stored,
                   const struct cutoff *added, struct cutoff_list *list)
 {
@@ -128,14 +132,19 @@ static void merge(struct ledger *ledger, const struct cutoffs_slot *stored,
     }
 }
 
-/* Chooses the cutoff that a full list drops. Dropping the oldest would let a user who is scoped to
- * one prefix push out the cutoffs of all others. Instead, the prefixes are grouped by their first
- * byte, the largest group by its second byte, and so on. The last group loses its oldest cutoff. */
+/* Returns the index of the cutoff to drop from a full list.
+ *
+ * Dropping the oldest cutoff would let a user who is limited to one SKU prefix evict the cutoffs of
+ * all other users. Instead, the cutoffs are grouped by the first byte of their prefix. The largest
+ * group is then divided by the second byte, and so on, until all its members have the same prefix.
+ * The oldest cutoff of that group is chosen. */
 static uint32_t choose_dropped(const struct cutoff_list *list)
 {
     struct bytes stem = {NULL, 0};
     for (;;) {
-        uint32_t sizes[1 + UINT8_MAX + 1] = {0}; /* the stem itself, then each next byte */
+        /* sizes[0] counts the prefixes that equal `stem`. sizes[1 + b] counts those in which `stem`
+         * is followed by the byte b. */
+        uint32_t sizes[1 + UINT8_MAX + 1] = {0};
         uint32_t largest = 0;
         uint32_t oldest = 0;
         for (uint32_t i = 0; i < list->count; i++) {

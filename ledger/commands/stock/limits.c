@@ -1,5 +1,9 @@
 /*
  * limits.c - counts the effect of postings against the limits. See limits.h.
+ *
+ * An observation is a report of the units on hand, such as a count. A movement that is booked late
+ * is "offset" if an observation already includes it. Units are "unmatched" if only one of their
+ * departure and their arrival changed the recorded quantity.
  */
 #include "commands/stock/limits.h"
 #include "base/planted.h"
@@ -77,12 +81,15 @@ void limits_use_explanation(struct stock_record *stock, int64_t units)
     }
 }
 
-/* Returns by how many units an offset movement still changes on_hand or the sellable units, apart
- * from the units that it moves itself. */
+/* Returns the side effect of a movement: the change of on_hand or of the sellable units that is not
+ * explained by units arriving or leaving. For example, marking units as damaged at a time before
+ * the last count still reduces the sellable units. */
 static int64_t side_effect_of(const struct posting *posting, struct movement_effect effect)
 {
     int64_t sellable = effect.quantity - effect.marked;
-    if (!effect.is_included) { /* only assumed marks can add to the quantity (signed_stock.c) */
+    if (!effect.is_included) {
+        /* No observation includes the movement. It can have a side effect only if the ledger had to
+         * assume that more units were marked (signed_stock.c). */
         return posting->change.on_hand == 0 ? effect.quantity : 0;
     }
     if (posting->change.on_hand == 0) { /* a mark or a release */
@@ -98,7 +105,8 @@ void limits_count_movement(struct ledger *ledger, const struct posting *posting,
     struct departure *departure = posting->departure;
     int64_t offset = plan->effect.quantity - posting->change.on_hand;
     int64_t seen_ms = plan->movement.time_ms;
-    /* An observation cannot have seen an order end before the order was confirmed. */
+    /* A release cannot precede the confirmation of its order. It can therefore explain a difference
+     * only if the difference was observed after the confirmation. */
     if (posting->change.on_hand == 0) {
         seen_ms = larger(seen_ms, posting->confirmed_ms);
     }
@@ -110,7 +118,7 @@ void limits_count_movement(struct ledger *ledger, const struct posting *posting,
         departure->owed += owed;
     }
     if (departure != NULL && !quantities_have_marks(posting->change)) {
-        return; /* the late sale itself is never limited */
+        return; /* these units count against the limit only when they arrive */
     }
     int64_t side_effect = side_effect_of(posting, plan->effect);
     int64_t unmatched = larger(llabs(side_effect) - explained, 0);
@@ -124,9 +132,9 @@ void limits_renew_allowance(struct stock_slot *level, const struct observation *
     struct stock_allowance *allowance = &stock->allowance;
     allowance->observed = clamp(observation->found, 0, LIMIT_QUANTITY);
     if (level->found && observation->signed_change != 0) {
-        /* Subtract the unmatched units (`used`), which already explain part of the difference.
-         * Without this, an observation that corrects unmatched units would allow as many to be
-         * booked again. */
+        /* The unmatched units that were booked since the last observation (`used`) account for part
+         * of the difference, so subtract them. Otherwise, each observation that corrects unmatched
+         * units would let a client book the same number again without using the allowance. */
         int64_t units =
             clamp(llabs(observation->signed_change) - allowance->used, 0, LIMIT_QUANTITY);
         allowance->unexplained = observation->signed_change < 0 ? -units : units;

@@ -6,9 +6,11 @@
  *
  * A departure and an arrival can still create or destroy stock, if only one of the two changes the
  * recorded quantity. For example, a backdated sale changes nothing if an observation already
- * includes it, but its return adds units. Such units are "unmatched". Units that explain the
- * difference that an observation found do not count as unmatched. Each stock level has a cumulative
- * allowance for unmatched units, and each observation renews it (struct stock_allowance).
+ * includes it, but its return adds units. Such units are "unmatched".
+ *
+ * If an observation found a difference and a late movement accounts for it, the units of that
+ * movement do not count as unmatched. Each stock level has a cumulative allowance for unmatched
+ * units, and each observation renews it (struct stock_allowance).
  *
  * The effect is known only once the postings are made. A command that may exceed a limit therefore
  * runs under the undo log. Its postings count their effect here, and if one exceeds a limit, the
@@ -73,8 +75,10 @@ int64_t limits_allowance_left(const struct ledger *ledger, const struct ledger_c
 /* Counts unmatched units that raise or lower the stock level. The caller saves the stock level. */
 void limits_count_unmatched(struct ledger *ledger, const struct ledger_command *command,
                             struct stock_slot *level, int64_t change);
-/* An "offset change" is a late change that an observation already includes. Returns how many of its
- * units explain the difference that the observation found. The change occurred at time_ms. */
+/* Returns how many units of a late movement account for the difference that an observation found.
+ * For example, a sale of 3 units that is reported late explains 3 units that a count found missing.
+ * `offset_change` is the part of the movement that the observation already includes, and time_ms is
+ * when the movement occurred. */
 int64_t limits_explained_units(const struct stock_record *stock, int64_t offset_change,
                                int64_t time_ms);
 /* Subtracts `units` from the unexplained difference, so that no other movement can explain them

@@ -21,7 +21,7 @@ static struct posting posting_of(struct ledger *ledger, const struct ledger_comm
     return posting;
 }
 
-/* Returns the units that the command can take from their condition. */
+/* Returns how many units the command can take out of its from_condition. */
 static int64_t units_to_take(const struct stock_record *stock, const struct ledger_command *command)
 {
     int64_t units = condition_units(stock, command->from_condition);
@@ -31,13 +31,16 @@ static int64_t units_to_take(const struct stock_record *stock, const struct ledg
     int mark =
         command->from_condition == LEDGER_DAMAGED ? STOCK_MARK_damaged : STOCK_MARK_inspection;
     const struct mark_state *state = &stock->observed.marks[mark];
-    /* A forced sale can leave hidden marks, which have no units on hand. They can change condition,
-     * but they cannot be written off. */
+    /* After a forced sale, more units can be marked as damaged or in inspection than are on hand.
+     * The excess is stored in `hidden`. Those units can change their condition, but they cannot be
+     * written off. */
     if (!command->discard) {
         units += state->hidden;
     }
     if (command->occurred_at_ms != 0 && command->occurred_at_ms <= stock->observed.assumed_ms) {
-        units += larger(-state->assumed, 0); /* marks that a later observation removed */
+        /* A later count or SetStock found too few units and reduced the mark. The units were still
+         * marked at occurred_at, so the command may take them. */
+        units += larger(-state->assumed, 0);
     }
     return units;
 }
@@ -48,7 +51,8 @@ static enum ledger_verdict check(struct ledger *ledger, const struct posting *po
     const struct ledger_command *command = posting->command;
     const struct stock_slot *slot = posting->stock;
     const struct stock_record *stock = &slot->record;
-    /* The report of an earlier step, such as the delivery of these units, may still be missing. */
+    /* A forced command with occurred_at may take units that the ledger does not have, because an
+     * earlier event, such as their delivery, may not have been reported yet. */
     bool may_lack_units =
         command->force && command->occurred_at_ms != 0 && ledger_has(ledger, FEATURE_SIGNED_STOCK);
     bool can_be_approved = ledger_limits_effects(ledger) || command->approved_by.len != 0;

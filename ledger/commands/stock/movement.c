@@ -1,5 +1,7 @@
 /*
- * movement.c - see movement.h.
+ * movement.c - plans and writes the stock movements that may need a correction (see movement.h).
+ *
+ * ledger/record.h defines the terms observation, movement, mark and shortfall.
  */
 #include "commands/stock/movement.h"
 
@@ -69,8 +71,9 @@ struct movement_plan ledger_plan_movement(struct ledger *ledger, const struct po
     };
     struct signed_stock level = signed_stock_of(stock);
     plan.effect = signed_stock_move(&level, &plan.movement);
-    /* At ledger version 4, a stock level could have units on hand beside a shortfall. Only arrivals
-     * repay that shortfall, so that a departure never lowers on_hand by more than its own units. */
+    /* Ledger version 4 could leave a stock level with both units on hand and a shortfall.
+     * Subtracting that shortfall from on_hand now would make a departure remove more than its own
+     * units. The shortfall is therefore kept until arrivals repay it. */
     int64_t unpaid = larger(stock->observed.shortfall - larger(plan.effect.quantity, 0), 0);
     signed_stock_cap(&level, unpaid, now_ms, &plan.after);
     plan.observed = level.observed;
@@ -104,10 +107,12 @@ static struct stock_quantities raised_for(struct stock_quantities base,
     return base;
 }
 
-/* Chooses the quantities at which the movement's own row starts. One correction may lead from
- * `before` to that start, and another from the end of the row to `after`. Every row must begin and
- * end with valid quantities. If possible, only one correction is used. A correction that adds units
- * goes before the movement. */
+/* A movement is written as up to three history rows: a correction, the movement itself, and another
+ * correction. Together they lead from `before` to `after`, and each row must begin and end with
+ * valid quantities.
+ *
+ * Returns the quantities with which the movement's row begins. They are chosen so that only one
+ * correction is needed, if possible. A correction that adds units goes before the movement. */
 static struct stock_quantities start_of_row(struct stock_quantities before,
                                             struct stock_quantities change,
                                             struct stock_quantities after)
@@ -122,7 +127,8 @@ static struct stock_quantities start_of_row(struct stock_quantities before,
     if (quantities_are_valid(raised) && quantities_are_valid(quantities_add(raised, change))) {
         return raised;
     }
-    /* Only a stock level near LIMIT_QUANTITY has no space for the movement. */
+    /* The stock level is so close to LIMIT_QUANTITY that the row would overflow. Begin the row with
+     * the smallest possible quantities instead. */
     return raised_for(with_physical(before, (struct stock_quantities){0}), change);
 }
 
@@ -131,7 +137,9 @@ static void write_correction(struct ledger *ledger, struct posting correction,
 {
     correction.op = HISTORY_CORRECTION;
     correction.change = change;
-    correction.occurred_ms = time_ms; /* always dated, because past.h must find it */
+    /* A correction always has occurred_ms, because past.c finds corrections by following the chain
+     * of rows that have it. */
+    correction.occurred_ms = time_ms;
     correction.confirmed_ms = 0;
     if (!quantities_are_zero(change)) {
         ledger_apply_posting(ledger, &correction);
@@ -153,8 +161,9 @@ void ledger_write_movement(struct ledger *ledger, const struct posting *posting,
     row.more_follows = true;
     write_correction(ledger, row, quantities_subtract(start, before), time_ms);
     row.more_follows = posting->more_follows || !quantities_are_zero(rest);
-    /* A RESERVE row here takes back a release. It is always dated, because the audit accepts a hold
-     * that overcommits only if its row is dated. */
+    /* A RESERVE row gets here only if it restores a hold that was released by mistake. Such a hold
+     * may exceed the stock. The audit accepts that only in a row that has occurred_ms, so the time
+     * is always set. */
     bool is_taken_back = posting->op == HISTORY_RESERVE;
     row.occurred_ms = plan->movement.is_late || is_taken_back ? time_ms : 0;
     ledger_apply_posting(ledger, &row);

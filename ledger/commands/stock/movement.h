@@ -1,10 +1,11 @@
 /*
- * movement.h - posting the movements that do not simply add to the visible quantities: late ones,
- * forced ones, and those of a stock level that has a shortfall or hidden marks.
+ * movement.h - posts the stock movements whose effect may differ from their amounts. These are late
+ * movements, forced movements, and all movements of a stock level that is below zero or has more
+ * marked units than on_hand.
  *
- * The history row of a movement always shows the whole movement. Corrections before or after it
- * bring the stock level to the result of signed_stock.h. For example, an observation that was made
- * between a movement and its booking already includes the movement, so a correction offsets it.
+ * The history row of a movement always shows its full amount. Correction rows before or after it
+ * bring the stock level to the quantities that signed_stock.h computes. For example, if a sale is
+ * booked after a count that already reflects it, a correction adds the sold units back.
  */
 #ifndef LEDGER_COMMANDS_STOCK_MOVEMENT_H
 #define LEDGER_COMMANDS_STOCK_MOVEMENT_H
@@ -50,8 +51,9 @@ static inline int64_t ledger_movement_ms(const struct ledger *ledger,
 /* Returns whether the observation that on_hand is based on includes the command's movement. */
 bool ledger_movement_is_included(const struct ledger *ledger, const struct ledger_command *command,
                                  const struct stock_record *stock);
-/* Returns whether that observation left out the units of an order that was confirmed at
- * confirmed_ms. It then cannot reflect their shipment. */
+/* Returns whether the observation that on_hand is based on excluded the units of an order that was
+ * confirmed at confirmed_ms. If so, the observation does not show whether those units have
+ * shipped. */
 bool ledger_observation_omits_order(const struct ledger *ledger, const struct stock_record *stock,
                                     int64_t confirmed_ms);
 /* Returns whether the newest observation already reflects the departure of `units` at the command's

@@ -1,13 +1,17 @@
 /*
- * net_orders.c - see net_orders.h.
+ * net_orders.c - computes how many units of confirmed orders a client has subtracted from the
+ * quantity that it reports (see net_orders.h).
  *
- * The sum starts with the confirmed units at orders_until, which the history shows. It then follows
- * the later history rows of those orders, which carry their order's confirmation time. The history
- * does not show which backorders belong to confirmed orders. Those backorders are therefore summed
- * from the current queue, and their changes since orders_until are subtracted.
+ * The client knew the orders that were confirmed by orders_until, which are called "known orders"
+ * here. The sum starts with the stock level's confirmed units at that time, taken from the history.
+ * Later history rows of known orders are then added. Those rows are recognized by the confirmation
+ * time that they store.
  *
- * An edit after orders_until may lower the sum, but never raises it, because the sender cannot have
- * known the added units.
+ * The history does not show which backorders belong to confirmed orders. Those backorders are
+ * therefore summed from the current queue, and their changes since orders_until are subtracted.
+ *
+ * An order edit after orders_until may lower the sum. It never raises the sum, because the client
+ * cannot have known about the added units.
  */
 #include "commands/stock/net_orders.h"
 
@@ -19,19 +23,19 @@ static const char LONG_QUEUE[] = "the stock level has too many backorders to add
                                  "figure; send a figure that is not net of backordered units";
 
 struct order_units {
-    int64_t time_ms;  /* of the observation */
+    int64_t time_ms;  /* the time of the observation */
     int64_t until_ms; /* the sender knew the orders that were confirmed by this time */
     bool has_backorders;
     int64_t units;
-    /* The units that known orders released in the log entry `index`. An order that replaces one of
-     * them takes the units over. */
+    /* `released` counts the units that known orders released in the log entry `index`. An order
+     * that replaces a known order in the same entry inherits those units. */
     uint64_t index;
     int64_t released;
 };
 
 static bool is_of_known_order(const struct order_units *sum, const struct history_record *row)
 {
-    if (row->confirmed_ms == 0) { /* rows of ledger version 4 lack the time */
+    if (row->confirmed_ms == 0) { /* ledger version 4 did not store confirmed_ms */
         return row->confirmed_after < row->confirmed_before;
     }
     return row->confirmed_ms <= sum->until_ms;
@@ -43,9 +47,10 @@ static int64_t change_of(const struct order_units *sum, const struct history_rec
     return change.confirmed + (sum->has_backorders ? change.backordered : 0);
 }
 
-/* Returns whether a row that follows until_ms was booked by the time of the observation.
- * add_later_row counts these rows, and add_dated_row skips them. The reason is that a plain
- * SetStock (observation.c) may have cut them from the chain of dated rows. */
+/* Returns whether the row, which was booked after until_ms, was booked no later than the
+ * observation. Such a row may be missing from the chain of dated rows (past.h), because a SetStock
+ * can reset that chain (is_plain in observation.c). It is therefore counted by add_later_row, which
+ * sees every row, and skipped by add_dated_row. */
 static bool is_before_observation(const struct order_units *sum, const struct history_record *row)
 {
     return row->time_ms <= sum->time_ms && sum->until_ms < sum->time_ms;
@@ -67,7 +72,9 @@ static bool add_later_row(void *context, const struct history_record *row)
     if (!is_of_known_order(sum, row)) {
         return true;
     }
-    if (sum->has_backorders) { /* back from today's queue to the queue at until_ms */
+    if (sum->has_backorders) {
+        /* The sum includes the current backorders. Reverse each later change to get the backorders
+         * at until_ms. */
         sum->units -= history_change(row).backordered;
     }
     if (row->index != sum->index) {
@@ -99,7 +106,8 @@ static bool collect_order_id(void *context, struct bytes key, struct bytes value
     struct queue_walk *walk = context;
     struct bytes order_id;
     (void)key;
-    /* An invalid entry gives an order that is not found, which the caller reports. */
+    /* For an invalid entry, store an id that no order can have. The caller then reports the missing
+     * order. */
     write_bytes16(&walk->order_ids,
                   ledger_decode_queue_entry(value, &order_id) ? order_id : BYTES_LITERAL("\xff"));
     return ++walk->count <= LIMIT_DATED_ROWS;

@@ -1,5 +1,6 @@
 /*
- * observation.c - see observation.h.
+ * observation.c - books an observation, which is a report of the units on hand at a given time (see
+ * observation.h). A "feed row" is an observation from a stock feed of another system.
  */
 #include "commands/stock/observation.h"
 
@@ -55,7 +56,8 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
     int64_t time_ms = observation->time_ms;
     int64_t correction = observation->change.on_hand;
     struct stock_observed observed = observation->observed;
-    /* If a count agrees with a later feed row, that row remains the basis of on_hand. */
+    /* Base on_hand on this observation, unless it changes nothing and on_hand is already based on a
+     * newer one. That happens if a count agrees with a later feed row. */
     if (correction != 0 || observation->signed_change != 0 || time_ms >= observed.basis_ms) {
         observed.basis_ms = time_ms;
         observed.net_of = observation->net_of;
@@ -71,7 +73,9 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
     observed.basis_ms = observed.basis_ms > observed.time_ms ? observed.basis_ms : 0;
     assert(observed.shortfall >= 0);
     observed.import = observation->import;
-    if (observation->import == 0) { /* no undo can go back past this observation */
+    if (observation->import == 0) {
+        /* These two times are needed only to undo an import. An undo never reverts the stock level
+         * past an observation that was not imported. */
         observed.stale_ms = 0;
         observed.skipped_ms = 0;
     }

@@ -25,7 +25,8 @@ struct observation {
     bool is_approved;
     int64_t approved_change; /* the change that the approver saw */
 
-    /* The measurement. The signed quantity will be today's on_hand plus `difference`. */
+    /* The results of measuring the observation. The new quantity is the current on_hand plus
+     * `difference`, and may be negative. */
     int64_t difference; /* observed minus expected */
     int64_t found;      /* the units at time_ms, including those that a net figure leaves out */
     /* True if the reported figure is 0 and net of confirmed orders, and those orders exceed the
@@ -33,9 +34,9 @@ struct observation {
      * not prove that the missing units have arrived. */
     bool is_inconclusive;
 
-    /* The plan. */
+    /* The results of ledger_plan_observation. */
     struct stock_quantities change;
-    int64_t signed_change; /* differs from change.on_hand by the change of the shortfall */
+    int64_t signed_change; /* like change.on_hand, but includes changes below zero */
     bool changes_marks;    /* including hidden marks */
     int64_t removed_marks;
     struct stock_observed observed; /* with the new marks, but still the old times */

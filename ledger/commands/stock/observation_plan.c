@@ -2,8 +2,9 @@
  * observation_plan.c - computes what an observation will change, without writing anything. See
  * observation.h.
  *
- * An observation changes only what it states. The marks that it does not state stay as they are,
- * unless it found fewer units than were marked at its time.
+ * An observation changes only what it states. A mark is a number of unsellable units, such as
+ * `damaged`. A mark that the observation does not state is unchanged, unless fewer units were found
+ * than were marked at that time.
  */
 #include <assert.h>
 
@@ -248,10 +249,11 @@ const char *ledger_check_later_returns(struct ledger *ledger, const struct stock
 {
     int64_t allowance = larger(observation->found, LIMIT_SMALLEST_ALLOWANCE);
     int64_t expected = observation->found - observation->signed_change;
-    /* Read the history only if it can matter, for example if the expected quantity is far below
-     * 0. */
+    /* Returns can have created too many units only if the expected quantity is far below 0, or in
+     * the case below. Otherwise the history need not be read. */
     bool is_suspect = expected < -allowance;
-    /* Sales that were booked while the observation waited must not enlarge the approved change. */
+    /* Sales that were booked while the observation awaited approval must not make its correction
+     * much larger than the one that was approved. */
     int64_t limit = ledger->state.settings.largest_adjustment;
     if (observation->is_approved && ledger_limits_effects(ledger) &&
         observation->signed_change - larger(observation->approved_change, 0) > limit) {

@@ -66,8 +66,8 @@ struct booked_stock {
  * on count as later than time_ms, even if they were booked in the same millisecond. */
 const char *ledger_booked_at(struct ledger *ledger, const struct stock_slot *level, int64_t time_ms,
                              struct row_link from, struct booked_stock *booked);
-/* Computes today's quantities without the movements that occurred after time_ms. They may be
- * negative. `from` is as above. */
+/* Computes the current quantities minus the movements that occurred after time_ms. The results may
+ * be negative. `from` has the same meaning as in ledger_booked_at. */
 const char *ledger_quantities_at(struct ledger *ledger, const struct stock_slot *level,
                                  int64_t time_ms, struct row_link from,
                                  struct stock_quantities *quantities);

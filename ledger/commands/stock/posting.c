@@ -228,7 +228,9 @@ static inline bool needs_movement_plan(const struct ledger *ledger, const struct
         return command->force ||
                (ledger_is_backdated(ledger, command) && !PLANTED(LATE_DELIVERY_ADDED)) ||
                stock_has_hidden_units(&posting->stock->record);
-    case POSTING_HOLD: /* a net observation depends on when a confirmed order's hold ended */
+    case POSTING_HOLD:
+        /* The time at which a confirmed order's hold ended matters, because an observation may have
+         * excluded the units of confirmed orders. */
         return posting->confirmed_ms != 0 && !PLANTED(RELEASE_TIME_IGNORED) &&
                (posting->occurred_ms != 0 ||
                 (posting->op == HISTORY_RELEASE && ledger_is_backdated(ledger, command)));

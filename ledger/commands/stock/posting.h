@@ -21,8 +21,9 @@ struct posting {
      * (past.h). If this is 0 for a movement, it takes its time from the command. */
     int64_t occurred_ms;
     /* The next two are set from ledger version 5 on. */
-    int64_t confirmed_ms;        /* as in struct history_record */
-    struct departure *departure; /* if an order's or a transfer's units leave: their record */
+    int64_t confirmed_ms; /* as in struct history_record */
+    /* The record to update if units of an order or a transfer leave the stock level. */
+    struct departure *departure;
     /* True if the command will post to this stock level again. Alerts wait for the last posting. */
     bool more_follows;
 };

@@ -1,11 +1,14 @@
 /*
- * signed_stock.c - see signed_stock.h.
+ * signed_stock.c - the arithmetic of quantities and marks (see signed_stock.h).
  *
- * A mark minus its `assumed` part is always the exact sum of the mark's movements since an
- * observation last stated it. That sum can be impossible: it may be negative, or exceed the units
- * that an observation found. A report must then be missing, so the ledger changes the mark by
- * assumption. When the missing report arrives, it replaces the assumption and does not change the
- * mark again. True reports therefore give the same marks in any order.
+ * A mark is a number of unsellable units, such as `damaged`. It is the value that an observation
+ * last stated, plus the movements since then. If a movement has not been reported yet, that sum can
+ * be impossible: it may be negative, or exceed the units that an observation found. The ledger then
+ * adjusts the mark to a possible value. This adjustment is called an assumption, and is stored in
+ * `assumed`, so the mark minus `assumed` is always the exact sum.
+ *
+ * When the missing movement is reported, it replaces the assumption and does not change the mark
+ * again. Correct reports therefore give the same marks in whatever order they arrive.
  */
 #include "commands/stock/signed_stock.h"
 
@@ -73,15 +76,16 @@ static int64_t marked_units(const struct signed_stock *stock)
     return units;
 }
 
-/* Changes a mark by assumption, which leaves the sum of its movements as it is. */
+/* Adjusts a mark, and records the adjustment as an assumption. */
 static void assume(struct signed_stock *stock, int mark, int64_t change)
 {
     stock->marks[mark] += change;
     stock->observed.marks[mark].assumed += change;
 }
 
-/* Withdraws the assumptions that a late movement explains. `changes` have been added to the marks.
- * An observation does not say which marks were missing, so the units that are still missing are
+/* Withdraws the assumptions that a late movement makes unnecessary. `changes` has the movement's
+ * change of each mark, which the caller has already applied. An observation that finds too few
+ * units does not show which mark they belonged to. The units that are still missing are therefore
  * distributed over the marks again. */
 static void explain_assumptions(struct signed_stock *stock, const int64_t *changes)
 {
@@ -104,8 +108,9 @@ static void explain_assumptions(struct signed_stock *stock, const int64_t *chang
     }
 }
 
-/* Raises negative marks to 0, because the next damaged units would otherwise count as sellable.
- * Returns the units that it assumes. signed_stock_cap sets the time of the assumption. */
+/* Raises negative marks to 0, and returns the total increase. A negative mark would cancel out the
+ * next damaged units, which would then count as sellable. signed_stock_cap sets the time of the
+ * assumption. */
 static int64_t raise_negative_marks(struct signed_stock *stock)
 {
     int64_t units = 0;
@@ -147,9 +152,9 @@ static int64_t move_marks(struct signed_stock *stock, const struct movement *mov
     return marked_units(stock) - before;
 }
 
-/* Returns how much the quantity changes if the observation already includes the movement. The
- * observed figure itself stays the same. Only the units that the ledger added to a net figure can
- * change. */
+/* Returns how much a movement changes the quantity if an observation already includes the movement.
+ * Normally this is 0. However, the reported figure may have excluded unsellable or confirmed units,
+ * which the ledger then added back. The movement can change the number of those units. */
 static int64_t change_of_added_units(const struct stock_observed *observed, int64_t basis_ms,
                                      const struct movement *movement, int64_t marked)
 {
@@ -175,7 +180,8 @@ struct movement_effect signed_stock_move(struct signed_stock *stock,
     int64_t if_included = change_of_added_units(observed, basis_ms, movement, effect.marked);
     effect.quantity = effect.is_included ? if_included : movement->change.on_hand;
     if (!effect.is_included && (observed->net_of & NET_OF_UNSELLABLE) != 0) {
-        /* Assumed marks are units that the observation left out, like all other marks. */
+        /* The observation excluded unsellable units, so the quantity is the reported figure plus
+         * the marks. A mark that changes by assumption therefore changes the quantity too. */
         effect.quantity += effect.marked - STOCK_UNSELLABLE(&movement->change);
     }
     stock->quantity += effect.quantity;

@@ -19,7 +19,8 @@ struct signed_stock {
     int64_t quantity;
     int64_t marks[STOCK_MARK_COUNT];
     struct stock_observed observed;
-    int64_t observed_ms; /* stock_observed_ms, which observed.time_ms may omit */
+    /* The result of stock_observed_ms, which is valid even if observed.time_ms is 0. */
+    int64_t observed_ms;
 };
 
 struct movement {
@@ -35,8 +36,9 @@ struct movement_effect {
     bool is_included; /* an observation already reflected the movement */
     int64_t quantity; /* the change of the signed quantity */
     int64_t marked;   /* the change of all marks together */
-    /* The movement showed that a feed row, which had made no correction, did differ from the
-     * ledger. That row now counts as a full observation. */
+    /* True if the movement occurred before a feed row that had seemed to agree with the ledger.
+     * With the movement, the two differ, so the row now counts as an observation that made a
+     * correction. */
     bool promotes_feed;
 };
 
@@ -48,8 +50,9 @@ static inline bool stock_has_hidden_units(const struct stock_record *stock)
 #undef X
 }
 
-/* Returns whether the observation that on_hand is based on was net of orders, and the ledger added
- * the units of an order that was confirmed at confirmed_ms. */
+/* Returns whether the ledger added an order's units back to the observation that on_hand is based
+ * on. It does so if the reported figure excluded that order. confirmed_ms is when the order was
+ * confirmed. */
 bool stock_observation_added_order(const struct stock_record *stock, int64_t confirmed_ms);
 
 /* Returns the signed form of the visible quantities and the parts that `observed` hides. */
@@ -61,15 +64,16 @@ struct signed_stock signed_stock_of(const struct stock_record *stock);
 struct movement_effect signed_stock_move(struct signed_stock *stock,
                                          const struct movement *movement);
 
-/* Raises negative marks to 0. If the observation with these NET_OF flags left out marked units, the
- * quantity grows with them. Returns that growth. */
+/* Raises negative marks to 0. `net_of` has the NET_OF flags of the observation. If the observation
+ * excluded marked units, the quantity is raised by the same amount as the marks. Returns the
+ * increase of the quantity. */
 int64_t signed_stock_assume_marks(struct signed_stock *stock, int64_t net_of);
 /* Caps the stock level for readers. Sets on_hand and the marks in `visible`, and stores the hidden
  * parts in stock->observed. The shortfall is at least minimum_shortfall. */
 void signed_stock_cap(struct signed_stock *stock, int64_t minimum_shortfall, int64_t now_ms,
                       struct stock_quantities *visible);
 
-/* Returns the marks that observations have removed without stating them. */
+/* Returns the units that were removed from the marks because observations found too few units. */
 int64_t signed_stock_missing_marks(const struct signed_stock *stock);
 
 /* Resolves a conflict between an unchanged feed row and a movement that occurred before it. If

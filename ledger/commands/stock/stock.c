@@ -17,7 +17,7 @@ static void read_stock(struct ledger *ledger, const struct ledger_key *key, stru
         ledger->state.has_disabled_warehouse && ledger_is_disabled(ledger, slot->key.warehouse);
     slot->found = ledger_get(ledger, key, &value) &&
                   stored_stock_decode(&ledger->times, value, &slot->record, &ledger->error);
-    if (!slot->found) { /* a record that failed to decode leaves some of its fields */
+    if (!slot->found) { /* a failed decode may have set some fields */
         slot->record = (struct stock_record){0};
     }
     slot->record.disabled = disabled;

@@ -37,7 +37,7 @@ void ledger_check_line_available(struct summed_line *line, int64_t available);
 /* Units that an order already has in a stock level, and that its new hold replaces. */
 struct own_units {
     int64_t held;
-    int64_t backordered; /* backordered */
+    int64_t backordered; /* promised, but not in stock */
     /* The part of stock_record.quota_remaining that is not withheld from this order. It is negative
      * if more than quota_remaining is withheld (allocation/quotas.c). */
     int64_t unprotected;

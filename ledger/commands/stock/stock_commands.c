@@ -226,9 +226,9 @@ static void apply_set(struct stock_command *set)
     explain_observation(set);
 }
 
-/* Returns whether the observation that made this SetStock stale may belong to an import. That
- * observation is either the stock level's own, whose import is known, or a pending one, which may
- * belong to any import. */
+/* Returns whether the newer observation that made this SetStock stale may belong to an import. If
+ * the newer observation has been applied, the stock record names its import. If it still awaits
+ * approval, it is assumed to belong to one. */
 static bool may_be_stale_because_of_import(const struct stock_command *set)
 {
     const struct stock_record *stock = &set->posting.stock->record;
@@ -254,8 +254,9 @@ void ledger_set_stock(struct ledger *ledger, const struct ledger_command *comman
     } else if (result->verdict == LEDGER_COUNT_STALE && may_be_stale_because_of_import(&set)) {
         ledger_note_stale_report(ledger, level, set.observation.time_ms);
     } else if (set.observation.is_inconclusive && set.observation.import != 0) {
-        /* An inconclusive row gets no level record, so a retry is evaluated again. Create the
-         * import's record, so that the import can be undone, which then refuses the retry. */
+        /* An inconclusive observation (observation.h) is not recorded, so a retry would be
+         * evaluated again. Create the import's record anyway, so that the import can be undone.
+         * After an undo, the retry is refused. */
         ledger_begin_import(ledger, set.observation.import);
     }
     finish(&set, has_signed_stock ? set.size : set.observation.difference);

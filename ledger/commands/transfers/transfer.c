@@ -75,9 +75,9 @@ struct departure ledger_post_departure(struct ledger *ledger, const struct ledge
         posting.departure = &departure;
     }
     ledger_post(ledger, &posting);
-    /* ledger_post has set `unmatched` to the units that left without lowering on_hand, of which
-     * `owed` is a part. Removing damaged or inspection marks can add to these numbers, so cap them
-     * at the line's quantity. */
+    /* ledger_post has set `unmatched` to the units that left without lowering on_hand, and `owed`
+     * to the part of them that took the stock below zero. If the units were damaged or in
+     * inspection, both numbers can exceed the line's quantity, so cap them. */
     departure.unmatched = smaller(departure.unmatched, line->quantity);
     departure.owed = smaller(departure.owed, departure.unmatched);
     return departure;

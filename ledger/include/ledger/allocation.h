@@ -68,7 +68,7 @@ int64_t quota_table_last_change_ms(const struct quota_table *table);
  * units to divide are those that would be available without quotas. */
 struct quota_shares {
     int64_t shares[LIMIT_QUOTAS];    /* in the order of the table */
-    int64_t available[LIMIT_QUOTAS]; /* to a new order of each quota's channel */
+    int64_t available[LIMIT_QUOTAS]; /* the units that each quota's channel can order */
     int64_t public_units;
 };
 struct quota_shares quota_table_divide(const struct quota_table *table, int64_t units,
@@ -140,8 +140,8 @@ bool ledger_sum_pool_stock(struct ledger *ledger, struct bytes sku, const struct
 
 /* ---- validation ---- */
 
-/* Validates the allocation fields of a command, or of the Reserve that stands for a CheckStock. The
- * error names the field. */
+/* Validates the allocation fields of a command. A CheckStock request is passed in as the equivalent
+ * Reserve. The error names the invalid field. */
 bool ledger_allocation_check(const struct ledger_command *command, struct error *error);
 
 #endif

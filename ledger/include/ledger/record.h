@@ -99,8 +99,8 @@ struct stock_observed {
     /* From ledger version 5 on: */
     /* The orders_until of the observation at basis_ms, if it is earlier than that observation. */
     int64_t orders_until_ms;
-    /* The time of the newest observation that was dropped because a newer one existed. If that
-     * newer one is undone, the stock level is missing the dropped one. */
+    /* The time of the newest observation that was refused as stale. If the observation that
+     * superseded it is undone, this time shows that the stock level has missed a report. */
     int64_t stale_ms;
     /* The time of the newest feed row that an undo had to skip. An undo skips a row whose record
      * was removed because the row made no correction (commands/stock/imports.c). */
@@ -114,8 +114,8 @@ struct stock_observed {
  * matching change of on_hand (commands/stock/limits.h). */
 struct stock_allowance {
     int64_t observed; /* the quantity that the newest observation reported */
-    /* The signed difference that the newest correcting observation found, less the part that late
-     * movements have explained since. */
+    /* The difference that the last correcting observation found, which is negative if units were
+     * missing. It shrinks when movements that account for it are reported late. */
     int64_t unexplained;
     /* A late movement can explain the difference only if it occurred after unexplained_since_ms and
      * no later than unexplained_ms. unexplained_ms is the time of the observation that found the
@@ -302,7 +302,7 @@ struct order_line {
     int64_t backordered;
     uint64_t waits_index;
     uint32_t waits_sub;
-    struct departure departure; /* of the deducted units */
+    struct departure departure; /* when the deducted units left */
     struct quota_draw draw;
 };
 
@@ -516,10 +516,11 @@ struct history_record {
     struct row_link previous_dated;
     struct bytes import_id;
     /* From ledger version 5 on: */
-    bool forced;          /* the command had `force` */
-    int64_t confirmed_ms; /* the order's, if the row changes its open units */
+    bool forced; /* the command had `force` */
+    /* When the order was confirmed. Set only if the row changes the order's open units. */
+    int64_t confirmed_ms;
     struct bytes metadata;
-    struct bytes channel; /* QUOTA: of the quota that was put or removed */
+    struct bytes channel; /* QUOTA: the channel whose quota was put or removed */
 };
 
 /* ---- all quantities at once ---- */
@@ -770,8 +771,7 @@ struct adjustment_record {
     /* The encoded command, if it was requested at ledger version 5 or later. Before that, only
      * SetStock and AdjustStock could wait, and the members above describe them fully. */
     struct bytes command;
-    int64_t
-        orders_until_ms; /* the command's; kept here so that it follows a rewind of ledger time */
+    int64_t orders_until_ms; /* copied from the command, so that a time rewind corrects it */
 };
 
 /* Returns when the adjustment's quantity was observed, or its movement occurred. */
@@ -804,8 +804,8 @@ struct import_record {
 
 enum {
     IMPORTED_STOCK = 1, /* the import observed the stock level */
-    /* The import made an observation, and it was not just a feed row that confirmed the quantity.
-     * If this flag is set without IMPORTED_STOCK, the observation had to wait for approval. */
+    /* Set for every observation of the import, except a feed row that changed nothing. If this flag
+     * is set without IMPORTED_STOCK, the observation had to wait for approval. */
     IMPORTED_CHANGE = 2,
     IMPORTED_REVIVAL = 4,
     IMPORTED_POLICY = 8, /* shifted left by enum stock_policy */
