@@ -13,6 +13,7 @@ ledger_sources = files(
   'audit/audit_balances.c',
   'audit/audit_counts.c',
   'audit/audit_imports.c',
+  'audit/audit_level_set.c',
   'audit/audit_orders.c',
   'audit/audit_stocks.c',
   'audit/audit_summaries.c',

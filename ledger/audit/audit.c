@@ -29,6 +29,7 @@
 
 /* Records are handled a page at a time, since a visitor must not call the store. */
 enum { PAGE_RECORDS = 4096, PAGE_BYTES = 1 << 20 };
+enum { DEFAULT_LEVEL_SET_BYTES = 32 << 20 };
 
 void audit_violation(struct audit_run *run, const char *format, ...)
 {
@@ -84,6 +85,7 @@ struct cursor {
     struct page page;
     struct reader rest; /* the unread part of the page */
     struct buffer next_key;
+    struct bytes end_key; /* exclusive; empty for no upper bound */
     bool has_record;
     struct bytes key;
     struct bytes value;
@@ -104,7 +106,7 @@ static void cursor_free(struct cursor *cursor)
 /* Reads the page of records that follows the cursor's current key, or the first page. */
 static bool read_page(struct audit_run *run, struct cursor *cursor, struct error *error)
 {
-    if (run->stop != NULL && atomic_load(run->stop)) {
+    if (run->options->stop != NULL && atomic_load(run->options->stop)) {
         return error_set(error, "the audit was cancelled");
     }
     if (cursor->has_record) {
@@ -116,7 +118,7 @@ static bool read_page(struct audit_run *run, struct cursor *cursor, struct error
     cursor->page.count = 0;
     cursor->page.full = false;
     bool ok = run->store.ops->scan(run->store.store, cursor->kind, buffer_bytes(&cursor->next_key),
-                                   bytes_of(NULL, 0), page_visit, &cursor->page, error);
+                                   cursor->end_key, page_visit, &cursor->page, error);
     cursor->rest = reader_of(buffer_bytes(&cursor->page.records));
     return ok;
 }
@@ -140,7 +142,25 @@ static bool check_and_advance(struct audit_run *run, struct cursor *cursor, audi
                               struct error *error)
 {
     add_to_digest(run, cursor->kind, cursor->key, cursor->value);
-    return check(run, cursor->key, cursor->value, error) && advance(run, cursor, error);
+    if (run->options->records_checked != NULL) {
+        atomic_fetch_add_explicit(run->options->records_checked, 1, memory_order_relaxed);
+    }
+    return check(run, cursor->key, cursor->value, error) && !run->has_lookup_failed &&
+           advance(run, cursor, error);
+}
+
+bool audit_range(struct audit_run *run, const struct ledger_key *from, const struct ledger_key *to,
+                 store_visit visit, void *context, struct error *error)
+{
+    struct cursor cursor = cursor_init(ledger_key_kind(from));
+    buffer_append_bytes(&cursor.next_key, ledger_key_bytes(from));
+    cursor.end_key = ledger_key_bytes(to);
+    bool ok = advance(run, &cursor, error);
+    while (ok && cursor.has_record && visit(context, cursor.key, cursor.value)) {
+        ok = advance(run, &cursor, error);
+    }
+    cursor_free(&cursor);
+    return ok;
 }
 
 static bool check_kind(struct audit_run *run, enum ledger_kind kind, audit_record *check,
@@ -155,7 +175,7 @@ static bool check_kind(struct audit_run *run, enum ledger_kind kind, audit_recor
     return ok;
 }
 
-/* Counts the stock levels, to size the Bloom filter of their keys. */
+/* Counts the stock levels, to size the set of their keys. */
 static bool count_stock_levels(struct audit_run *run, struct error *error)
 {
     struct cursor cursor = cursor_init(LEDGER_KIND_STOCK);
@@ -165,7 +185,7 @@ static bool count_stock_levels(struct audit_run *run, struct error *error)
         count++;
         ok = advance(run, &cursor, error);
     }
-    audit_init_level_filter(run, count);
+    audit_level_set_init(&run->level_set, count, run->options->level_set_bytes);
     cursor_free(&cursor);
     return ok;
 }
@@ -421,13 +441,14 @@ static bool check_records(struct audit_run *run, struct error *error)
  * sum to 0. A bucket with any other sum is a "suspect". The caller sets `suspects` to the
  * buckets that this pass must examine record by record. The pass then overwrites `suspects` with
  * the buckets that another pass should examine. */
-static bool run_once(struct ledger_store store, const atomic_bool *stop,
+static bool run_once(struct ledger_store store, const struct ledger_audit_options *options,
                      bool suspects[AUDIT_BUCKETS], bool *has_suspects, struct ledger_audit *audit,
                      struct error *error)
 {
     struct audit_run run = {.store = store,
                             .audit = audit,
-                            .stop = stop,
+                            .options = options,
+                            .error = error,
                             .balances = memory_zalloc(AUDIT_BUCKETS * sizeof *run.balances),
                             .suspects = suspects,
                             .feed_start = {UINT64_MAX, UINT32_MAX},
@@ -439,7 +460,7 @@ static bool run_once(struct ledger_store store, const atomic_bool *stop,
     }
     *has_suspects = ok && audit_select_suspects(&run, suspects);
     free(run.balances);
-    free(run.filter);
+    free(run.level_set.slots);
     free(run.levels);
     buffer_free(&run.keys);
     buffer_free(&run.current_level_key);
@@ -458,8 +479,16 @@ bool ledger_audit_run(struct ledger_store store, struct ledger_audit *audit, str
 bool ledger_audit_run_until(struct ledger_store store, const atomic_bool *stop,
                             struct ledger_audit *audit, struct error *error)
 {
+    const struct ledger_audit_options options = {.level_set_bytes = DEFAULT_LEVEL_SET_BYTES,
+                                                 .stop = stop};
+    return ledger_audit_run_with(store, &options, audit, error);
+}
+
+bool ledger_audit_run_with(struct ledger_store store, const struct ledger_audit_options *options,
+                           struct ledger_audit *audit, struct error *error)
+{
     bool suspects[AUDIT_BUCKETS] = {false};
     bool has_suspects;
-    return run_once(store, stop, suspects, &has_suspects, audit, error) &&
-           (!has_suspects || run_once(store, stop, suspects, &has_suspects, audit, error));
+    return run_once(store, options, suspects, &has_suspects, audit, error) &&
+           (!has_suspects || run_once(store, options, suspects, &has_suspects, audit, error));
 }

@@ -53,6 +53,11 @@ bool audit_adjustment(struct audit_run *run, struct bytes key, struct bytes valu
             run, "adjustment %" PRIu64 " is pending, but the last number assigned is %" PRIu64,
             number, run->adjustments.last);
     }
+    /* Version 0 means that the adjustment would create the stock level. */
+    if (adjustment.version != 0 &&
+        !audit_refer_to_level(run, STOCK_KEY_OF(&adjustment), (struct level_units){0})) {
+        audit_violation(run, "adjustment %" PRIu64 " refers to a missing stock level", number);
+    }
     struct ledger_command_lines lines = {0};
     struct ledger_command command;
     if (adjustment.command.len != 0 &&

@@ -7,22 +7,11 @@
  * AUDIT_BUCKETS balances. One side of the comparison adds a weight derived from the hash, and the
  * other subtracts it, so all balances end at 0 in a consistent state. Otherwise the audit runs
  * again, and checks the records of the unbalanced buckets individually to identify the wrong ones.
- *
- * A Bloom filter tests whether a stock level exists. Its false positives let about 1 in 200
- * references to a nonexistent level go unreported, and more if there are over 16 million levels. A
- * lost level is also detected through its history, its open orders and the digest.
  */
 #include <inttypes.h>
 #include <stdlib.h>
 
 #include "audit_run.h"
-
-enum {
-    FILTER_LEVELS_PER_WORD = 4,
-    FILTER_MIN_WORDS = 512,
-    FILTER_MAX_WORDS = 4 << 20, /* 32 MiB */
-    FILTER_BITS_PER_LEVEL = 5,
-};
 
 static size_t bucket_of(struct hash128 hash)
 {
@@ -85,36 +74,12 @@ static uint64_t weighted_sum(struct hash128 hash, struct level_units units)
     return sum;
 }
 
-/* Returns the filter word for a key, by scaling 32 bits of its hash to [0, filter_words). */
-static uint64_t *filter_word(const struct audit_run *run, struct hash128 hash)
-{
-    return &run->filter[(hash.high >> 32) * run->filter_words >> 32];
-}
-
-/* Returns a key's bits within its filter word. Each 6 bits of the hash select one of the 64 bits.
- */
-static uint64_t filter_bits(struct hash128 hash)
-{
-    uint64_t bits = 0;
-    for (unsigned i = 0; i < FILTER_BITS_PER_LEVEL; i++) {
-        bits |= UINT64_C(1) << (hash.low >> (6 * i) & 63);
-    }
-    return bits;
-}
-
-void audit_init_level_filter(struct audit_run *run, uint64_t count)
-{
-    uint64_t words = FILTER_MIN_WORDS + count / FILTER_LEVELS_PER_WORD;
-    run->filter_words = words < FILTER_MAX_WORDS ? words : FILTER_MAX_WORDS;
-    run->filter = memory_zalloc(run->filter_words * sizeof *run->filter);
-}
-
 void audit_level_found(struct audit_run *run, struct bytes key, const struct stock_record *stock)
 {
     struct hash128 hash = hash128_of(key);
     const struct level_units units = {(uint64_t)stock->reserved, (uint64_t)stock->confirmed,
                                       (uint64_t)stock->backordered, (uint64_t)stock->incoming};
-    *filter_word(run, hash) |= filter_bits(hash);
+    audit_level_set_add(&run->level_set, hash);
     run->balances[bucket_of(hash)] -= weighted_sum(hash, units);
     if (run->suspects[bucket_of(hash)]) {
         run->levels = array_grow(run->levels, &run->level_capacity, run->level_count + 1,
@@ -154,18 +119,14 @@ bool audit_refer_to_level(struct audit_run *run, struct stock_key level, struct 
     struct bytes key = ledger_key_bytes(ledger_key_stock(&stock, level));
     struct hash128 hash = hash128_of(key);
     run->balances[bucket_of(hash)] += weighted_sum(hash, units);
-    if (!run->suspects[bucket_of(hash)]) {
-        /* The level probably exists if all of its bits are set in the Bloom filter. */
-        return (filter_bits(hash) & ~*filter_word(run, hash)) == 0;
-    }
-    struct suspect_level *suspect = find_suspect(run, key);
+    struct suspect_level *suspect = run->suspects[bucket_of(hash)] ? find_suspect(run, key) : NULL;
     if (suspect != NULL) {
         suspect->summed.held += units.held;
         suspect->summed.confirmed += units.confirmed;
         suspect->summed.backordered += units.backordered;
         suspect->summed.incoming += units.incoming;
     }
-    return suspect != NULL;
+    return audit_level_exists(run, key, hash);
 }
 
 static void compare(struct audit_run *run, struct bytes key, const char *name, uint64_t stated,

@@ -56,8 +56,7 @@ static bool check_lines(struct audit_run *run, struct bytes id, const struct cou
     ledger_key_count_end(&to, count);
     const struct count_totals *stated = &count->totals;
     const struct count_totals *found = &check.found;
-    if (!run->store.ops->scan(run->store.store, LEDGER_KIND_COUNT, ledger_key_bytes(&from),
-                              ledger_key_bytes(&to), check_line, &check, error)) {
+    if (!audit_range(run, &from, &to, check_line, &check, error)) {
         return false;
     }
     run->count_lines_expected += found->lines;

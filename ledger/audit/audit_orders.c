@@ -219,6 +219,23 @@ static uint64_t arrival_weight(struct bytes arrivals_key, int64_t quantity)
     return (uint64_t)quantity * (hash128_of(arrivals_key).low | 1);
 }
 
+/* Checks that the stock levels at both ends of each line exist. */
+static void check_transfer_levels(struct audit_run *run, struct bytes id,
+                                  const struct transfer_record *transfer)
+{
+    for (uint32_t i = 0; i < transfer->line_count; i++) {
+        const struct transfer_line *line = &transfer->lines[i];
+        const struct stock_key destination = {line->sku, transfer->to_warehouse};
+        const struct level_units units = {.incoming = (uint64_t)line->quantity};
+        bool has_source = transfer->from_outside ||
+                          audit_refer_to_level(run, STOCK_KEY_OF(line), (struct level_units){0});
+        if (!audit_refer_to_level(run, destination, units) || !has_source) {
+            audit_violation(run, "transfer %.*s: line %" PRIu32 " refers to a missing stock level",
+                            (int)id.len, (const char *)id.data, i + 1);
+        }
+    }
+}
+
 bool audit_transfer(struct audit_run *run, struct bytes id, struct bytes value, struct error *error)
 {
     (void)error;
@@ -232,17 +249,12 @@ bool audit_transfer(struct audit_run *run, struct bytes id, struct bytes value, 
         audit_violation(run, "transfer %.*s: %s", (int)id.len, (const char *)id.data, why.text);
         return true;
     }
+    check_transfer_levels(run, id, &transfer);
     for (uint32_t i = 0; i < transfer.line_count; i++) {
         const struct transfer_line *line = &transfer.lines[i];
-        const struct level_units units = {.incoming = (uint64_t)line->quantity};
         if (i > 0 && stock_compare(STOCK_KEY_OF(&line[-1]), STOCK_KEY_OF(line)) >= 0) {
             audit_violation(run, "transfer %.*s: line %" PRIu32 " is out of order", (int)id.len,
                             (const char *)id.data, i + 1);
-        }
-        if (!audit_refer_to_level(run, (struct stock_key){line->sku, transfer.to_warehouse},
-                                  units)) {
-            audit_violation(run, "transfer %.*s: line %" PRIu32 " refers to a missing stock level",
-                            (int)id.len, (const char *)id.data, i + 1);
         }
         struct ledger_key arrivals;
         ledger_key_arrivals(&arrivals, (struct stock_key){line->sku, transfer.to_warehouse},
@@ -262,6 +274,7 @@ bool audit_closed_transfer(struct audit_run *run, struct bytes id, struct bytes 
         audit_violation(run, "cannot decode a closed transfer");
         return true;
     }
+    check_transfer_levels(run, id, &transfer);
     bool is_closed = transfer.closed_ms != 0;
     for (uint32_t i = 0; i < transfer.line_count; i++) {
         is_closed = is_closed && transfer.lines[i].quantity == 0;

@@ -7,6 +7,7 @@
 
 #include <stdatomic.h>
 
+#include "ledger/audit_options.h"
 #include "records/time_record.h"
 #include "state.h"
 #include "versions.h"
@@ -37,6 +38,13 @@ struct suspect_level {
     size_t key_len;
     struct level_units stated; /* according to the stock level's record */
     struct level_units summed; /* according to the orders and transfers */
+};
+
+/* The stock levels that are known to exist (audit_level_set.c). */
+struct level_set {
+    uint64_t *slots;
+    uint64_t slot_count;
+    uint64_t vacancies; /* how many more levels fit */
 };
 
 /* The stock level whose history is being read. */
@@ -79,14 +87,15 @@ struct audit_summaries {
 struct audit_run {
     struct ledger_store store;
     struct ledger_audit *audit;
-    const atomic_bool *stop; /* cancels the audit when set; may be NULL */
+    const struct ledger_audit_options *options;
+    struct level_set level_set;
+    bool has_lookup_failed; /* audit_level_exists could not read the store, and has set `error` */
+    struct error *error;
     struct level_totals total;
     struct buffer current_level_key; /* key of the stock level in `total`; empty if none */
     /* State of audit_balances.c. */
-    uint64_t *balances;   /* array of AUDIT_BUCKETS */
-    const bool *suspects; /* per bucket: an earlier run found it unbalanced */
-    uint64_t *filter;     /* Bloom filter of the stock levels' keys */
-    uint64_t filter_words;
+    uint64_t *balances;           /* array of AUDIT_BUCKETS */
+    const bool *suspects;         /* per bucket: an earlier run found it unbalanced */
     struct suspect_level *levels; /* in key order */
     uint32_t level_count;
     uint32_t level_capacity;
@@ -141,6 +150,18 @@ void audit_violation(struct audit_run *run, const char *format, ...)
 bool audit_row(struct audit_run *run, const struct ledger_key *row, const char *what,
                struct bytes id, struct error *error);
 bool audit_is_id(struct bytes id);
+/* Visits the records with from <= key < to. Unlike the visitor of a store's scan, this one may call
+ * the store. Returns false if the store fails or the audit is cancelled. */
+bool audit_range(struct audit_run *run, const struct ledger_key *from, const struct ledger_key *to,
+                 store_visit visit, void *context, struct error *error);
+
+/* ---- audit_level_set.c ---- */
+
+void audit_level_set_init(struct level_set *set, uint64_t levels, size_t max_bytes);
+/* In these two functions, `hash` is the hash of the stock level's key. */
+void audit_level_set_add(struct level_set *set, struct hash128 hash);
+/* May read the store. If that fails, returns true, and the audit fails after the current record. */
+bool audit_level_exists(struct audit_run *run, struct bytes key, struct hash128 hash);
 
 /* ---- audit_summaries.c ---- */
 
@@ -166,12 +187,10 @@ bool audit_due_row(struct audit_run *run, const struct ledger_key *row, const ch
                    struct bytes id, struct error *error);
 /* Adds the current record, an expiry or purge row, to the balances. */
 void audit_due_row_found(struct audit_run *run, struct bytes value);
-/* Call audit_init_level_filter first, then audit_level_found for each stock level in key order, and
- * then audit_refer_to_level for each reference to a stock level. */
-void audit_init_level_filter(struct audit_run *run, uint64_t count);
+/* Call this for each stock level in key order, before any call of audit_refer_to_level. */
 void audit_level_found(struct audit_run *run, struct bytes key, const struct stock_record *stock);
 /* Adds an order's or transfer's units to the stock level's balance. Returns false if the stock
- * level does not exist. */
+ * level does not exist. May read the store. */
 bool audit_refer_to_level(struct audit_run *run, struct stock_key level, struct level_units units);
 /* Reports the balances that are not 0. Call it after all records have been read. */
 void audit_balances(struct audit_run *run);

@@ -18,7 +18,7 @@ ledger_fixture = static_library('ledger_fixture',
   'fixture.c', 'random_commands.c', 'script_allocation.c', 'script_answer.c', 'script_command.c', 'script_words.c',
   include_directories: [test_support, ledger_private], dependencies: [in_memory_dep, ledger_dep, cmocka])
 foreach path : [
-    'audit/audit',
+    'audit/audit', 'audit/audit_references',
     'commands/admin/first_version', 'commands/admin/settings', 'commands/admin/trim_history', 'commands/admin/users',
     'commands/admin/ledger_time', 'commands/admin/version', 'commands/admin/warehouse',
     'commands/allocation/quotas', 'commands/allocation/purchase_limits', 'commands/allocation/pools',

@@ -1,0 +1,18 @@
+/* audit_options.h - runs the audit of ledger.h with a memory limit, progress and cancellation. */
+#ifndef LEDGER_AUDIT_OPTIONS_H
+#define LEDGER_AUDIT_OPTIONS_H
+
+#include "ledger/ledger.h"
+
+struct ledger_audit_options {
+    /* Memory for the set of existing stock levels, which takes 10 bytes for each. A reference to a
+     * level that does not fit costs a read of the store. */
+    size_t level_set_bytes;
+    const atomic_bool *stop;           /* cancels the audit when set; may be NULL */
+    _Atomic uint64_t *records_checked; /* incremented as the audit proceeds; may be NULL */
+};
+
+bool ledger_audit_run_with(struct ledger_store store, const struct ledger_audit_options *options,
+                           struct ledger_audit *audit, struct error *error);
+
+#endif
