@@ -181,7 +181,7 @@ static bool is_choice_of(const struct command_option *option, const char *word)
     return false;
 }
 
-/* Sets the error for an unknown option. A long option also gets a suggestion:
+/* Sets the error for an unknown option. For a long option, the error includes a suggestion:
  * - If the unknown name is one of an option's choices, the error suggests that option with that
  *   choice. For example, --json leads to "--output json".
  * - Otherwise the error suggests the option with the closest name. */

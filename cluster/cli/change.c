@@ -289,8 +289,8 @@ static void append_advice(struct buffer *line, const hf_request *request, const 
         {HF_REMOVE_TOKEN, HF_USER_NOT_FOUND, "to list the users, run: holdfast user list"},
         {HF_REMOVE_USER, HF_USER_NOT_FOUND, "to list the users, run: holdfast user list"},
     };
-    /* is_final means that the order was returned or replaced. The table would suggest --reacquire,
-     * but the ledger would refuse that too. */
+    /* is_final means that the order was returned or replaced. The `advice` table would suggest
+     * --reacquire, but the ledger would refuse that too. */
     bool is_final = (command->kind == HF_DEDUCT || command->kind == HF_CONFIRM) &&
                     (result->order_state == HF_STATE_RETURNED ||
                      strstr(result->message, "was replaced by") != NULL);
@@ -310,7 +310,8 @@ static void append_advice(struct buffer *line, const hf_request *request, const 
     }
     bool lacks_stock =
         result->verdict == HF_INSUFFICIENT_STOCK || result->verdict == HF_WAREHOUSE_DISABLED;
-    /* --force would take the units that quotas protect for other channels. */
+    /* Do not suggest --force if a quota caused the refusal, because --force would take units that
+     * the quota protects for another channel. */
     bool is_about_quotas = strstr(result->message, "holdfast quota list") != NULL;
     if (lacks_stock && !is_about_quotas && !request->force && request->fill == HF_V1_FILL_ALL &&
         force_advice(request) != NULL) {

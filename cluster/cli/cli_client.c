@@ -191,8 +191,8 @@ static bool await_listener(struct cli *cli, const struct endpoints *endpoints)
 bool cli_connect(struct cli *cli)
 {
     struct endpoints endpoints;
-    /* The early check for a listener is only for interactive use without --timeout. In all other
-     * cases, the client library retries until its timeout. */
+    /* Check that some endpoint accepts connections, but only in interactive use without --timeout.
+     * In all other cases, the client library retries until its timeout. */
     if (cli->client != NULL || cli->timeout_given || !cli_is_interactive(cli)) {
         return cli_open(cli);
     }

@@ -131,7 +131,8 @@ bool parse_occurred_at(struct cli *cli, const char *text, hf_request *movement)
     moment_report_date(cli, "--occurred-at", text, movement->occurred_at_ms);
     /* For units that leave today, the chosen time is now. Send 0, which makes the ledger use its
      * own clock, because this machine's clock may be behind the newest observation. A MarkStock
-     * with --force keeps its time, because that command has a different meaning without one. */
+     * with --force is the exception: it means something different if it has no time, so its time is
+     * kept. */
     bool is_now = leaves && movement->occurred_at_ms < day.end_ms;
     if (is_now && !(kind == HF_MARK_STOCK && movement->force)) {
         movement->occurred_at_ms = 0;

@@ -57,7 +57,8 @@ static bool read_names(struct cli *cli)
             }
         }
     }
-    cli->reading.log_index = 0; /* --stale must not report the age of this lookup */
+    /* Forget this lookup, so that --stale reports only the age of the subcommand's own reads. */
+    cli->reading.log_index = 0;
     return registered.is_read;
 }
 

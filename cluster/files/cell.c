@@ -298,7 +298,8 @@ bool cell_number_with(struct bytes cell, enum decimal_mark mark, int64_t min, in
     if (is_ambiguous(&parts) && mark == DECIMAL_UNKNOWN) {
         return refuse_ambiguous(&parts, error);
     }
-    if (is_ambiguous(&parts) && mark != mark_of(parts.point)) { /* it separates thousands */
+    /* A separator that is not the decimal mark separates thousands. */
+    if (is_ambiguous(&parts) && mark != mark_of(parts.point)) {
         moved = parts.fraction;
         parts.fraction.len = 0;
     }

@@ -275,7 +275,7 @@ static void translate_chinese(const char *text, char plain[PLAIN_BYTES])
 {
     static const struct word {
         const char *chinese;
-        char separator;     /* takes the word's place if a number may follow */
+        char separator;     /* replaces the word if a number may follow it */
         const char *suffix; /* goes to the end of the text; may be NULL */
     } words[] = {{"年", '-', NULL}, {"月", '-', NULL},    {"日", ' ', NULL},    {"时", ':', NULL},
                  {"時", ':', NULL}, {"点", ':', NULL},    {"：", ':', NULL},    {"分", ':', NULL},

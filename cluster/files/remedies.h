@@ -1,8 +1,8 @@
 /*
  * remedies.h - the options with which a user can continue after a file was refused.
  *
- * The error message names the same options for people. This form is for programs, such as the
- * console, which offer them as choices.
+ * The error message names the same options in its text. This structured list lets a program, such
+ * as the console, offer them as choices.
  */
 #ifndef CLUSTER_REMEDIES_H
 #define CLUSTER_REMEDIES_H

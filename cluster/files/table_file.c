@@ -44,9 +44,11 @@ struct table_file {
     const struct table_form *form;
     struct table_layout single_layout; /* the single layout, if the caller passed only columns */
     struct table_header header;
-    struct column_places places;             /* the positions of the columns in the current row */
-    bool is_dropped[TABLE_FILE_COLUMNS_MAX]; /* by column: table_file_move has turned it off */
-    bool is_move_target[CSV_FIELDS]; /* by position: table_file_move has moved a column here */
+    struct column_places places; /* the positions of the columns in the current row */
+    /* For each column, true if table_file_move has turned it off. */
+    bool is_dropped[TABLE_FILE_COLUMNS_MAX];
+    /* For each position, true if table_file_move has moved a column there. */
+    bool is_move_target[CSV_FIELDS];
 
     struct bytes names[CSV_FIELDS]; /* point into name_text */
     size_t name_count;
@@ -302,8 +304,8 @@ static bool select_sheet(struct table_file *file, size_t sheet, enum xlsx_readin
     return xlsx_select(file->workbook, sheet, reading, error) && fill_head(file, error);
 }
 
-/* Appends the sheet's name to `list`, and offers it as a value for --sheet. A caller that succeeds
- * withdraws these offers with remedies_free. */
+/* Appends the sheet's name to `list`, and offers it as a value for --sheet. If the caller then
+ * finds the right sheet, it discards the offered values with remedies_free. */
 static void append_sheet(struct buffer *list, const struct table_file *file, size_t sheet)
 {
     buffer_printf(list, "%s\"%s\"", list->len > 0 ? ", " : "",

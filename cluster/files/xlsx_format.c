@@ -14,9 +14,9 @@
 
 /* A workbook keeps 15 significant digits, so a number of this size or more may have lost some. */
 #define EXACT_BELOW 1e15
-/* This limit applies to a whole number whose format shows decimals. Below the limit, the decimals
- * may be part of the id, as in the sequence 1.99, 2.00. From the limit on, the number is taken as
- * an article number whose column was formatted by accident. */
+/* Decides how to read a whole number whose format shows decimals, such as 2 shown as 2.00. If the
+ * number is below this limit, the decimals may be part of the id, as in the sequence 1.99, 2.00.
+ * Otherwise it is assumed to be an article number in a column that was formatted by accident. */
 #define NUMBERING_BELOW 1000
 #define DECIMALS_MAX    15
 

@@ -154,7 +154,8 @@ static bool set_stock_batch(const struct replay *replay, uint32_t first)
         commands[i].kind = HF_SET_STOCK;
         commands[i].sku = id_table_text(&replay->orders.skus, first + i);
         commands[i].quantity = replay->stock;
-        commands[i].has_expected_version = !replay->overwrite; /* version 0: must not exist yet */
+        /* The expected version is 0, which requires that the stock level does not exist yet. */
+        commands[i].has_expected_version = !replay->overwrite;
     }
     hf_results *results;
     hf_verdict verdict = hf_execute(replay->cli->client, commands, count, NULL, &results);

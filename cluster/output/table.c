@@ -283,7 +283,7 @@ static void write_shown(struct table *table, size_t column, const char *text)
         fprintf(table->out, "%*s%s", (int)table->blanks, "", text);
     }
     if (*text != '\0') {
-        table->blanks = 0; /* they were written before the text */
+        table->blanks = 0; /* the pending spaces were written before the text */
     }
     table->blanks += heading.right ? 0 : padding;
 }

@@ -43,13 +43,15 @@ static void copy_sources(struct sources *sources, const struct table_file *file)
 }
 
 /* Updates `sources` after the rows are read, because reading can drop or move columns
- * (table_file_move). For example, the version column of a feed is dropped. A column that had no
- * heading but now has a position was moved from heading to heading, such as one for each location.
- * */
+ * (table_file_move). For example, the version column of a feed is dropped. If a column had no
+ * heading at first but has a position now, it was read from several headings in turn, such as one
+ * for each location. */
 static void update_sources(struct sources *sources, const struct table_file *file)
 {
     if (table_file_name_changes(file) > 0) {
-        return; /* the positions are those of the last JSON object */
+        /* The JSON objects had different members, so the positions describe only the last
+         * object. */
+        return;
     }
     for (size_t i = 0; table_file_layout(file)->columns[i].name != NULL; i++) {
         if (table_file_position(file, i) == TABLE_NO_CELL) {

@@ -169,7 +169,7 @@ static bool write_all(const struct bootstrap_files *bootstrap_files, struct erro
     struct cert_paths ca_paths;
     struct tls_pair authority = {0};
     token_make(token);
-    token[TOKEN_TEXT_BYTES - 1] = '\n'; /* replace the NUL, to make a line of text */
+    token[TOKEN_TEXT_BYTES - 1] = '\n'; /* replace the terminating NUL with a newline */
     struct bytes line = bytes_of(token, sizeof token);
     bool done = cert_files_make_authority(bootstrap_files->directory, CERT_AUTHORITY_DAYS,
                                           &ca_paths, error) &&

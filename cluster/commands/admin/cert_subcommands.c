@@ -42,7 +42,8 @@ static void print_created(struct cli *cli, const struct cert_paths *created,
         json_field_time(&json, "ends_at", end_ms);
         json_object_end(&json);
     } else {
-        char end[TIME_TEXT_BYTES]; /* its first 10 characters are the date */
+        /* A timestamp, whose first 10 characters are the date. */
+        char end[TIME_TEXT_BYTES];
         buffer_printf(&line, "%s and %s, valid until %.10s", created->certificate, created->key,
                       time_text(end_ms, end));
     }

@@ -299,8 +299,8 @@ static void replace_with(struct cli *cli, const struct replacement *replacement,
     plan.standby =
         replacement->old != NULL ? replacement->old->role != HF_ROLE_VOTER : node->answer->standby;
     if (plan.node_id == replacement->id) {
-        /* An earlier run added this empty node but never started it, and the operator now replaces
-         * that very member. The id is about to be removed, so the node needs a new one. */
+        /* The member to replace is this empty node itself: an earlier run added the node but never
+         * started it. That member's id is about to be removed, so the node needs a new id. */
         plan.node_id = replacement->leader_enrollment->next_node_id;
     }
     if (!check_address_free(cli, node, leader, replacement->id) ||

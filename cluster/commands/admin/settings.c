@@ -50,7 +50,8 @@ static void print_table(const hf_settings *settings)
         table_text(&table, setting->name);
         for (size_t k = 0; k < sizeof values / sizeof values[0]; k++) {
             char text[READABLE_BYTES];
-            bool is_bound = k >= 2; /* MIN or MAX, which a switch does not have */
+            /* The MIN and MAX columns stay empty for an on/off setting. */
+            bool is_bound = k >= 2;
             table_text(&table, is_switch && is_bound ? "" : value_text(setting, values[k], text));
         }
         table_text(&table, setting->about);

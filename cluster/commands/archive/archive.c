@@ -17,7 +17,8 @@
 #include "cli/subcommand.h"
 
 #define DAY_MS INT64_C(86400000)
-/* The default upload intervals. A bucket's is longer, because providers charge for each request. */
+/* The default upload intervals. The interval for an object store is longer, because providers
+ * charge for each request. */
 #define DIRECTORY_INTERVAL_MS 1000
 #define BUCKET_INTERVAL_MS    5000
 #define LAST_SEGMENT_MS       5000 /* grace period at shutdown for storing the last segment */

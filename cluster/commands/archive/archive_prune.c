@@ -1,6 +1,6 @@
 /*
- * archive_prune.c - `holdfast archive prune DEST --keep TIME`: removes old data once, judging its
- * age by this machine's wall clock.
+ * archive_prune.c - `holdfast archive prune DEST --keep TIME`: removes old data from an archive,
+ * and exits. The age of the data is measured with this machine's wall clock.
  *
  * The archiver also prunes, but its own downtime does not count toward the age of the data. After
  * an outage it therefore keeps more than --keep. This command removes that surplus.

@@ -43,9 +43,9 @@ struct sources {
 };
 
 /* Identifies the cluster that is being archived. The cluster id is not enough, because a re-created
- * cluster can have the same id. One node therefore serves as a witness. Every node has a random
- * number called its incarnation, so the witness's incarnation differs in any other cluster. See
- * also struct archive_timeline. */
+ * cluster can have the same id. The identity therefore includes the id and the incarnation of one
+ * node, called the witness. An incarnation is a random number, so a node of another cluster has a
+ * different one. See also struct archive_timeline. */
 struct identity {
     uint64_t timeline; /* 0 until a timeline is chosen */
     uint64_t witness_node_id;
@@ -165,9 +165,9 @@ uint64_t timeline_run_first_index(const struct archive_timeline *timeline);
 uint64_t cluster_id_of(const char *text);
 /* Returns true if the node's cluster descends from `timeline` through one or more recoveries. */
 bool descends_from(const hf_log *log, uint64_t timeline);
-/* Returns true if the reply comes from a cluster other than `identity`. If the replying node has no
- * registration for the witness, it may merely lag behind. Its cluster then counts as different only
- * if the node has already applied `known_index`. */
+/* Returns true if the reply comes from a cluster other than `identity`. A node that does not know
+ * the witness (see struct identity) may merely lag behind. Such a node counts as part of another
+ * cluster only if it has already applied `known_index`. */
 bool is_other_cluster(const struct identity *identity, uint64_t known_index, const hf_log *log);
 /* Sets `error` for a failed call to a node. Always returns false. */
 bool node_call_failed(const char *endpoint, hf_verdict verdict, const char *message,

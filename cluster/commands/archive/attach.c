@@ -69,8 +69,9 @@ static bool is_acceptable(const struct archiver *archiver, const struct archive_
         return !is_other_cluster(&identity, timeline->last_index + 1, log) ||
                refuse_other_cluster(archiver, log_query->endpoint, log, true, error);
     }
-    /* A node without registrations has not applied its first log entries. It therefore does not
-     * know the ancestors of its cluster yet. */
+    /* Nodes register themselves in the cluster's first log entries. A node that reports no
+     * registrations has not applied those entries, so it does not know its cluster's ancestors
+     * yet. */
     if (log->registration_count == 0) {
         return error_set(error, "%s: the cluster has not elected its first leader yet",
                          log_query->endpoint);

@@ -17,7 +17,8 @@
 
 struct attachment {
     struct identity identity;
-    struct archive_timeline origin; /* the timeline, without its arrays */
+    /* The members of the catalog entry that identify the timeline. Its arrays are not copied. */
+    struct archive_timeline origin;
     /* The entry after which archiving resumes. If its index is 0, archiving starts a new run, that
      * is, a new gapless sequence of entries. */
     struct archive_link last;

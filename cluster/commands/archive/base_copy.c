@@ -215,9 +215,9 @@ static void mark_shared_files(struct copy_attempt *copy_attempt, bool is_verifie
     }
 }
 
-/* Finds the files that are still unverified, and clears the identities of the same files in the
- * previous manifest. The next attempt then copies those files from the node instead of sharing
- * them. */
+/* Makes the next attempt copy the unverified files from the node instead of sharing them. Files are
+ * matched for sharing by their identity, a fingerprint of their contents. This function therefore
+ * clears the identities of those files in the previous manifest. */
 static void stop_sharing_damaged_files(const struct copy_attempt *copy_attempt)
 {
     struct archive_manifest *previous = copy_attempt->copy->previous;

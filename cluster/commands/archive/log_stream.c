@@ -170,9 +170,9 @@ static enum outcome process_reply(struct stream *stream, const char *endpoint, u
         /* The span of ledger time that is still unread. It is negative if ledger time was set back
          * among the unread entries. */
         int64_t unread_ms = stream->is_caught_up ? 0 : log->ledger_time_ms - stream->times.last_ms;
-        /* Go back from the time of the request by two amounts: the staleness of the node's state
-         * (age_ms), and the time that the unread entries span. Everything committed before the
-         * result has been read. */
+        /* Compute the time before which every committed entry has been read. It is the time of the
+         * request, minus the staleness of the node's state (age_ms), minus the time that the unread
+         * entries span. */
         int64_t complete_ms = requested_ms - (int64_t)log->age_ms - llabs(unread_ms);
         if (complete_ms > stream->complete_ms) {
             stream->complete_ms = complete_ms;

@@ -25,14 +25,17 @@ struct level {
     char *sku;
     uint32_t warehouse;
     int64_t on_hand;
-    int64_t set_at_ms; /* the last count or SetStock, or else the creation */
+    /* The time of the last count or SetStock. If there was none, the time of the level's
+     * creation. */
+    int64_t set_at_ms;
     /* Set by classify and select_due */
     enum abc_class abc_class;
-    int64_t counted_at_ms; /* the last posted count; 0 if the ledger retains none */
+    /* The time of the last posted count, or 0 if the ledger retains none. */
+    int64_t counted_at_ms;
     int64_t due_at_ms;
 };
 
-/* The stock levels of one warehouse, as a part of `plan.levels`. */
+/* The stock levels of one warehouse. `levels` points into plan.levels. */
 struct warehouse_plan {
     struct level *levels;
     size_t count;
@@ -42,8 +45,9 @@ struct plan {
     struct cli *cli;
     int64_t now_ms;
     struct recent_counts counts;
-    struct buffer levels;     /* of struct level */
-    struct buffer warehouses; /* of struct warehouse_plan, with only the levels to count */
+    struct buffer levels; /* an array of struct level */
+    /* An array of struct warehouse_plan. Each element covers only the levels to count. */
+    struct buffer warehouses;
 };
 
 /* ---- reading the stock levels ---- */

@@ -181,10 +181,10 @@ static void drop_line(struct run *run, struct part *part, size_t at, const char 
 
 /* Drops the lines that the ledger refused, so that the rest of the part can be sent again.
  *
- * A stale line (HF_COUNT_STALE) is best explained by result->message. But that message is about
- * stale lines only if the verdict of the whole result is HF_COUNT_STALE too. With any other
- * verdict, stale lines stay in the part, and a later attempt gets their message. The first failed
- * line is dropped in any case, so that each attempt makes progress. */
+ * A stale line (HF_COUNT_STALE) should be reported with the ledger's detailed message. The result
+ * has that message only if its overall verdict is HF_COUNT_STALE. If the verdict is a different
+ * one, stale lines stay in the part until a later attempt returns the message. The first failed
+ * line is always dropped, so that each attempt makes progress. */
 static void drop_failed(struct run *run, struct part *part, const hf_result *result)
 {
     for (size_t i = 0; i < result->failed_line_count; i++) {

@@ -9,7 +9,7 @@
 
 struct counted_file {
     struct cli *cli;
-    struct table_input *input; /* after table_input_begin */
+    struct table_input *input; /* already set up with table_input_begin */
     const char *count_id;
     bool add;
     const hf_command *command; /* the common fields of all commands, such as actor and reason */

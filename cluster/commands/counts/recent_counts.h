@@ -12,8 +12,10 @@
 #include "files/id_table.h"
 
 struct counted_level {
-    int64_t counted_at_ms; /* of the newest posted line; 0 if there is none */
-    bool is_in_open_count; /* it has a line that is not posted yet */
+    /* The time of the level's newest posted count line, or 0 if there is none. */
+    int64_t counted_at_ms;
+    /* True if an open count has a line for the level that is not posted yet. */
+    bool is_in_open_count;
 };
 
 /* Initialize it to zero. */

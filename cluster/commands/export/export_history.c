@@ -240,8 +240,8 @@ static bool write_histories(struct export *export, const hf_stock_list *page)
     }
     run_in_parallel(fetch_first_pages, fetchers, FETCH_THREADS, sizeof fetchers[0]);
     for (size_t i = 0; i < count; i++) {
-        /* A thread leaves its remaining pages NULL after a failed call. They are never used,
-         * because writing stops at that failure. */
+        /* A thread leaves its remaining pages NULL after a failed call. Those pages are never
+         * accessed, because writing stops at that failure. */
         good = good && write_history(export, &histories[i]);
         hf_free(histories[i].page);
     }
@@ -384,7 +384,8 @@ static void write_all(struct export *export)
         cli_note(export->cli, "changes after %s and up to %s may be missing: they were purged",
                  state->after, readable_time(state->purged_until_ms, time));
     }
-    /* A restore advances the log index by RESTORED_LOG_GAP, so a gap of that size reveals one. */
+    /* A restore advances the log index by RESTORED_LOG_GAP, so a gap of that size shows that the
+     * ledger was restored. */
     if (state->position.log_index != 0 &&
         export->first_index >= state->position.log_index + RESTORED_LOG_GAP) {
         cli_note(export->cli,

@@ -32,16 +32,17 @@ static const char *const details[] = {
     "*size*", "*year*",  "version",  "description", "序号",   "行号",    "*批*",     "*库位*",
     "*货位*", "*货架*",  "*备注*",   "*人",         "*时间*", "*日期*",  "*价*",     "*金额*",
     "*重量*", "*规格*",  NULL};
-/* The names of quantities that are evidently not the one to read. */
+/* Name patterns of columns that hold a quantity, but clearly not the quantity to import. */
 static const char *const other_quantities[] = {
     "*avail*", "*reserv*", "*commit*", "*alloc*",   "*sellable*", "*expect*", "book*",
     "system*", "*onhand*", "stock",    "instock",   "*diff*",     "varian*",  "min*",
     "max*",    "*order*",  "*pack*",   "incoming*", "*可用*",     "*可售*",   "*锁定*",
     "*账面*",  "*系统*",   "*差异*",   "库存",      "库存数*",    "库存量",   NULL};
-/* These names are also not the quantity of a stock list, but may be that of a count, such as "Found
- * stock" or "Inventur 2026". */
+/* More patterns like other_quantities, which apply only to stock lists. On a count sheet, a column
+ * such as "Found stock" or "Inventur 2026" may well hold the counted quantity. */
 static const char *const other_stock_quantities[] = {"*stock", "*[0-9][0-9]*", "库存*", NULL};
-/* Further columns that may be left empty on a count sheet, because they are not for a quantity. */
+/* Name patterns of columns that hold no quantity. Like detail columns, they may be empty on a count
+ * sheet. */
 static const char *const annotations[] = {
     "*name",      "*barcode",   "ean",        "gtin",   "upc",       "unit",     "uom",
     "location",   "category",   "reason",     "status", "sign*",     "initials", "memo",
@@ -56,7 +57,7 @@ struct surveyed {
     bool is_detail;      /* true if its name matches `details` */
     uint64_t first_line; /* the line of its first non-empty cell */
     uint64_t filled;
-    uint64_t numeric;      /* begin with a digit or '-', and are not too large */
+    uint64_t numeric;      /* cells that begin with a digit or '-' and are not too large */
     uint64_t whole;        /* numeric cells that are whole numbers */
     uint64_t equal;        /* whole numbers above 1 that equal the row's quantity */
     uint64_t different;    /* whole numbers that differ from the row's quantity */
@@ -72,10 +73,15 @@ struct column_survey {
     bool lacks_warehouse; /* the layout has a warehouse column, but the file does not */
     struct surveyed columns[SURVEY_COLUMNS];
     size_t count;
-    uint64_t rows_above_one;      /* rows with a quantity above 1, which cannot be a yes/no flag */
-    struct id_table skipped_skus; /* the first SAMPLE_TEXTS */
+    /* The number of rows with a quantity above 1. Such a row shows that the quantity column is not
+     * a yes/no flag. */
+    uint64_t rows_above_one;
+    /* The SKU cells of skipped rows, which may be section headings. At most SAMPLE_TEXTS are
+     * kept. */
+    struct id_table skipped_skus;
     struct id_table keys;
-    struct buffer first_rows; /* for each key, a uint64_t for each column: the hash of its cell */
+    /* The first row of each entry of `keys`, stored as one uint64_t hash per surveyed column. */
+    struct buffer first_rows;
 };
 
 struct column_survey *column_survey_begin(const struct table_file *file,
@@ -286,8 +292,8 @@ static bool find_mapped_warehouse(const struct column_survey *survey,
     return !column_is_named(heading, alias) && names_other_warehouse(locations, name);
 }
 
-/* Returns the heading of a column of quantities, or of a section, that names a warehouse other than
- * 1; or NULL. */
+/* Searches the headings of quantity columns and of sections for the name of a warehouse other than
+ * 1. Returns that heading, or NULL. */
 static const char *find_warehouse_heading(const struct column_survey *survey,
                                           const struct locations *locations)
 {
@@ -361,8 +367,8 @@ static bool check_title(const struct table_file *file, const struct locations *l
 
 /* Returns true if at least half of the column's sampled texts are names of warehouses, and one of
  * them differs from the expected warehouse. For most files, the expected warehouse is the default,
- * 1. A count can be of any single warehouse, so `expected` starts at 0 and is set by the first
- * name. */
+ * 1. A count sheet may be for any one warehouse, so the first name in the column sets the expected
+ * warehouse. */
 static bool holds_warehouses(const struct column_survey *survey, const struct surveyed *column,
                              const struct locations *locations)
 {
@@ -394,8 +400,9 @@ static bool has_generic_quantity(const struct column_survey *survey)
     return has_quantity_named(survey, COLUMN_NAMES("quantity", "qty", "stock", "数量", "數量"));
 }
 
-/* If the SKU comes after the quantity, the sheet may run from right to left, so either side counts.
- */
+/* Returns true if the column comes after the quantity column. If the SKU column comes after the
+ * quantity, the sheet may be written from right to left, and the result is true for every
+ * column. */
 static bool follows_quantity(const struct column_survey *survey, const struct surveyed *column)
 {
     size_t quantity = table_file_position(survey->file, survey->quantity_column);
@@ -403,8 +410,8 @@ static bool follows_quantity(const struct column_survey *survey, const struct su
            table_file_position(survey->file, survey->sku_column) > quantity;
 }
 
-/* Returns true if the column may be where the counted quantity was to be written. The quantity that
- * is read is then the book quantity. */
+/* Returns true if this is an empty column of a count sheet that may have been meant for the counted
+ * quantities. The import would then mistake the sheet's book quantities for counted ones. */
 static bool is_unfilled_count(const struct column_survey *survey, const struct surveyed *column)
 {
     const struct table_file *file = survey->file;
@@ -450,8 +457,8 @@ static bool could_be_quantity(const struct column_survey *survey, const struct s
     if (has_quantity_named(survey, COLUMN_NAMES("instock")) && survey->rows_above_one == 0) {
         return true; /* "in stock" is never above 1, so it may be a yes/no flag */
     }
-    /* There is no doubt if the column that is read has a specific name, or if the unread column's
-     * name shows that it is a different quantity. */
+    /* The unread column is not the intended quantity if the imported quantity column has a specific
+     * name, or if the unread column's name matches other_quantities. */
     if (!has_generic_quantity(survey) ||
         column_matches(heading_of(survey, column), other_quantities)) {
         return false;

@@ -3,9 +3,10 @@
  * This works for column names in any language. In contrast, unread_columns.h relies on the names.
  *
  * A column matters if it holds the names of warehouses, if it separates rows that would be added
- * up, or if it could be the quantity. The user resolves the error with --map or --ignore.
- * A file is also stopped if it names its warehouses only in its title, its sheet's name, or the
- * headings of columns or sections. A count is stopped if an empty column may be the counted one.
+ * up, or if it could be the quantity. The user resolves the error with --map or --ignore. The
+ * import also stops if warehouses are named only in the file's title, in the sheet's name, or in
+ * the headings of columns or sections. The import of a count sheet stops if the sheet has an empty
+ * column that may have been meant for the counted quantities.
  *
  * The survey covers the first SURVEY_COLUMNS unread columns. In JSON Lines, it ends as soon as an
  * object's members differ from those of the first object.

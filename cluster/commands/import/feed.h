@@ -1,5 +1,6 @@
 /*
- * feed.h - the state of a feed, which import_feed.c applies and predict_feed.c predicts.
+ * feed.h - the state of the import of a feed. A feed is a stock list that states when its
+ * quantities were observed. import_feed.c applies a feed, and predict_feed.c does the dry run.
  */
 #ifndef CLUSTER_FEED_H
 #define CLUSTER_FEED_H
@@ -14,7 +15,7 @@ enum feed_outcome {
     FEED_ZEROED,
     FEED_UNCHANGED,
     FEED_STALE,
-    FEED_UNDETERMINED, /* only in a dry run */
+    FEED_UNDETERMINED, /* a dry run cannot predict the outcome */
     FEED_REFUSED,
     FEED_OUTCOMES
 };

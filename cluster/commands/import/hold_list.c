@@ -95,7 +95,8 @@ static bool parse_expiry(const struct reader *reader, const struct table_file *f
     int64_t ttl_ms = reader->import->ttl_ms;
     struct bytes ttl = table_file_text(file, HOLD_TTL);
     if (is_confirmed(file)) {
-        /* The duration is a placeholder, so that the order is not skipped as expired. */
+        /* A confirmed order does not expire. Give it a placeholder duration, so that it is not
+         * skipped as expired. */
         *hold_expiry = (struct hold_expiry){.ttl_ms = 1};
         return true;
     }

@@ -26,8 +26,9 @@ struct held_order {
     /* True if some row has a `backordered` value, even 0. The order may once have been a backorder,
      * so its duration is limited by the setting longest_hold instead of longest_ttl. */
     bool may_have_backordered;
-    bool is_confirmed;        /* a confirmed order does not expire */
-    bool needs_restoring;     /* true if restore_holds.c must send it; only in exports */
+    bool is_confirmed; /* a confirmed order does not expire */
+    /* True if restore_holds.c must send the order. Set only if the file is an export. */
+    bool needs_restoring;
     struct hold_terms *terms; /* the channel and purchase limits; NULL if it has none */
 };
 

@@ -1,7 +1,8 @@
 /*
  * import.h - the options of an import, and the functions that all kinds of file share. The importer
  * for each kind reads and validates the rows, and then sends them to the ledger. With --dry-run, it
- * predicts the outcome instead.
+ * predicts the outcome instead. A feed is a stock list that states when its quantities were
+ * observed.
  */
 #ifndef CLUSTER_IMPORT_H
 #define CLUSTER_IMPORT_H
@@ -30,13 +31,15 @@ struct import {
     bool negative_as_zero; /* import a negative quantity as 0 */
     int64_t as_of_ms;      /* the time of feed rows that have none; 0 if not given */
     struct net_figure net; /* the units that a feed's quantities leave out */
-    bool marks;            /* a feed states the damaged and inspection units */
+    bool marks;            /* --marks: read a feed's damaged and inspection units */
     /* Set by the console. If true, policies, names and barcodes are also imported from a feed, and
      * from a row whose quantity is skipped. */
     bool edits_catalog;
-    bool zero_missing; /* for this and `complete`, see missing_levels.h */
+    /* --zero-missing and --complete, which missing_levels.h describes. */
+    bool zero_missing;
     bool complete;
-    const char *sku_prefix; /* limits zero_missing and complete; NULL: all SKUs */
+    /* Restricts those two options to SKUs with this prefix. NULL means all SKUs. */
+    const char *sku_prefix;
     bool force;
     const struct table_form *form;
     struct locations *locations;
@@ -61,8 +64,9 @@ static inline const char *import_zeroing_option(const struct import *import)
  *
  * `take` either accepts the row, or returns false with an error that names the file and the line.
  * Reading stops at an error of the kind ERROR_BROKEN, when a limit is exceeded, or when an unread
- * column would change the result (unread_columns.h). The guards of total_rows.h and column_survey.h
- * and the options that skip rows apply to every layout that has the columns they need.
+ * column would change the result (unread_columns.h). The function also runs the checks of
+ * total_rows.h and column_survey.h, and applies the options that skip rows. A check or option is
+ * left out if the layout lacks a column that it needs.
  */
 typedef bool (*row_taker)(void *user, const struct table_file *file, struct error *error);
 bool import_read_rows(const struct import *import, struct table_file *file, row_taker take,
@@ -112,7 +116,7 @@ extern const struct table_layout *const hold_layouts[];
 extern const struct table_layout *const warehouse_layouts[];
 extern const struct table_layout *const transfer_layouts[];
 extern const struct table_layout *const item_layouts[];
-/* Returns all of these in one array. */
+/* Returns the layouts of all kinds of file in one array. */
 const struct table_layout *const *import_layouts(void);
 
 /* Each function imports the rows of an open file, reports the outcome and sets the exit code. */

@@ -78,7 +78,9 @@ static enum feed_outcome outcome_of(const struct feed *feed, struct attempt atte
     if (!result->existed) {
         return FEED_CREATED;
     }
-    /* A change of the marks writes a history row, which sets last_index. */
+    /* The row may have changed only the shortfall, or the damaged or inspection units. A change to
+     * those units writes a history row, so the level's last_index then equals this command's log
+     * index. */
     bool changes_other_quantities =
         !result->replayed && stock != NULL &&
         ledger_rules_have(&feed->rules, IMPORT_SIGNED_VERSION) &&

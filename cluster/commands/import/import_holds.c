@@ -155,7 +155,8 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
     bool is_blocked = result->verdict == HF_INSUFFICIENT_STOCK ||
                       result->verdict == HF_SKU_NOT_FOUND ||
                       result->verdict == HF_WAREHOUSE_DISABLED;
-    /* A blocked order from an export is not refused yet. It is left to restore_holds.c. */
+    /* If the file is an export, restore_holds.c retries the order with the stock level's
+     * restrictions lifted, so this refusal is not final. */
     if (is_blocked && run->list.exported != NULL) {
         run->list.orders[run->live[attempt.item]].needs_restoring = true;
     } else if (result->verdict != HF_OK) {

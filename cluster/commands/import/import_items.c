@@ -70,7 +70,7 @@ static bool compare_all(struct items_import *run)
         hf_v1_search_items_response *page;
         hf_verdict verdict = CLI_CALL(cli, hf_v1_search_items(cli->client, &all, NULL, &page));
         if (verdict == HF_DENIED && run->is_optional) {
-            pages.cli = NULL; /* keeps pages_accept from reporting it */
+            pages.cli = NULL; /* keeps pages_accept from reporting the denial */
         }
         is_read = pages_accept(&pages, verdict, page);
         for (size_t i = 0; is_read && i < page->count; i++) {

@@ -26,8 +26,9 @@ enum outcome { OUTCOME_PENDING, OUTCOME_CREATED, OUTCOME_CHANGED, OUTCOME_UNCHAN
 struct stocks_import {
     const struct import *import;
     struct stock_list list;
-    enum outcome *outcomes; /* one for each row; set if the row's policy is to be sent next */
-    bool *was_applied;      /* one for each row; true if an earlier run of this import applied it */
+    /* For each row, the outcome of its SetStock. It is stored only if a SetPolicy must follow. */
+    enum outcome *outcomes;
+    bool *was_applied; /* one for each row; true if an earlier run of this import applied it */
     char id_text[IMPORT_ID_BYTES];
     const char *id;            /* NULL if the ledger version has no import ids */
     bool supports_policies;    /* true if the ledger version supports policies */
@@ -184,7 +185,8 @@ static enum outcome outcome_of(const hf_result *result)
     if (applied_earlier || is_unmodified) {
         return OUTCOME_UNCHANGED;
     }
-    /* A reactivated stock level keeps its version, so the timestamps are compared too. */
+    /* A version above 1 shows that the level existed. Reactivating a retired level does not raise
+     * its version, so also check whether the level was updated after its creation. */
     bool existed_before =
         stock != NULL && (stock->version > 1 || stock->created_at_ms != stock->updated_at_ms);
     return existed_before ? OUTCOME_CHANGED : OUTCOME_CREATED;
@@ -381,7 +383,8 @@ static void predict_row(struct stocks_import *run, size_t item, const hf_stock_l
         refuse_existing(run, item, stock);
     } else if (has_other_version && (!equal || message->retired)) {
         refuse_version_mismatch(run, item, stock);
-    } else if (has_other_version) { /* the SetStock is refused, but the policy still follows */
+    } else if (has_other_version) {
+        /* The ledger would refuse the SetStock, but the policy would still be sent. */
         predict_change(run, item, message, &(struct level_prediction){.changes = false});
     } else if (level.verdict == HF_BELOW_RESERVED) {
         refuse_below_reserved(run, item, stock);
@@ -537,7 +540,8 @@ static bool send_rows(struct stocks_import *run)
 {
     size_t count = stock_list_count(&run->list);
     bool is_signed = ledger_rules_have(&run->rules, IMPORT_SIGNED_VERSION);
-    /* Only an overwritten stock level can lose marks or a shortfall. */
+    /* A SetStock can clear damaged units, inspection units or a shortfall, but only if it
+     * overwrites an existing stock level. */
     bool has_side_effects = run->import->overwrite && !run->was_empty && is_signed;
     const struct sending sending = {
         .cli = run->import->cli,

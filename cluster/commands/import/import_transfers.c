@@ -213,7 +213,8 @@ static hf_verdict ship(struct cli *cli, const char *id, const struct transfer *t
     request.occurred_at_ms = transfer->from_outside ? 0 : transfer->shipped_ms;
     for (size_t i = 0; !transfer->from_outside && i < request.command.line_count; i++) {
         const hf_line *line = &request.command.lines[i];
-        /* An empty need requires only that the source level is not retired. */
+        /* Ask for no units. This only ensures that the source level is not retired during the
+         * shipment. */
         restoration_need(&restoration, line->sku, line->warehouse, (struct restore_need){0});
         if (transfer->condition != 0) {
             add_mark(&restoration, transfer, line);

@@ -19,7 +19,8 @@ static const struct table_layout export_layout = {.name = "a list of items",
                                                   .is_own = true,
                                                   .marks = COLUMN_NAMES("item_name", "log_index")};
 
-/* Any other table with a SKU and a name or a barcode, unless it fits another kind of file. */
+/* The fallback layout for any table that has a SKU column and a name or barcode column. It is used
+ * only if the table fits no other kind of file. */
 #define PLAIN_LIST(name_column, barcode_column)                                                    \
     {                                                                                              \
         .name = "a list of items", .kind = FILE_ITEMS, .is_fallback = true,                        \

@@ -1,5 +1,6 @@
 /*
- * level_notes.h - the messages about a stock level that feeds and other stock lists share.
+ * level_notes.h - formats the messages that an import prints about a stock level. They are used for
+ * all stock lists, with or without observation times.
  */
 #ifndef CLUSTER_LEVEL_NOTES_H
 #define CLUSTER_LEVEL_NOTES_H
@@ -7,7 +8,7 @@
 #include "commands/import/rules/predict_level.h"
 #include "stock_list.h"
 
-/* The row that a message is about, and the messages that it is added to. */
+/* Identifies the row that a message is about, and the list that collects the message. */
 struct noted_level {
     const struct import *import;
     const struct stock_list *list;
@@ -21,7 +22,8 @@ void note_predicted_change(struct noted_level level, const hf_v1_stock *stock,
 /* Describes a prediction that has HF_LIMIT_EXCEEDED or HF_AWAITS_APPROVAL. */
 void note_predicted_limit(struct noted_level level, const struct ledger_rules *rules,
                           const struct level_prediction *prediction);
-/* Adds to a total of removed marks, which stops at LIMIT_QUANTITY. */
+/* Adds to the total of units that lost their damaged or inspection mark. The total saturates at
+ * LIMIT_QUANTITY. */
 static inline void add_removed_marks(int64_t *total, int64_t units)
 {
     *total = units < LIMIT_QUANTITY - *total ? *total + units : LIMIT_QUANTITY;

@@ -61,8 +61,8 @@ static struct stock_row empty_row(const struct search *search)
     };
 }
 
-/* Returns whether an empty row would take units from the stock level. With --net-of, the ledger
- * adds confirmed or unsellable units to the row's 0, so those units would remain. */
+/* Returns true if a row with quantity 0 would lower the stock level. With --net-of, the ledger adds
+ * confirmed or unsellable units to the row's 0, so those units would remain. */
 static bool has_units(const struct search *search, const hf_v1_stock *stock)
 {
     const struct net_figure *net = &search->import->net;
@@ -132,7 +132,8 @@ static hf_verdict visit_warehouse(struct search *search, uint32_t warehouse)
  * than a pass for each. */
 static bool visit_all(struct search *search)
 {
-    /* HF_DENIED selects the loop below, which is also used if there is only one warehouse. */
+    /* Try a single pass first. The loop below visits each warehouse separately if that pass is
+     * denied, or if there is only one warehouse. */
     hf_verdict verdict = search->warehouses.count > 1 ? visit_warehouse(search, 0) : HF_DENIED;
     if (verdict != HF_DENIED) {
         return verdict == HF_OK;

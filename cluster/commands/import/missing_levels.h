@@ -1,6 +1,6 @@
 /*
- * missing_levels.h - --zero-missing and --complete, which set the stock levels that a full feed
- * omits to 0.
+ * missing_levels.h - --zero-missing and --complete, which set a stock level to 0 if a feed omits
+ * it. A feed is a stock list with observation times.
  *
  * A feed covers the warehouses in which it has a row. With --sku-prefix, only the rows and stock
  * levels with that prefix count. With --zero-missing, a stock level is missing if its SKU is in no

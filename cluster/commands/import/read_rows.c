@@ -119,7 +119,8 @@ static uint64_t container_memory_bytes(void)
     if (file != NULL) {
         fclose(file);
     }
-    uint64_t bytes = is_read ? strtoull(text, NULL, 10) : 0; /* "max" gives 0 */
+    /* The text "max", which means no limit, is parsed as 0. */
+    uint64_t bytes = is_read ? strtoull(text, NULL, 10) : 0;
     return bytes > 0 ? bytes : UINT64_MAX;
 }
 

@@ -35,9 +35,12 @@ struct reader {
     struct held_units *held; /* the units to add from the --held file, or NULL */
     struct location_column *locations;
     size_t location_count; /* 0 if the file has a single quantity column */
-    bool has_unread_marks; /* true if a feed has columns of marks, but --marks is not given */
+    /* True if the file has observation times and damaged or inspection columns, but --marks is not
+     * given. */
+    bool has_unread_marks;
     bool has_rules;
-    struct ledger_rules rules; /* read only if a net figure is negative */
+    /* Fetched from the cluster only if a quantity is negative with --net-of. */
+    struct ledger_rules rules;
     struct noted_rows deleted;
     struct noted_rows without_quantity;
     struct noted_rows without_sku;
@@ -381,7 +384,8 @@ static bool take_level(struct reader *reader, const struct location_column *loca
     return add_level(reader, sku, warehouse, &row, error);
 }
 
-/* Returns true if a row without a quantity is taken for its policy, name or barcode. */
+/* Returns true if the current row should be imported even without a quantity, because it has a
+ * policy, a name or a barcode. */
 static bool is_catalog_row(const struct reader *reader)
 {
     static const enum stock_column columns[] = {STOCK_LOW_STOCK_THRESHOLD, STOCK_SAFETY_STOCK,
@@ -427,8 +431,9 @@ static bool has_quantity(const struct table_file *file)
     return !is_blank(table_file_text(file, quantity_column(file)));
 }
 
-/* Returns true if the row is tracked and has a quantity. With a column per location, selects the
- * first location that has one, or else the last. */
+/* Returns true if the row has a quantity and a stock level of its own (see is_untracked in
+ * stock_layouts.h). If the file has a column per location, this also selects the first location
+ * with a quantity. If no location has a quantity, the last location stays selected. */
 static bool has_any_quantity(struct reader *reader)
 {
     for (size_t i = 0; i < reader->location_count; i++) {

@@ -1,5 +1,6 @@
 /*
- * stock_list.h - the validated rows of a stock list. No stock level occurs twice.
+ * stock_list.h - the validated rows of a stock list. No stock level occurs twice. A stock list with
+ * observation times is called a feed.
  *
  * Ownership: the list owns its SKUs and rows until stock_list_free.
  */
@@ -18,7 +19,8 @@ struct stock_row {
     int64_t version;  /* -1 if the row has none */
     int64_t as_of_ms; /* the observation time in a feed; otherwise 0 */
     struct import_policy policy;
-    int64_t shortfall; /* of the stock level before the import; see stock_list_read_shortfalls */
+    /* The stock level's shortfall before the import. Set by stock_list_read_shortfalls. */
+    int64_t shortfall;
     /* In a feed, `damaged` and `inspection` may be MARK_NOT_STATED. In any other stock list, the
      * next four members apply only if the import creates the stock level. */
     int64_t damaged;
@@ -34,8 +36,9 @@ struct stock_list {
     struct stock_row *rows;
     size_t capacity;
     bool is_feed;
-    bool is_sorted;      /* true if stock_list_sort has sorted the file's rows */
-    bool states_damaged; /* true if the file is a feed, and this column is read */
+    bool is_sorted; /* true if stock_list_sort has sorted the file's rows */
+    /* True if the file is a feed whose damaged or inspection column, respectively, is read. */
+    bool states_damaged;
     bool states_inspection;
     /* The next three are filled only for missing_levels.h. */
     struct id_table skus;    /* the SKUs that are not missing in any warehouse */

@@ -19,7 +19,7 @@ struct table_input {
     struct import import;
     struct table_form form;
     struct locations locations;
-    struct id_table headings; /* see table_form */
+    struct id_table headings; /* the column names in the file's header */
     const char *path;
 
     /* private: the options that table_input_begin parses */

@@ -160,7 +160,7 @@ static bool has_limit(const hf_v1_order *order, const hf_purchase_limit *wanted)
 bool hold_terms_match(const struct hold_terms *terms, const hf_v1_order *order)
 {
     if (terms == NULL) {
-        return true; /* the file states no terms, so none can be lost */
+        return true; /* the file requires neither a channel nor limits */
     }
     bool matches = strcmp(order->channel, terms->channel) == 0;
     for (size_t i = 0; matches && i < terms->limit_count; i++) {

@@ -93,7 +93,8 @@ static bool continue_undo(struct cli *cli, const char *import_id)
     undo.command.reason = request.command.reason != NULL ? request.command.reason : "UNDO";
     undo.command.remark = request.command.remark;
     undo.command.trace_id = request.command.trace_id;
-    cli->request_id = NULL; /* the ledger knows where to continue, so each command gets a new id */
+    /* Give each command a new request id. The ledger itself remembers where the undo continues. */
+    cli->request_id = NULL;
     bool is_unfinished = true;
     while (is_unfinished) {
         is_unfinished = change_run_request(cli, &undo).is_unfinished;

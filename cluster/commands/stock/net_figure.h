@@ -36,8 +36,8 @@ struct net_figure {
 };
 
 /* Parses the options. --orders-until is read in the current time zone. If it is only a date, the
- * start of that day is used and printed. Of all times on that day, the start adds back the units of
- * the fewest orders. Returns false after reporting a usage error. */
+ * start of that day is used and printed. The start is chosen because it makes the ledger add back
+ * the fewest units. Returns false after reporting a usage error. */
 bool net_figure_parse(struct cli *cli, const struct net_options *options, struct net_figure *out);
 
 /* Sets the corresponding fields of a SetStock request. */

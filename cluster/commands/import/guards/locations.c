@@ -331,7 +331,8 @@ static bool splits_word(struct bytes text, size_t at)
     return at > 0 && at < text.len && isalnum(text.data[at - 1]) && isalnum(text.data[at]);
 }
 
-/* A name that is a number is never found, because it could be a part of a date. */
+/* Returns true if `name` occurs in `text` as a whole word, ignoring case. Returns false for a
+ * numeric name, because a match could be part of a date. */
 static bool mentions(struct bytes text, struct bytes name)
 {
     struct error ignored;

@@ -22,9 +22,9 @@ struct locations {
     struct buffer warehouses; /* a uint32_t for each name in `seen` */
     bool assumed_first;       /* true if the first name was assumed to be warehouse 1 */
     struct id_table unknown;  /* the names that match no warehouse */
-    struct error why_unknown; /* the reason for the first of them */
+    struct error why_unknown; /* the error for the first unknown name */
     uint64_t unknown_line;
-    /* The rest is about the file that is being read. */
+    /* The remaining members describe the file that is being read. */
     struct buffer above;      /* the latest warehouse cell that was not empty */
     uint64_t empty_line;      /* the first line with an empty warehouse cell, or 0 */
     bool has_warehouse;       /* true if some row has a warehouse */
@@ -65,8 +65,8 @@ void locations_end_file(struct locations *locations, const struct table_file *fi
 
 /* Returns true if the text is a name in --location or of a registered warehouse. */
 bool locations_is_name(const struct locations *locations, const char *text, uint32_t *warehouse);
-/* Returns such a name that occurs in the text as a whole word, and is not that of warehouse 1. The
- * result is empty if there is none. */
+/* Searches the text for a whole word that locations_is_name accepts, and returns it. Names of
+ * warehouse 1 are ignored. The result is empty if nothing is found. */
 struct bytes locations_find_mention(const struct locations *locations, struct bytes text);
 
 /* Prints the warehouse that each name was resolved to, if the file had any names. */

@@ -9,8 +9,9 @@
  * the ordinary rows after the whole file is read. This avoids a false alarm for a file that begins
  * with the quantities 1, 1, 2, where there are too few rows to compare with.
  *
- * A pivot table has each total above its rows. The first row is therefore taken for the head of a
- * group, and so is the row after each complete group. Heads are reported if they are unlike all
+ * A pivot table has each total above its rows. To detect this, the first row is assumed to be a
+ * total, called a head. The following rows are its members, until their quantities add up to the
+ * head's. The next row is then a new head. A head is reported if its traits are unlike those of all
  * members.
  *
  * A footer may state the number of rows. Such small quantities often occur by chance, so the row is
@@ -131,7 +132,8 @@ static bool add_suspect(struct buffer *suspects, struct bytes sku, struct suspec
     return true;
 }
 
-/* Makes the row the head of a new group, or a member of the open one. */
+/* Adds the row as a member of the current group. If that group is complete, the row becomes the
+ * head of a new group instead. */
 static void add_to_group(struct total_rows *totals, struct bytes sku, struct suspect row,
                          int64_t quantity)
 {
@@ -154,7 +156,8 @@ static void track_footer(struct total_rows *totals, struct bytes sku, struct sus
                          uint64_t units)
 {
     if (!is_unlike(totals->traits_above_footer, row.traits)) {
-        buffer_clear(&totals->footer); /* the table continues */
+        /* The table continues, so the suspected row was not a footer. */
+        buffer_clear(&totals->footer);
     }
     bool is_row_count = totals->ordinary_rows >= 2 && units == totals->ordinary_rows;
     if (totals->footer.len == 0 && is_row_count && is_unlike(totals->ordinary_traits, row.traits)) {
@@ -265,7 +268,8 @@ static void report_heads(const struct total_rows *totals, const struct table_fil
 {
     const struct suspect *heads = (const void *)totals->heads.data;
     size_t count = totals->heads.len / sizeof *heads;
-    /* If the last group is incomplete, the earlier sums were chance. */
+    /* If the last group does not add up to its head, assume that the earlier groups did so by
+     * coincidence, and report nothing. */
     if (!totals->has_group || (totals->open_head_units != 0 && totals->members.rows > 0)) {
         return;
     }

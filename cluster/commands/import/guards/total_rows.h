@@ -1,9 +1,13 @@
 /*
- * total_rows.h - stops a stock list or a count if a row is a total rather than a SKU.
+ * total_rows.h - detects rows of totals in a stock list or a count sheet, so that they are not
+ * imported as SKUs.
  *
- * A total is recognized by its label, such as "Total". In any language, it is also recognized by
- * its structure: its quantity is the sum of the rows above or below it, or the number of rows above
- * it, and it looks unlike the other rows.
+ * A total is recognized by its label, such as "Total". A total with an unknown label is recognized
+ * if both of these hold:
+ * - Its quantity equals the sum of the rows above it, the sum of the rows below it, or the number
+ *   of rows above it.
+ * - Its traits differ from those of the other rows. A row's traits are the kinds of character in
+ *   its SKU, and which of its cells are filled.
  */
 #ifndef CLUSTER_TOTAL_ROWS_H
 #define CLUSTER_TOTAL_ROWS_H
@@ -12,8 +16,8 @@
 #include "files/table_file.h"
 
 struct seen_traits {
-    uint64_t present; /* in some row */
-    uint64_t absent;  /* from some row */
+    uint64_t present; /* a bit mask of the traits that at least one row has */
+    uint64_t absent;  /* a bit mask of the traits that at least one row lacks */
 };
 
 /* Set the two columns, and zero the other members. */
@@ -33,16 +37,18 @@ struct total_rows {
     struct buffer suspects;
     uint64_t last_line;
 
-    /* For totals above their rows. A head is a row that may be the sum of the members below it. */
+    /* The state for finding totals that are placed above their rows, as in a pivot table. A head is
+     * a row that may be such a total, and its members are the rows below that add up to it. */
     struct buffer heads;
-    uint64_t open_head_units; /* 0 if the members of the last head are complete */
+    /* The quantity of the last head, or 0 once its members add up to that quantity. */
+    uint64_t open_head_units;
     struct running_sum members;
     struct seen_traits member_traits;
     bool has_group; /* true if some head is the sum of several members */
 
-    /* For a footer such as "Number of items". */
+    /* The state for finding a footer that gives the number of rows, such as "Number of items". */
     uint64_t ordinary_rows;
-    struct buffer footer; /* at most one suspect */
+    struct buffer footer; /* the suspected footer row, if there is one */
     struct seen_traits traits_above_footer;
 };
 
@@ -53,7 +59,7 @@ bool total_rows_check_label(struct total_rows *totals, const struct table_file *
 void total_rows_add(struct total_rows *totals, const struct table_file *file);
 /* Call this for a row that --skip-rows names, so that the heads of later groups are still found. */
 void total_rows_add_skipped(struct total_rows *totals, const struct table_file *file);
-/* Call this for a row that is skipped, because it may be a subtotal. */
+/* Starts a new section. Call this for each skipped row, because that row may be a subtotal. */
 void total_rows_end_section(struct total_rows *totals);
 /* After the last row, adds an error for each row that looks like a total. */
 void total_rows_report(const struct total_rows *totals, const struct table_file *file,

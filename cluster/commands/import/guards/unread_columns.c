@@ -255,7 +255,8 @@ static bool refuse(const struct table_file *file, const struct suspect *suspect,
                       bytes_shown_len(names.each[chosen], SHOWN_BYTES),
                       (const char *)names.each[chosen].data);
     }
-    /* A stock layout has no order column, but mapping one makes the file a file of holds. */
+    /* Suggest --map if the layout has the rule's column. Also suggest it for an order column in a
+     * stock list: with that column mapped, the file is read as a file of holds. */
     if (suspect->column != TABLE_NO_CELL || (rule->column != NULL && rule->kinds == IN_STOCK)) {
         buffer_printf(&text, "; read it with --map %s=\"%.*s\",", rule->column, len,
                       (const char *)name.data);

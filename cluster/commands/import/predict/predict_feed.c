@@ -1,5 +1,5 @@
 /*
- * predict_feed.c - the dry run of a feed.
+ * predict_feed.c - the dry run of a feed, which is a stock list with observation times.
  *
  * A row is undetermined if its outcome depends on something that the API does not show: the stock
  * level at the row's time, the time of a pending observation, or the cutoff of a complete feed.

@@ -1,7 +1,7 @@
 /*
  * restore_conditions.c - applies the damaged, inspection, retired and shortfall columns of a stock
- * list. Marks and shortfalls are relative changes, so these columns apply only to stock levels that
- * the import created.
+ * list. The commands that set these quantities add to the current values, so these columns apply
+ * only to stock levels that the import created.
  */
 #include <holdfast/messages.h>
 
@@ -28,7 +28,7 @@ static size_t row_of(const struct pass *pass, struct attempt attempt)
     return ((const size_t *)(const void *)pass->rows.data)[attempt.item];
 }
 
-/* Returns the units of the step. For STEP_RETIRE, returns 1 if the row is retired. */
+/* Returns the row's quantity for this step. For STEP_RETIRE, returns 1 if the row is retired. */
 static int64_t amount_of(const struct stock_row *row, enum step step)
 {
     if (step == STEP_RETIRE) {

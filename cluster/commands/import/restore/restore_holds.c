@@ -187,7 +187,8 @@ bool restore_holds(struct holds_import *run)
     }
     progress_clear();
     for (size_t item = 0; item < run->live_count; item++) {
-        if (live_order(run, item)->needs_restoring) { /* send_steps clears it for a refused order */
+        /* send_steps has cleared this flag for each refused order. */
+        if (live_order(run, item)->needs_restoring) {
             run->held++;
         }
     }

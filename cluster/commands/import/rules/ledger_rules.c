@@ -64,7 +64,8 @@ bool pending_adjustments_visit(struct cli *cli, pending_visitor visit, void *use
     hf_v1_list_waiting_adjustments_response *page = NULL;
     hf_verdict verdict;
     do {
-        hf_v1_list_waiting_adjustments_response *previous = page; /* owns the page token */
+        /* Keep the previous page until the call returns, because the page token points into it. */
+        hf_v1_list_waiting_adjustments_response *previous = page;
         verdict = CLI_CALL(cli, hf_v1_list_waiting_adjustments(cli->client, &list, NULL, &page));
         hf_free(previous);
         for (size_t i = 0; verdict == HF_OK && i < page->count; i++) {

@@ -37,10 +37,10 @@ static void shrink_mark(int64_t *mark, int64_t *missing)
     *missing -= units;
 }
 
-/* Lowers the marks (the damaged and inspection quantities) until their sum is at most on_hand.
- * Marks that the observation does not state are lowered first, and the units that they lose are
- * returned. Stated marks are lowered next. Their units are not included in the result, because
- * the ledger only hides them. */
+/* Lowers the damaged and inspection quantities until their sum is at most on_hand. Quantities that
+ * the row does not state are lowered first. Returns the number of units removed from those. Stated
+ * quantities are lowered next. That reduction is not counted, because the ledger only hides those
+ * units and does not remove their marks. */
 static int64_t fit_marks(struct level_prediction *level, const struct observed_level *observed)
 {
     const int64_t excess = positive_part(STOCK_UNSELLABLE(level) - level->on_hand);

@@ -9,7 +9,7 @@
 #include "commands/import/rules/ledger_rules.h"
 #include "commands/stock/net_figure.h"
 
-/* The value of a mark that an observation does not state. */
+/* The value of `damaged` or `inspection` if the row does not give that quantity. */
 #define MARK_NOT_STATED (-1)
 
 struct observed_level {
@@ -28,14 +28,18 @@ struct level_prediction {
      * such as "plus the movements since". In that case the verdict is HF_OK, and of the members
      * below only `found` is valid. */
     const char *unknown;
-    int64_t found; /* the row's quantity, plus the units that a net figure leaves out */
-    int64_t size;  /* the change that largest_adjustment limits */
-    bool changes;  /* true if any of the next four differs from the stock level's */
+    int64_t found; /* the row's quantity, plus the units that --net-of adds back */
+    /* The size of the change, which is compared with the setting largest_adjustment. */
+    int64_t size;
+    /* True if any of the next four quantities differs from its current value. */
+    bool changes;
     int64_t on_hand;
     int64_t shortfall;
     int64_t damaged;
     int64_t inspection;
-    int64_t removed_marks; /* as the ledger reports them, so 0 below IMPORT_SIGNED_VERSION */
+    /* The units that lose their damaged or inspection mark. This is 0 below IMPORT_SIGNED_VERSION,
+     * because the ledger does not report the number in those versions. */
+    int64_t removed_marks;
 };
 
 /* For a stock level that does not exist, pass a zeroed `stock`. */

@@ -55,7 +55,8 @@ static bool inspect_ledger(struct undo *undo)
 static void accept_page(struct undo *undo, const hf_v1_command_result *page)
 {
     hf_v1_undo_totals *totals = &undo->report.totals;
-    /* A replay has neither the corrections nor the position, so a dry run repeats the page. */
+    /* The replayed result of a retried command lacks the corrections and the position to continue
+     * from. A dry run ignores such a result, and so requests the same page again. */
     if (page->replayed && dry_run) {
         return;
     }

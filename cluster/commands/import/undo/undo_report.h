@@ -19,9 +19,9 @@ struct undo_report {
     struct cli *cli;
     const char *import_id;
     bool is_dry_run;
-    /* True if the ledger version also lists the stock levels that lack a displaced report. That
-     * is a report of a quantity that was lost because of the import, for example by being
-     * refused as stale. */
+    /* True if this ledger version also lists the stock levels at which the import displaced another
+     * report of the quantity. For example, the other report may have been refused as stale because
+     * of the import. */
     bool has_displaced_reports;
     hf_v1_undo_totals totals;
     uint64_t adjustment;     /* the number under which the undo waits for approval, or 0 */
