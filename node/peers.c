@@ -275,8 +275,7 @@ void peers_log_leader_change(struct peers *peers)
     const struct core *core = peers->core;
     struct last_leader *last_leader = &peers->last_leader;
     uint64_t now_ms = core_now_ms(core);
-    /* No leader is known. On the first such call, store the time at which the previous leader
-     * was last heard from. */
+    /* When the leader is lost, record once when its last message arrived. */
     if (core->leader_id == 0) {
         uint64_t silent_ms = 0; /* stays 0 if this node was the leader */
         if (last_leader->leader_id != 0 && last_leader->lost_ms == 0) {

@@ -32,7 +32,7 @@ enum stopping_state { STOPPING_NONE, STOPPING_TRANSFERRING, STOPPING_DRAINING };
 struct stopping {
     enum stopping_state state;
     uint64_t until_ms; /* deadline for the leadership transfer */
-    uint64_t to;       /* id of the transfer's target; 0 if none has been chosen in this `state` */
+    uint64_t to;       /* the target of the transfer begun in the current stage, or 0 */
 };
 
 /* Starts a leadership transfer and returns true, if this node is the leader and there is another

@@ -37,7 +37,8 @@ uint64_t token_bucket_wait_ns(const struct token_bucket *bucket, uint64_t now_ns
     if (filling_ns == 0 || filling_ns < bucket->burst_ns) {
         return 0;
     }
-    return filling_ns - bucket->burst_ns + 1; /* without the + 1, it would be exactly empty */
+    /* Add 1 ns, because the bucket is still empty when filling_ns equals burst_ns. */
+    return filling_ns - bucket->burst_ns + 1;
 }
 
 void token_bucket_take(struct token_bucket *bucket, uint64_t now_ns, size_t bytes)

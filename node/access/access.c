@@ -173,9 +173,9 @@ static const char *original_client_address(const struct rpc_call *call)
     return on_behalf_of != NULL ? on_behalf_of : rpc_call_metadata(call, METADATA_FORWARDED);
 }
 
-/* Returns the address from which the forwarding follower received a call that has METADATA_FOR.
- * Returns NULL if the call was not forwarded or lacks that header. Any client can put a false
- * address in METADATA_FOR, so the audit log also records the address that the follower saw. */
+/* Returns the address of the proxy, for a call that went from a proxy (METADATA_FOR) to a follower
+ * and was then forwarded to this node. Returns NULL for any other call. The audit log records this
+ * address too, because any client can pose as a proxy and put a false address in METADATA_FOR. */
 static const char *intermediary_address(const struct rpc_call *call)
 {
     return rpc_call_metadata(call, METADATA_FOR) != NULL

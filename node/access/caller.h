@@ -62,8 +62,11 @@ void caller_grant_in_channel(struct caller *caller, enum access_need role, struc
                              uint32_t warehouse, struct bytes channel);
 
 /* Returns a new caller, with one reference, in which the grants for `channel` are in effect.
- * Returns NULL if the caller has no such grant. A backdated sale and its return can create public
- * units, so with `is_backdated` a channel's `sell` needs `record` or `stock` besides it. */
+ * Returns NULL if the caller has no such grant.
+ *
+ * If `is_backdated` is set, a `sell` grant for the channel takes effect only if the caller also has
+ * the role `record` or `stock`. The reason is that a backdated sale and its return can create units
+ * that are available to all channels. */
 struct caller *caller_in_channel(const struct caller *caller, struct bytes channel,
                                  bool is_backdated);
 

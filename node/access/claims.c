@@ -3,8 +3,9 @@
  *
  * A document is an order, transfer, count or import. One command "relies" on a document if it was
  * authorized for the stock levels that the document has now. Another "extends" it if it may add
- * stock levels. The two conflict if the added levels could be outside the first caller's scope,
- * or if the first caller acts for a channel and the order could be created in another.
+ * stock levels. The two conflict in either of these cases:
+ * - The added levels could be outside the scope of the relying command's caller.
+ * - That caller is limited to a sales channel, and the order could be created in another channel.
  *
  * A document is identified by a hash. A collision is harmless, because it only causes a retry.
  */
@@ -16,7 +17,7 @@
 
 struct claim {
     LIST_ENTRY(claim) in_bucket;
-    struct claim *older; /* of the same call */
+    struct claim *older; /* the previous claim of the same call */
     uint64_t call;
     uint64_t document;
     struct caller *caller;

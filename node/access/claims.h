@@ -41,8 +41,8 @@ enum claim_mode {
 
 enum claim_outcome {
     CLAIM_GRANTED,
-    CLAIM_CONFLICTS,         /* with another call, so a retry can succeed */
-    CLAIM_CONFLICTS_IN_CALL, /* with an earlier command of the same batch */
+    CLAIM_CONFLICTS,         /* conflicts with another call, so a retry can succeed */
+    CLAIM_CONFLICTS_IN_CALL, /* conflicts with an earlier command of the same batch */
 };
 
 enum { CLAIM_BUCKETS = 1024 };

@@ -17,7 +17,8 @@ static void warn_if_client_host_uncovered(const struct certificates *certificate
 static void warn_if_peer_host_uncovered(const struct certificates *certificates)
 {
     const char *host = certificates->peer_host;
-    /* If both ports share the certificate and the host, the client port's check has covered it. */
+    /* If both ports use the same certificate and host, warn_if_client_host_uncovered has already
+     * made this check. */
     bool is_already_checked =
         !certificates->has_server_cert && strcmp(host, certificates->client_host) == 0;
     if (host[0] != '\0' && !is_already_checked) {

@@ -275,10 +275,10 @@ static void apply_in_pool_done(struct pool_work *work)
 static enum replica_apply begin_in_pool(struct applier *applier, struct entry *entry,
                                         struct error *error)
 {
-    /* Reads cannot be answered while the pool applies an entry, so postpone the entry if reads
-     * are ready. Reads are answered at the end of each event-loop iteration. If an iteration has
-     * ended since the last heavy entry started, the reads have had their turn and the entry goes
-     * ahead. Reads therefore cannot starve it. */
+    /* Reads cannot be answered while the pool applies an entry. If reads are ready, postpone the
+     * entry until they are answered at the end of this event-loop iteration. The entry is not
+     * postponed if an iteration has ended since the last heavy entry started, so a steady stream of
+     * reads cannot starve it. */
     if (applier->env.has_reads(applier->env.context) && !applier->iteration_ended) {
         return REPLICA_APPLY_LATER;
     }

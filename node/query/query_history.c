@@ -232,7 +232,7 @@ static bool list_keys(struct query_run *run, const Holdfast__V1__ListPastStockRe
 static bool refuse_purged(const struct query_run *run, int64_t until_ms)
 {
     char text[32] = "";
-    /* Name the first whole second after the purged period. */
+    /* The message reports the first whole second after the purged period. */
     time_t seconds = (time_t)(until_ms / 1000 + 1);
     struct tm utc;
     strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&seconds, &utc));
@@ -250,8 +250,7 @@ bool query_run_list_past_stock(struct query_run *run, const void *decoded)
     struct buffer resume_cursor = {0};
     int64_t at_ms = query_time_ms(request->at);
     int64_t incomplete_ms = ledger_incomplete_until_ms(run->ledger, true, at_ms);
-    /* A nonzero value is the time up to which the history has been purged, and at_ms lies in that
-     * period. */
+    /* If the history for at_ms has been purged, incomplete_ms is the end of the purged period. */
     if (incomplete_ms != 0) {
         return refuse_purged(run, incomplete_ms);
     }

@@ -55,8 +55,8 @@ bool new_cluster_start_timeline(const struct state_store *state, uint64_t highes
         highest_index = timeline->branch_index;
     }
     /* Log indexes must not exceed LIMIT_QUANTITY (2^53 - 1), so that they stay exact as JSON
-     * numbers and fit in the setting history_exported. Leave room for two gaps: one that is skipped
-     * below, and one for the new cluster's entries. */
+     * numbers and fit in the setting history_exported. The new timeline skips RESTORED_LOG_GAP
+     * indexes, and at least as many must remain for its own entries. */
     if (highest_index > (uint64_t)LIMIT_QUANTITY - 2 * RESTORED_LOG_GAP) {
         return error_set(error, "log index %" PRIu64 " is too high to start a timeline above it",
                          highest_index);

@@ -103,7 +103,8 @@ uint32_t call_queue_key(const struct peers *peers, const struct rpc_call *call)
     } else {
         who = bytes_of_string(rpc_call_origin(call));
     }
-    /* The keys of clients start at 1, so no client is queued in lane 0. */
+    /* The key selects a queue (core/waiting.h). Key 0 is reserved for the cluster's own commands,
+     * so the keys of clients start at 1. */
     return (uint32_t)(1 + hash128_of(who).low % (WAITING_LANES - 1));
 }
 

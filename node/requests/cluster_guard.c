@@ -76,10 +76,11 @@ bool cluster_guard_check(const struct cluster_guard *guard, const struct rpc_cal
 void cluster_guard_label(const struct cluster_guard *guard, struct rpc_call *call,
                          const struct rpc_request_target *target, bool is_authenticated)
 {
-    /* The response to an authenticated call of a known method (not SIZE_MAX) carries the ids of
-     * this cluster and its predecessor. The response to a health check carries the id of this
-     * cluster only if the client sent that id in RPC_EXPECT. cluster_guard_check has verified
-     * the value, so the client learns nothing new. */
+    /* An authenticated call gets the ids of this cluster and its predecessor, unless its method is
+     * unknown (SIZE_MAX).
+     *
+     * A health check gets the cluster id only if the client sent that id in RPC_EXPECT.
+     * cluster_guard_check has verified that the ids match, so the client learns nothing new. */
     if (target->method != SIZE_MAX && is_authenticated) {
         rpc_call_set_metadata(call, RPC_CLUSTER, guard->cluster);
         if (guard->predecessor[0] != '\0') {

@@ -191,8 +191,9 @@ void pending_call_propose(struct requests *requests, struct rpc_call *call,
 
 /* ---- commands that wait for a new leader to catch up ---- */
 
-/* Such a command is queued as a linearizable read, which becomes ready once the leader has applied
- * all committed entries. `resume` then handles the command from the start. */
+/* A deferred command waits in the read queue, as if it were a linearizable read. The read becomes
+ * ready once the leader has applied all committed entries. `resume` then handles the command from
+ * the start. */
 struct deferred_command {
     struct state_read read; /* must be first: the callbacks cast it to this struct */
     struct requests *requests;

@@ -28,7 +28,8 @@ static void describe_cluster(const char *name, const struct service_contexts *co
         bool reads;
     } methods[] = {
         {"Status", cluster_service_status, contexts->cluster, true},
-        {"Verify", cluster_service_verify, contexts->verify, false}, /* may write entries */
+        /* Verify does not count as a read, because it may append log entries. */
+        {"Verify", cluster_service_verify, contexts->verify, false},
         {"AddServer", cluster_service_add_server, contexts->cluster, false},
         {"PromoteServer", cluster_service_promote_server, contexts->cluster, false},
         {"RemoveServer", cluster_service_remove_server, contexts->cluster, false},

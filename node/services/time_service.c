@@ -59,8 +59,9 @@ static bool propose(struct confirm_call *confirm, int64_t expected_ms)
 {
     struct core *core = confirm->requests->core;
     struct error why;
-    /* The last two arguments are the key for fair queuing and `may_revoke`. No client has the
-     * key 0. This command revokes no access, so it is refused if disk space is low. */
+    /* Refuse the call if the command cannot be queued. The queue key 0 is reserved for the
+     * cluster's own commands. `may_revoke` is false, so the call is also refused if disk space is
+     * low. */
     if (pending_call_shed_command(confirm->requests, confirm->call, confirm->proposal.data.len, 0,
                                   false)) {
         return false;

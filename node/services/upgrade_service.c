@@ -82,8 +82,9 @@ static void propose(struct requests *requests, struct rpc_call *call, unsigned v
     raise->requests = requests;
     raise->call = call;
     core_fill_raise_version(&raise->proposal, version);
-    /* The last two arguments are the key for fair queuing and `may_revoke`. No client has the
-     * key 0. This command revokes no access, so it is refused if disk space is low. */
+    /* Refuse the call if the command cannot be queued. The queue key 0 is reserved for the
+     * cluster's own commands. `may_revoke` is false, so the call is also refused if disk space is
+     * low. */
     if (pending_call_shed_command(requests, call, raise->proposal.data.len, 0, false)) {
         buffer_free(&raise->proposal.data);
         free(raise);

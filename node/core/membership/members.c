@@ -170,7 +170,7 @@ static struct known_incarnation *known_slot(struct core *core, uint64_t id)
         if (known->id == id) {
             return known;
         }
-        /* Take the first non-member's slot, and give it up only for a free one. */
+        /* Prefer a free slot. Otherwise use the first slot that belongs to a non-member. */
         bool is_better = vacant == NULL || (vacant->id != 0 && known->id == 0);
         if (is_better && (known->id == 0 || !is_member(core, known->id))) {
             vacant = known;

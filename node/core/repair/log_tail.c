@@ -103,9 +103,9 @@ bool log_tail_inspect(const struct core *core, struct error *finding, struct err
                        data_directory_incarnation(core->directory), &marked, error)) {
         return false;
     }
-    /* The node may have restarted since the loss. It then recorded the loss as damage and lowered
-     * the mark, so check the damage record too. That record no longer applies if the log has an
-     * entry of a later term than the loss. */
+    /* An earlier start may already have found the loss, recorded it as damage, and lowered the
+     * mark. So check the damage record too. The record is obsolete if the log has an entry from a
+     * later term than the one in which the loss occurred. */
     if (!shows_loss(core, marked, finding) && damage != NULL &&
         log_store_end(core->log).term <= damage->number) {
         error_set(finding, "%s", damage->message);

@@ -439,7 +439,8 @@ static void remove_done(struct pool_work *work)
         core_work_ended(backups->core);
         return;
     }
-    backups->ok = is_removed; /* start_queued_backup may have reset it */
+    /* Set `ok` again, because start_queued_backup may have overwritten it. */
+    backups->ok = is_removed;
     end_work(backups, BACKUPS_IDLE);
 }
 

@@ -108,7 +108,9 @@ static bool update_checksum(struct checkpoint_slot *slot)
         slot->sum = 0;
     }
     if (slot->sum_file != slot->file || slot->sum_offset != slot->offset) {
-        return true; /* a repeated part, or the file was begun in another slot */
+        /* This part does not continue the checksum. Either it was requested twice, or the earlier
+         * parts of the file were read through another slot. */
+        return true;
     }
     slot->sum = crc32c(slot->sum, slot->data.data, slot->data.len);
     slot->sum_offset += slot->data.len;

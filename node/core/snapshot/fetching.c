@@ -84,7 +84,7 @@ bool fetching_installed_get(const struct fetching *fetching, struct fetching_ins
 
 bool fetching_is_staged(const struct fetching *fetching)
 {
-    /* The `cleaning` phase does not count, because the state is not replaced again there. */
+    /* FETCHING_CLEANING does not count, because it only removes a state that is not in use. */
     return fetching->phase == FETCHING_STAGED || fetching->phase == FETCHING_INSTALLING;
 }
 

@@ -59,7 +59,9 @@ static bool resume(struct fetching *fetching, struct error *error)
 {
     struct core *core = fetching->core;
     if (!fetching->offer.is_repair) {
-        registrations_free(&core->logged); /* the log that held them has been reset */
+        /* The snapshot has replaced the log, so drop the registrations that the old log
+         * contained. */
+        registrations_free(&core->logged);
         return replica_snapshot_installed(core->replica, core_now_ms(core), error);
     }
     core_fail_pending(core);

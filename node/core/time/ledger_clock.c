@@ -49,10 +49,9 @@ int64_t ledger_clock_now(const struct ledger_clock *clock, uint64_t monotonic_ms
 
 void ledger_clock_still_leading(struct ledger_clock *clock, uint64_t monotonic_ms)
 {
-    /* heard_ms is the last ledger time at which the cluster is known to have had a leader. Advance
-     * it to this leader's time at the previous call (leading_ms), unless it was recorded later than
-     * that. The time since the previous call does not count, because the process may have been
-     * paused and lost leadership meanwhile. */
+    /* If this node is elected again, it measures the outage from heard_ms, so keep heard_ms current
+     * while it leads. Advance it only to the time of the previous call (leading_ms). The process
+     * may have been paused since then, and may have lost leadership without knowing it. */
     if (clock->leading_ms > clock->heard_monotonic_ms) {
         ledger_clock_received(clock, clock->leading_ms, clock->heard_wall_ms,
                               ledger_clock_announced(clock, clock->leading_ms));
@@ -132,7 +131,8 @@ void ledger_clock_barrier_applied(struct ledger_clock *clock)
 
 void ledger_clock_applied(struct ledger_clock *clock, int64_t applied_ms)
 {
-    /* Once the entry that credits the last step is applied, the steps may be announced. */
+    /* Followers must not learn of a step before the entry with its credit is applied. Once that has
+     * happened for the last step, the announced time may include all steps. */
     if (clock->owed_ms == 0 && applied_ms >= clock->last_step_stamp_ms) {
         clock->stepped_ms = 0;
     }

@@ -116,9 +116,9 @@ static struct wall_time observe_clocks(struct core *core)
     return wall;
 }
 
-/* Returns the wall time to compare with ledger time. If the clocks disagree, any of them may be
- * correct. The clock that is furthest ahead is then used. Ledger time follows only a majority, so
- * it lags behind that clock, and the comparison shows the largest possible lag. */
+/* Returns the wall time to compare with ledger time. This is the trusted time if a majority of the
+ * clocks agree. Otherwise any clock may be the correct one, so the clock that is furthest ahead is
+ * used. The comparison then shows the largest amount by which ledger time may be behind. */
 static int64_t candidate_ms(const struct wall_time *wall)
 {
     return wall->is_agreed ? wall->ms : wall->latest_ms;
@@ -180,10 +180,11 @@ void core_clocks_applied(struct core *core)
 {
     ledger_clock_barrier_applied(&core->clock);
     ledger_clock_applied(&core->clock, applied_time_ms(core));
-    /* If the log held a rewind that was not yet applied when the term began, the leader has
-     * converted the wall clocks to stored time with the wrong total of rewinds. In that case, reset
-     * the step detector, and let the ledger clock take the trusted time again. Otherwise the outage
-     * before this leader started would count as a step. */
+    /* A new leader adds the total of all rewinds to the wall clocks to get stored time. That total
+     * was too low if the log contained a rewind that had not been applied yet. In that case, reset
+     * the step detector, and let the ledger clock set its base from the wall clocks again.
+     * Otherwise the outage before this leader started would be mistaken for a jump of the wall
+     * clocks. */
     if (core->began_term_without_time && core->applier.facts.rewound_ms > core->leader_rewound_ms) {
         core->clock.is_settled = false;
         core->clock_steps = (struct clock_steps){0};

@@ -164,8 +164,9 @@ struct wall_time wall_clocks_time(const struct wall_clocks *clocks, uint64_t own
         return time;
     }
     time.is_known = true;
-    /* Both arrays are now sorted, latest first, so i is a rank and no longer a voter. A clock
-     * agrees if its range comes within LIMIT_CLOCK_SKEW_MS of the majority's range. */
+    /* Count the clocks whose range is within LIMIT_CLOCK_SKEW_MS of the majority's range.
+     * reached_by_majority has sorted both arrays, so `i` no longer identifies a particular
+     * voter. */
     size_t agreeing = 0;
     for (size_t i = 0; i < voter_count; i++) {
         if (min_ms[i] <= majority_max_ms + LIMIT_CLOCK_SKEW_MS &&
