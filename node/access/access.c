@@ -153,15 +153,15 @@ struct requirement {
 static bool refuse_missing_role(struct rpc_denial *denial, const struct caller *caller,
                                 struct requirement requirement)
 {
-    struct buffer may = {0};
-    caller_describe(caller, &may);
+    struct buffer grants = {0};
+    caller_describe(caller, &grants);
     error_set(&denial->why,
               "this call requires the role %s%s, but '%.100s' has %.*s. An admin can grant it with "
               "`holdfast user set`",
               access_need_name(requirement.need),
               requirement.needs_all_stock ? " for all SKUs and warehouses" : "", caller->name,
-              bytes_shown_len(buffer_bytes(&may), 200), (const char *)may.data);
-    buffer_free(&may);
+              bytes_shown_len(buffer_bytes(&grants), 200), (const char *)grants.data);
+    buffer_free(&grants);
     return refuse(denial, RPC_PERMISSION_DENIED);
 }
 
@@ -386,10 +386,10 @@ void access_audit_fallback_denial(struct access *access, const struct rpc_call *
     credential_read(call, &credential);
     /* Authenticate again to recover the full reason. If the caller is accepted by now, log the
      * reason that the client received. */
-    bool may = authenticate(access, &credential, (struct requirement){method->need, false}, &caller,
-                            &full_denial, &hides_reason);
+    bool is_accepted = authenticate(access, &credential, (struct requirement){method->need, false},
+                                    &caller, &full_denial, &hides_reason);
     audit_refusal(access, call, caller != NULL ? caller->name : "", method->path, fallback->status,
-                  may ? fallback->why.text : full_denial.why.text);
+                  is_accepted ? fallback->why.text : full_denial.why.text);
 }
 
 /* ---- functions for handlers ---- */

@@ -57,9 +57,9 @@ struct proposal {
 
     /* Private to the proposer. */
     STAILQ_ENTRY(proposal) next;
-    uint64_t sequence; /* sequence number; within a lane, lower numbers are submitted first */
-    uint32_t results;  /* commands completed by the current entry */
-    bool is_begun;     /* an earlier entry executed some of the commands */
+    uint64_t sequence;       /* sequence number; within a lane, lower numbers are submitted first */
+    uint32_t results;        /* commands completed by the current entry */
+    bool is_partly_executed; /* an earlier entry executed some of the commands */
 };
 
 #endif

@@ -42,7 +42,8 @@ struct proposer {
 static void end_failed(struct proposal *proposal, enum proposal_failure failure)
 {
     buffer_free(&proposal->data);
-    proposal->ops->failed(proposal, proposal->is_begun ? PROPOSAL_OUTCOME_UNKNOWN : failure);
+    proposal->ops->failed(proposal,
+                          proposal->is_partly_executed ? PROPOSAL_OUTCOME_UNKNOWN : failure);
 }
 
 static size_t limit_or_default(size_t given, size_t default_value)
@@ -287,7 +288,7 @@ static void requeue_unexecuted(struct proposer *proposer, struct flight *flight,
         }
         restore_unexecuted(proposal, &reader, &scratch);
         if (proposal->results > 0) {
-            proposal->is_begun = true;
+            proposal->is_partly_executed = true;
             proposal->results = 0;
             partly_executed = proposal;
         } else {

@@ -129,7 +129,7 @@ static void encode_leader_reply(struct cluster_change *change, bool unchanged)
     reply_pack(&change->reply, &response.base);
 }
 
-static void end_done(struct cluster_change *change)
+static void end_with_reply(struct cluster_change *change)
 {
     rpc_call_reply_take(change->call, &change->reply);
     change_free(change);
@@ -189,7 +189,7 @@ static bool on_confirmed(struct state_read *read, struct error *error)
     } else {
         encode_members_reply(change, core_applied_index(change->peers->core), true);
     }
-    end_done(change);
+    end_with_reply(change);
     return true;
 }
 
@@ -265,7 +265,7 @@ static void poll_proposal(struct cluster_change *change)
         return;
     }
     unlink_change(change);
-    end_done(change);
+    end_with_reply(change);
 }
 
 static void poll_transfer(struct cluster_change *change)
@@ -294,7 +294,7 @@ static void poll_transfer(struct cluster_change *change)
         end_failed(change, RPC_FAILED_PRECONDITION, reason);
     } else {
         encode_leader_reply(change, false);
-        end_done(change);
+        end_with_reply(change);
     }
 }
 

@@ -306,7 +306,7 @@ static bool ran_out_of_memory(const struct buffer *diagnostics)
 }
 
 /* Interprets the child's waitpid status. Sets process->error unless the child succeeded. */
-static enum reader_end end_of(struct reader_process *process, int status)
+static enum reader_end interpret_exit_status(struct reader_process *process, int status)
 {
     struct error *error = &process->error;
     if (WIFEXITED(status) && WEXITSTATUS(status) == 0) {
@@ -340,7 +340,7 @@ static void supervise(struct child *child, struct reader_process *process)
         bool has_all_output =
             child->pipes[STDOUT_FILENO].fd < 0 && child->pipes[STDERR_FILENO].fd < 0;
         if (has_all_output && waitpid(child->pid, &status, WNOHANG) == child->pid) {
-            process->end = end_of(process, status);
+            process->end = interpret_exit_status(process, status);
             return;
         }
         exchange(child, process);

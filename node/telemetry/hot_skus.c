@@ -61,7 +61,7 @@ void hot_skus_add(struct hot_skus *hot, struct bytes sku)
 }
 
 /* Inserts a SKU into the sorted list `hottest` if it is among the top HOT_SKUS. */
-static void consider(struct hot_skus *hot, const struct slot *slot)
+static void insert_if_hot(struct hot_skus *hot, const struct slot *slot)
 {
     uint64_t orders = slot->orders - slot->inherited;
     size_t at = hot->count;
@@ -95,7 +95,7 @@ void hot_skus_upkeep(struct hot_skus *hot, uint64_t now_ms)
     hot->count = 0;
     for (size_t i = 0; i < SETS; i++) {
         for (size_t j = 0; j < SLOTS_PER_SET; j++) {
-            consider(hot, &hot->slots[i][j]);
+            insert_if_hot(hot, &hot->slots[i][j]);
             hot->slots[i][j].orders = 0;
         }
     }

@@ -230,7 +230,7 @@ static void check_files_done(struct pool_work *work)
  * checkpoint is verified at most once. */
 static void handle_damage_notice(struct checkpoint_server *server, uint64_t peer_id)
 {
-    if (server->is_checked || server->is_held || server->core->env.check_state == NULL) {
+    if (server->is_checked || server->is_suspended || server->core->env.check_state == NULL) {
         return;
     }
     struct checkpoint_slot *slot = find_slot(server, peer_id);
@@ -268,7 +268,7 @@ void checkpoint_server_answer(struct checkpoint_server *server, uint64_t peer_id
     }
     if (ask->checkpoint_ask.file == 0) {
         send_list(server, peer_id, ask, max_bytes);
-    } else if (is_valid_range(server, ask) && !server->is_held) {
+    } else if (is_valid_range(server, ask) && !server->is_suspended) {
         start_read(server, peer_id, ask, max_bytes);
     }
 }

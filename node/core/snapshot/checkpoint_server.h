@@ -56,7 +56,7 @@ struct checkpoint_server {
     struct checkpoint_list list;
     struct buffer encoded; /* file list in wire format */
     uint64_t asked_ms;     /* time of the last request */
-    bool is_held;          /* if set, no new reads are started */
+    bool is_suspended;     /* if set, no new reads are started */
     bool is_checked;       /* a damage notice has already triggered a check of this checkpoint */
     struct checkpoint_slot slots[LIMIT_CHECKPOINT_READERS];
 };
@@ -68,7 +68,7 @@ void checkpoint_server_offer(struct checkpoint_server *server, char *path, uint6
 /* Stops serving the checkpoint and returns its path, or NULL if there was none. The caller must
  * remove the directory and free the path. The server must not be busy. */
 char *checkpoint_server_withdraw(struct checkpoint_server *server);
-/* Returns true while a job of the server is running in the pool. Set is_held to prevent new
+/* Returns true while a job of the server is running in the pool. Set is_suspended to prevent new
  * ones. */
 bool checkpoint_server_is_busy(const struct checkpoint_server *server);
 /* Handles a PEER_CHECKPOINT_ASK request. */

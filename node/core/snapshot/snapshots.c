@@ -42,7 +42,7 @@ struct snapshots {
     struct pool_work work; /* must be the first member */
     struct core *core;
     enum snapshots_phase phase;
-    bool is_held;      /* set by snapshots_suspend; no new operation starts */
+    bool is_suspended; /* set by snapshots_suspend; no new operation starts */
     bool is_abandoned; /* new requests are refused */
     struct checkpoint_server server;
 
@@ -383,7 +383,7 @@ static bool is_due(const struct snapshots *snapshots)
  * state is still at the last snapshot.
  *
  * As a side effect, drops the peer's request if it has expired or the state is damaged. */
-static bool is_wanted(struct snapshots *snapshots)
+static bool should_checkpoint_for_peer(struct snapshots *snapshots)
 {
     const struct core *core = snapshots->core;
     if (core_now_ms(core) - snapshots->wanted_ms >= PEER_REQUEST_LIFETIME_MS ||
@@ -439,7 +439,7 @@ void snapshots_abandon(struct snapshots *snapshots)
  * applied. At startup, libraft's log starts after the applied index (raft/start.c), so libraft
  * cannot accept a snapshot at that index. The log on disk, however, still reaches back to the
  * manifest's older snapshot. */
-static bool is_stuck_at_start(const struct snapshots *snapshots)
+static bool needs_entry_to_trim(const struct snapshots *snapshots)
 {
     const struct core *core = snapshots->core;
     const size_t trailing = replica_limits_complete(&core->config.replica_limits).trailing_entries;
@@ -470,7 +470,7 @@ bool snapshots_request(struct snapshots *snapshots, struct snapshot_call *call, 
                          " s. A new snapshot would restart that transfer: try again later",
                          snapshots->server.index, core->config.checkpoint_kept_ms / 1000);
     }
-    if (is_stuck_at_start(snapshots)) {
+    if (needs_entry_to_trim(snapshots)) {
         return error_set(
             why,
             "nothing has been written since this node started: its state at entry %" PRIu64
@@ -517,19 +517,19 @@ void snapshots_upkeep(struct snapshots *snapshots)
     } else if (snapshots->phase != SNAPSHOTS_IDLE && snapshots->needs_resubmit) {
         start_step(snapshots);
     }
-    if (snapshots->phase != SNAPSHOTS_IDLE || snapshots->is_held) {
+    if (snapshots->phase != SNAPSHOTS_IDLE || snapshots->is_suspended) {
         return;
     }
     /* There are three reasons to act: a peer needs a checkpoint (`wanted`), a snapshot is due or
      * requested (`due`), or no peer uses the offered checkpoint any longer (`removal`). */
     bool has_state = !core_is_halted(snapshots->core);
-    bool wanted = has_state && is_wanted(snapshots);
+    bool wanted = has_state && should_checkpoint_for_peer(snapshots);
     bool due = has_state && (is_due(snapshots) || is_requested(snapshots));
     bool removal = server->path != NULL && !is_being_fetched(snapshots);
     /* The offered checkpoint must be withdrawn first. Block new reads of it, and wait for running
      * ones to finish. */
-    server->is_held = wanted || due || removal;
-    if (!server->is_held || checkpoint_server_is_busy(server)) {
+    server->is_suspended = wanted || due || removal;
+    if (!server->is_suspended || checkpoint_server_is_busy(server)) {
         return;
     }
     if (wanted || due) {
@@ -540,7 +540,7 @@ void snapshots_upkeep(struct snapshots *snapshots)
         snapshots->old_path = checkpoint_server_withdraw(server);
         run_step(snapshots, SNAPSHOTS_REMOVING, remove_checkpoint, remove_checkpoint_done);
     }
-    server->is_held = false;
+    server->is_suspended = false;
 }
 
 /* ---- serving peers and repairs ---- */
@@ -588,15 +588,15 @@ void snapshots_answer(struct snapshots *snapshots, uint64_t peer_id, const struc
 
 bool snapshots_suspend(struct snapshots *snapshots)
 {
-    snapshots->is_held = true;
-    snapshots->server.is_held = true;
+    snapshots->is_suspended = true;
+    snapshots->server.is_suspended = true;
     return snapshots->phase == SNAPSHOTS_IDLE && !checkpoint_server_is_busy(&snapshots->server);
 }
 
 void snapshots_resume(struct snapshots *snapshots)
 {
-    snapshots->is_held = false;
-    snapshots->server.is_held = false;
+    snapshots->is_suspended = false;
+    snapshots->server.is_suspended = false;
 }
 
 char *snapshots_replaced(struct snapshots *snapshots)

@@ -30,7 +30,7 @@ int64_t ledger_clock_peek(const struct ledger_clock *clock, uint64_t monotonic_m
 
 int64_t ledger_clock_announced(const struct ledger_clock *clock, uint64_t monotonic_ms)
 {
-    if (!clock->is_leading || !clock->is_begun || clock->base_ms == 0 ||
+    if (!clock->is_leading || !clock->may_announce || clock->base_ms == 0 ||
         ledger_clock_lacks_time(clock)) {
         return 0;
     }
@@ -120,13 +120,13 @@ struct ledger_stamp ledger_clock_begin_term(struct ledger_clock *clock, uint64_t
     }
     clock->is_leading = true;
     clock->heard_ms = 0;
-    clock->is_begun = false;
+    clock->may_announce = false;
     return make_stamp(clock, monotonic_ms, credit_ms > 0 ? credit_ms : 0);
 }
 
 void ledger_clock_barrier_applied(struct ledger_clock *clock)
 {
-    clock->is_begun = true;
+    clock->may_announce = true;
 }
 
 void ledger_clock_applied(struct ledger_clock *clock, int64_t applied_ms)
@@ -164,7 +164,8 @@ static void adjust_base(struct ledger_clock *clock, uint64_t monotonic_ms,
     int64_t step_threshold_ms = clock->is_settled ? LIMIT_CLOCK_STEP_MS : 0;
     bool is_step = behind_ms > step_threshold_ms;
     if (is_step && ledger_clock_lacks_time(clock)) {
-        clock->is_begun = false; /* announce no time until the entry with this step is applied */
+        clock->may_announce =
+            false; /* announce no time until the entry with this step is applied */
     }
     clock->is_settled = clock->is_settled || wall->is_known;
     if (is_step) {

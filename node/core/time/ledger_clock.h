@@ -34,7 +34,7 @@ struct ledger_clock {
     uint64_t base_monotonic_ms;
     uint64_t stamped_ms; /* monotonic time of the last timestamp */
     bool is_leading;
-    bool is_begun;              /* the first entry of this term has been applied */
+    bool may_announce;          /* the first entry of this term has been applied */
     bool is_continued;          /* the term began with a ledger time received from a leader */
     bool is_settled;            /* the base has been compared with the trusted time in this term */
     int64_t owed_ms;            /* credit for the next entry to carry */
