@@ -13,8 +13,9 @@
  *   caused the refusal.
  *
  * `may_have_executed` becomes true after the first attempt with an unknown outcome, and stays true.
- * That attempt may still be on its way, so later attempts of a command set the request's `resent`
- * field. If the ledger refuses such a retry, it also refuses the earlier attempt when it arrives.
+ * That attempt may still be in flight, so later attempts of a command set the request's `resent`
+ * field. If the ledger refuses such a retry, it will also refuse the earlier attempt, should that
+ * attempt arrive later.
  */
 #include "dispatch.h"
 
@@ -33,7 +34,7 @@
 #define GATHER_WAIT_MS 2
 
 /* During a leader election, a call retries quickly: the pauses after its first ELECTION_ATTEMPTS
- * attempts are at most ELECTION_PAUSE_MS. Together, those attempts outlast an election. */
+ * attempts are at most ELECTION_PAUSE_MS. Together, those attempts take longer than an election. */
 #define ELECTION_ATTEMPTS 10
 #define ELECTION_PAUSE_MS 200
 

@@ -6,9 +6,9 @@
  * leader, or when the preferred endpoint fails.
  *
  * An endpoint that has failed is suspect for a period that doubles with each consecutive failure. A
- * suspect endpoint is chosen only if there is no alternative. It does not become preferred even if
- * a reply names it as the leader (a leader hint), because nodes keep naming a dead leader for a
- * short time.
+ * suspect endpoint is chosen only if there is no alternative. A reply may name the current leader,
+ * which is called a leader hint. A hint does not make a suspect endpoint preferred, because nodes
+ * keep naming a dead leader for a short time.
  *
  * Every node of the cluster accepts every call, so choosing a follower only costs an extra hop. But
  * an address from a leader hint might belong to another cluster, so it is not chosen until it has

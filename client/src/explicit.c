@@ -50,8 +50,8 @@ static bool copy_request(hf_request *copy, const hf_request *request, struct err
     return true;
 }
 
-/* Checks that the command has no lines yet, and that its kind selects lines. A kind selects lines
- * if it applies to the given lines, and to all lines when none are given. Deduct is an example. */
+/* Checks that the command has no lines yet, and that it is of a kind whose lines are optional. Such
+ * a command, for example Deduct, applies to all lines if none are given. */
 static bool check_selects_lines(const hf_command *command, struct error *error)
 {
     hf_command_kind kind = command->kind;

@@ -24,9 +24,9 @@ void gather_init(struct gather *gather)
 bool gather_accepts(const struct gather *gather, const struct call *call, uint64_t now_ms)
 {
     /* A batch times out at the earliest deadline of its calls, so a call with little time left
-     * would shorten the attempt of the others. To join, a call needs half of its attempt timeout
-     * left. A call that is never retried needs 15/16, because a timeout of the batch would end
-     * it. */
+     * would shorten the attempt of the others. A call may therefore join only if at least half of
+     * an attempt timeout remains before its deadline. A call that is never retried needs 15/16 of
+     * an attempt timeout, because the call fails if the batch times out. */
     uint32_t min_left_ms = call->attempt_timeout_ms / 2;
     if (call->at_most_once) {
         min_left_ms = call->attempt_timeout_ms - call->attempt_timeout_ms / 16;

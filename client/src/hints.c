@@ -206,7 +206,8 @@ static void follow_hint(struct hints *hints, size_t source, const struct rpc_out
     if (address == NULL || address[0] == '\0' || hints->are_ignored) {
         return;
     }
-    struct error error; /* ignored: without the hint, the other nodes still forward calls */
+    /* The error is ignored. The hint is not essential, because followers forward calls. */
+    struct error error;
     size_t index = connections_find_or_add(hints->connections, address, ENDPOINT_LEADER, &error);
     if (index == ENDPOINT_NONE || entry_at(hints, index)->is_probing) {
         return;
@@ -244,7 +245,9 @@ void hints_learn(struct hints *hints, size_t index, const struct rpc_outcome *ou
     struct endpoint *entry = entry_at(hints, index);
     const char *cluster = read_id(outcome, RPC_CLUSTER, CLUSTER_ID_DIGITS);
     if (!endpoint_is_usable(entry) || is_retired(hints, cluster)) {
-        return; /* the attempt began before its endpoint or cluster was ruled out */
+        /* Ignore the reply: the endpoint became unusable, or its cluster was retired, after this
+         * attempt began. */
+        return;
     }
     if (entry->origin == ENDPOINT_CONFIGURED) {
         entry->is_verified = true;
@@ -258,9 +261,9 @@ void hints_learn(struct hints *hints, size_t index, const struct rpc_outcome *ou
     retire(hints, read_id(outcome, RPC_PREDECESSOR, CLUSTER_ID_DIGITS));
     follow_hint(hints, index, outcome);
     if (has_failed) {
-        /* An error without a cluster id may not come from the expected node, so the endpoint must
-         * be verified again. An error with a cluster id does come from that node, for example
-         * during an election. */
+        /* An error without a cluster id might come from a server other than the expected node, so
+         * the endpoint must be verified again. An error with a cluster id does come from that node,
+         * for example during an election. */
         if (cluster[0] == '\0') {
             entry->is_verified = false;
         }

@@ -215,8 +215,8 @@ static void on_timer(uv_timer_t *timer)
         pthread_mutex_lock(&watch->lock);
         bool expects_events = watch->requested > 0;
         pthread_mutex_unlock(&watch->lock);
-        /* Silence counts only if events were requested. Canceling makes on_done retry on another
-         * node. */
+        /* A silent node has failed only if events were requested from it. Canceling the call makes
+         * on_done retry on another node. */
         if (expects_events && silent_ms >= SILENCE_MS) {
             rpc_client_cancel(watch->call);
         } else {

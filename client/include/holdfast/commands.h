@@ -51,7 +51,7 @@ typedef struct hf_stock_details {
     int64_t safety_stock; /* units withheld from sale */
     bool retired;         /* no longer sold */
     int64_t incoming;     /* units in transit */
-    /* The number of reserved units that exceed the sellable units. */
+    /* The number of units by which `reserved` exceeds the sellable quantity. */
     int64_t overcommitted;
     /* The time of the last count, or of the last SetStock that changed on_hand. 0 if there was
      * none. */

@@ -50,10 +50,12 @@ typedef enum hf_history_op {
      * hf_event_message(event)->warehouse_change. */
     HF_OP_WAREHOUSE_DISABLED = 33,
     HF_OP_WAREHOUSE_ENABLED = 34,
-    HF_OP_LOST = 35,    /* units in transit were written off */
-    HF_OP_QUOTA = 36,   /* a quota was put or removed, started or ended */
-    HF_OP_UNUSUAL = 37, /* follows a change that exceeds the setting unusual_units */
-    /* Has two causes:
+    HF_OP_LOST = 35,  /* units in transit were written off */
+    HF_OP_QUOTA = 36, /* a quota was put or removed, started or ended */
+    /* Recorded after a correction, adjustment or write-off that is unusually large, as defined by
+     * the settings unusual_units and unusual_percent. */
+    HF_OP_UNUSUAL = 37,
+    /* A correction is recorded in two cases:
      * - An import was undone.
      * - A movement was reported late, after a SetStock whose quantity already included that
      *   movement. The correction offsets the movement, so that it is not counted twice. */

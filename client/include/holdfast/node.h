@@ -87,7 +87,8 @@ typedef struct hf_status {
     size_t member_count;
     const hf_member *members;
     uint64_t disk_free_bytes;
-    uint64_t disk_reserve_bytes; /* a leader with less free space refuses commands; 0: none */
+    /* A leader refuses commands if it has less free disk space than this. 0 means no reserve. */
+    uint64_t disk_reserve_bytes;
     /* The reason why the node refuses commands, or would refuse them if it were the leader.
      * Otherwise "". */
     const char *refuses;

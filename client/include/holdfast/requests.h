@@ -147,7 +147,7 @@ typedef struct hf_purchase_limit {
     const char *key; /* 1 to 128 bytes, such as a hash of customer and product; no personal data */
     int64_t maximum;
     int64_t until_ms; /* when the limit ends, in Unix milliseconds; required */
-    const char *sku;  /* the order's lines that count; NULL or "": all */
+    const char *sku;  /* only this SKU counts toward the limit; NULL or "": all SKUs */
 } hf_purchase_limit;
 
 /* clang-format off */
@@ -241,8 +241,8 @@ typedef struct hf_request {
      * - ReturnOrder, if hold_again is set. */
     bool force;
     /* OpenCount, SubmitCount, PostCount, CancelCount. The lines of these commands have no
-     * warehouse. For OpenCount and PostCount, the lines have no quantity either, and omitting them
-     * selects all. OpenCount also uses command.warehouse. */
+     * warehouse. For OpenCount and PostCount, the lines have no quantity either, and omitting the
+     * lines selects all SKUs. OpenCount also uses command.warehouse. */
     const char *count_id;
     bool strict;           /* OpenCount: require a recount if stock changes after counting */
     int64_t counted_at_ms; /* SubmitCount: when the units were counted; 0: now */
@@ -256,8 +256,8 @@ typedef struct hf_request {
     /* Reserve: backorder any missing units; see hf_backordered_lines. The units are reserved when
      * they arrive. A hold with backorders may last up to 90 days. */
     bool allow_backorder;
-    /* ApproveAdjustment, RejectAdjustment: the adjustment number. Both require an actor. The
-     * requester cannot approve. */
+    /* ApproveAdjustment, RejectAdjustment: the adjustment number. Both require an actor. The actor
+     * who requested the adjustment cannot approve it. */
     uint64_t adjustment;
     /* SetUser, RemoveUser, AddToken, RemoveToken: the user name */
     const char *user;

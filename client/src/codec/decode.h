@@ -80,7 +80,8 @@ extern const struct reply_shape REPLY_RESULT; /* hf_result: one command */
 /* hf_results of one command, sent without Execute */
 extern const struct reply_shape REPLY_RESULTS_OF_ONE;
 extern const struct reply_shape REPLY_RESULTS; /* hf_results of an Execute */
-extern const struct reply_shape REPLY_STOCK;   /* hf_stock_list with the verdict of its item */
+/* An hf_stock_list with one item, whose verdict is also the list's verdict. */
+extern const struct reply_shape REPLY_STOCK;
 /* hf_stock_list of one key, read with GetStock */
 extern const struct reply_shape REPLY_STOCKS_OF_ONE;
 extern const struct reply_shape REPLY_STOCKS;     /* hf_stock_list of a BatchGetStock */

@@ -40,7 +40,8 @@ enum value_type {
     VALUE_SETTINGS,
     VALUE_GRANTS, /* const hf_grant *, with grant_count */
     VALUE_LIMITS, /* const hf_call_limit *, with limit_count */
-    /* A list whose row in FIELDS is generated. The row refers to the list's count. See put_list. */
+    /* A list whose row in FIELDS is generated. That row names the member of hf_request that holds
+     * the list's length. put_list writes the elements. */
     VALUE_LIST,
 };
 
