@@ -98,7 +98,7 @@ static void check_answers_at(struct batches *batches, uint32_t first, uint32_t e
             CHECK_NAMES(batches->parts[first].operation, batches->parts[end - 1].operation),
             "%" PRIu32 " of a batch's %" PRIu32 " commands were executed", succeeded, end - first);
     } else if (succeeded == 0 && reasons != answers && !request_refused) {
-        /* Each response must give a reason for exactly one command. */
+        /* In each response, exactly one command must carry the reason for the refusal. */
         check_invalid(batches->check, CHECK_NAMES(batches->parts[first].operation),
                       "a batch was refused, and %" PRIu32 " of its commands give a reason",
                       reasons);
@@ -183,9 +183,10 @@ static uint64_t first_index(const struct batches *batches, uint32_t order, uint3
 }
 
 /* Finds the orders that only one batch can create, and stores that batch in `creators`. An order is
- * left out in three cases. A command outside the batch can create it. Or any command names it in
- * `other`, as the replaced order or as the order for returned units. Or its lines can be added,
- * edited or placed in warehouses that the ledger chooses. */
+ * left out in any of these cases:
+ * - A command outside the batch can create it.
+ * - A command names it in `other`, as the replaced order or as the order for returned units.
+ * - Its lines can be added to, edited, or placed in warehouses that the ledger chooses. */
 static void find_creators(struct batches *batches)
 {
     const struct history *history = batches->history;

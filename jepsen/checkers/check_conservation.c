@@ -261,15 +261,16 @@ static bool is_closed_by_command(const struct conservation *conservation,
 }
 
 /*
- * Returns whether an order read shows the order as it was at the last read of the stock level.
+ * Returns whether an order read shows the order as it was at the last read of the stock level. That
+ * is true in three cases:
+ * - Both reads have the same log index.
+ * - The order was read earlier, and was then closed and final.
+ * - The order was read later, and either does not exist, or was closed by a command before the
+ *   stock level was read.
  *
- * - If both reads have the same log index, it does.
- * - If the order was read earlier, it must have been closed and unable to change again
- *   (`is_final`). A closed order can still change through a return or a late payment or, if it
- *   expired, by being reacquired. So it is final if none of these applies to it, or if it was read
- *   after its last command.
- * - If the order was read later, it must either not exist, or have been closed by a command before
- *   the stock level was read.
+ * A closed order is final if it was read after its last command. It is also final if nothing can
+ * change it again: it has no returns, has no late payments, and did not expire. An expired order
+ * could still be reacquired.
  */
 static bool shows_order_at(const struct conservation *conservation, const struct operation *read,
                            const struct account *account, const struct order_facts *facts)
@@ -364,10 +365,10 @@ static bool has_known_position(const struct conservation *conservation, uint32_t
     return at == NAME_NONE || !operation_at(conservation, at)->replayed;
 }
 
-/* Accounts for one line of an order, unless account_for_order_reads has done so. If the order is
- * not fully known, the line widens the ranges. If it is fully known, the branches cover its state
- * at the time of the stock read: not yet created, sold, or still holding its units. A released
- * order adds nothing. */
+/* Accounts for one line of an order, unless account_for_order_reads has done so. If the order's
+ * commands do not determine its state, the line widens the ranges of expected quantities. Otherwise
+ * the line counts according to the order's state at the time of the stock read: not yet created,
+ * sold, or still holding its units. A released order adds nothing. */
 static void account_for_line(struct conservation *conservation, uint32_t order,
                              const struct history_line *line)
 {

@@ -178,8 +178,8 @@ static bool has_changed(const struct counts *counts, uint32_t first, uint32_t en
 
 /* ---- checking postings ---- */
 
-/* Returns the sum of the corrections in rows `first` to `end` - 1. Counts make them, and so do
- * arrivals that repay a shortfall. */
+/* Returns the sum of the corrections in rows `first` to `end` - 1. A correction comes from a posted
+ * count, or from arriving units that repay a shortfall. */
 static int64_t count_corrections(const struct counts *counts, uint32_t first, uint32_t end)
 {
     int64_t units = 0;
@@ -328,9 +328,9 @@ static bool may_be_superseded(const struct counts *counts, uint32_t own,
     return false;
 }
 
-/* Returns whether the ledger may have been right to refuse the posting with HF_COUNT_STALE. It may
- * have been if the stock level changed after the submission, or if another count was posted without
- * writing a row. */
+/* Returns whether the ledger may have been right to refuse the posting with HF_COUNT_STALE. The
+ * refusal may be justified if the stock level changed after the submission, or if another count was
+ * posted without writing a row. */
 static bool may_be_stale(const struct counts *counts, uint32_t first, uint32_t end,
                          const struct operation *post)
 {
@@ -370,8 +370,8 @@ static void check_posting(struct counts *counts, uint32_t first, uint32_t end, u
     if (post->log_index > operation_at(counts, counts->reading)->log_index) {
         return;
     }
-    /* Check a success without a row only if the count has a single PostCount request. With several,
-     * another request may have posted this stock level. */
+    /* A successful posting that wrote no history row is checked only if the count has a single
+     * PostCount request. If there are several, another request may have posted this stock level. */
     if (post->verdict == HF_OK && !has_rows && counts->requests[post->order] == 1 &&
         names_stock(counts, post, stock)) {
         check_posting_without_row(counts, first, end, at);

@@ -104,7 +104,7 @@ static void account_for_returns(struct oversell *oversell)
 static void exclude_transfer(struct oversell *oversell, const struct operation *transfer)
 {
     if (transfer->places == 0) {
-        return; /* it names no destination */
+        return; /* the transfer names no destination */
     }
     for (uint32_t i = 0; i < transfer->asked_count; i++) {
         uint32_t to = operation_stock_at(oversell->history, transfer, 0, i);
@@ -205,7 +205,8 @@ static void replay_stock_command(struct oversell *oversell, uint32_t at)
     if (command->function == FUNCTION_SET_STOCK) {
         tally->max_on_hand = quantity;
     } else if (command->attempts == 1 || quantity < 0) {
-        /* Units that a retried call added are in may_have_received instead. */
+        /* Units that a retried call added are not counted here, because may_have_received already
+         * includes them. */
         tally->max_on_hand += quantity;
     }
     check_bound(oversell, at, stock);

@@ -85,7 +85,8 @@ static const struct operation *operation_at(const struct record *record, uint32_
     return &record->history->operations.items[at];
 }
 
-/* Returns the units that are reserved but not on hand. This is not the same as a shortfall. */
+/* Returns the units that are reserved but not on hand. This differs from the shortfall, which is
+ * the amount by which on_hand would be negative. */
 static int64_t shortage(const struct record *record)
 {
     return record->reserved > record->on_hand ? record->reserved - record->on_hand : 0;

@@ -22,11 +22,11 @@ struct rows {
     struct check *check;
     const struct history *history;
     struct order_facts *orders;
-    const uint32_t *sorted; /* the operations with a response, sorted by key */
+    const uint32_t *sorted; /* the operations with a response, in log order */
     uint32_t sorted_count;
     struct stock_facts *stocks;
-    /* For each stock level: whether an indeterminate command without an order id names it (see
-     * operation_is_indeterminate). */
+    /* For each stock level: whether a command without an order id may have changed it at an unknown
+     * log position (see operation_is_indeterminate). */
     bool *uncertain;
     int64_t compared;
 };
@@ -260,7 +260,7 @@ static void check_row_exists(struct rows *rows, uint32_t at, uint32_t stock, uin
     }
 }
 
-/* Checks the rows of an order command, if all commands of the order are fully known. */
+/* Checks the rows of an order command. Skips an order whose state or quantities are uncertain. */
 static void check_order_command(struct rows *rows, uint32_t at)
 {
     const struct operation *command = operation_at(rows, at);
@@ -296,7 +296,7 @@ static void check_transfer(struct rows *rows, uint32_t at)
     const struct history *history = rows->history;
     const struct operation *transfer = operation_at(rows, at);
     if (transfer->places == 0) {
-        return; /* it names no destination */
+        return; /* the transfer names no destination */
     }
     for (uint32_t i = 0; i < transfer->asked_count; i++) {
         const struct history_line *line = &history->lines.items[transfer->asked + i];

@@ -30,8 +30,9 @@
 #define AFTER_ALL_ROWS    UINT32_MAX
 #define TEXT_ARGUMENTS(t) (int)(t).len, (const char *)(t).data
 
-/* The first three rules are the three limits. RULE_AGREEMENT is that the rows agree with the
- * requests and responses. */
+/* The rules that a sale can violate. The first three are the limits set by the stock, the purchase
+ * limits and the quotas. RULE_AGREEMENT requires that the history rows agree with the requests and
+ * responses. */
 enum rule { RULE_STOCK, RULE_LIMIT, RULE_QUOTA, RULE_AGREEMENT, RULE_COUNT };
 
 struct quota {
@@ -45,7 +46,8 @@ struct level {
     const struct operation *final_read; /* the newest read of its history, or NULL */
     int64_t on_hand;
     int64_t reserved;
-    int64_t unbooked; /* units of acknowledged sales since the last feed that have no row */
+    /* The units of acknowledged sales that have no history row, counted since the last feed. */
+    int64_t unbooked;
     bool has_orders;
     uint32_t quota_count;
     struct quota quotas[LEVEL_QUOTAS]; /* by descending priority, and then oldest first */
@@ -71,8 +73,10 @@ struct sale {
     const struct history *history;
     struct level *levels;
     struct order *orders; /* indexed by the order id's number in history.texts */
-    int64_t *purchases;   /* the units kept under each limit key, indexed likewise */
-    struct buffer feeds;  /* the operation indexes of all SetStock commands, as uint32_t */
+    /* For each purchase limit key, the sum of `kept` over its orders. Indexed by the key's number
+     * in history.texts. */
+    int64_t *purchases;
+    struct buffer feeds; /* the operation indexes of all SetStock commands, as uint32_t */
     int64_t violations[RULE_COUNT];
     int64_t refusals[RULE_COUNT]; /* refusals that the replay attributes to each limit */
     int64_t feed_rows;            /* feeds that changed a stock level after its first order */
@@ -292,7 +296,7 @@ static void compare_grant(struct sale *sale, uint32_t at)
         return;
     }
     report(sale, RULE_AGREEMENT, at, "%" PRId64 " acknowledged units have no history row", missing);
-    order->peak += missing; /* so that a retry does not count them again */
+    order->peak += missing; /* so that a retry does not report these units again */
     if (command->function == FUNCTION_DEDUCT_NOW) {
         sale->levels[stock].unbooked += missing;
         check_not_oversold(sale, stock, command->log_index);

@@ -44,8 +44,10 @@ struct changes {
     const struct request_span **items; /* the changes of one setting, sorted by `until` */
     uint32_t count;
     uint32_t passed; /* number of changes that certainly precede the current command */
-    uint64_t cutoff; /* result of request_overwrite_cutoff over those changes */
-    bool known;      /* at least one change has certainly taken effect */
+    /* A change that took effect at or before this key has certainly been overwritten. See
+     * request_overwrite_cutoff. */
+    uint64_t cutoff;
+    bool known; /* at least one change has certainly taken effect */
 };
 
 struct settings {

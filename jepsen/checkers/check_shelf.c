@@ -67,7 +67,8 @@ struct step {
     uint32_t import; /* import id, or NAME_NONE; also set for an undo */
     bool net_of_confirmed;
     bool net_of_unsellable;
-    uint64_t undone_by; /* `until` of the step that undid it; 0 until that step is replayed */
+    /* The key by which this observation was undone. It is 0 before the undo is replayed. */
+    uint64_t undone_by;
     /* For an undo or a dry run: the response that reports its correction, or NAME_NONE. */
     uint32_t response;
 };

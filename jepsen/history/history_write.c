@@ -40,7 +40,7 @@ static void set_number(struct event *event, const struct operation *operation)
     case FUNCTION_READ_DIGEST:
         event->node = (uint32_t)operation->number;
         break;
-    /* Its number is part of the response (see fill_response). */
+    /* For an UndoImport, `number` belongs to the response (see fill_response). */
     case FUNCTION_UNDO_IMPORT:
         break;
     default:

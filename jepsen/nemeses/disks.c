@@ -272,7 +272,8 @@ static bool stop_filled(struct nemesis_context *context, void *state, struct buf
     for (uint32_t i = 0; ok && i < full_disks->victims.count; i++) {
         uint32_t id = full_disks->victims.ids[i];
         if (nodes_state(context->nodes, id) == NODE_PAUSED) {
-            ok = nodes_kill(context->nodes, id, error); /* it might exit as soon as it resumes */
+            /* A paused node might exit as soon as it resumes, so kill it now. */
+            ok = nodes_kill(context->nodes, id, error);
         } else if (node_exists(context, id)) {
             (void)nodes_wait_exit(context->nodes, id, EXIT_GRACE_MS / full_disks->victims.count,
                                   &ignored_error);

@@ -156,9 +156,9 @@ static bool start_rate_limited(struct nemesis_context *context, void **state, st
  * about half of the nodes are affected. The leader is always among them, because a client that
  * knows the leader sends to no other node.
  *
- * The fault turns on and off, so that connections can recover in between. On a connection that
- * is already stalled, a request would arrive together with the client's cancellation of it, and
- * would not act as a late request.
+ * The fault turns on and off, so that connections can recover in between. Without that, a
+ * connection would stay stalled. A request would then arrive together with its own cancellation,
+ * and would not test late delivery.
  */
 #define LATE_TICKS 6 /* length of each on and off phase, in ticks */
 

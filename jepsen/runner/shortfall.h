@@ -12,7 +12,8 @@
 
 struct shortfall {
     bool found; /* true if either checker reports unknown and neither reports invalid */
-    /* True if the share of answered operations is too low. More faults would lower it further. */
+    /* True if the share of answered operations is too low. More faults would lower that share
+     * further, so the run needs a period without faults. */
     bool needs_quiet;
     struct error reason; /* the checker's message, if `found` is true */
 };

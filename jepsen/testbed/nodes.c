@@ -101,9 +101,9 @@ static bool replace_file(const char *path, const char *text, struct error *error
 
 /* ---- stopping nodes ---- */
 
-/* Returns true if the wait status is the expected result of sending `signal`. Dying of that
- * signal is always expected. After SIGTERM, so is an exit with status 0. (A node dies of SIGTERM
- * only if it had just started.) Anything else is a crash. */
+/* Returns true if the wait status is the expected result of sending `signal`. Termination by that
+ * signal is always expected. After SIGTERM, an exit with status 0 is expected too, and is the usual
+ * result: SIGTERM kills only a node that has just started. Anything else is a crash. */
 static bool is_expected_exit(int status, int signal)
 {
     return WIFSIGNALED(status) ? WTERMSIG(status) == signal

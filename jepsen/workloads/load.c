@@ -215,7 +215,7 @@ static bool start_phase(struct load *load, enum phase phase, uint32_t count, str
     pthread_attr_destroy(&attributes);
     if (status != 0) {
         struct error unused;
-        uint32_t client_number = load->running; /* join_phase resets it */
+        uint32_t client_number = load->running; /* saved because join_phase resets `running` */
         request_stop(load);
         join_phase(load, &unused);
         return error_set(error, "cannot start a thread for client %u: %s", client_number,

@@ -57,7 +57,8 @@ static uint32_t draw_stocks(struct shop *shop, struct random *random, hf_line *l
         const char *sku = shop_sku(shop, shop_draw_sku(shop, random));
         bool is_new = true;
         for (uint32_t k = 0; k < count; k++) {
-            if (lines[k].sku == sku) { /* the shop has one string per SKU */
+            /* Comparing pointers is enough, because the shop has one string per SKU. */
+            if (lines[k].sku == sku) {
                 is_new = false;
             }
         }

@@ -62,7 +62,7 @@ struct sale {
     struct till *tills;
 };
 
-/* What one step works with. */
+/* The context of one workload step: a client that serves one buyer of one SKU. */
 struct visit {
     struct sale *sale;
     struct client *client;
@@ -274,7 +274,7 @@ static void serve_late_payer(struct visit *visit, struct till *till)
     close_order(visit, HF_DEDUCT);
 }
 
-/* Reports a few units more or fewer than the ledger had a moment ago. */
+/* Reads the stock level, and then sends a SetStock that differs from it by a few units. */
 static void send_feed(const struct visit *visit)
 {
     const hf_stock_list *list = NULL;

@@ -31,9 +31,9 @@ enum {
     /* Initial quantity of each plentiful stock level. */
     UNITS = 1000000,
     SCARCE_UNITS = 6,
-    /* Each client sends its complete feeds to its own warehouse, from this number on. A
-     * warehouse remembers only its newest complete feeds, so in a shared one, other clients
-     * could displace the feed of a slow client. */
+    /* Each client sends its complete feeds to its own warehouse. These warehouses are numbered from
+     * here. The ledger remembers only the newest complete feeds of a warehouse. If clients shared
+     * one, their feeds could displace the feed of a slow client. */
     FIRST_FEED_WAREHOUSE = 100,
     /* Reports are dated about this far in the past. They then do not seem to come from the
      * future, even if the ledger's clock is behind. */

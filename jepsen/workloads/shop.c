@@ -141,7 +141,8 @@ void shop_order(const struct shop *shop, uint64_t number, struct shop_order *ord
         int64_t quantity = 1 + draw_below(&random, (uint32_t)shop->shape.max_quantity);
         bool is_new = true;
         for (uint32_t k = 0; k < order->line_count; k++) {
-            if (order->lines[k].sku == sku) { /* the shop has one string per SKU */
+            /* Comparing pointers is enough, because the shop has one string per SKU. */
+            if (order->lines[k].sku == sku) {
                 is_new = false;
             }
         }

@@ -75,7 +75,7 @@ static bool resolve_order(struct shop *shop, struct client *client,
         draw_permille(client_random(client), release_permille)) {
         hf_command release = {.kind = HF_RELEASE, .order_id = order.id};
         enum client_outcome outcome = client_command(client, &release, NULL);
-        /* If this Release is in doubt too, only read from now on. */
+        /* If this Release also has an unknown outcome, send only reads from now on. */
         unresolved_command->must_read_first = outcome == CLIENT_UNKNOWN;
         return has_response(outcome);
     }

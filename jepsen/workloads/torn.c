@@ -46,8 +46,8 @@ static void read_group(struct shop *shop, struct client *client)
     }
 }
 
-/* Executes one step. SKUs are restocked one at a time, so a group often has enough of only some
- * SKUs. Orders are then refused because of one line in three. */
+/* Executes one step. SKUs are restocked one at a time, so often only some SKUs of a group have
+ * enough stock. An order is then refused although some of its three lines are available. */
 static void torn_step(void *shared, struct client *client, uint32_t client_number)
 {
     static const struct trade_mix mix = {.make = 42, .finish = 40, .race = 8, .restock = 10};

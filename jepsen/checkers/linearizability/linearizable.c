@@ -206,7 +206,9 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
         return;
     }
     if (command->function == FUNCTION_EXTEND && command->outcome == OUTCOME_UNKNOWN) {
-        return; /* no response depends on the Extend, because holds are never required to expire */
+        /* No response can depend on this Extend, because the model never requires a hold to
+         * expire. */
+        return;
     }
     if (command->function == FUNCTION_RESERVE &&
         expiry_event(partition, command) != HISTORY_NEVER) {
@@ -223,7 +225,7 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
         return;
     }
     if (command_replays_refusal(command)) {
-        return; /* none of its attempts was granted */
+        return; /* no attempt of this command was granted */
     }
     /* Two kinds of response add no required item:
      * - A refusal that is outside the model.

@@ -151,8 +151,8 @@ static inline bool command_needs_request(const struct operation *command)
            ((function == FUNCTION_DEDUCT || function == FUNCTION_RELEASE) &&
             command->asked_count > 0);
 }
-/* Returns whether the command can be reported as OK and replayed even under a new request id,
- * because there was nothing left to do. */
+/* Returns whether the command can find that there is nothing left to do. The ledger then reports OK
+ * with `replayed` set, even if the request id is new. */
 static inline bool command_may_be_noop(const struct operation *command)
 {
     return command->function == FUNCTION_CANCEL || command->function == FUNCTION_EXTEND ||

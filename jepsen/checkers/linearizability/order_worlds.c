@@ -150,9 +150,9 @@ void orders_merge_effects(struct orders *orders)
         }
     }
     if (orders->count <= 1) {
-        return; /* the effects of a single world are all sure */
+        return; /* with a single world, every effect is certain */
     }
-    /* An effect is sure only if every world has it. */
+    /* An effect is certain (`sure`) only if every world has it. */
     for (uint32_t i = first; i < witness->effects.count; i++) {
         struct witness_effect *effect = &witness->effects.items[i];
         for (uint32_t k = 0; k < orders->count; k++) {

@@ -28,8 +28,10 @@
  * stands for orders.requests[i]. */
 struct world {
     struct order_state order;
-    uint64_t used;      /* bit set of the indeterminate operations that have been executed */
-    uint64_t kept;      /* bit set of those that were refused, with the refusal stored for replay */
+    uint64_t used; /* bit set of the indeterminate operations that have been executed */
+    /* A bit set of the indeterminate operations that were refused, and whose refusal the ledger
+     * stored for replay. */
+    uint64_t kept;
     uint64_t done;      /* bit set of the request ids that were granted */
     uint64_t refused;   /* bit set of the request ids that were refused */
     int64_t expires_ns; /* earliest time at which the hold can expire */

@@ -5,8 +5,8 @@
  * at which that happened. The helpers then determine which of several requests can be the latest
  * one at a given position. A log position is called a "key" (see log_order.h).
  *
- * It is used by checkers that compare a command with a value written by another command, such as a
- * setting or a counted quantity.
+ * The table is used by checkers that compare a command with a value written by another command,
+ * such as a setting or a counted quantity.
  */
 #ifndef JEPSEN_REQUEST_TABLE_H
 #define JEPSEN_REQUEST_TABLE_H

@@ -38,7 +38,8 @@
 
 #define CONFIGURATIONS_PER_CLOCK_READ 256
 
-/* A search that is inconclusive with the first limits is repeated with the second. */
+/* The search first runs with the limits in the first row. If the result is inconclusive, it runs
+ * again with the higher limits in the second row. */
 static const struct effort efforts[] = {
     {.chains = 64, .work = 20000, .max_extra_length = 2},
     {.chains = 1024, .work = 2000000, .max_extra_length = CHAIN_MAX},

@@ -233,7 +233,7 @@ static void enumerate_chains(struct search *search, struct frame *frame, uint32_
         }
         frame->chain_count = kept;
         if (!search->reached_length) {
-            return; /* no chain has this length, so none is longer */
+            return; /* no chain of this length exists, so no longer one does */
         }
         /* chains[0] is the shortest chain found. */
         if (known > 0 && length > frame->chains[0].count + search->effort->max_extra_length) {

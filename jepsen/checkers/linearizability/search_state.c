@@ -52,7 +52,8 @@ struct hash_pair search_hash_of_order(const struct search *search, uint32_t numb
         mix_in(&hash, (uint64_t)order->lines[i].returned);
         mix_in(&hash, (uint64_t)order->lines[i].last);
     }
-    for (uint32_t i = 0; i < order->request_count; i++) { /* XOR is the same in any sequence */
+    /* XOR makes the hash independent of the sequence of the requests. */
+    for (uint32_t i = 0; i < order->request_count; i++) {
         search_xor_hash(&hash, mix(order->requests[i], number));
     }
     return hash;

@@ -18,9 +18,10 @@
 /* Limits on the search for chains. A chain is a sequence of optional items that is inserted before
  * a required item to explain its response. */
 struct effort {
-    uint32_t chains;           /* maximum chains kept for one item */
-    uint32_t work;             /* maximum optional items tried while finding them */
-    uint32_t max_extra_length; /* limits a chain's extra items, relative to the shortest one */
+    uint32_t chains; /* maximum chains kept for one item */
+    uint32_t work;   /* maximum optional items tried while finding them */
+    /* A chain may have at most this many more items than the shortest chain that was found. */
+    uint32_t max_extra_length;
 };
 
 /* A call or a return, in the linked list of required items that are not yet linearized. */
@@ -95,8 +96,9 @@ struct search {
     bool retry_is_futile; /* higher limits would not make the search complete */
     uint32_t work;        /* optional items tried so far for the current item */
     struct chain current_chain;
-    bool reached_length; /* some chain, explaining or not, has the length that is being tried */
-    bool on_stock;       /* optional items of other orders can also explain the current item */
+    /* True if a chain of the current length could be built, even if it did not explain the item. */
+    bool reached_length;
+    bool on_stock; /* optional items of other orders can also explain the current item */
     struct search_report *report;
 };
 

@@ -261,7 +261,8 @@ static void add_to_group(struct stocks *stocks, uint32_t slot)
         stocks->effect_group[kind].count = 0;
         stocks->group_count++;
     }
-    stocks->dropped |= is_ordered_expiry(stocks, effect); /* other sequences are not tried */
+    /* Ordered expiries are tried in only one sequence, so other possibilities are dropped. */
+    stocks->dropped |= is_ordered_expiry(stocks, effect);
     struct effect_group *effect_group = &stocks->effect_group[kind];
     uint32_t at = effect_group->count++;
     for (; at > 0 &&

@@ -20,9 +20,9 @@
 #define STOCK_OPEN   256 /* maximum effects that are open at the same time */
 #define STOCK_GROUPS 24  /* maximum groups of interchangeable open effects */
 
-/* A replay can assume that expiries occur in the order of their due times, which leaves fewer
- * combinations to try. This selects the expiries that the assumption covers, regardless of their
- * quantities: all, only those that certainly took place (witness_effect.sure), or none. */
+/* A replay can assume that holds expire in the order of their due times, whatever their quantities.
+ * That leaves fewer combinations to try. This enum selects the expiries for which the replay makes
+ * the assumption: all, only those that certainly took place (witness_effect.sure), or none. */
 enum in_order { IN_ORDER_ALL, IN_ORDER_SURE, IN_ORDER_NONE };
 
 /* Limits on one replay of a stock level:

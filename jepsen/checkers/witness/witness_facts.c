@@ -73,8 +73,8 @@ static void add_refusal(struct orders *orders, uint32_t at)
     }
 }
 
-/* Returns whether the units available to the command cannot be derived from the current order
- * alone, because they depend on the other order that the command names. */
+/* Returns whether the units available to the command depend on the other order that it names. They
+ * then cannot be derived from the current order alone. */
 static bool depends_on_other_order(const struct orders *orders, const struct operation *command)
 {
     return command->other != NAME_NONE &&

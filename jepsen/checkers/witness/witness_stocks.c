@@ -139,8 +139,8 @@ static void step_all(struct stocks *stocks)
 }
 
 /* Opens the effect of the current step. If no slot is free, the effect is dropped, as if it never
- * took place. Returns false if an effect that had to be dropped is `sure` and its interval has an
- * end. */
+ * took place. Returns false if the dropped effect certainly took place (`sure`) before a known
+ * key. */
 static bool open_effect(struct stocks *stocks)
 {
     const struct witness_effect *effect = &stocks->effects[stocks->step->place];
