@@ -247,12 +247,13 @@ static bool write_new_entries(struct replica *replica, const struct raft_update 
     if (index <= replica->last_index) {
         truncate_from(replica, index);
     }
-    /* A barrier without a source entry is libraft's own no-op. */
+    /* If the event carried no entries, a single RAFT_BARRIER entry is the no-op that libraft
+     * creates for a new leader. */
     if (source_count == 0 && count == 1 && update->entries.batch[0].type == RAFT_BARRIER) {
         write_libraft_entries(replica, update);
     } else {
-        /* libraft skips the leading entries that the log already has. It must return all the
-         * others. */
+        /* libraft skips the leading entries of `source` that the log already has. Check that the
+         * update contains all the remaining entries. */
         uint64_t skipped = source_count > 0 ? index - source[0]->index : 0;
         if (source_count == 0 || index < source[0]->index || skipped + count != source_count) {
             return error_set(error,

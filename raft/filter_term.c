@@ -8,9 +8,9 @@
  * no follower has.
  *
  * The replica sends a rejection itself instead of ignoring the request. Suppose that this node is
- * one term ahead of a live leader. This node receives messages only from that leader, and would
- * stay cut off if it ignored them. The rejection shows the leader the higher term, and the leader
- * steps down (dissertation, section 3.3 and figure 3.1).
+ * one term ahead of a live leader, which is the only node that sends it messages. If this node
+ * ignored those messages, it would stay cut off. The rejection shows the leader the higher term,
+ * and the leader steps down (dissertation, section 3.3 and figure 3.1).
  *
  * Every reply echoes the term in which its request was sent. These replies are dropped:
  * - A reply to a request from an earlier term. It refers to another election, or to a log that may

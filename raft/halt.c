@@ -47,7 +47,8 @@ bool replica_postpones_campaign(const struct replica *replica)
 }
 
 /*
- * Returns true if the last entry that the copy has applied is known to be committed.
+ * `copy` describes a state received from another member. Returns true if the last entry that this
+ * state has applied is known to be committed.
  *
  * Normally that requires the local commit index to reach the entry. A replica that abstains from
  * voting cannot wait for that: without its vote there may be no leader to advance the commit index.
@@ -74,8 +75,8 @@ bool replica_check_copy(struct replica *replica, const struct replica_copy *copy
         *fit = PLANTED(REPAIR_AHEAD_OF_LOG) ? REPLICA_COPY_FITS : REPLICA_COPY_IS_AHEAD;
         return true;
     }
-    /* The copy matches this log if its last entry has the same term here. At the snapshot's own
-     * index, the snapshot supplies that term. */
+    /* The copy matches the local log if the log has the same term at the copy's last index. If that
+     * index is the snapshot's index, the snapshot supplies the term. */
     uint64_t term = replica->snapshot.term;
     if (copy->index > replica->snapshot.index &&
         !replica_term_of(replica, copy->index, &term, error)) {

@@ -51,7 +51,8 @@ struct replica_limits replica_limits_complete(const struct replica_limits *given
     assert(given->raft_inflight_entries == 0 ||
            2 * limits.raft_inflight_entries <= limits.trailing_entries);
     /* Unsynced entries exist only in the in-memory tail, so they must fit into it. A single entry
-     * that is larger than append_bytes is kept regardless. */
+     * may be larger than append_bytes. The tail keeps such an entry even if that exceeds its
+     * limit. */
     assert(limits.unsynced_entries + limits.append_entries <= limits.tail_entries);
     assert(limits.unsynced_bytes + limits.append_bytes <= limits.tail_bytes);
     assert(limits.inflight_bytes + limits.append_bytes <= limits.tail_bytes);

@@ -78,10 +78,10 @@ static bool step_down(struct replica *replica, uint64_t peer_id, struct error *e
 bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t term,
                            uint64_t now_ms, struct error *error)
 {
-    /* A durable entry of a term after the loss proves that the log is complete again. proven_term
-     * is the term of the last entry that counts as such a proof. Entries received after this
-     * replica has voted do not count, because that vote may have elected a leader that lacks
-     * committed entries. */
+    /* A durable entry from a term after the loss proves that the log is complete again. Entries
+     * that arrived after this replica voted prove nothing, because that vote may have elected a
+     * leader that lacks committed entries. So if the replica has voted, use the term of the last
+     * entry that was durable before the vote. */
     uint64_t proven_term = replica->has_voted ? replica->term_before_vote : durable_term(replica);
     /* Ignore a report of a loss that is already known or already repaired, or whose term is
      * invalid. */

@@ -21,9 +21,9 @@
 #include "filter.h"
 #include "replica_internal.h"
 
-/* The slots of the write queue that a follower leaves free in case it becomes the leader. A leader
- * needs them for its in-flight entries, libraft's no-op and the barrier. The 8 extra slots cover
- * the last two, with a margin. */
+/* The number of slots in the write queue that a follower leaves free, in case it becomes the
+ * leader. A leader needs one slot for each in-flight entry. The 8 extra slots cover the two entries
+ * that begin a term (libraft's no-op and the barrier), with a margin. */
 #define WRITES_KEPT_FREE (LIMIT_INFLIGHT_ENTRIES + 8)
 _Static_assert(WRITES_KEPT_FREE < LIMIT_LOG_WRITES, "a follower must be able to write too");
 
@@ -102,7 +102,8 @@ static void note_match(struct replica *replica, const struct peer_message *appen
     uint64_t term = count > 0 ? append->append_entries.entries[count - 1]->term
                               : append->append_entries.prev_log_term;
     const struct entry *ours = tail_get(&replica->tail, index);
-    /* A match that was recorded for an earlier leader is replaced. Within a term, it only grows. */
+    /* Always replace a match that was recorded for an earlier leader. Within one term, the matched
+     * index only grows. */
     bool is_newer = replica->matched_term != replica->term || index > replica->matched_index;
     if (ours != NULL && ours->term == term && is_newer) {
         replica->matched_index = index;

@@ -58,7 +58,8 @@ static bool submit_barrier_if_needed(struct replica *replica, struct error *erro
 
 bool replica_call_end(struct replica *replica, bool succeeded, struct error *error)
 {
-    /* Report configurations again after the barrier, because a sole voter commits immediately. */
+    /* Report committed configurations to libraft both before and after submitting the barrier. The
+     * second report is needed because a sole voter commits immediately. */
     succeeded = succeeded && replica_feed_configurations(replica, error) &&
                 submit_barrier_if_needed(replica, error) &&
                 replica_feed_configurations(replica, error) &&
@@ -210,8 +211,8 @@ uint64_t replica_next_ms(const struct replica *replica)
 /* Returns the number of entries that this leader has appended in its term but not yet applied. */
 static size_t inflight_entries(const struct replica *replica)
 {
-    /* The last index that does not count: the applied index, or the last entry from before this
-     * leader's term if that is higher. */
+    /* Count the entries after `done`, which is the higher of two indexes: the applied index, and
+     * the last index before this leader's term. */
     uint64_t done = replica->applied_index + 1 > replica->own_first_index
                         ? replica->applied_index
                         : replica->own_first_index - 1;

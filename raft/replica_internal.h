@@ -200,9 +200,9 @@ struct replica {
 
     /* State of lost_log.c. */
     uint64_t lost_term;
-    /* has_voted is true if the replica has voted or campaigned since it started, or since its log
-     * last caught up. term_before_vote is the term of the last durable entry at the first such
-     * vote. */
+    /* has_voted is true if the replica has voted or campaigned since it started. The flag is
+     * cleared when the log catches up after a loss. term_before_vote is the term of the last entry
+     * that was durable when the flag was set. */
     bool has_voted;
     uint64_t term_before_vote;
     struct replica_repeated_append repeated;
@@ -335,8 +335,8 @@ bool replica_check_repeated_append(struct replica *replica, const struct peer_me
                                    struct error *error);
 /* Records that the leader has answered a read index request. */
 void replica_note_round_trip(struct replica *replica);
-/* Ends the abstention if the log has caught up. Call it before entries are evicted from the
- * tail. */
+/* Lets a replica that had lost entries vote again, if its log has caught up. Call it before entries
+ * are evicted from the tail. */
 void replica_check_caught_up(struct replica *replica);
 /* Returns true if the replica must not vote or campaign because it has lost entries. */
 bool replica_has_lost_entries(const struct replica *replica);

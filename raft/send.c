@@ -40,8 +40,8 @@ struct replica_peer *replica_peer_slot(struct replica *replica, uint64_t peer_id
         if (peer->id == peer_id) {
             return peer;
         }
-        /* Prefer a free slot, or else reuse that of a non-member. One of the two exists, because
-         * there are at most LIMIT_NODES members. */
+        /* Prefer a free slot, or else reuse the slot of a non-member. Such a slot always exists,
+         * because there are more slots than the maximum number of members (LIMIT_NODES). */
         bool is_first_free = peer->id == 0 && (vacant == NULL || vacant->id != 0);
         if (is_first_free ||
             (vacant == NULL && !configuration_has(&replica->raft.configuration, peer->id))) {

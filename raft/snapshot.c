@@ -123,7 +123,8 @@ bool replica_can_snapshot(const struct replica *replica)
 bool replica_term_of(struct replica *replica, uint64_t index, uint64_t *term, struct error *error)
 {
     struct entry *entry;
-    /* The limit of 1 byte does no harm, because at least one entry is always read. */
+    /* Read one entry. A byte limit of 1 is enough, because replica_entries_get always returns the
+     * first entry, whatever its size. */
     if (replica_entries_get(replica, index, 1, 1, &entry, error) == 0) {
         return false;
     }

@@ -411,8 +411,9 @@ static bool start_log(struct replica *replica, const struct replica_disk *disk, 
     if (is_sole_voter && !replica_has_lost_entries(replica) && !PLANTED(LONE_VOTER_KEEPS_TERM)) {
         term++;
         vote = replica->id;
-        /* A sole voter has voted in every term of its log. None of its entries can therefore prove
-         * that the log is complete (replica_note_reverted), and term_before_vote stays 0. */
+        /* Only entries that arrived before a replica voted can prove that its log is complete
+         * (replica_note_reverted). A sole voter has voted in every term of its log, so it has no
+         * such entries, and term_before_vote stays 0. */
         replica->has_voted = true;
     }
     if (term != replica->stored_term || vote != replica->stored_vote) {
@@ -422,8 +423,9 @@ static bool start_log(struct replica *replica, const struct replica_disk *disk, 
         replica->stored_term = term;
         replica->stored_vote = vote;
     }
-    /* The log is written after the term, because a log with a term above the stored one would be
-     * rejected as damaged. */
+    /* Write the log only after the term has been stored. Otherwise a crash could leave an entry
+     * with a higher term than the stored term, and the next start would reject the log as
+     * damaged. */
     uint64_t last_stored_index = is_new ? 0 : last_index_of(disk);
     tail_init(&replica->tail, last_stored_index + 1, replica->limits.tail_entries,
               replica->limits.tail_bytes);

@@ -60,7 +60,8 @@ void tail_truncate(struct tail *tail, uint64_t from_index)
         entry_release(last);
     }
     if (tail->count == 0) {
-        /* from_index may lie before the entries that were cached. */
+        /* The tail is now empty. Restart it at from_index, which may be lower than its previous
+         * first index. */
         tail->first_index = from_index;
     }
 }

@@ -160,7 +160,7 @@ static struct frame *answer(const struct connection *connection, const struct he
     if (refusal[0] == '\0') {
         ours.seen_mark = marks_recall(connection->transport, theirs->node_id);
     }
-    /* Despite its name, this function builds an ordinary answer if removed_index is 0. */
+    /* frame_of_removal builds an ordinary answer if removed_index is 0. */
     return frame_of_removal(&ours, refusal, removed_index);
 }
 
@@ -238,8 +238,8 @@ static void establish_bulk(struct connection *connection, struct peer *peer,
     send_acceptance(connection, peer, theirs);
 }
 
-/* Returns true if the hello's connection is older than the peer's latest one of the same
- * purpose. */
+/* Returns true if the peer has already opened a newer connection for the same purpose as the
+ * connection that sent this hello. */
 static bool is_older(const struct peer *peer, const struct hello *hello)
 {
     return hello->purpose == HELLO_BULK
@@ -334,8 +334,8 @@ static bool pending_on_frame(struct connection *connection, struct frame_content
     if (!accepted) {
         refuse(connection, &content->hello, why.text, removed_index);
     } else if (is_older(peer, &content->hello)) {
-        /* The peer abandoned this connection and made a newer one while this one waited in the
-         * listen backlog. */
+        /* This connection is obsolete. While it waited in the listen backlog, the peer abandoned it
+         * and opened a new one. */
         remove_pending(connection);
         connection_close(connection);
         peer_release_if_idle(peer);

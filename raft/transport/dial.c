@@ -215,9 +215,9 @@ bool dial_accepts(struct peer *peer, const struct hello *theirs, struct error *w
     return transport_admits(transport, theirs, &removed_index, why);
 }
 
-/* Handles a refusal in which the peer claims that this node's data directory was wiped. The
- * claim is reported only if this node admits the peer. If it does not, the wiped directory may
- * be the peer's own. */
+/* Handles a refusal in which the peer claims that this node's data directory was wiped. The claim
+ * is reported only if the peer passes this node's own admission check. A peer that fails the check
+ * may itself be the node that was wiped. */
 static void note_wiped(struct peer *peer, const struct frame_content *answer)
 {
     const struct transport_events *events = &peer->transport->events;

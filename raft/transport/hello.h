@@ -65,9 +65,9 @@ bool hello_check(const struct hello *ours, const struct hello *theirs, struct er
  * or a forced recovery. */
 bool hello_is_successor(const struct hello *successor, const struct hello *predecessor);
 
-/* Returns true if the hello has the given session, and its connection number is at most
- * `connection`. Different sessions cannot be ordered, so a hello from another session always counts
- * as newer. */
+/* Returns true if the hello's connection is no newer than the connection with this session and
+ * number. Connections of different sessions cannot be ordered, so a hello from another session
+ * always counts as newer. */
 bool hello_is_older(const struct hello *hello, uint64_t session, uint64_t connection);
 
 #endif

@@ -119,7 +119,8 @@ void node_hosts_announce(struct peer *peer)
         return;
     }
     if (!connection_send(peer->outgoing, frame_of_member_hosts(committed))) {
-        /* Reconnect, because every new connection begins with the announcement. */
+        /* The announcement could not be queued. Force a reconnect, because the announcement is sent
+         * again on every new connection. */
         connection_fail(peer->outgoing, CONNECTION_LOST, "the send queue is full");
     }
 }

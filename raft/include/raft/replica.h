@@ -320,8 +320,9 @@ bool replica_snapshot_installed(struct replica *replica, uint64_t now_ms, struct
  * term that the peer remembers this node reaching (rule 16). The replica calls env.log_lost with
  * index 0, and stops voting and campaigning.
  *
- * The replica ignores the report if its log has already caught up. The proof is an entry of a term
- * after `term` that arrived before the replica first voted or campaigned in this run. */
+ * The replica ignores the report if its log has already caught up. The log counts as caught up if
+ * it has an entry of a term after `term`, and that entry arrived before the replica first voted or
+ * campaigned in this run. */
 bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t term,
                            uint64_t now_ms, struct error *error);
 
@@ -419,13 +420,15 @@ struct replica_status {
     uint64_t transferring_to;  /* target of a leadership transfer; 0 if there is none */
     uint64_t refused_count;    /* malformed messages received */
     uint64_t tail_first_index; /* entries below this index are read from disk */
-    /* If not 0, the replica abstains until it has an entry of a later term (rule 16). */
+    /* If not 0, the log has lost entries of this term or earlier. The replica neither votes nor
+     * campaigns until it has an entry of a later term (rule 16). */
     uint64_t lost_term;
     /* Counters of how often a limit was reached. */
     uint64_t evicted_count; /* entries evicted from the in-memory tail */
-    uint64_t dropped_count; /* appends whose entries were dropped for a full write backlog */
-    uint64_t split_count;   /* appends that were sent in several frames */
-    uint64_t cut_count;     /* appends that were cut short by append_iteration_bytes */
+    /* Appends whose entries were dropped because too many writes were pending. */
+    uint64_t dropped_count;
+    uint64_t split_count; /* appends that were sent in several frames */
+    uint64_t cut_count;   /* appends that were cut short by append_iteration_bytes */
     /* True on a leader that has applied its barrier, and may therefore answer reads and
      * commands. */
     bool barrier_applied;
