@@ -228,7 +228,8 @@ static long lock_holder_pid(struct file *file)
 {
     char text[24] = "";
     size_t got = 0;
-    struct error ignored; /* the id only improves an error message */
+    /* A read error is ignored, because the process id is needed only for an error message. */
+    struct error ignored;
     if (!posix_read(file, 0, text, sizeof text - 1, &got, &ignored)) {
         return 0;
     }

@@ -11,8 +11,8 @@
 
 #include "formats.h"
 
-/* Passed as a check's max_bytes, so that one step checks the whole file. The value exceeds any
- * file size, but does not overflow when it is added to an offset. */
+/* The max_bytes to use when one step should check the whole file. The value exceeds any file size,
+ * but does not overflow when it is added to an offset. */
 #define WHOLE_FILE_BYTES (UINT64_C(1) << 62)
 
 #define TAG_NEW_TABLE 103u

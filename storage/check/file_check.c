@@ -13,8 +13,8 @@
 
 #define MANIFEST_PREFIX   "MANIFEST-"
 #define MAX_CURRENT_BYTES 32u
-/* Passed as a check's max_bytes, so that one step checks the whole file. The value exceeds any
- * file size, but does not overflow when it is added to an offset. */
+/* The max_bytes to use when one step should check the whole file. The value exceeds any file size,
+ * but does not overflow when it is added to an offset. */
 #define WHOLE_FILE_BYTES (UINT64_C(1) << 62)
 
 typedef bool (*format_check)(struct direct_file *file, struct file_check *check,

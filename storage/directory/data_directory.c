@@ -113,7 +113,7 @@ static bool write_slots(struct data_directory *directory, struct file *file,
 }
 
 /* Makes the data directory's entry in its parent durable. This must precede the creation of the
- * manifest, because a start that finds a manifest does not sync the parent. */
+ * manifest, because later startups skip this sync if the manifest exists. */
 static bool sync_parent(struct data_directory *directory, struct error *error)
 {
     const struct file_system *files = &directory->files;
@@ -621,7 +621,8 @@ bool data_directory_install(struct data_directory *directory, const struct snaps
     struct manifest next = begin_manifest_update(directory);
     assert(snapshot->index > next.snapshot.index); /* only a newer snapshot is installed */
     next.snapshot = *snapshot;
-    /* The caller resets the log next, so an empty log no longer means that entries were lost. */
+    /* The caller empties the log next. Clear the flag, so that the next startup does not mistake
+     * that empty log for a log that has lost its entries. */
     next.log_begun = false;
     return store_staged(directory, &next, lineage, error);
 }

@@ -59,8 +59,8 @@ struct log_batch_header {
 void log_batch_begin(struct buffer *out);
 void log_batch_add(struct buffer *out, const struct log_record *record);
 void log_batch_seal(struct buffer *out, struct log_batch_header *header);
-/* These return the length that the batch in `out` will have when it is sealed: as it is, or with
- * one more entry of data_bytes. */
+/* log_batch_length returns the length that the batch in `out` would have if it were sealed now.
+ * log_batch_length_with returns that length after adding one more entry with data_bytes of data. */
 size_t log_batch_length(const struct buffer *out);
 size_t log_batch_length_with(const struct buffer *out, size_t data_bytes);
 

@@ -176,8 +176,8 @@ static bool accept_batch(struct recovery *recovery, const char *path, uint64_t s
         begin_chain(recovery, header);
     }
     if (offset == 0 && recovery->end.segment != 0 && header->number > tail->next_number) {
-        /* This is a segment's first batch, an earlier segment has been read, and batch numbers
-         * are missing in between. So the end of the earlier segment has been lost. */
+        /* Batch numbers are missing between the previous segment and this batch, which is the first
+         * of its segment. The end of the previous segment has therefore been lost. */
         return fail_damaged_mid_log(recovery, path, offset, error);
     }
     if (header->number != tail->next_number || header->previous_crc != tail->crc) {
@@ -668,7 +668,8 @@ static bool trim_before(const struct log_store_options *options,
          * failure. */
         return error->kind == ERROR_DAMAGED;
     }
-    for (size_t i = 0; i < first_kept; i++) { /* one at a time, because a file may be missing */
+    /* Remove the segments individually. A file may be missing, so their numbers may have gaps. */
+    for (size_t i = 0; i < first_kept; i++) {
         if (!log_segments_remove(options->files, options->directory, segments->numbers[i],
                                  segments->numbers[i], error)) {
             return false;

@@ -354,8 +354,8 @@ static bool read_batch(struct log_read *log_read, const struct log_place *place,
                 files->read(log_read->file, place->offset, memory, place->length, &got, error);
     if (read) {
         enum log_batch_status status = log_batch_read(bytes_of(memory, got), place->offset, header);
-        /* The batch may have more entries than its place in the index, because a truncation
-         * shortens only the place. */
+        /* The batch on disk may have more entries than the index records (place->count). A
+         * truncation lowers the count in the index, but does not rewrite the batch. */
         if (status != LOG_BATCH_VALID || header->crc != place->crc ||
             header->first_index != place->first_index || header->count < place->count) {
             pthread_mutex_lock(&log_read->store->lock);
@@ -455,7 +455,7 @@ size_t log_store_read(struct log_store *store, uint64_t first_index, size_t max_
         if (!check_index(store, first_index, error)) {
             return 0;
         }
-        /* The entry has just been appended, so try again. */
+        /* The entry was appended between the two lookups above, so look it up again. */
         count = copy_places(&log_read, places, &total_bytes);
     }
     buffer_clear(memory);

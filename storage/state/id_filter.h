@@ -30,7 +30,8 @@ struct id_filter;
 struct id_filter_options {
     rocksdb_t *db; /* must outlive the filter */
     /* Capacity of the first Bloom filter. Each additional one has twice the capacity of the
-     * previous one. At least this many ids must be purged before a rebuild. */
+     * previous one. The same number is also the minimum of purged ids that can trigger a
+     * rebuild. */
     uint64_t first_keys;
     size_t max_bytes;
 };

@@ -1,9 +1,9 @@
 /*
  * memtables.c - the list of memtables, guarded by one mutex.
  *
- * The list and the contents of its newest table change only in the owner thread's commits, which
- * hold the mutex. The owner can therefore look up keys without the mutex, while other threads must
- * take it.
+ * Only one thread, the owner, commits changes. The list and the contents of its newest table change
+ * only during a commit, which holds the mutex. The owner can therefore look up keys without the
+ * mutex, while other threads must take it.
  *
  * The list is ordered from newest to oldest. A full table is sealed, and takes no more changes. An
  * epoch is a version of one table's contents. overlay_freeze ends the current epoch, so that a view
@@ -132,7 +132,8 @@ static void recycle_retired(struct memtables *memtables)
         }
         pthread_mutex_lock(&memtables->mutex);
         if (needs_spare) {
-            memtables->spare = table; /* only this thread provides a spare */
+            memtables->spare =
+                table; /* `spare` is still NULL, because only this thread stores a table there. */
         }
     }
 }
@@ -148,9 +149,9 @@ struct memtables *memtables_new(size_t table_bytes, uint64_t node_id, uint64_t a
     pthread_cond_init(&memtables->work, NULL);
     pthread_cond_init(&memtables->flushed, NULL);
     begin_table(memtables);
-    /* Even an empty table has a size, so only the rest is capacity for changes. The first table
-     * after startup is sealed early by a node-specific amount, so that the nodes flush at different
-     * times. */
+    /* An empty table already uses some memory, so its capacity for changes is less than
+     * table_bytes. The first table after startup is sealed early by a node-specific amount, so that
+     * the nodes flush at different times. */
     size_t empty_bytes = overlay_bytes(memtables->newest.tables[0]->changes);
     size_t capacity = table_bytes > empty_bytes ? table_bytes - empty_bytes : 0;
     memtables->full_bytes = table_bytes - stagger_offset(capacity, node_id);
@@ -376,7 +377,8 @@ bool memtables_await_part(struct memtables *memtables, struct memtable_part *par
         if (found) {
             break;
         }
-        if (!memtables->stopping) { /* may have been set while the mutex was released */
+        /* Check `stopping` again, because it may have been set while the mutex was released. */
+        if (!memtables->stopping) {
             pthread_cond_wait(&memtables->work, &memtables->mutex);
         }
     }
@@ -390,8 +392,8 @@ size_t memtables_fetch_part(struct memtables *memtables, const struct memtable_p
 {
     range->since_epoch = part->since_epoch;
     range->epoch = part->epoch;
-    /* Avoid the mutex if possible. If this thread were preempted while holding it, commits would
-     * have to wait. */
+    /* A sealed table no longer changes, so read it without the mutex. If this thread were preempted
+     * while holding the mutex, commits would have to wait. */
     return part->is_sealed ? overlay_fetch(part->table->changes, range, records, limit)
                            : fetch(memtables, part->table, range, records, limit);
 }
@@ -407,7 +409,8 @@ void memtables_part_flushed(struct memtables *memtables, const struct memtable_p
     pthread_mutex_lock(&memtables->mutex);
     table->flushed_epoch = part->epoch;
     table->flushed_index = part->applied_index;
-    /* During the flush, the table may have received more changes and been sealed. */
+    /* The table is fully flushed only if it is sealed and this flush covered its last commit. It
+     * may have received more commits while the flush was running. */
     table->is_flushed = table->is_sealed && table->applied_index == part->applied_index;
     memtables->flushed_index = part->applied_index;
     pthread_cond_broadcast(&memtables->flushed);

@@ -110,8 +110,8 @@ size_t prefetch_take(struct prefetch *prefetch, struct hot_records *hot)
         const uint8_t *bytes = (const uint8_t *)prefetch->keys[i];
         const struct overlay_key key =
             overlay_key_of(bytes[0], bytes_of(bytes + 1, prefetch->key_lens[i] - 1));
-        /* No value and no error means that the record does not exist, which is cached too. After
-         * a read error, nothing is cached. */
+        /* If there is neither a value nor an error, the record does not exist, and its absence is
+         * cached. After a read error, nothing is cached. */
         if (hot != NULL && prefetch->values[i] != NULL) {
             hot_records_put(hot, &key, bytes_of(prefetch->values[i], prefetch->value_lens[i]));
             found++;

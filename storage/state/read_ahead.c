@@ -192,7 +192,8 @@ void read_ahead_next(struct read_ahead_cursor *cursor)
         move_cursor(cursor, cursor->place + 1);
         return;
     }
-    /* Refill the window starting at the current key, because the next scan may start there too. */
+    /* Refill the window. Start at the current key rather than after it, because the next scan may
+     * begin at that key again. */
     buffer_clear(&window->from);
     buffer_append_bytes(&window->from, cursor->key);
     fill(cursor);

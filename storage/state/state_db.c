@@ -291,7 +291,8 @@ struct state_db *state_db_open(const struct state_db_options *options, struct er
     }
     if (message != NULL) {
         db->db = NULL;
-        /* Unless the disk failed, the files were readable but not understood. */
+        /* If RocksDB reports no I/O error, it could read the files but could not interpret them.
+         * is_foreign reports that case to the caller. */
         *is_foreign = strstr(message, IO_ERROR) == NULL;
         report_open_failure(options, *is_foreign, message, error);
         free_db(db);
@@ -565,7 +566,8 @@ void state_db_prefetch_end(struct state_db *db)
 {
     size_t found =
         prefetch_take(db->prefetch, db->prefetch_index == db->applied_index ? db->hot : NULL);
-    /* Prefetched records count as misses too. Otherwise prefetching would turn itself off. */
+    /* Count prefetched records as cache misses too. Prefetching is enabled only while there are
+     * many misses, so it would otherwise be disabled as soon as it worked. */
     db->recent_misses += found;
     db->stock_prefetched += found;
 }

@@ -12,10 +12,11 @@
 #define BLOOM_BITS   10
 #define TABLE_FORMAT 5
 #define BLOCK_BYTES  (8u << 10)
-/* Level-0 files are compacted into the base level. This is the size limit of the base level, in
- * write buffers. Up to one more buffer is added, depending on the node id. Level-0 files are
- * compacted when their total size reaches this limit. Under a typical load of orders, a flushed
- * file has a fifth of its write buffer's size, so the limit amounts to ten to fifteen files. */
+/* The size limit of the base level, as a multiple of the write buffer size. The base level is the
+ * level into which level-0 files are compacted. Each node adds up to one more buffer, depending on
+ * its id. RocksDB compacts the level-0 files when their total size reaches this same limit. Under a
+ * typical load of orders, a flushed file has a fifth of its write buffer's size, so the limit
+ * amounts to ten to fifteen files. */
 #define BASE_LEVEL_BUFFERS 2
 /* Level-0 files are compacted when there are this many, even if their total size is below the base
  * level's limit. The reason is that each file adds a lookup to every read. With a lower trigger,
@@ -30,10 +31,10 @@
 #define LEVEL_MULTIPLIER 4
 #define LEVELS           7
 #define READ_BYTES       (256u << 10) /* read-ahead size for compaction */
-/* Options that the C API has no setters for. The first puts only one kind of record in each file.
- * Records whose keys grow with time then overlap no older files, and move down the levels without
- * being rewritten. The second prevents the periodic compactions that a compaction filter
- * (compaction.c) would otherwise enable. */
+/* Options that the C API has no setters for. sst_partitioner_factory puts only one kind of record
+ * in each file. If the keys of a kind grow with time, its new files then overlap no older files,
+ * and move down the levels without being rewritten. periodic_compaction_seconds=0 prevents the
+ * periodic compactions that a compaction filter (compaction.c) would otherwise enable. */
 #define OPTIONS_STRING                                                                             \
     "sst_partitioner_factory={id=SstPartitionerFixedPrefixFactory;length=1};"                      \
     "periodic_compaction_seconds=0"
@@ -53,9 +54,10 @@ _Static_assert(LEVEL0_TRIGGER_FILES < THROTTLE_SLOWDOWN_FILES,
 
 /* ---- Bloom filter keys ---- */
 
-/* Selects the keys for the Bloom filters: those that are looked up individually and are often
- * absent from a file. History rows qualify because a lookup first checks every file that is newer
- * than the file with the row. The other kinds have few records, or are only scanned. */
+/* Returns whether the key belongs in the Bloom filters. A filter helps for keys that are looked up
+ * individually and are often absent from a file. That includes history rows: a lookup searches all
+ * newer files in vain before it reaches the file that has the row. The other kinds have few
+ * records, or are only scanned. */
 static unsigned char is_filtered_key(void *context, const char *key, size_t len)
 {
     (void)context;
@@ -90,8 +92,8 @@ static void nothing_to_free(void *context)
 /* RocksDB stores this name in each file, and ignores filters that were built under another name.
  * Change the name if you add a kind to is_filtered_key and a release has already stored records
  * of that kind. Otherwise RocksDB would trust the filters of existing files, which lack those keys.
- * The name does not mention imports, because no release has stored imports without filtering
- * them. */
+ * Import records needed no new name, because every release that stores them also adds them to the
+ * filters. */
 static const char *filter_rule_name(void *context)
 {
     (void)context;

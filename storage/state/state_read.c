@@ -153,7 +153,8 @@ struct source {
     struct overlay_range range;
     size_t at;
     size_t count;
-    size_t requested; /* requested batch size; a smaller `count` means the end */
+    /* The number of records requested in the last fetch. If `count` is lower, no more follow. */
+    size_t requested;
     struct overlay_record records[MAX_FETCH];
 };
 
@@ -327,7 +328,8 @@ static void merge(struct walk *walk, store_visit visit, void *context)
         int order = compare_next(walk);
         if (order > 0) {
             if (!visit(context, file_key(walk), file_value(walk))) {
-                return; /* do not advance: that could mean skipping many tombstones */
+                /* Stop without advancing the iterator, which might have to skip many tombstones. */
+                return;
             }
             advance_file_record(walk);
             continue;
