@@ -118,7 +118,9 @@ void client_connection_close(struct client_connection *connection, const char *r
     connection->state = CONNECTION_CLOSING;
     deferred_queue_remove(&connection->host->deferred_work, &connection->item);
     if (connection->looking_up) {
-        (void)uv_cancel((uv_req_t *)&connection->lookup); /* if this fails, the lookup completes */
+        /* If it is too late to cancel, the lookup completes normally. Its callback runs in either
+         * case. */
+        (void)uv_cancel((uv_req_t *)&connection->lookup);
     }
     close_tcp(connection, on_tcp_closed);
     http2_client_session_disconnect(connection->session, reason);

@@ -133,7 +133,8 @@ void http1_server_answer(struct server_session *base, int32_t stream_id,
     }
     buffer_append(&session->header_out, "\r\n", 2);
     if (session->will_close && session->pending.len != 0) {
-        base->has_input = true; /* so that the pipelined input is discarded */
+        /* Have the session process its buffered input, which discards the pipelined requests. */
+        base->has_input = true;
     }
     base->wake(base->owner);
 }

@@ -38,8 +38,9 @@ static struct http1_server_session *session_of(llhttp_t *parser)
 }
 
 /* Answers the request with an error, and discards all further input. The message is
- * `status_message` followed by `detail`. If the request has no call, because the call limit was
- * reached, the answer is the call limit error and the arguments are ignored. Returns STOP. */
+ * `status_message` followed by `detail`. If the server was at its limit on calls, the request has
+ * no call object. The response then reports that limit, and the arguments are ignored. Returns
+ * STOP. */
 static int refuse(struct http1_server_session *session, enum rpc_status status, int http_status,
                   const char *status_message, const char *detail)
 {
@@ -53,7 +54,8 @@ static int refuse(struct http1_server_session *session, enum rpc_status status, 
         struct call_refusal why;
         call_refuse(&why, status, "%s%s", status_message, detail);
         why.http_status = http_status;
-        rpc_call_set_not_overload(session->call); /* the request itself is at fault */
+        /* The request itself is at fault, so do not count this error as server overload. */
+        rpc_call_set_not_overload(session->call);
         call_refuse_request(session->call, &why);
     } else if (session->answer == HTTP1_NO_ANSWER) {
         http1_server_refuse_call(session);
@@ -235,7 +237,9 @@ static int on_headers_complete(llhttp_t *parser)
     bool is_client_stream = client_streaming(session);
     bool expects_continue = awaits_continue(session);
     if (expects_continue && is_client_stream) {
-        http1_server_send_continue(session); /* before the handler can start its response */
+        /* Send "100 Continue" now, because call_end_headers runs the handler of a client stream,
+         * and the handler may start its response. */
+        http1_server_send_continue(session);
     }
     call_end_headers(session->call);
     if (session->discards_input || session->base.disconnected) {
@@ -363,7 +367,9 @@ void http1_server_next_request(struct http1_server_session *session)
     session->is_paused = false;
     llhttp_resume(&session->parser);
     if (session->pending.len != 0 || session->base.is_full) {
-        session->base.has_input = true; /* even without buffered input, this resumes reading */
+        /* Set has_input even if no input is buffered, because the flag also makes the connection
+         * resume reading. */
+        session->base.has_input = true;
         session->base.wake(session->base.owner);
     } else if (session->is_half_closed) {
         session->discards_input = true;

@@ -307,7 +307,8 @@ static int on_data_chunk_recv(nghttp2_session *h2, uint8_t flags, int32_t stream
         /* Look the request up again, because an invalid reply ends it. */
         request = request_of_stream(h2, stream_id);
     }
-    /* Without a request, only the connection's window is replenished. */
+    /* If the request has ended, give flow-control credit only to the connection, and not to the
+     * stream. */
     int result = request != NULL ? nghttp2_session_consume(h2, stream_id, len)
                                  : nghttp2_session_consume_connection(h2, len);
     return result == 0 ? 0 : NGHTTP2_ERR_CALLBACK_FAILURE;

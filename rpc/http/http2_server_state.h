@@ -15,8 +15,8 @@ struct http2_server_session {
     bool is_shutting_down;
     bool sent_shutdown_ping; /* the shutdown PING has been submitted */
     bool sent_final_goaway;
-    /* These two describe the incoming request if it has no call, so that its refusal has the right
-     * format. */
+    /* If the server's limits leave no call for an incoming request, these two flags record what
+     * kind of request it is. They select the format of the error response. */
     bool refused_is_grpc;
     bool refused_is_head;
 };

@@ -320,7 +320,8 @@ bool json_take_element(struct json_input *input, size_t count)
     if (count > 0 && !take(input, ',')) {
         return set_syntax_error(input, "a comma or ]");
     }
-    /* json_take_value rejects a bracket that follows a trailing comma. */
+    /* A trailing comma, as in "[1,]", needs no check here. The caller's next json_take_value fails
+     * on the closing bracket. */
     return input->expected == NULL;
 }
 

@@ -52,9 +52,10 @@ void json_input_close(struct json_input *input);
  * read the contents next. */
 bool json_take_value(struct json_input *input, struct json_value *value);
 
-/* Advance to the next member of an object or the next element of an array. The caller must then
- * read its value. `count` is the number of members or elements read so far. Both return false at
- * the closing bracket, or after an error, which sets `expected`. */
+/* json_take_key advances to the next member of an object, and json_take_element to the next element
+ * of an array. The caller must then read its value. `count` is the number of members or elements
+ * read so far. Both return false at the closing bracket, or after an error, which sets
+ * `expected`. */
 bool json_take_key(struct json_input *input, size_t count, struct bytes *key);
 bool json_take_element(struct json_input *input, size_t count);
 

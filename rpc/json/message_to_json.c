@@ -73,8 +73,9 @@ static bool invalid_message_error(const struct encoder *encoder,
     return error_set(encoder->error, "the data is not a valid %s", type->name);
 }
 
-/* Returns the record at which `found` starts, or a record with the default value if the field is
- * absent. For a singular scalar field, that is the record that determines its value. */
+/* Returns the first encoded record in `found`, or a record with the default value if the field is
+ * absent. If a singular scalar field occurs several times, `found` starts at the last occurrence,
+ * which is the one that counts. */
 static struct wire_record first_record(const ProtobufCFieldDescriptor *field,
                                        struct wire_field found)
 {

@@ -88,7 +88,9 @@ static void write_real(struct buffer *out, double value, bool is_float)
         *point = '.';
     }
     put_string(out, text);
-    put_string(out, strcmp(text, "-0") == 0 ? ".0" : ""); /* "-0" would be read as integer 0 */
+    /* Write negative zero as "-0.0". A parser would read "-0" as the integer 0, and lose the
+     * sign. */
+    put_string(out, strcmp(text, "-0") == 0 ? ".0" : "");
 }
 
 /* Writes an enum by name, or by number if the value is unknown. */

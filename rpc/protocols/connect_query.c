@@ -48,7 +48,7 @@ bool connect_query_message(const struct connect_query *query, struct buffer *out
     buffer_append_bytes(&spaced, query->message);
     for (size_t i = 0; i < spaced.len; i++) {
         if (spaced.data[i] == '+') {
-            spaced.data[i] = ' '; /* form encoding */
+            spaced.data[i] = ' '; /* in a query string, '+' stands for a space */
         }
     }
     /* Plain text is percent-decoded straight into `out`. Base64 text goes into `decoded` first,

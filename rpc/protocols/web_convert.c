@@ -158,7 +158,8 @@ static void charge_job(struct call_work *work, struct rpc_call *call)
 static void uncharge_job(const struct call_work *work, struct rpc_call *call)
 {
     if (call != NULL && !work->conversion.to_json) {
-        call->held_bytes += work->from.len; /* the registry's total still includes these bytes */
+        /* Move the charge back to the call. The registry's total already includes these bytes. */
+        call->held_bytes += work->from.len;
     } else {
         work->registry->stats.call_bytes -= work->from.len;
     }

@@ -74,8 +74,8 @@ static void send_generated(const struct call_target *target, struct rpc_call *an
 void web_send_page(struct rpc_call *call, const struct call_target *page, int http_status)
 {
     bool is_not_modified = http_status == 200 && has_current_copy(call, page);
-    /* No handler is involved, so a second call object takes over the HTTP stream and carries the
-     * response. The original call is given up afterwards. */
+    /* A page has no handler to send it. call_take_over creates a second call object, which takes
+     * over the HTTP stream and sends the response. The original call is then abandoned. */
     struct rpc_call *answer = call_take_over(call);
     if (page->page->make != NULL) {
         send_generated(page, answer, &call->reply_headers);

@@ -8,7 +8,8 @@
  * refused. */
 bool web_check_headers(struct rpc_call *call, struct call_refusal *why);
 
-/* Return the parts of the request's URL before and after the question mark. */
+/* web_path_of returns the part of the request's URL before the question mark, and web_query_of
+ * returns the part after it. */
 struct bytes web_path_of(const struct rpc_call *call);
 struct bytes web_query_of(const struct rpc_call *call);
 

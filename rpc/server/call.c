@@ -149,7 +149,8 @@ static void clear_and_trim(struct buffer *buffer)
 static void release(struct rpc_call *call)
 {
     if (call->in_handler) {
-        /* The handler may still read its message, so call_leave_handler releases the call. */
+        /* The handler is still running and may read the request message. Postpone the release until
+         * the handler returns (call_leave_handler). */
         call->released_in_handler = true;
         return;
     }
@@ -354,8 +355,8 @@ bool call_become_stream(struct rpc_call *call, struct call_refusal *why)
 void call_report_outcome(struct rpc_call *call, enum rpc_status status, struct bytes reply)
 {
     const struct call_registry *registry = call->registry;
-    /* Only calls of the owner's methods are reported: not unknown paths, pages or built-in
-     * methods. */
+    /* Report only calls of methods in the server's method table. Requests for unknown paths, pages
+     * and built-in methods are not reported. */
     bool is_counted = call->target != NULL && call->target->method.handler != NULL &&
                       call->target->number != SIZE_MAX;
     if ((registry->on_outcome == NULL && call->trace == NULL) || call->outcome_reported ||
@@ -390,9 +391,10 @@ void call_notify_cancelled(struct rpc_call *call)
 
 void call_abandon(struct rpc_call *call)
 {
-    /* A call stays in HANDLED while the thread pool converts its reply to JSON (call->work),
-     * although the handler has already answered. If a client stream is being received
-     * (call->intake), call->work converts a request message, and the handler has not answered. */
+    /* Determine whether the handler has already answered. call->work is a JSON conversion in the
+     * thread pool. Normally it converts the reply, so the handler has answered although the call is
+     * still in HANDLED. But while a client stream is being received (call->intake), it converts a
+     * request message, and the handler has not answered. */
     bool is_answered = call->work != NULL && call->intake == NULL;
     if (call->state != CALL_HANDLED || is_answered) {
         call_end(call);

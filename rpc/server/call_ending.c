@@ -40,7 +40,9 @@ void call_ending_free(struct call_ending *ending)
 void rpc_call_set_trailer(struct rpc_call *call, const char *name, const char *value)
 {
     if (call->stream != NULL) {
-        rpc_call_set_metadata(call, name, value); /* a stream sends later headers as trailers */
+        /* The stream's headers have been sent, so any header that is added now goes out as a
+         * trailer. */
+        rpc_call_set_metadata(call, name, value);
         return;
     }
     assert(call->state == CALL_HANDLED);

@@ -72,7 +72,9 @@ static bool deliver(struct rpc_call *call, struct bytes data, bool was_buffered,
         size_t missing = grpc_message_reader_missing(&call->message);
         size_t part = left < missing ? left : missing;
         if (was_buffered) {
-            call_uncharge(call, part); /* the protocol charges these bytes again */
+            /* These bytes were charged to the memory limit when they were buffered. Refund them,
+             * because `feed` charges them again. */
+            call_uncharge(call, part);
             intake->consumed += part;
         }
         if (!feed(call, bytes_of(data.data + *used, part))) {
@@ -228,7 +230,9 @@ void call_intake_close(struct rpc_call *call)
     }
     size_t left = intake->waiting.len - intake->consumed;
     call->intake = NULL;
-    if (call->work != NULL) { /* a request conversion, since there is no reply yet */
+    /* Cancel any JSON conversion. It must be for a request message, because there is no reply
+     * yet. */
+    if (call->work != NULL) {
         call_work_cancel(call->work);
         call->work = NULL;
     }

@@ -98,7 +98,9 @@ static bool parse_pseudo_header(struct rpc_call *call, struct bytes name, struct
     }
     if (IS(name, ":method")) {
         parse_method(call, value);
-        return !call->headers.is_post && !call->headers.is_get; /* stored for route lookup */
+        /* Store any method other than GET and POST, because the lookup of REST routes needs its
+         * name. */
+        return !call->headers.is_post && !call->headers.is_get;
     }
     return IS(name, ":authority");
 }

@@ -97,12 +97,14 @@ static void begin_tls(struct server_connection *connection, struct bytes input)
     if (connection->shared->tls == NULL) {
         server_connection_report_drop(
             connection, "started a TLS handshake: ", SUPPORTED_PROTOCOLS ", without TLS");
-        server_connection_linger(connection); /* no error can be sent without TLS */
+        /* The client expects TLS, so it could not read a plaintext error message. */
+        server_connection_linger(connection);
         return;
     }
     server_tls_open(connection);
     server_tls_defer(connection, input);
-    buffer_free(&connection->initial_input); /* from now on it collects decrypted input */
+    /* Empty the buffer, which collects the decrypted input from now on. */
+    buffer_free(&connection->initial_input);
 }
 
 /* Detects the protocol and acts on it. Returns true if the connection is now OPEN. */

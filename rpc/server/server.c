@@ -33,7 +33,9 @@ struct rpc_server {
     struct pool_queue pool;
     struct health health;
     uint16_t port;
-    size_t open_resources; /* handles, the deferred-work queue and pool jobs still open */
+    /* The number of resources that must finish before the server is freed: libuv handles, the
+     * deferred-work queue and jobs in the thread pool. */
+    size_t open_resources;
     bool draining;
     bool closing;
     void (*drained)(void *context);
@@ -346,8 +348,8 @@ void rpc_server_drain(struct rpc_server *server, void (*drained)(void *context),
          at = server_connection_next(at)) {
         server_connection_begin_shutdown(at);
     }
-    /* If there are no connections, the listeners' close callback calls `drained`. It is never
-     * called from here. */
+    /* This function never calls `drained` itself. If there are no connections, the listeners' close
+     * callback calls it. */
 }
 
 void rpc_server_close(struct rpc_server *server, void (*closed)(void *context), void *context)

@@ -112,13 +112,14 @@ struct server_session {
     const char *subject;     /* subject of the client's certificate, or NULL */
     struct tls_session *tls; /* owned by the connection; NULL without TLS */
     struct rpc_call *calls;
-    size_t reply_bytes;      /* reply bytes that are not framed yet */
-    uint64_t framed_bytes;   /* total response bytes framed, for detecting stalls */
-    bool received_preface;   /* the client has sent a valid connection preface */
-    bool is_local;           /* the client is on this machine */
-    bool has_input;          /* buffered input is ready: call `receive`, even without new data */
-    bool is_full;            /* too much input is buffered: stop reading the socket */
-    bool frees_buffers;      /* usually idle, so output buffers are freed between responses */
+    size_t reply_bytes;    /* reply bytes that are not framed yet */
+    uint64_t framed_bytes; /* total response bytes framed, for detecting stalls */
+    bool received_preface; /* the client has sent a valid connection preface */
+    bool is_local;         /* the client is on this machine */
+    bool has_input;        /* buffered input is ready: call `receive`, even without new data */
+    bool is_full;          /* too much input is buffered: stop reading the socket */
+    /* Free the output buffers between responses, because the connection is usually idle. */
+    bool frees_buffers;
     bool has_unsent_replies; /* replies were left unsent after the last flush */
     bool disconnected;
     bool in_callback;        /* `receive` or `gather` is running; neither may be re-entered */

@@ -324,7 +324,8 @@ bool rpc_call_send(struct rpc_call *call, struct bytes message)
     }
     size_t held = server_stream_held_bytes(stream);
     if (held != 0 && held + len > limit) {
-        /* Capped at `limit`, so that an oversized message gets `ready` once the buffer is empty. */
+        /* Record how much free space the message needs. An oversized message is recorded as needing
+         * the whole buffer, so the `ready` callback runs once the buffer is empty. */
         stream->wanted_bytes = len < limit ? len : limit;
         return false;
     }
@@ -333,7 +334,9 @@ bool rpc_call_send(struct rpc_call *call, struct bytes message)
     size_t before = stream->waiting.len;
     if (!call->protocol->append(call, &stream->waiting, message, &error)) {
         server_stream_abort(call, RPC_INTERNAL, error.text);
-        return true; /* the message must not be retried; `cancelled` reports the failure */
+        /* Return true so that the handler does not retry the message. The `cancelled` callback
+         * reports the failure. */
+        return true;
     }
     /* The encoded message may be larger than estimated, so check the space again. */
     len = stream->waiting.len - before;

@@ -48,9 +48,9 @@ static void check_idle(struct server_connection *connection, uint64_t now)
 static void check_open_connection(struct server_connection *connection, uint64_t now)
 {
     struct server_session *session = connection->session;
-    /* Only a change of this sum matters: it grows whenever the socket accepts bytes or the
-     * session frames more of a response. Output is stalled if some is waiting and the sum stays
-     * the same. */
+    /* `progress` grows whenever the socket accepts bytes or the session frames more of a response.
+     * The value itself has no meaning. The connection is stalled if output is waiting and
+     * `progress` has not changed. */
     uint64_t progress = wire_progress(&connection->wire) + session->framed_bytes;
     bool waiting = connection->wire.busy || server_session_waiting_bytes(session) > 0;
     if (!waiting || progress != connection->progress) {

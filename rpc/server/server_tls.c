@@ -103,8 +103,8 @@ static bool may_run_step(struct server_connection *connection)
 {
     struct server_shared *shared = connection->shared;
     struct server_tls *tls = connection->tls;
-    /* Wait if the time budget is used up, or if this handshake is new and started ones are
-     * waiting. */
+    /* Wait if the time budget is used up. A new handshake also waits while any handshake in
+     * progress has a step pending. */
     if (!has_handshake_budget(shared) ||
         (!tls->handshake_started && shared->tls_shared.pending_handshakes > 0)) {
         deferred_queue_add(&shared->deferred_work, &connection->item);

@@ -130,7 +130,7 @@ struct rpc_server_limits {
     size_t streams_per_connection; /* advertised as SETTINGS_MAX_CONCURRENT_STREAMS */
     size_t calls;                  /* unanswered calls on all connections */
     /* Memory for requests and replies on all connections. Once half of this memory is in use, each
-     * connection is limited to a share of the remainder. */
+     * connection also has its own limit, which shrinks with the free memory. */
     size_t call_bytes;
     size_t streams;      /* streaming calls on all connections; not counted in `calls` */
     size_t stream_bytes; /* unsent bytes of one stream, including message prefixes */
@@ -317,10 +317,10 @@ void *rpc_call_caller(const struct rpc_call *call);
 void rpc_call_set_account(struct rpc_call *call, void *account);
 void *rpc_call_account(const struct rpc_call *call); /* NULL if no account is set */
 /*
- * Sets a denial that hides validation errors. The `admit` hook calls this when it admits a call
- * whose caller will be authenticated later. If the request message turns out to be invalid, the
- * client gets `denial` instead of the validation error, and so learns nothing about the message.
- * The denial is copied, and its page is ignored.
+ * Sets a denial that hides validation errors. The `admit` hook uses this function when it admits a
+ * request before the client has been authenticated. If the request message turns out to be invalid,
+ * the client gets `denial` instead of the validation error, and so learns nothing about the
+ * message. The denial is copied, and its page is ignored.
  *
  * A denial with the status RPC_OK is never sent. If the request message is invalid, the server runs
  * the `admit` hook a second time, and the hook can then admit, deny or defer the call.

@@ -57,8 +57,8 @@ enum rpc_status {
 #undef X
 };
 
-/* Return a status's name ("RESOURCE_EXHAUSTED"), default message and HTTP status. A number outside
- * the table is treated as UNKNOWN. */
+/* These functions return a status's name ("RESOURCE_EXHAUSTED"), its default message and its HTTP
+ * status. A number outside the table is treated as UNKNOWN. */
 const char *rpc_status_name(enum rpc_status status);
 const char *rpc_status_text(enum rpc_status status);
 int rpc_status_http(enum rpc_status status);
