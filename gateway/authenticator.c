@@ -130,8 +130,9 @@ static void store_result(struct authenticator *authenticator, struct cached_call
         identity->verdict == HF_UNREACHABLE || identity->verdict == HF_OUTCOME_UNKNOWN;
     cached_caller->has_result = true;
     if (is_unreachable && cached_caller->was_accepted) {
-        /* Keep accepting the caller. This is safe because no command can be executed anyway, and it
-         * lets Prometheus scrape the metric that reports the outage. */
+        /* The cluster is unreachable, so keep accepting a caller that it recently accepted. This is
+         * safe because no command can be executed during the outage. It also lets Prometheus scrape
+         * the metric that reports the outage. */
         cached_caller->status = RPC_OK;
         cached_caller->expires_ms = now_ms + ACCEPTED_TTL_MS;
         return;
@@ -344,11 +345,10 @@ bool authenticator_admit(struct authenticator *authenticator, struct rpc_call *c
     }
     if (cached_caller != NULL && !cached_caller->has_result) {
         /* The lookup is still in flight. A valid method call is admitted now, and waits for the
-         * lookup in authenticator_dispatch.
-         *
-         * Its message may yet turn out to be invalid, and only an authenticated caller may see that
-         * error. A fallback denial with the status RPC_OK makes the server call this function again
-         * in that case. */
+         * lookup in authenticator_dispatch. The request message has not arrived yet, and may turn
+         * out to be invalid. Only an authenticated caller may see that validation error. So set a
+         * fallback denial with the status RPC_OK, which makes the server call this function again
+         * before it reports such an error. */
         if (target->method != SIZE_MAX && !target->is_refused) {
             rpc_call_set_fallback_denial(call, &(struct rpc_denial){.status = RPC_OK});
             return true;

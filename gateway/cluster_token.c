@@ -17,7 +17,8 @@ hf_client *cluster_client_open(const struct gateway_options *options, struct err
         error_set(error, "cannot create a client for --endpoints %s: %s", options->endpoints,
                   hf_last_error());
     }
-    hf_client_set_leader_hints(opened, options->leader_hints); /* accepts NULL */
+    /* This call does nothing if `opened` is NULL. */
+    hf_client_set_leader_hints(opened, options->leader_hints);
     return opened;
 }
 

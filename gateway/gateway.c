@@ -525,7 +525,8 @@ struct gateway *gateway_start(uv_loop_t *loop, const struct gateway_options *opt
                  uv_timer_start(&gateway->timer, on_tick, 0, GATEWAY_PROBE_MS);
     assert(status == 0);
     (void)status;
-    set_serving(gateway, false); /* until the first probe succeeds */
+    /* Report NOT_SERVING until the first probe of the cluster succeeds. */
+    set_serving(gateway, false);
     for (size_t i = 0; i < service_count; i++) {
         if (services[i]->advice != NULL) {
             log_warning("service", LOG_TEXT("name", services[i]->descriptor->name),

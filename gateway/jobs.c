@@ -157,7 +157,9 @@ static void deliver(struct job *job)
         if (job->status == RPC_PERMISSION_DENIED || job->status == RPC_UNAUTHENTICATED) {
             jobs->owner.refused(jobs->owner.context, job->call, job->status, job->failure.text);
         }
-        rpc_call_set_not_overload(job->call); /* the nodes count their own overload errors */
+        /* Do not count this error as overload of the gateway. If a node was overloaded, that node
+         * has counted it. */
+        rpc_call_set_not_overload(job->call);
         rpc_call_fail(job->call, job->status, "%s", job->failure.text);
     }
     buffer_free(&job->reply);

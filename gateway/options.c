@@ -16,10 +16,10 @@
 
 #define SECOND_MS UINT64_C(1000)
 #define MINUTE_MS (60 * SECOND_MS)
-/* The maximum total duration of an order's automatic extensions. The extensions are counted through
- * their request ids (expiry/check.c), so the ledger must still remember the first id when the last
- * one is used. The total must therefore not exceed the lowest allowed value of the setting
- * request_retention. */
+/* The maximum total time by which the gateway automatically extends an order's hold. The gateway
+ * counts an order's extensions by their request ids (expiry/check.c). The ledger must therefore
+ * still remember the first extension's id when the last extension is made. For that reason, this
+ * limit must not exceed the lowest allowed value of the setting request_retention. */
 #define MAX_AUTOMATIC_EXTENSION_MS (120 * MINUTE_MS)
 
 enum option_name {

@@ -22,7 +22,8 @@ void shop_line_reserve(struct job *job, const struct shop_line *line, int64_t tt
 bool shop_line_is_reserved(struct job *job, const hf_result *result)
 {
     hf_verdict verdict = shop_order_verdict(result, HF_STATE_ACTIVE);
-    /* The verdicts differ if the command succeeded but the order is no longer active. */
+    /* shop_order_verdict returns a different verdict than the ledger if the command succeeded but
+     * the order is no longer active. */
     if (verdict != result->verdict) {
         job_refuse(job, verdict, hf_verdict_text(verdict));
     } else if (verdict != HF_OK) {
@@ -78,8 +79,8 @@ static hf_verdict send_line(struct job *job, hf_request request, const struct sh
 
 bool shop_line_close(struct job *job, hf_command_kind kind, const struct shop_line *line)
 {
-    /* The request id can vary only for a single line, and only if the caller gave no idempotency
-     * key. */
+    /* A retry needs a new request id. The gateway can choose one only if the call is for a single
+     * line and the caller gave no idempotency key. */
     bool may_retry = line->sku[0] != '\0' && job_key(job) == NULL;
     hf_request request = HF_REQUEST(kind);
     hf_result *result;

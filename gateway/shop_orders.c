@@ -14,7 +14,8 @@ void shop_sell(struct job *job, const char *order_id, const hf_line *lines, size
 
 static void on_marked_paid(struct job *job, const hf_results *results)
 {
-    /* A retry may arrive after the order was shipped. */
+    /* Accept an order that is already deducted, because a retry of MarkPaid may arrive after the
+     * order was shipped. */
     const hf_result *result = &results->items[0];
     hf_order_state wanted =
         result->order_state == HF_STATE_DEDUCTED ? HF_STATE_DEDUCTED : HF_STATE_ACTIVE;

@@ -61,8 +61,8 @@ static amqp_table_entry_t single_consumer_argument(void)
 static int declare_queue(amqp_connection_state_t connection, const char *name, bool is_passive,
                          amqp_table_t arguments, bool *is_idle, struct error *error)
 {
-    /* A passive declaration only checks for existence. The flags after it are durable, exclusive
-     * and auto_delete. */
+    /* A passive declaration only checks that the queue exists. The three flags after is_passive are
+     * durable, exclusive and auto_delete. */
     const amqp_queue_declare_ok_t *queue = amqp_queue_declare(
         connection, CHANNEL, amqp_cstring_bytes(name), is_passive, true, false, false, arguments);
     *is_idle = queue != NULL && queue->message_count == 0 && queue->consumer_count == 0;
@@ -82,7 +82,7 @@ static bool create_queue(amqp_connection_state_t connection, const char *name, b
                  (amqp_field_value_t){.kind = AMQP_FIELD_KIND_I32, .value.i32 = INT32_MAX}),
         single_consumer_argument(),
     };
-    /* The last entry is included only for a single consumer. */
+    /* The last entry, x-single-active-consumer, is included only if single_consumer is set. */
     const amqp_table_t arguments = {single_consumer ? 3 : 2, entries};
     return declare_queue(connection, name, false, arguments, is_idle, error) == DECLARED;
 }

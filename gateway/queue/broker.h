@@ -58,8 +58,8 @@ struct broker_binding {
  * are never created. */
 struct broker_topology {
     const char *exchange; /* the gateway's exchange to publish to, or NULL */
-    /* The one stream of `exchange` that the connection needs (BROKER_ANSWERS or BROKER_CHANGES), or
-     * NULL if it needs both. */
+    /* The gateway's exchange carries two streams of messages, BROKER_ANSWERS and BROKER_CHANGES.
+     * This names the stream that the connection publishes, or is NULL if it needs both. */
     const char *stream;
     /* The gateway's queue to consume from, or NULL. One connection consumes at a time, and the
      * others wait until that connection ends. Kafka applies this rule to each partition. */

@@ -210,8 +210,8 @@ static bool parse_time(struct event *event, const json_t *root, int64_t *time_ms
         event->row->fields[EVENT_TIME] != NULL ? TIME_REQUIRED : event->row->action->time;
     const json_t *value = find_in_message(event, root, EVENT_TIME);
     *time_ms = 0;
-    /* A `time=` mapping has made the rule TIME_REQUIRED. So TIME_IF_MAPPED here means that there
-     * is no mapping, and the time is ignored. */
+    /* If the event's row has a `time=` mapping, time_rule was set to TIME_REQUIRED above.
+     * TIME_IF_MAPPED therefore means that there is no mapping, and the time is ignored. */
     if (time_rule == TIME_IF_MAPPED || value == NULL) {
         return time_rule != TIME_REQUIRED ||
                error_set(error, "the event has no %s", name_of(event, EVENT_TIME));
@@ -254,7 +254,8 @@ static bool parse_condition(struct event *event, const json_t *data, struct erro
 /* ---- observations: `set` events, which report the quantity on hand ---- */
 
 /* Reads the number of units that are marked as damaged or in inspection, depending on `which`.
- * Sets *is_stated if the row maps that field. A mapped field is required. */
+ * Sets *is_stated if the --events file names a JSON key for that number. The event must then
+ * contain the key. */
 static bool parse_stated_mark(const struct event *event, const json_t *data, enum event_field which,
                               bool *is_stated, int64_t *units, struct error *error)
 {
@@ -276,16 +277,16 @@ static bool parse_orders_until(struct event *event, const json_t *root, struct e
     return event_time_parse(key, id_text(event, value), &event->request.orders_until_ms, error);
 }
 
-/* Validates the quantity of a `set` event. Then fills in the request's net-of options, its
- * orders-until time, and its damaged and inspection units. */
+/* Validates the quantity of a `set` event. Then fills in the parts of the request that depend on
+ * the options net-of=, orders-until=, damaged= and inspection= of the --events file. */
 static bool parse_observation(struct event *event, const json_t *root, struct error *error)
 {
     const json_t *data = unwrap_envelope(root);
     hf_request *request = &event->request;
     assert(event->lines != NULL);
-    /* A negative quantity is valid only with net-of=backordered. Reject it here rather than in
-     * the cluster: below ledger version 5, the cluster would keep this event and all later
-     * events waiting. */
+    /* A negative quantity is valid only with net-of=backordered. Reject any other negative quantity
+     * here. A cluster below ledger version 5 would not reject it, but would keep this event and all
+     * later events waiting. */
     if (event->lines->quantity < 0 && !event->row->net_of_backordered) {
         return error_set(error,
                          "%s is negative. If it leaves out backorders, set net-of=backordered",
@@ -441,8 +442,8 @@ static bool build_request(struct event *event, const struct event_source *source
     bool has_condition = action->kind == HF_RETURN_ORDER || action->kind == HF_MARK_STOCK;
     int64_t time_ms;
     event->request = (hf_request)HF_REQUEST(action->kind);
-    /* Each "hold" event adds its lines to the order's hold. A "hold-paid" event has the whole
-     * order. */
+    /* A "hold" event adds its lines to any that the order already holds. A "hold-paid" event lists
+     * all lines of the order at once. */
     event->request.command.add_lines = action->kind == HF_RESERVE && !action->confirms;
     event->request.command.actor = event->row->actor;
     event->request.confirm = action->confirms;

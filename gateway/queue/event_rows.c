@@ -233,7 +233,8 @@ static bool check_feed_options(const struct event_rows *rows, const struct event
         return (row->feed == NULL && row->sku_prefix == NULL) ||
                error_set(error, "feed= and sku-prefix= apply only to the action complete");
     }
-    /* The name must be exact, because it is a part of the import id. */
+    /* find_name ignores case, underscores and hyphens. The name in feed= must match exactly,
+     * however, because it becomes part of the import id. */
     const struct event_row *feed = row->feed != NULL ? find_name(rows, row->feed) : NULL;
     return (feed != NULL && feed->action->kind == HF_SET_STOCK &&
             strcmp(feed->name, row->feed) == 0) ||

@@ -95,12 +95,13 @@ static void set_position(struct feed *feed, const char *position)
 }
 
 /*
- * Waits until this gateway becomes the active consumer, and uses the oldest message in the queue as
- * the position.
+ * Waits until this gateway becomes the active consumer of the position queue, and uses the oldest
+ * message in that queue as the position.
  *
- * Consumers are not notified if the broker drops the position. A waiting gateway therefore
- * publishes empty positions as probes. If another gateway is active, that gateway discards the
- * probes. Otherwise a probe is delivered here and ends the wait.
+ * If the broker has lost the position message, nothing is delivered, and the wait would never end.
+ * A waiting gateway therefore periodically publishes a probe, which is a message with an empty
+ * position. If another gateway is the active consumer, that gateway discards the probe. Otherwise
+ * the probe is delivered to this gateway, and ends the wait.
  */
 static bool wait_for_position(struct feed *feed, struct error *error)
 {
@@ -224,7 +225,8 @@ static bool become_publisher(struct feed *feed, struct error *error)
     if (!wait_for_position(feed, error)) {
         return false;
     }
-    /* Each of the next two steps may fill in an empty position. */
+    /* If the position is empty, first search the rest of the queue for a non-empty one. If there is
+     * none, let replace_missing_position choose where to start. */
     if (*feed->position == '\0' && !read_to_end(feed, &number, error)) {
         return false;
     }
@@ -293,8 +295,8 @@ static bool open_watch(struct feed *feed, struct error *error)
 
 static bool handle_watch_event(struct feed *feed, const hf_event *event, struct error *error)
 {
-    /* An event without a change has only a position. That position is recorded only if the feed
-     * has no usable position yet, neither confirmed nor pending. */
+    /* A watch event that is not a change only reports the watch's position. Record that position
+     * only if the feed has neither a usable confirmed position nor a pending one. */
     bool is_first =
         (*feed->position == '\0' || feed->is_after_gap) && feed->pending_position.len == 0;
     if (!outgoing_is_change(event) && (!is_first || *event->position == '\0')) {

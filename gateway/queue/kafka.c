@@ -87,7 +87,7 @@ static bool mark_lost(struct kafka *kafka, const char *what, const char *why)
 }
 
 /* Handles librdkafka's errors. The failure of one broker connection is not fatal, because
- * librdkafka reconnects. The failure of all of them is. */
+ * librdkafka reconnects. The connection counts as lost when all brokers are down. */
 static void on_error(rd_kafka_t *handle, int status, const char *why, void *opaque)
 {
     struct kafka *kafka = opaque;
@@ -106,7 +106,8 @@ static void on_error(rd_kafka_t *handle, int status, const char *why, void *opaq
         }
         kafka->is_lost = true;
         break;
-    case RD_KAFKA_RESP_ERR__AUTHENTICATION: /* the root cause, so it overrides other errors */
+    /* A failed login is the root cause of the other errors, so its message replaces theirs. */
+    case RD_KAFKA_RESP_ERR__AUTHENTICATION:
         error_set(&kafka->why, "%s", why);
         kafka->is_lost = true;
         kafka->is_login_refused = true;
@@ -130,9 +131,10 @@ static void on_delivery_report(rd_kafka_t *handle, const rd_kafka_message_t *mes
     }
 }
 
-/* Makes each newly assigned partition resume after the last message that was received but not yet
- * acknowledged. Unacknowledged messages must not be delivered twice on this connection, because
- * acknowledging the first copy would commit an offset beyond the second. */
+/* Makes each newly assigned partition resume after the last message that this connection has
+ * received but not yet acknowledged. Otherwise those messages would be delivered again.
+ * Acknowledging the first delivery would then commit an offset past the second delivery, while that
+ * one is still unacknowledged. */
 static void seek_past_received(const struct kafka *kafka, rd_kafka_topic_partition_list_t *assigned)
 {
     const struct pending_offset *pending_offsets =
@@ -553,12 +555,14 @@ static rd_kafka_t *new_handle(struct kafka *kafka, const struct broker_address *
 static bool open_producer(struct kafka *kafka, const struct broker_address *address,
                           const struct broker_topology *topology, struct error *error)
 {
-    /* Idempotence keeps messages in order and prevents duplicates. */
+    /* Idempotence keeps messages in order and prevents duplicates. The long linger time holds
+     * messages back until the producer is flushed. The partitioner maps keys to partitions in the
+     * same way as Kafka's Java client. */
     const struct property properties[] = {{"enable.idempotence", "true"},
                                           {"enable.gapless.guarantee", "true"},
-                                          {"message.timeout.ms", "0"},       /* no timeout */
-                                          {"linger.ms", "60000"},            /* until flushed */
-                                          {"partitioner", "murmur2_random"}, /* as in Java */
+                                          {"message.timeout.ms", "0"}, /* no timeout */
+                                          {"linger.ms", "60000"},
+                                          {"partitioner", "murmur2_random"},
                                           {NULL, NULL}};
     kafka->producer = new_handle(kafka, address, RD_KAFKA_PRODUCER, properties, error);
     return kafka->producer != NULL && kafka_topics_create(kafka->producer, topology, error);

@@ -49,7 +49,8 @@ static void close_line(struct job *job, hf_command_kind kind)
 {
     const Shelf__CloseRequest *in = job_input(job);
     struct shop_line line = {in->order_id, in->product_id, in->quantity};
-    /* A product without a quantity means all units of that product that the order still holds. */
+    /* If the request names a product but no quantity, it applies to all units of that product that
+     * the order still holds. */
     bool is_whole_line = in->product_id[0] != '\0' && in->quantity == 0;
     if (!shop_line_check(job, &line) ||
         (is_whole_line && !shop_line_find_quantity(job, kind, &line))) {

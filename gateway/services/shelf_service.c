@@ -261,7 +261,9 @@ static void set_threshold(struct job *job, const void *input)
     }
     request.command.sku = in->product_id;
     request.has_low_stock_threshold = true;
-    request.low_stock_threshold = in->threshold; /* both fields of the oneof share this storage */
+    /* The request gives the threshold in either of two fields of a oneof. Both fields share the
+     * same storage, so in->threshold reads whichever one was set. */
+    request.low_stock_threshold = in->threshold;
     job_set_request_id(job, &request.command, NULL);
     job_send(job, &request, 1, on_changed);
 }

@@ -199,8 +199,8 @@ static bool return_outstanding_lines(struct rollback *rollback, const hf_order *
         /* `sold` counts only the units that have not been returned yet. */
         int64_t sold = order_line != NULL ? order_line->deducted - order_line->returned : 0;
         bool may_be_retry = order_line != NULL && order_line->returned >= line.quantity;
-        /* Skip a line of which nothing was sold. Without a key, a SKU is returned only once, so
-         * also skip a line that was already returned. */
+        /* Skip a line if none of its units were sold. If the call has no idempotency key, each SKU
+         * may be returned only once, so also skip a line that was already returned. */
         bool was_never_sold = order_line != NULL && order_line->deducted == 0;
         bool has_nothing_to_return = order_line != NULL && (sold == 0 || may_be_retry);
         bool is_skipped = rollback->key != NULL ? was_never_sold : has_nothing_to_return;

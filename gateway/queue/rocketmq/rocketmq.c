@@ -24,7 +24,7 @@
 #include "queue/broker_url.h"
 #include "rocketmq_parts.h"
 
-#define DEFAULT_PORT ":9876" /* of a name server */
+#define DEFAULT_PORT ":9876" /* the default port of a name server */
 #define PING_S       (BROKER_TIMEOUT_MS / 1000)
 
 static bool dispatch_frame(struct rocketmq *mq, size_t server, const struct rocketmq_frame *frame,
@@ -143,9 +143,9 @@ static bool connect_name_server(struct rocketmq *mq, struct error *error)
 }
 
 /* Looks up or creates a stream's topic. Does nothing if this connection does not publish to the
- * stream, to avoid a race between connections. A topic is created on one broker at a time, and a
- * connection that looked it up meanwhile would see only some of its queues until the next
- * reconnect. */
+ * stream, so that two connections do not race to set up the same topic. A topic is created on one
+ * broker at a time. A connection that looked the topic up during its creation would see only some
+ * of its queues, until the next reconnect. */
 static bool open_stream(struct rocketmq *mq, const struct broker_topology *topology,
                         const char *stream, struct error *error)
 {
@@ -247,8 +247,9 @@ static bool open_consumer(struct rocketmq *mq, const struct broker_topology *top
     }
     mq->was_idle = count == 0;
     mq->routes_refreshed_at = rocketmq_now_s();
-    /* A group whose own topic is empty has no marker yet, so it is new. An exclusive group needs no
-     * initialization. */
+    /* Initialize the group if it is new. A group is new if the topic named after it is empty,
+     * because init_group publishes a marker to that topic. An exclusive group, which reads only the
+     * feed position, needs no initialization. */
     return rocketmq_refresh_routes(mq, error) && rocketmq_send_heartbeats(mq, error) &&
            (mq->is_exclusive || count > 0 || init_group(mq, own_topic, error));
 }

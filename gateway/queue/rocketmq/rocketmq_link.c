@@ -25,7 +25,9 @@
 
 #define FRAME_BYTES (20u << 20) /* maximum size of an incoming frame */
 #define READ_BYTES  65536
-#define VERSION     395 /* RocketMQ 4.9.3; brokers check it only to detect consumers before 3.x */
+/* The client version that requests report. 395 stands for RocketMQ 4.9.3. Brokers check the version
+ * only to detect consumers older than 3.x. */
+#define VERSION 395
 
 #define FORMAT_JSON        0
 #define HEADER_LENGTH_MASK 0xffffff /* the 3 bytes after the header format */

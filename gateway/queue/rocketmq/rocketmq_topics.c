@@ -242,9 +242,10 @@ static bool check_access(struct rocketmq *mq, struct topic *topic, const char *s
     return true;
 }
 
-/* A route changes when a topic gets more queues or more brokers, or when one of its brokers comes
- * back. Fails if access to a topic is denied and none of the shop's topics is usable. An exclusive
- * group has one fixed queue, so it has nothing to refresh. */
+/* Fetches the routes again, because a topic's route changes when the topic gets more queues or more
+ * brokers, or when one of its brokers comes back. Fails if access to a topic is denied and none of
+ * the shop's topics is usable. An exclusive group reads one fixed queue, so it has nothing to
+ * refresh. */
 bool rocketmq_refresh_routes(struct rocketmq *mq, struct error *error)
 {
     bool ok = true;
