@@ -28,7 +28,8 @@ static bool refuse_mismatch(const struct file_reader *reader, struct error *erro
 }
 
 /* Loads a chunk into reader->data. Chunks may be loaded in any order, but the CRC must be computed
- * in file order, so a chunk is added to it only if it is the next one. */
+ * in file order, so a chunk is added to the CRC only if it directly follows the chunks that the CRC
+ * already covers. */
 static bool load_chunk(struct file_reader *reader, size_t chunk, struct error *error)
 {
     const atomic_bool *cancelled = reader->store->cancelled;
@@ -129,7 +130,8 @@ bool archive_base_verify(struct archive_store *store, struct archive_manifest *m
         file->is_verified = verify_file(store, manifest, file, &check, &failure);
         if (!file->is_verified) {
             is_readable = failure.kind == ERROR_DAMAGED;
-            /* Report the first damage, unless a read failure ends the verification. */
+            /* Keep the error of the first damaged file. A read failure replaces that error, because
+             * it ends the verification. */
             if (is_intact || !is_readable) {
                 *error = failure;
             }

@@ -1,6 +1,10 @@
 /*
  * catalog.c - builds the catalog from a listing of the archive. Objects with unknown names are
  * ignored.
+ *
+ * Besides base backups and log segments, a timeline has two kinds of small object that matter here.
+ * An origin identifies the timeline's cluster, and gives the timeline its sequence number. A step
+ * marks a log entry at which an operator set ledger time back.
  */
 #include "archive/catalog.h"
 
@@ -96,8 +100,8 @@ static void raise_to(uint64_t *highest, uint64_t value)
     }
 }
 
-/* Returns true if this is the second listing, and the segment starts after everything that the
- * first listing had of timeline `id`. See archive_catalog_load. */
+/* archive_catalog_load may list the archive twice. During the second listing, returns true if a
+ * segment that starts at first_index lies beyond the end of timeline `id` in the first listing. */
 static bool is_beyond_first_listing(const struct loading *loading, uint64_t id,
                                     uint64_t first_index)
 {
@@ -108,8 +112,9 @@ static bool is_beyond_first_listing(const struct loading *loading, uint64_t id,
     return timeline == NULL || first_index > timeline->last_index;
 }
 
-/* Copies an origin into the timeline. Two archivers that start at the same time each store an
- * origin, so the one with the highest sequence, and then the highest creator, is used. */
+/* Copies the fields of an origin object into the timeline. A timeline can have several origins if
+ * several archivers started at the same time. The origin with the highest sequence wins, and the
+ * highest creator id breaks a tie. */
 static void add_origin(struct archive_timeline *timeline, const struct archive_timeline *origin)
 {
     if (origin->sequence > timeline->sequence ||
@@ -245,8 +250,8 @@ static void recover_lost_steps(struct archive_timeline *timeline)
     }
 }
 
-/* Extends the range to include an entry. range->last_ms stays the latest time in the last epoch,
- * which is the part of the log since the last step. */
+/* Extends the range to include an entry, and updates range->last_ms. If ledger time was set back
+ * within the range, only the entries since the last step (the last epoch) count for last_ms. */
 static void extend_to_entry(const struct archive_timeline *timeline, struct archive_range *range,
                             uint64_t index, int64_t time_ms)
 {

@@ -12,8 +12,9 @@
 
 #define MAX_NAMED_DIVERGENCES 4 /* as many as fit in an error message */
 
-/* A time can be both before and after a range in which ledger time was set back. That counts as
- * inside. */
+/* Combines two tests into -1 (before the range), 0 (inside) or 1 (after). If ledger time was set
+ * back, a range can end at an earlier time than it began. A target time can then pass both tests,
+ * and counts as inside the range. */
 static int comparison_result(bool is_before, bool is_after)
 {
     if (is_before == is_after) {
@@ -229,7 +230,8 @@ bool archive_point_use_earlier_base(struct archive_point *point)
     if (point->base == timeline->bases) {
         return false;
     }
-    /* Follow the log from the previous base backup. It must reach the current one. */
+    /* Check that the segments cover every entry from the previous base backup to the current
+     * one. */
     uint64_t reached = point->base[-1].index;
     for (size_t i = 0; i < timeline->segment_count && reached < point->base->index; i++) {
         const struct archive_segment *segment = &timeline->segments[i];

@@ -4,9 +4,10 @@
  * Each entry at which the time was set back is a step. The steps divide the log into epochs, and
  * within an epoch the time never decreases.
  *
- * If a step sets the time back to T, earlier entries with timestamps after T were stamped too late
- * by an unknown amount. A requested time is ambiguous if those entries could have been written
- * either before or after that time.
+ * If a step sets the time back to T, the clock had been running ahead. Earlier entries with
+ * timestamps after T were therefore "stamped too late": each was really written at an unknown time
+ * before its timestamp. A time that a restore requests is ambiguous if such entries could have been
+ * written either before or after the requested time.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -116,8 +117,8 @@ static bool find_candidates(struct archive_store *store, const struct archive_ti
         const struct epoch epoch = epoch_at(timeline, number);
         struct position position = {.wanted_ms = time_ms};
         if (time_ms > epoch.last_ms && candidates->count > 0) {
-            /* The time also matched an earlier epoch, but may instead mean the end of this
-             * epoch. */
+            /* The wanted time matched an earlier epoch, but it is also later than every entry of
+             * this epoch. It could therefore mean the end of this epoch too. */
             add_candidate(candidates, epoch.last_index);
         }
         if (time_ms < epoch.first_ms || time_ms > epoch.last_ms) {
@@ -128,15 +129,16 @@ static bool find_candidates(struct archive_store *store, const struct archive_ti
         }
         if (time_ms < epoch.set_back_to_ms) {
             add_candidate(candidates, position.index);
-            /* The rest of the epoch was stamped too late, so all of it may have been written before
-             * the wanted time. */
+            /* If the remaining entries of the epoch were stamped too late, they may all have been
+             * written before the wanted time. The end of the epoch is then a candidate too. */
             if (position.next_ms > epoch.set_back_to_ms) {
                 add_candidate(candidates, epoch.last_index);
             }
         } else if (position.time_ms > epoch.set_back_to_ms) {
-            /* The entry at this position was itself stamped too late, so it is a candidate. If it
-             * had a correct time, the clock would have jumped over the wanted time, and this epoch
-             * would have no candidate. */
+            /* The wanted time falls among entries that were stamped too late, and may refer to
+             * their timestamps. The entry at this position is therefore a candidate. (If this entry
+             * has a correct timestamp, the clock jumped past the wanted time right after it, and
+             * the epoch has no candidate.) */
             add_candidate(candidates, position.index);
         }
     }
@@ -219,8 +221,9 @@ static bool choose_time(struct archive_store *store, const struct archive_catalo
 }
 
 /* A replaced timeline can contain entries with times after its replacement, because its nodes kept
- * running or its ledger time ran ahead. Restoring such a time would omit the commands that the
- * successor had accepted by then, so it is refused unless the target names the timeline. */
+ * running or its ledger time ran ahead. Restoring the old timeline to such a time would omit the
+ * commands that the new timeline had accepted by then. Such a restore is therefore refused, unless
+ * the target names the old timeline explicitly. */
 bool archive_choose_time(struct archive_store *store, const struct archive_catalog *catalog,
                          const struct archive_target *target, struct archive_point *point,
                          struct error *error)

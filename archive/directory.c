@@ -168,7 +168,9 @@ static bool read_all(int fd, const char *path, struct buffer *object, struct err
     for (size_t left = (size_t)status.st_size; left > 0;) {
         ssize_t got = read(fd, buffer_reserve(object, left), left);
         if (got == 0) {
-            break; /* store.c will detect the truncation */
+            /* The file is shorter than expected. store.c detects that when it verifies the
+             * checksum. */
+            break;
         }
         if (got < 0 && errno != EINTR) {
             return fail_to_read(path, error);

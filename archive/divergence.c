@@ -1,11 +1,12 @@
 /*
  * divergence.c - detects diverged timelines. See archive/divergence.h.
  *
- * Each entry of an earlier timeline is either early or late relative to the recovery that created a
- * later timeline. A late entry with commands means that the timelines have diverged. Indexes are
- * used where possible, because clocks may be wrong. An entry is early if the recovery knew of it,
- * and late if it was archived after the later timeline was added. Only the entries in between are
- * classified by their time.
+ * A recovery creates a new timeline from an old one. That moment is called the fork. An entry of
+ * the old timeline is "early" if it was written before the fork, and "late" otherwise. The
+ * timelines have diverged if a late entry contains commands. Clocks may be wrong, so entries are
+ * classified by index where possible. An entry is early if the recovery knew of it, and late if it
+ * was archived after the new timeline was added. Only the entries in between are classified by
+ * their time.
  *
  * A fork object has one little-endian record for each earlier timeline: its id (u64), the last
  * index known to the recovery (u64), the last archived index (u64), and the time of the recovery
@@ -50,8 +51,9 @@ bool archive_fork_store(struct archive_store *store, const struct archive_catalo
     return stored;
 }
 
-/* Estimates the fork of a timeline without a fork object, such as one added by an earlier release.
- * The timeline was created before its first base backup or segment, so their time is used. */
+/* Estimates when a timeline forked if it has no fork object, for example because an earlier release
+ * added it. The estimate is the time of the timeline's first base backup or first segment,
+ * whichever is earlier. The timeline must have existed by then. */
 static struct fork estimate_fork(const struct archive_timeline *later)
 {
     struct fork fork = {.archived_index = UINT64_MAX, .time_ms = INT64_MAX};
@@ -93,7 +95,8 @@ static bool is_late(const struct fork *fork, uint64_t index, int64_t time_ms)
     return index > fork->known_index && (index > fork->archived_index || time_ms > fork->time_ms);
 }
 
-/* Returns the highest index that is known to be early from the object names alone. */
+/* Returns the highest index that is known to precede the fork. Uses only the indexes and times in
+ * the names of objects, so nothing is downloaded. */
 static uint64_t last_early_index(const struct archive_timeline *timeline, const struct fork *fork)
 {
     uint64_t last = fork->known_index;
@@ -148,8 +151,9 @@ static bool check_divergence(struct archive_store *store, struct archive_timelin
     return earlier->diverges_from != 0;
 }
 
-/* Timelines are not always added in the order of their creation, so each one is compared with the
- * current timeline as well as with the next one. */
+/* Compares each timeline with the next one in the catalog, and also with the current timeline. The
+ * second comparison is needed because timelines are not always added to the archive in the order of
+ * their creation. */
 bool archive_divergence_find(struct archive_store *store, struct archive_catalog *catalog,
                              struct error *error)
 {

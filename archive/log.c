@@ -206,15 +206,17 @@ struct replay {
     struct archive_segment segment;
     bool has_visited; /* true once an entry of the current segment has been read */
     bool is_done;
-    struct archive_segment *unreadable; /* segments with next_index that could not be read */
+    /* The segments that contain the entry next_index but could not be read. */
+    struct archive_segment *unreadable;
     size_t unreadable_count;
 };
 
 static bool replay_entry(void *context, const struct archive_entry *entry, struct error *error)
 {
     struct replay *replay = context;
-    /* Check that this segment continues the previous one. It describes that segment's last entry
-     * either by containing it too, or in the link at its start. */
+    /* Check that this segment and the previous one agree about the previous segment's last entry.
+     * If the segments overlap, this segment has its own copy of that entry. Otherwise the link at
+     * the start of this segment identifies the entry. */
     struct archive_link link =
         entry->index == replay->last.index ? archive_link_of(entry) : replay->previous;
     replay->has_visited = true;
@@ -309,7 +311,8 @@ static bool run_replay(struct archive_store *store, const struct archive_timelin
                               "the log segment with entry %" PRIu64 " is missing from %s",
                               replay->next_index, archive_store_name(store));
         } else if (segment == NULL) {
-            /* An archiver may have merged the segments since the catalog was loaded. */
+            /* No readable segment has the next entry. Reload the catalog, because an archiver may
+             * have merged the segments since it was loaded. */
             const struct error damage = *error;
             archive_catalog_free(&reloaded);
             ok = archive_catalog_load(store, &reloaded, error);

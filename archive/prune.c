@@ -93,8 +93,8 @@ const struct archive_base *archive_latest_base(const struct archive_timeline *ti
 /* Returns the time since a segment or a base backup was last added to the timeline. */
 static int64_t idle_ms(struct archive_ages *ages, const struct archive_timeline *timeline)
 {
-    /* No object has this name. It is a key in the table of ages that changes whenever the log
-     * grows, so its age is the time since the last growth. */
+    /* To find out when the log last grew, look up a made-up name in the table of ages. The name
+     * contains the log's last index, so its age restarts at 0 whenever the log grows. */
     object_name end;
     snprintf(end, sizeof end, "end of %016" PRIx64 " at %" PRIu64, timeline->id,
              timeline->last_index);
@@ -130,8 +130,9 @@ static bool may_prune(const struct pruning *pruning, const struct archive_timeli
 }
 
 /* Returns the point for a trial restore of `base`. The point is the end of the segment that follows
- * `base`, because that segment has a digest to compare. A restore starts from the last base backup
- * at or before the point, so the result may refer to a later base backup than `base`. */
+ * `base`, because that segment contains a digest against which the restored state can be checked. A
+ * restore starts from the last base backup at or before the point, so the result may refer to a
+ * later base backup than `base`. */
 static struct archive_point trial_point_for(const struct archive_timeline *timeline,
                                             const struct archive_base *base)
 {

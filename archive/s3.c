@@ -14,13 +14,14 @@
 #include "s3_config.h"
 #include "s3_xml.h"
 
-#define CONNECT_SECONDS   10L
-#define STALL_SECONDS     30L /* abort a transfer that stays below 1 KiB/s for this long */
-#define ATTEMPTS          4
-#define FIRST_PAUSE_MS    100L /* doubles with each attempt */
-#define MAX_PAUSE_MS      5000L
-#define EXTENDED_ATTEMPTS 128 /* with extended retries; the pauses total ten minutes */
-#define REPORT_EVERY      6   /* extended retries report one failure in this many */
+#define CONNECT_SECONDS 10L
+#define STALL_SECONDS   30L /* abort a transfer that stays below 1 KiB/s for this long */
+#define ATTEMPTS        4
+#define FIRST_PAUSE_MS  100L /* doubles with each attempt */
+#define MAX_PAUSE_MS    5000L
+/* The number of attempts with extended retries. The pauses between them total ten minutes. */
+#define EXTENDED_ATTEMPTS 128
+#define REPORT_EVERY      6 /* extended retries report one failure in this many */
 
 enum {
     HTTP_UNAUTHORIZED = 401,

@@ -71,7 +71,8 @@ static bool note_failure(struct verification *run, uint64_t id, const struct arc
     if (damage.kind != ERROR_DAMAGED) {
         return false;
     }
-    /* Try the catalog that was reloaded for an earlier failure first, to save a listing. */
+    /* An earlier failure may already have reloaded the catalog. Check that copy first, to avoid
+     * listing the archive again. */
     if (is_pruned(&run->reloaded, id, base, segment)) {
         return true;
     }
@@ -141,8 +142,9 @@ struct chain {
 static bool check_entry(void *context, const struct archive_entry *entry, struct error *error)
 {
     struct chain *chain = context;
-    /* Check that this segment agrees with chain->last. It describes that entry either by containing
-     * it too, or in the link at its start. */
+    /* Check that this segment agrees with the earlier segments about the entry chain->last. If the
+     * segments overlap, this segment has its own copy of that entry. Otherwise the link at the
+     * start of this segment identifies the entry. */
     struct archive_link link =
         entry->index == chain->last.index ? archive_link_of(entry) : chain->previous;
     if (link.index != 0 && link.index == chain->last.index &&

@@ -15,7 +15,8 @@
 
 /* The table of ages. A zero-initialized table is empty. */
 struct archive_ages {
-    int64_t clock_ms; /* the total time that archivers have measured */
+    /* The clock by which ages are measured. It is the total time for which archivers have run. */
+    int64_t clock_ms;
     struct age_record *items;
     size_t count;
     size_t sorted_count; /* items beyond this count were added since the last sort */

@@ -2,8 +2,10 @@
  * catalog.h - the contents of an archive, and the points that can be restored from it.
  *
  * A timeline is the history of one cluster, and has that cluster's id. A point can be restored if
- * the timeline has a base backup at or before it, and every log entry in between. Segments may
- * overlap. docs/internals/archive.md describes the objects.
+ * the timeline has a base backup at or before it, and every log entry in between. The log is stored
+ * in segments, which may overlap. Each timeline also has an origin object, which identifies its
+ * cluster and gives its position among the timelines. docs/internals/archive.md describes the
+ * objects.
  *
  * Times are ledger times in Unix milliseconds, unless noted. Errors are reported as described in
  * store.h.
@@ -58,8 +60,9 @@ struct archive_timeline {
     uint64_t sequence;
     /* The timeline that this one was created from by a restore or a forced recovery, or 0. */
     uint64_t predecessor;
-    /* The witness is one node's registration in the ledger. Its random incarnation distinguishes
-     * this cluster from a re-created cluster with the same id. */
+    /* The id and the incarnation (the random id of a data directory) of one node, as registered in
+     * the ledger. This pair, called the witness, distinguishes this cluster from a re-created
+     * cluster with the same id. */
     uint64_t witness_node_id;
     uint64_t witness_incarnation;
     uint64_t creator;    /* random id of the archiver process that stored the origin */

@@ -10,7 +10,8 @@
 
 #include "archive/catalog.h"
 
-/* An ancestor of a cluster, as recorded by the recovery that created the ancestor's successor. */
+/* An ancestor is a cluster from which the current cluster descends through one or more recoveries.
+ * These values were recorded by the recovery that replaced the ancestor. */
 struct archive_ancestor {
     uint64_t id;
     uint64_t known_index; /* the ancestor's last entry that the recovery knew of */
@@ -18,8 +19,8 @@ struct archive_ancestor {
 };
 
 /* Stores the fork object of the new timeline `id`, which records how far every other timeline had
- * advanced when the new one was created. Call this before storing the origin. `created_ms` is the
- * fork time for timelines that are not in `ancestors`. */
+ * advanced when the new one was created. Call this before archive_timeline_create. `created_ms` is
+ * the fork time for timelines that are not in `ancestors`. */
 bool archive_fork_store(struct archive_store *store, const struct archive_catalog *catalog,
                         uint64_t id, int64_t created_ms, const struct archive_ancestor *ancestors,
                         size_t ancestor_count, struct error *error);

@@ -12,7 +12,8 @@
 /* Initializes an empty destination as an archive. Does nothing if it already is one. Fails with
  * ERROR_PRECONDITION if the destination contains anything else. */
 bool archive_create(struct archive_store *store, struct error *error);
-/* Stores the timeline's origin: its id, sequence, predecessor, witness and creator. */
+/* Adds a timeline to the archive by storing its origin object. That object records the id,
+ * sequence, predecessor, witness and creator from struct archive_timeline (catalog.h). */
 bool archive_timeline_create(struct archive_store *store, const struct archive_timeline *timeline,
                              struct error *error);
 /* Confirms that the timeline is still in the archive, normally with a single read. If the origin is
@@ -20,7 +21,8 @@ bool archive_timeline_create(struct archive_store *store, const struct archive_t
  * is gone. */
 bool archive_timeline_confirm(struct archive_store *store, const struct archive_timeline *timeline,
                               struct error *error);
-/* Records that ledger time was set back. Call this before storing the step's entry. */
+/* Records a step, which is a log entry at which ledger time was set back. Call this before storing
+ * that entry. */
 bool archive_step_store(struct archive_store *store, uint64_t timeline,
                         const struct archive_step *step, struct error *error);
 

@@ -39,10 +39,10 @@ struct archive_pruned {
     size_t chunks;
 };
 
-/* Removes everything that is not needed to restore the last keep_ms or the last point of each
- * timeline. Removes nothing if a base backup that would be kept is incomplete, or if the base
- * backup that replaces earlier ones is damaged or fails try_restore. An archiver must first call
- * archive_divergence_find on the catalog. */
+/* Keeps the objects that are needed to restore any point within the last keep_ms, and the last
+ * point of each timeline. Removes all others. Removes nothing if a base backup that would be kept
+ * is incomplete, or if the base backup that replaces earlier ones is damaged or fails try_restore.
+ * An archiver must first call archive_divergence_find on the catalog. */
 bool archive_prune(struct archive_store *store, const struct archive_catalog *catalog,
                    const struct archive_retention *retention, struct archive_pruned *pruned,
                    struct error *error);
