@@ -148,8 +148,8 @@ static bool is_from_ancestor_cluster(const struct transport *transport, const st
 /* Builds the answer to a hello. A connection that lacks the required TLS is not sent this node's
  * identity. An empty `refusal` accepts the connection. removed_index is 0 unless the node is
  * refused because it was removed. */
-static struct frame *answer(const struct connection *connection, const struct hello *theirs,
-                            const char *refusal, uint64_t removed_index)
+static struct frame *build_answer(const struct connection *connection, const struct hello *theirs,
+                                  const char *refusal, uint64_t removed_index)
 {
     struct hello ours = {.protocol_version = PEER_PROTOCOL_VERSION};
     if (!lacks_tls(connection)) {
@@ -172,7 +172,8 @@ static void refuse(struct connection *connection, const struct hello *theirs, co
     char who[128];
     snprintf(who, sizeof who, "node %" PRIu64 " from %s", theirs->node_id,
              address_plain(connection->remote_host));
-    bool queued = connection_send(connection, answer(connection, theirs, reason, removed_index));
+    bool queued =
+        connection_send(connection, build_answer(connection, theirs, reason, removed_index));
     assert(queued); /* the queue is still empty */
     connection->refused = true;
     transport_report(connection->transport, who, reason);
@@ -209,7 +210,7 @@ static void send_acceptance(struct connection *connection, struct peer *peer,
 {
     connection_allow_full_frames(connection);
     transport_store_hello(peer, theirs);
-    bool queued = connection_send(connection, answer(connection, theirs, "", 0));
+    bool queued = connection_send(connection, build_answer(connection, theirs, "", 0));
     assert(queued); /* the queue is still empty */
 }
 

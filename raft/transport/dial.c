@@ -185,7 +185,7 @@ static void dialled_on_connect(struct connection *connection)
 
 /* Handles a refusal from the peer, which an operator has to resolve. The remaining addresses are
  * not tried, because they lead to the same node. */
-static void refused(struct peer *peer, const char *reason, uint64_t removed_index)
+static void handle_refusal(struct peer *peer, const char *reason, uint64_t removed_index)
 {
     struct transport *transport = peer->transport;
     connection_close(peer->outgoing);
@@ -267,7 +267,7 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
         note_successor(peer, &content->hello);
         note_wiped(peer, content);
         if (!connection->ended) {
-            refused(peer, content->refusal, content->removed_index);
+            handle_refusal(peer, content->refusal, content->removed_index);
         }
         return true;
     }
