@@ -339,6 +339,13 @@ static struct withdrawn withdraw_level(struct model *model, const struct ledger_
         withdrawn = undo_plan(model, level);
         limits_count_size(model, command, level->sku, level->warehouse, withdrawn.signed_change);
         undo_restore_feed_row(model, level, &withdrawn.oldest);
+        /* A feed row that cannot be withdrawn at least stops making older feed rows stale. */
+        struct stock_observed *observed = &withdrawn.stock.observed;
+        if (withdrawn.verdict != LEDGER_OK && observed->newest_ms > observed->time_ms &&
+            observed->newest_ms <= level->did.as_of_ms) {
+            observed->newest_ms = greater(observed->basis_ms, level->did.before.newest_ms);
+            observed->newest_ms *= observed->newest_ms > observed->time_ms;
+        }
     }
     return withdrawn;
 }
@@ -348,7 +355,7 @@ static void report_level(struct model *model, const struct imported *level,
 {
     const struct stock_record now = state_record(model, level->sku, level->warehouse);
     bool corrects = balance_has_units(withdrawn->by);
-    bool still_counts = model_version(model) >= 5 && stock_basis_ms(&now) == level->did.as_of_ms;
+    bool still_counts = model_version(model) >= 5 && stock_basis_ms(&now) <= level->did.as_of_ms;
     bool has_failed = withdrawn->verdict != LEDGER_OK &&
                       (still_counts || (level->did.flags & IMPORTED_CHANGE) != 0);
     if (has_failed || withdrawn->is_incomplete) {

@@ -164,7 +164,9 @@ static struct stock_observed observed_after(const struct sighting *sighting,
     observed.newest_ms = greater(observed.newest_ms, sighting->time_ms);
     observed.basis_ms *= observed.basis_ms > observed.time_ms;
     observed.import = sighting->import;
-    observed.stale_ms *= sighting->import != 0;
+    if (sighting->import == 0) {
+        observed.stale_ms = observed.newest_ms > sighting->time_ms ? observed.newest_ms : 0;
+    }
     observed.skipped_ms *= sighting->import != 0;
     return observed;
 }

@@ -160,10 +160,11 @@ struct withdrawn undo_plan(struct model *model, const struct imported *level)
         result.stock.allowance = (struct stock_allowance){
             .observed = lesser(now.allowance.observed, shown.on_hand), .used = now.allowance.used};
     }
-    /* An older count has agreed with a feed row, and nobody knows whether that was undone. */
-    bool has_unknown_basis = chain.oldest.before.import == 0 && chain.oldest.before.basis_ms != 0;
-    result.is_incomplete = has_unknown_basis ||
-                           is_incomplete(model, level->tag, &result.stock.observed,
+    /* An older count has followed a feed row, and nobody knows whether that was undone. */
+    bool has_unknown_row = chain.oldest.before.import == 0 &&
+                           chain.oldest.before.newest_ms > chain.oldest.before.time_ms;
+    result.is_incomplete =
+        has_unknown_row || is_incomplete(model, level->tag, &result.stock.observed,
                                          result.signed_change != 0 || balance_has_units(result.by));
     return result;
 }

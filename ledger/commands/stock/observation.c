@@ -75,8 +75,9 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
     observed.import = observation->import;
     if (observation->import == 0) {
         /* These two times are needed only to undo an import. An undo never reverts the stock level
-         * past an observation that was not imported. */
-        observed.stale_ms = 0;
+         * past an observation that was not imported, so it cannot withdraw a newer feed row that
+         * arrived earlier. That row keeps some of its effects. */
+        observed.stale_ms = ledger_has(ledger, FEATURE_COMPLETE_UNDO) ? observed.newest_ms : 0;
         observed.skipped_ms = 0;
     }
     return observed;

@@ -89,6 +89,17 @@ static void restore_observation(struct undo *undo, struct stock_slot *level,
     }
 }
 
+/* If an older observation has corrected the stock level since the import's feed row, the quantity
+ * stays as it is. But the row must no longer make other feed rows stale. */
+static void withdraw_feed_time(struct stock_observed *observed,
+                               const struct imported_level *imported)
+{
+    if (observed->newest_ms != 0 && observed->newest_ms <= imported->as_of_ms) {
+        int64_t newest_ms = larger(observed->basis_ms, imported->before.newest_ms);
+        observed->newest_ms = newest_ms > observed->time_ms ? newest_ms : 0;
+    }
+}
+
 static void list_correction(struct undo *undo, struct stock_key level, int64_t change)
 {
     struct ledger_command_lines *lines = &undo->ledger->placed;
@@ -107,14 +118,12 @@ static void report_level(struct undo *undo, struct stock_key key, const struct s
 {
     struct undo_totals *totals = &undo->import.record.undo;
     bool corrects = !quantities_are_zero(withdrawal->change);
-    /* Do not report a failure for a feed row that changed nothing, if the stock level has been
-     * observed again. The exception is a row that is still the basis of on_hand, because it still
-     * offsets late movements. That happens if the other observation was older and agreed with
-     * it. */
-    bool is_still_basis = ledger_has(undo->ledger, FEATURE_COMPLETE_UNDO) &&
-                          stock_basis_ms(stock) == imported->as_of_ms;
+    /* A feed row that changed nothing may still have offset late movements and made other feed rows
+     * stale. That stops mattering only once on_hand is based on a newer observation. */
+    bool still_matters = ledger_has(undo->ledger, FEATURE_COMPLETE_UNDO) &&
+                         stock_basis_ms(stock) <= imported->as_of_ms;
     bool has_failed = withdrawal->verdict != LEDGER_OK &&
-                      ((imported->flags & IMPORTED_CHANGE) != 0 || is_still_basis);
+                      ((imported->flags & IMPORTED_CHANGE) != 0 || still_matters);
     if (has_failed || withdrawal->is_incomplete) {
         ledger_add_failed_line(
             undo->ledger, undo->result,
@@ -189,6 +198,8 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
         withdrawal = ledger_plan_withdrawal(ledger, &undo->import, level, &imported);
         if (withdrawal.verdict == LEDGER_OK) {
             restore_observation(undo, level, &withdrawal);
+        } else if (ledger_has(ledger, FEATURE_COMPLETE_UNDO)) {
+            withdraw_feed_time(&level->record.observed, &imported);
         }
         /* The import's SetStock was only pending, but it may have replaced another pending one. */
     } else if ((imported.flags & IMPORTED_CHANGE) != 0) {

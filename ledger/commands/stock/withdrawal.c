@@ -217,12 +217,12 @@ static void plan(struct ledger *ledger, const struct import_slot *import,
     /* This import may have observed the stock level twice, with another import in between. */
     bool is_still_imported =
         observed->import == record->observed.import || is_undone(ledger, observed->import);
-    /* A feed row stays the basis if an older count agrees with it, but its import is then unknown,
-     * and may have been undone. */
+    /* A feed row stays the newest observation after an older count, but its import is then unknown,
+     * and may have been undone. Ledger version 4 did not record that in stale_ms. */
     const struct stock_observed *before = &withdrawal->oldest.before;
-    bool has_unknown_basis = before->import == 0 && before->basis_ms != 0;
+    bool has_unknown_row = before->import == 0 && before->newest_ms != 0;
     withdrawal->is_incomplete = observed->stale_ms >= observed->time_ms || passes_lost_rows ||
-                                is_still_imported || has_unknown_basis;
+                                is_still_imported || has_unknown_row;
 }
 
 /* The rule of ledger version 4, before FEATURE_COMPLETE_UNDO. */

@@ -100,7 +100,8 @@ struct stock_observed {
     /* The orders_until of the observation at basis_ms, if it is earlier than that observation. */
     int64_t orders_until_ms;
     /* The time of the newest observation that was refused as stale. If the observation that
-     * superseded it is undone, this time shows that the stock level has missed a report. */
+     * superseded it is undone, this time shows that the stock level has missed a report. An
+     * unchanged feed row also counts, once an older count or SetStock has been applied after it. */
     int64_t stale_ms;
     /* The time of the newest feed row that an undo had to skip. An undo skips a row whose record
      * was removed because the row made no correction (commands/stock/imports.c). */

@@ -130,6 +130,35 @@ static const struct fixture_case cases[] = {
      "set A 5 import=g as-of=-5m => OK existed 5/0 v2\n"
      "undo f => OK restored=0 skipped=0\n"
      "undo g => OK restored=0 skipped=1 | A 5>3 COUNT_STALE\n"},
+    {"a feed row that an older count has overruled is named, and blocks no other feed",
+     "set A 2 as-of=-1h => OK 2/0 v1\n"
+     "set A 2 import=f as-of=-10m => OK existed 2/0 v1\n"
+     "set A 7 as-of=-50m => OK 7/0 v2\n"
+     "undo f => OK restored=0 skipped=1 | A 2>7 COUNT_STALE\n"
+     "set A 2 import=g as-of=-30m => OK existed 2/0 v3\n"},
+    {"the feed row before it still blocks older feeds",
+     "set A 2 as-of=-1h => OK 2/0 v1\n"
+     "set A 2 import=f as-of=-10m => OK existed 2/0 v1\n"
+     "set A 2 import=g as-of=-5m => OK existed 2/0 v1\n"
+     "set A 7 as-of=-50m => OK 7/0 v2\n"
+     "undo g => OK restored=0 skipped=1 | A 2>7 COUNT_STALE\n"
+     "set A 3 import=h as-of=-30m => COUNT_STALE existed 7/0 v2\n"
+     "set A 3 import=h as-of=-7m => OK existed 3/0 v3\n"},
+    {"an undo that uncovers an overruled feed row names the stock level",
+     "set A 2 as-of=-1h => OK 2/0 v1\n"
+     "set A 2 import=f as-of=-10m => OK existed 2/0 v1\n"
+     "set A 7 as-of=-50m => OK 7/0 v2\n"
+     "set A 5 import=g as-of=-5m => OK existed 5/0 v3\n"
+     "undo f => OK restored=0 skipped=0\n"
+     "undo g => OK restored=0 skipped=1 | A 5>7 COUNT_STALE\n"},
+    {"so does an undo that uncovers a feed row that offset a sale after an older count",
+     "set A 2 as-of=-1h => OK 2/0 v1\n"
+     "set A 2 import=f as-of=-10m => OK existed 2/0 v1\n"
+     "set A 2 as-of=-50m => OK 2/0 v1\n"
+     "sell o A=1 occurred=-30m => OK DEDUCTED\n"
+     "set A 5 import=g as-of=-5m => OK existed 5/0 v4\n"
+     "undo f => OK restored=0 skipped=0\n"
+     "undo g => OK restored=0 skipped=1 | A 5>2 COUNT_STALE\n"},
     {"an import whose only row was inconclusive can be undone",
      "set A 0 as-of=-1h => OK 0/0 v1\n"
      "reserve o A=1 confirm force => OK ACTIVE\n"
