@@ -10,9 +10,17 @@
 struct reading {
     struct subscriber *subscriber;
     struct shop *shop;
+    const struct reply *reply;
     struct bytes metadata; /* the expected one */
     int64_t unusual_change[MAX_SHELVES];
+    int64_t large_write_off[MAX_SHELVES]; /* the change of the last one above both thresholds */
 };
+
+static bool is_large(const struct plan *plan, int64_t change, int64_t on_hand)
+{
+    return llabs(change) > plan->unusual_units &&
+           100 * llabs(change) > plan->unusual_percent * on_hand;
+}
 
 static void read_shelf_row(struct reading *reading, const struct shelf *shelf,
                            const struct history_record *row)
@@ -37,6 +45,10 @@ static void read_shelf_row(struct reading *reading, const struct shelf *shelf,
         story_fail(shop->story,
                    "a history row of " SHELF_FORMAT " does not have its command's metadata",
                    SHELF_ARGUMENTS(shelf));
+    }
+    int64_t change = row->on_hand_after - row->on_hand_before;
+    if (row->op == HISTORY_WRITE_OFF && is_large(&shop->plan, change, row->on_hand_before)) {
+        reading->large_write_off[at] = change;
     }
     if (row->op == HISTORY_UNUSUAL) {
         reading->unusual_change[at] = row->requested;
@@ -73,9 +85,9 @@ static void read_new_rows(struct reading *reading)
     } while (ledger_position_is_before(start, *position));
 }
 
-/* Orders and transfers are never unusual, unless they discard units. An observation or adjustment
- * is unusual if it changes on_hand by enough. A late adjustment is not checked, because an
- * observation may offset it. */
+/* Orders and transfers are never unusual, unless they write off units: on request, or because a
+ * return exceeds the allowance. An observation or adjustment is unusual if it changes on_hand by
+ * enough. A late adjustment is not checked, because an observation may offset it. */
 static void check_unusual(const struct reading *reading, const struct ledger_command *command,
                           const struct shelf *shelf, const struct stock_record *before,
                           const struct stock_record *after)
@@ -83,17 +95,21 @@ static void check_unusual(const struct reading *reading, const struct ledger_com
     const struct plan *plan = &reading->shop->plan;
     bool is_adjustment = command->kind == LEDGER_SET_STOCK ||
                          (command->kind == LEDGER_ADJUST_STOCK && command->occurred_at_ms == 0);
-    bool is_document = (command->order_id.len | command->transfer_id.len) != 0 && !command->discard;
+    bool is_document = (command->order_id.len | command->transfer_id.len) != 0;
     int64_t change = after->on_hand - before->on_hand;
     if (command->kind == LEDGER_ADJUST_STOCK) {
         change = signed_quantity(after) -
                  signed_quantity(before); /* it may cause or repay a shortfall */
     }
-    bool is_unusual = is_adjustment && before->version != 0 &&
-                      llabs(change) > plan->unusual_units &&
-                      100 * llabs(change) > plan->unusual_percent * before->on_hand;
-    int64_t reported = reading->unusual_change[shelf_index(reading->shop, shelf)];
-    if ((is_adjustment || is_document) && reported != (is_unusual ? change : 0)) {
+    bool is_unusual =
+        is_adjustment && before->version != 0 && is_large(plan, change, before->on_hand);
+    size_t at = shelf_index(reading->shop, shelf);
+    int64_t expected = is_unusual ? change : 0;
+    if (is_document && (command->discard || reading->reply->is_limited[at])) {
+        expected = reading->large_write_off[at];
+    }
+    int64_t reported = reading->unusual_change[at];
+    if ((is_adjustment || is_document) && reported != expected) {
         story_fail(reading->shop->story,
                    SHELF_FORMAT " went from %" PRId64 " to %" PRId64
                                 " units, but the history reports an unusual change of %" PRId64,
@@ -107,7 +123,7 @@ void subscriber_follow(struct subscriber *subscriber, struct shop *shop,
 {
     const struct ledger_command *command = &request->command;
     struct reading reading = {
-        .subscriber = subscriber, .shop = shop, .metadata = command->metadata};
+        .subscriber = subscriber, .shop = shop, .reply = reply, .metadata = command->metadata};
     assert(reply->adjustment < MAX_ADJUSTMENTS && command->adjustment < MAX_ADJUSTMENTS);
     if (command->kind == LEDGER_APPROVE_ADJUSTMENT) {
         reading.metadata = subscriber->pending_metadata[command->adjustment];

@@ -21,6 +21,13 @@ static const struct fixture_case cases[] = {
      "mark A 30 from=sellable discard => OK 10/0 v5\n"
      "history A => SET(100,0) DEDUCT(10,0) RETURN(100,0) OUT(40,0) WRITE_OFF(10,0) "
      "UNUSUAL(10,0)-30\n"},
+    {"the written-off excess of a cancellation is unusual, although on_hand rises",
+     "set A 2 as-of=-1h => OK 2/0 v1\n"
+     "settings unusual_units=2 largest_adjustment=2 larger_adjustments_wait=1 => OK\n"
+     "sell o A=5 occurred=-2h => OK DEDUCTED\n"
+     "cancel o => OK RETURNED existed | A 5>2 LIMIT_EXCEEDED\n"
+     "history A => SET(2,0) CORRECTION(7,0) DEDUCT(2,0) RETURN(5,0) WRITE_OFF(2,0) RETURN(4,0) "
+     "UNUSUAL(4,0)-3\n"},
     {"an undo is unusual, and the offset of a late sale is not",
      "settings unusual_units=10 unusual_percent=50 => OK\n"
      "set A 100 as-of=-1h => OK 100/0 v1\n"
