@@ -195,6 +195,26 @@ void imports_note_pending(struct model *model, const struct ledger_command *comm
     }
 }
 
+/* Returns how many imports in a row have set the policy's current value, up to the limit. Returns
+ * the limit if the value does not go back to an import that is still known. */
+static int imports_with_value(const struct model *model, const struct ledger_command *command,
+                              struct stock_record stock, int policy)
+{
+    int64_t value = *stock_policy(&stock, policy);
+    int64_t tag = stock.policy_import[policy];
+    int count = 0;
+    for (int64_t earlier = value; earlier == value && count < LIMIT_POLICY_IMPORTS; count++) {
+        const struct imported *level =
+            imports_find_level(model, tag, command->sku, ledger_warehouse(command->warehouse));
+        if (level == NULL || (level->did.flags & IMPORTED_POLICY << policy) == 0) {
+            return LIMIT_POLICY_IMPORTS;
+        }
+        earlier = level->did.policies[policy];
+        tag = level->did.policy_import[policy];
+    }
+    return count;
+}
+
 void imports_note_policies(struct model *model, const struct ledger_command *command,
                            struct stock_record before, struct stock_record *wanted)
 {
@@ -209,7 +229,10 @@ void imports_note_policies(struct model *model, const struct ledger_command *com
         if (!is_named[i] || is_own) {
             continue;
         }
-        wanted->policy_import[i] = *stock_policy(wanted, i) != *stock_policy(&before, i) ? tag : 0;
+        bool can_be_undone = *stock_policy(wanted, i) != *stock_policy(&before, i) ||
+                             (model_version(model) >= 5 &&
+                              imports_with_value(model, command, before, i) < LIMIT_POLICY_IMPORTS);
+        wanted->policy_import[i] = can_be_undone ? tag : 0;
         if (wanted->policy_import[i] != 0) {
             struct imported_level *did = make_level(model, command);
             did->flags |= IMPORTED_POLICY << i;

@@ -262,6 +262,28 @@ void ledger_note_imported_pending(struct ledger *ledger, const struct ledger_com
     }
 }
 
+/* Returns whether an import that repeats a policy's value needs a level record. It does if another
+ * import introduced the value, because undoing both must restore the earlier one. After
+ * LIMIT_POLICY_IMPORTS imports the value is final, or a frequent feed would pile up records. */
+static bool can_undo_repeated_policy(struct ledger *ledger, struct stock_slot *level, int policy)
+{
+    if (!ledger_has(ledger, FEATURE_COMPLETE_UNDO)) {
+        return false;
+    }
+    int64_t tag = level->record.policy_import[policy];
+    for (int imports = 1; tag != 0 && imports < LIMIT_POLICY_IMPORTS; imports++) {
+        const struct imported_level earlier = ledger_load_imported(ledger, tag, level).record;
+        if ((earlier.flags & IMPORTED_POLICY << policy) == 0) {
+            return false; /* that import was purged */
+        }
+        if (earlier.policies[policy] != *stock_policy(&level->record, policy)) {
+            return true;
+        }
+        tag = earlier.policy_import[policy];
+    }
+    return false;
+}
+
 void ledger_note_imported_policy(struct ledger *ledger, const struct ledger_command *command,
                                  struct stock_slot *level)
 {
@@ -282,8 +304,9 @@ void ledger_note_imported_policy(struct ledger *ledger, const struct ledger_comm
             (*owner == tag && (tag == 0 || (slot.record.flags & IMPORTED_POLICY << i) != 0))) {
             continue;
         }
-        /* There is nothing to undo if the command has no import or keeps the value. */
-        if (tag == 0 || *stock_policy(stock, i) == values[i]) {
+        /* There is nothing to undo if the command has no import or repeats a final value. */
+        if (tag == 0 ||
+            (*stock_policy(stock, i) == values[i] && !can_undo_repeated_policy(ledger, level, i))) {
             *owner = 0;
             continue;
         }

@@ -221,8 +221,7 @@ void import_and_undo(struct shop *shop, struct episode *import)
         struct request policy = level_request(LEDGER_SET_POLICY, import->shelf, 0);
         policy.command.import_id = bytes_of_string(import->id);
         policy.command.has_safety_stock = true;
-        /* An import that repeats a value confirms it, so no undo takes it back. */
-        policy.command.safety_stock = 5 + import->index;
+        policy.command.safety_stock = 5 + import->index % 2; /* imports often repeat a value */
         if (shop_has_trait(shop, ALLOCATION) && !import->shelf->had_backorders_stopped) {
             /* A limit of 0 makes way for quotas, which then keep the undo from restoring it. */
             import->shelf->had_backorders_stopped = policy.command.has_backorder_limit = true;

@@ -154,6 +154,8 @@
 #define LIMIT_UNDONE_LEVELS        1000
 #define LIMIT_PURGED_IMPORT_LEVELS 1000
 #define IMPORTED_LEVEL_BYTES       400
+/* Maximum consecutive imports that set a policy to the same value and can still be undone. */
+#define LIMIT_POLICY_IMPORTS 8
 /* Maximum concurrent reads of a frozen view. They share the thread pool with large entries and
  * snapshots. */
 #define LIMIT_VIEW_READS 2

@@ -159,6 +159,31 @@ static const struct fixture_case cases[] = {
      "set A 5 import=g as-of=-5m => OK existed 5/0 v4\n"
      "undo f => OK restored=0 skipped=0\n"
      "undo g => OK restored=0 skipped=1 | A 5>2 COUNT_STALE\n"},
+    {"a repeated policy returns once all its imports are undone",
+     "set A 10 => OK 10/0 v1\n"
+     "policy A safety=9 import=a => OK 10/0 v1 safety=9\n"
+     "policy A safety=9 import=b => OK 10/0 v1 safety=9\n"
+     "policy A safety=9 import=c => OK 10/0 v1 safety=9\n"
+     "undo a => OK restored=1 skipped=0\n"
+     "undo c => OK restored=1 skipped=0\n"
+     "stock A => 10/0 v1 safety=9\n"
+     "undo b => OK restored=1 skipped=0\n"
+     "stock A => 10/0 v1\n"},
+    {"a policy that keeps being repeated leaves no more records",
+     "set A 10 => OK 10/0 v1\n"
+     "policy A safety=9 import=a => OK 10/0 v1 safety=9\n"
+     "policy A safety=9 import=b => OK 10/0 v1 safety=9\n"
+     "policy A safety=9 import=c => OK 10/0 v1 safety=9\n"
+     "policy A safety=9 import=d => OK 10/0 v1 safety=9\n"
+     "policy A safety=9 import=e => OK 10/0 v1 safety=9\n"
+     "policy A safety=9 import=f => OK 10/0 v1 safety=9\n"
+     "policy A safety=9 import=g => OK 10/0 v1 safety=9\n"
+     "policy A safety=9 import=h => OK 10/0 v1 safety=9\n"
+     "policy A safety=9 import=i => OK 10/0 v1 safety=9\n"
+     "policy A safety=9 import=j => OK 10/0 v1 safety=9\n"
+     "undo h => OK restored=1 skipped=0\n"
+     "undo i => IMPORT_NOT_FOUND\n"
+     "undo j => IMPORT_NOT_FOUND\n"},
     {"an import whose only row was inconclusive can be undone",
      "set A 0 as-of=-1h => OK 0/0 v1\n"
      "reserve o A=1 confirm force => OK ACTIVE\n"
