@@ -4,7 +4,8 @@
  * A check sends the order service a question, which describes the order (messages.h). The answer is
  * valid only for the order as described. The order is therefore read again before each command, and
  * the answer is discarded if the order has changed. If the hold is still due, a later scan asks
- * again.
+ * again. The order can still be confirmed between that read and the command, so a Release has
+ * unless_confirmed. The other commands do no harm to a confirmed order.
  *
  * If no answer can be applied, the gateway extends the hold automatically, up to
  * --expiry-check-extensions times per order. That limit must apply across restarts and gateways, so
@@ -192,19 +193,26 @@ static enum expiry_outcome apply(struct check *check, const struct expiry_answer
     if (answer->action == EXPIRY_EXPIRE || !verify_unchanged(check, &outcome)) {
         return outcome;
     }
-    hf_command command = {
-        .kind = actions[answer->action].kind, .order_id = check->order->order_id, .reason = REASON};
+    hf_request request = HF_REQUEST(actions[answer->action].kind);
+    request.command.order_id = check->order->order_id;
+    request.command.reason = REASON;
+    request.unless_confirmed = answer->action == EXPIRY_RELEASE;
     if (answer->action == EXPIRY_EXTEND) {
-        command.ttl_ms = extension_ttl_ms(check->worker->options, answer->ttl_ms);
+        request.command.ttl_ms = extension_ttl_ms(check->worker->options, answer->ttl_ms);
     }
     hf_result *result = NULL;
-    hf_verdict verdict = hf_call(check->worker->client, &command, &call_options, &result);
+    hf_verdict verdict = hf_call_request(check->worker->client, &request, &call_options, &result);
     /* This text is logged only if the command did not succeed. */
     error_set(&check->problem, "the answer's action was refused with %s: %s",
               hf_verdict_name(verdict), result->message);
     hf_free(result);
     if (verdict == HF_OK) {
         return actions[answer->action].outcome;
+    }
+    /* Below ledger version 5, only the expiry ends a hold on condition that it is unconfirmed.
+     * A node of an earlier release rejects the field as unknown. */
+    if ((verdict == HF_REFUSED || verdict == HF_INVALID_ARGUMENT) && request.unless_confirmed) {
+        return OUTCOME_LEFT_TO_EXPIRE;
     }
     return is_temporary(verdict) ? OUTCOME_INTERRUPTED : extend_automatically(check);
 }

@@ -8,7 +8,11 @@ import contextlib
 import http.server
 import json
 import re
+import select
+import socket
+import socketserver
 import threading
+from collections.abc import Callable
 
 import gateways
 import harness
@@ -76,6 +80,36 @@ class OrderService(http.server.ThreadingHTTPServer):
         self.server_close()
 
 
+class Relay(socketserver.ThreadingTCPServer):
+    """Forwards connections to a node. Calls before_command() just before it forwards the command for an answer."""
+
+    daemon_threads = True
+
+    def __init__(self, node_address: str, before_command: Callable[[], None]) -> None:
+        self.address = cluster.new_address()
+        host, port = self.address.rsplit(":", 1)
+        super().__init__((host, int(port)), socketserver.BaseRequestHandler)
+        self.node_address = node_address
+        self.before_command = before_command
+        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
+
+    def finish_request(self, client: socket.socket, _: object) -> None:
+        host, port = self.node_address.rsplit(":", 1)
+        with socket.create_connection((host, int(port))) as node, contextlib.suppress(ConnectionError):
+            while True:
+                source = select.select([client, node], [], [])[0][0]
+                data = source.recv(65536)
+                if not data:
+                    return
+                if source is client and b"EXPIRY_CHECK" in data:
+                    self.before_command()
+                (node if source is client else client).sendall(data)
+
+    def stop(self) -> None:
+        self.shutdown()
+        self.server_close()
+
+
 def outcomes(*checkers):
     """The sums of holdfast_gateway_expiry_checks_total that are not 0."""
     sums = {}
@@ -120,10 +154,10 @@ class Checks:
         self.addCleanup(service.stop)
         return service
 
-    def open_checker(self, url, *options, ahead=DUE_S, times=TIMES, environment=None):
+    def open_checker(self, url, *options, ahead=DUE_S, times=TIMES, environment=None, endpoints=None):
         own = ("--expiry-check-url", url, "--expiry-check-prefix", self.prefix)
         timeout = () if "--expiry-check-timeout" in options else ("--expiry-check-timeout", "1m")
-        gateway = gateways.Gateway(self.cluster.endpoints, *own, *times, *timeout, *options)
+        gateway = gateways.Gateway(endpoints or self.cluster.endpoints, *own, *times, *timeout, *options)
         clock = Clock()
         clock.set(ahead)
         variables = clock.env | (environment or {})

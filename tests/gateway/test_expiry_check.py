@@ -9,7 +9,7 @@ import time
 import gateways  # first: it finds grpcio and the stubs
 import harness
 from certificates import Certificates
-from expiry_checks import LATE_S, Checks, outcomes
+from expiry_checks import LATE_S, Checks, Relay, outcomes
 from harness import wait_until
 from holdfast.v1 import ledger_pb2
 
@@ -146,6 +146,15 @@ class ExpiryCheck(Checks, harness.TestCase):
         states = [self.state(name) for name in ("Confirm", "Extend", "Deduct", "Release", "Reserve")]
         self.assertEqual(states, ["CONFIRMED", "ACTIVE", "ACTIVE", "RELEASED", "ACTIVE"])
         self.assertCountEqual([question["lines"][0]["quantity"] for _, _, question in service.requests[5:]], [1, 5])
+
+    def test_an_order_that_is_paid_after_the_last_read_is_not_released(self) -> None:
+        self.hold("1")
+        payment = ledger_pb2.ConfirmRequest(order_id=self.prefix + "1")
+        relay = Relay(self.cluster.leader().client_address, lambda: self.call("Confirm", payment))
+        self.addCleanup(relay.stop)
+        service = self.open_service(lambda request: request.act("release"))
+        self.expect(self.open_checker(service.url, endpoints=relay.address), changed=1)
+        self.assertEqual((self.state("1"), self.get("1").state), ("CONFIRMED", ledger_pb2.Order.ACTIVE))
 
     def test_a_refused_action_is_no_answer(self):
         self.hold("1")

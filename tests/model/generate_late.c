@@ -173,6 +173,7 @@ static void trade(struct shop *shop, struct ledger_command *command)
     command->order_id = order_for(shop, kind);
     command->occurred_at_ms = has_time ? recently(shop) : 0;
     command->reacquire = (kind == LEDGER_DEDUCT || kind == LEDGER_CONFIRM) && chance(g, 500);
+    command->unless_confirmed = kind == LEDGER_RELEASE && has_time && shop->round % 4 == 0;
     command->final = kind == LEDGER_DEDUCT && chance(g, 200);
     if (kind == LEDGER_RESERVE || kind == LEDGER_DEDUCT_NOW) {
         place_order(shop, command);

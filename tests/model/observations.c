@@ -31,6 +31,7 @@ bool observations_need_version_5(const struct ledger_command *command)
            command->net_of_backordered || command->has_damaged || command->has_inspection ||
            (command->kind == LEDGER_SET_STOCK && command->quantity < 0) ||
            (command->kind == LEDGER_RELEASE && command->occurred_at_ms != 0) ||
+           command->unless_confirmed ||
            (command->kind == LEDGER_UNDO_IMPORT && (command->dry_run || has_cursor));
 }
 
@@ -74,7 +75,8 @@ bool observations_same(const struct ledger_command *a, const struct ledger_comma
            a->orders_until_ms == b->orders_until_ms && a->has_damaged == b->has_damaged &&
            a->damaged == b->damaged && a->has_inspection == b->has_inspection &&
            a->inspection == b->inspection && a->force == b->force && a->dry_run == b->dry_run &&
-           bytes_equal(a->import_id, b->import_id) && bytes_equal(a->sku_prefix, b->sku_prefix) &&
+           a->unless_confirmed == b->unless_confirmed && bytes_equal(a->import_id, b->import_id) &&
+           bytes_equal(a->sku_prefix, b->sku_prefix) &&
            (!is_of_import || (bytes_equal(a->sku, b->sku) &&
                               ledger_warehouse(a->warehouse) == ledger_warehouse(b->warehouse)));
 }

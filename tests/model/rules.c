@@ -956,6 +956,10 @@ void rules_release(struct model *model, const struct ledger_command *command,
         result->verdict = rules_closed_verdict(order);
         return;
     }
+    if (command->unless_confirmed && order->confirmed_ms != 0) {
+        result->verdict = LEDGER_ORDER_CONFLICT;
+        return;
+    }
     if (!all_deductible(model, order, false, false, result)) {
         return;
     }

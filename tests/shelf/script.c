@@ -109,6 +109,7 @@ static void add_flags(struct buffer *out, const struct ledger_command *command)
         {command->net_of_confirmed, "net-confirmed"},
         {command->net_of_backordered, "net-backordered"},
         {command->net_of_unsellable, "net-unsellable"},
+        {command->unless_confirmed, "unless-confirmed"},
         {command->dry_run, "dry-run"},
         {command->has_enabled, command->enabled ? "on" : "off"},
         {command->lacks_stock_role, "till"},

@@ -356,6 +356,9 @@ typedef struct hf_request {
     /* SetUser: NULL, or for each grant the sales channel to which it is limited, and NULL or ""
      * for none. Requires ledger version 5. */
     const char *const *grant_channels;
+    /* Release: Refuse with ORDER_CONFLICT if the order is confirmed, so that a job that ends
+     * unpaid holds cannot release an order that has just been paid. Requires ledger version 5. */
+    bool unless_confirmed;
     /* End of generated code */
     /* clang-format on */
 } hf_request;

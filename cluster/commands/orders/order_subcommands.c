@@ -274,7 +274,10 @@ const struct subcommand order_release_subcommand = {
                "the command refuses it unless you add --unseen.",
     .examples = "holdfast order release order-1\n"
                 "holdfast order release order-2 apple=1\n",
-    .options = OPTIONS(UNSEEN_OPTION, LINES_WAREHOUSE_OPTION("Warehouse")),
+    .options = OPTIONS(UNSEEN_OPTION,
+                       FLAG_OPTION("unless-confirmed", &request.unless_confirmed,
+                                   "Refuse if the order is confirmed (requires ledger version 5)"),
+                       LINES_WAREHOUSE_OPTION("Warehouse")),
     .id = ORDER_ID,
     .lines = true,
     .check = check_unseen_option,

@@ -12,6 +12,7 @@
  * The command is refused if:
  * - The order was deducted or returned.
  * - The request is outside the retry window (REQUEST_EXPIRED).
+ * - It has unless_confirmed, and the order is confirmed (ORDER_CONFLICT).
  * - It lists lines, and the order is unknown, is closed, or has fewer open units.
  */
 #include <assert.h>
@@ -34,6 +35,10 @@ static enum ledger_verdict check(struct order_context *release)
     }
     if (!ledger_order_request_is_timely(release->ledger, release->command)) {
         return LEDGER_REQUEST_EXPIRED;
+    }
+    if (release->command->unless_confirmed && order->found && order->record.confirmed_ms != 0) {
+        release->result->message = "the order is confirmed; to release it, omit unless_confirmed";
+        return LEDGER_ORDER_CONFLICT;
     }
     ledger_select_units(release, order_line_open);
     return ledger_lines_verdict(release->ledger, release->lines, release->result);

@@ -276,7 +276,9 @@ static void check_out(struct shop *shop, struct episode *cart)
         return;
     }
     cart->uses_second_id = false;
-    send_or_fail(shop, order_request(LEDGER_RELEASE, cart, 0));
+    request = order_request(LEDGER_RELEASE, cart, 0);
+    request.command.unless_confirmed = true;
+    send_or_fail(shop, request);
 }
 
 static void edit_cart(struct shop *shop, struct episode *cart)

@@ -171,7 +171,7 @@ class Completion(unittest.TestCase):
 
     CASES = (
         (["sto"], ["stock"]), (["stock", "hi"], ["history"]), (["help", "stock", "hi"], ["history"]), (["stock", "get", "--st"], ["--stale"]),
-        (["order", "release", "--un"], ["--unseen"]), (["bench", "--distribution", ""], ["uniform", "zipf", "hot"]),
+        (["order", "release", "--un"], ["--unseen", "--unless-confirmed"]), (["bench", "--distribution", ""], ["uniform", "zipf", "hot"]),
         (["stock", "list", "-o", "j"], ["json"]), (["cluster", "verify", "--hel"], ["--help"]), (["stock", "get", ""], []), (["nonsense", ""], []),
         (["stock", "get", "--endpoints", ""], []), (["user", "t"], ["token"]), (["user", "token", ""], ["add", "remove"]),
     )  # fmt: skip

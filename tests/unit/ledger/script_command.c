@@ -103,6 +103,8 @@ static bool read_observation_option(const struct fixture *fixture, const struct 
         command->sku_prefix = bytes_of_string(value);
     } else if ((value = words_option(word, "continue=")) != NULL) {
         command->sku = bytes_of_string(value);
+    } else if (strcmp(word, "unless-confirmed") == 0) {
+        command->unless_confirmed = true;
     } else if (strcmp(word, "dry-run") == 0) {
         command->dry_run = true;
     } else if (strcmp(word, "till") == 0) {
