@@ -112,10 +112,35 @@ static void remove_token(struct user_record *user, uint32_t at)
             (user->token_count - at) * sizeof *user->tokens);
 }
 
+/* Returns whether the user would lose every channel, and gain a role for the orders of all. */
+static bool widens_channel(const struct user_record *user, const struct ledger_grants *grants)
+{
+    struct ledger_grant had[LIMIT_GRANTS];
+    struct ledger_grant gets[LIMIT_GRANTS];
+    if (!ledger_grants_read(&user->grants, had) || !ledger_grants_read(grants, gets)) {
+        abort();
+    }
+    bool had_channel = false;
+    bool gets_channel = false;
+    bool gains = false;
+    for (const struct ledger_grant *get = gets; get < gets + grants->count; get++) {
+        bool is_gain = get->role == LEDGER_ROLE_SELL || get->role == LEDGER_ROLE_RECORD;
+        for (const struct ledger_grant *old = had; old < had + user->grants.count; old++) {
+            had_channel |= old->channel.len != 0;
+            is_gain &= old->channel.len != 0 || old->role != get->role ||
+                       old->warehouse != get->warehouse ||
+                       !bytes_equal(old->sku_prefix, get->sku_prefix);
+        }
+        gets_channel |= get->channel.len != 0;
+        gains |= is_gain;
+    }
+    return had_channel && !gets_channel && gains;
+}
+
 static enum ledger_verdict set_user(struct model *model, const struct ledger_command *command,
                                     struct user_record *user)
 {
-    if (user == NULL && model->users.count == 10000) {
+    if (user == NULL ? model->users.count == 10000 : widens_channel(user, &command->grants)) {
         return LEDGER_LIMIT_EXCEEDED;
     }
     if (user == NULL) {

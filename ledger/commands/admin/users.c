@@ -10,7 +10,8 @@
  * Refusals:
  * - USER_NOT_FOUND: the user does not exist, or does not have the token.
  * - ALREADY_EXISTS: the token is already in use.
- * - LIMIT_EXCEEDED: there are too many users or tokens, or the token's TTL is too long.
+ * - LIMIT_EXCEEDED: there are too many users or tokens, or the token's TTL is too long. Or SetUser
+ *   would widen a role as a client does that is unaware of channels (drops_channels).
  */
 #include "commands/admin/users.h"
 
@@ -108,9 +109,60 @@ static void drop_token(struct ledger *ledger, struct user_record *user, uint32_t
 
 /* ---- users ---- */
 
-static enum ledger_verdict check_set_user(const struct ledger *ledger, const struct user_slot *user,
+static bool has_channel(const struct ledger_grant *grants, uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        if (grants[i].channel.len != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_grant(const struct ledger_grant *grants, uint32_t count,
+                      const struct ledger_grant *wanted)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        if (grants[i].role == wanted->role && grants[i].warehouse == wanted->warehouse &&
+            bytes_equal(grants[i].sku_prefix, wanted->sku_prefix) &&
+            bytes_equal(grants[i].channel, wanted->channel)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether the change removes all of a user's channels and also adds a role that sells in
+ * every channel. A client that is older than channels does that if it reads the user and writes it
+ * back. */
+static bool drops_channels(const struct ledger_grants *before, const struct ledger_grants *after)
+{
+    struct ledger_grant present[LIMIT_GRANTS];
+    struct ledger_grant wanted[LIMIT_GRANTS];
+    if (!ledger_grants_read(before, present) || !ledger_grants_read(after, wanted) ||
+        !has_channel(present, before->count) || has_channel(wanted, after->count)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < after->count; i++) {
+        bool sells = wanted[i].role == LEDGER_ROLE_SELL || wanted[i].role == LEDGER_ROLE_RECORD;
+        if (sells && !has_grant(present, before->count, &wanted[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static enum ledger_verdict check_set_user(const struct ledger *ledger,
+                                          const struct ledger_command *command,
+                                          const struct user_slot *user,
                                           struct ledger_result *result)
 {
+    if (user->found && drops_channels(&user->record.grants, &command->grants)) {
+        result->message =
+            "the user is limited to a channel, and the new roles are not; upgrade a client that "
+            "does not show channels, or first add the wider role beside the limited one";
+        return LEDGER_LIMIT_EXCEEDED;
+    }
     if (!user->found && ledger->state.users.count >= LIMIT_USERS) {
         result->message = "the maximum number of users is reached; remove a user first";
         return LEDGER_LIMIT_EXCEEDED;
@@ -122,7 +174,7 @@ void ledger_execute_set_user(struct ledger *ledger, const struct ledger_command 
                              struct ledger_result *result)
 {
     struct user_slot *user = ledger_load_user(ledger, command->user);
-    result->verdict = check_set_user(ledger, user, result);
+    result->verdict = check_set_user(ledger, command, user, result);
     if (ledger_should_apply(ledger, result)) {
         user->record.grants = command->grants;
         user->record.limits = command->limits;

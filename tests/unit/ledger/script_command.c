@@ -39,6 +39,11 @@ static void add_grant(const struct words *words, char *text, struct script_comma
         *prefix = '\0';
         grant.sku_prefix = bytes_of_string(prefix + 1);
     }
+    char *channel = strchr(text, '/');
+    if (channel != NULL) {
+        *channel = '\0';
+        grant.channel = bytes_of_string(channel + 1);
+    }
     while (strcmp(text, roles[grant.role]) != 0) {
         grant.role++;
         assert_true(grant.role < sizeof roles / sizeof roles[0]);

@@ -23,6 +23,16 @@ static const struct fixture_case cases[] = {
                                                  "who ann => ann\n"
                                                  "user bob grant=admin => OK\n"
                                                  "count U => 2\n"},
+    {"a client that is unaware of channels cannot widen a role",
+     "user ann grant=sell/app grant=sell@2 => OK\n"
+     "user ann grant=sell grant=sell@2 => LIMIT_EXCEEDED\n"
+     "user ann grant=record@2 => LIMIT_EXCEEDED\n"
+     "user ann grant=sell@2 grant=read => OK\n"},
+    {"a role is widened beyond its channel in two steps",
+     "user ann grant=sell/app => OK\n"
+     "user ann grant=sell/app grant=sell => OK\n"
+     "user ann grant=sell => OK\n"
+     "who ann => ann sell\n"},
     {"tokens stay when the grants change, and go with the user",
      "user ann grant=sell => OK\n"
      "token ann 1 => OK\n"
