@@ -138,6 +138,12 @@ static bool is_unchanged_feed_row(const struct imported_level *did)
     return (did->flags | IMPORTED_REPLACED_RECORD) == (IMPORTED_STOCK | IMPORTED_REPLACED_RECORD);
 }
 
+static bool was_stated_since(const struct stock_record *now, const struct imported_level *did,
+                             int mark)
+{
+    return now->observed.marks[mark].stated_ms != did->before.marks[mark].stated_ms;
+}
+
 void imports_note_stock(struct model *model, const struct ledger_command *command,
                         const struct sighting *sighting, bool changes)
 {
@@ -151,6 +157,8 @@ void imports_note_stock(struct model *model, const struct ledger_command *comman
     struct imported_level forgotten = {0};
     if (previous != NULL && previous->tag != sighting->import &&
         is_unchanged_feed_row(&previous->did) && now.observed.basis_ms != 0 &&
+        (command->has_damaged || !was_stated_since(&now, &previous->did, DAMAGED)) &&
+        (command->has_inspection || !was_stated_since(&now, &previous->did, INSPECTION)) &&
         sighting->time_ms > stock_newest_observed_ms(&now)) {
         forgotten = previous->did;
         remove_level(model, previous);
@@ -378,7 +386,10 @@ static void report_level(struct model *model, const struct imported *level,
 {
     const struct stock_record now = state_record(model, level->sku, level->warehouse);
     bool corrects = balance_has_units(withdrawn->by);
-    bool still_counts = model_version(model) >= 5 && stock_basis_ms(&now) <= level->did.as_of_ms;
+    bool still_counts =
+        model_version(model) >= 5 && (stock_basis_ms(&now) <= level->did.as_of_ms ||
+                                      was_stated_since(&now, &level->did, DAMAGED) ||
+                                      was_stated_since(&now, &level->did, INSPECTION));
     bool has_failed = withdrawn->verdict != LEDGER_OK &&
                       (still_counts || (level->did.flags & IMPORTED_CHANGE) != 0);
     if (has_failed || withdrawn->is_incomplete) {

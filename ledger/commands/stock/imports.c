@@ -173,6 +173,21 @@ static void inherit_removed_record(struct imported_level *imported,
     imported->replaced.before.skipped_ms = removed->before.basis_ms;
 }
 
+/* Returns whether the last feed row stated a mark that `observation` does not state again. The row
+ * then still offsets late changes of that mark. */
+static bool keeps_stated_mark(const struct stock_record *stock, const struct imported_level *row,
+                              const struct observation *observation)
+{
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        int64_t stated_ms = stock->observed.marks[i].stated_ms;
+        if (stated_ms != row->before.marks[i].stated_ms &&
+            stated_ms == observation->observed.marks[i].stated_ms) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Removes the level record of an earlier feed row that changed nothing, when a newer observation
  * from another import arrives. Otherwise a feed that runs every few minutes would pile up such
  * records. `imported` is the level record of the newer observation. */
@@ -188,7 +203,8 @@ static void remove_unchanged_feed_record(struct ledger *ledger, const struct sto
     }
     struct imported_level_slot slot = ledger_load_imported(ledger, tag, level);
     struct ledger_key key;
-    if (!slot.found || !imported_is_unchanged_feed_row(&slot.record)) {
+    if (!slot.found || !imported_is_unchanged_feed_row(&slot.record) ||
+        keeps_stated_mark(stock, &slot.record, observation)) {
         return;
     }
     ledger_remove(ledger, ledger_key_imported(&key, tag, level->key), slot.hash);

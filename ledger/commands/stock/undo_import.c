@@ -111,6 +111,20 @@ static void list_correction(struct undo *undo, struct stock_key level, int64_t c
     result->placed_lines = lines->items;
 }
 
+/* A feed row that changed nothing may still have offset late movements and made other feed rows
+ * stale. That stops mattering once on_hand is based on a newer observation, except for stated
+ * marks, which outlast such an observation. */
+static bool may_still_matter(const struct stock_record *stock,
+                             const struct imported_level *imported)
+{
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        if (stock->observed.marks[i].stated_ms != imported->before.marks[i].stated_ms) {
+            return true;
+        }
+    }
+    return stock_basis_ms(stock) <= imported->as_of_ms;
+}
+
 /* Counts the stock level in the totals, and lists it in the result if it needs attention. `key`
  * must outlive the record cache. */
 static void report_level(struct undo *undo, struct stock_key key, const struct stock_record *stock,
@@ -118,10 +132,8 @@ static void report_level(struct undo *undo, struct stock_key key, const struct s
 {
     struct undo_totals *totals = &undo->import.record.undo;
     bool corrects = !quantities_are_zero(withdrawal->change);
-    /* A feed row that changed nothing may still have offset late movements and made other feed rows
-     * stale. That stops mattering only once on_hand is based on a newer observation. */
-    bool still_matters = ledger_has(undo->ledger, FEATURE_COMPLETE_UNDO) &&
-                         stock_basis_ms(stock) <= imported->as_of_ms;
+    bool still_matters =
+        ledger_has(undo->ledger, FEATURE_COMPLETE_UNDO) && may_still_matter(stock, imported);
     bool has_failed = withdrawal->verdict != LEDGER_OK &&
                       ((imported->flags & IMPORTED_CHANGE) != 0 || still_matters);
     if (has_failed || withdrawal->is_incomplete) {

@@ -184,6 +184,17 @@ static const struct fixture_case cases[] = {
      "undo h => OK restored=1 skipped=0\n"
      "undo i => IMPORT_NOT_FOUND\n"
      "undo j => IMPORT_NOT_FOUND\n"},
+    {"an unchanged feed row whose marks outlast the next feed is named",
+     "set A 3 as-of=-1h => OK 3/0 v1\n"
+     "set A 3 import=f damaged=0 as-of=-10m => OK existed 3/0 v1\n"
+     "set A 3 import=g as-of=-5m => OK existed 3/0 v1\n"
+     "mark A 3 as=damaged occurred=-20m => OK 3/0 v1\n"
+     "undo f => OK restored=0 skipped=1 | A 3>3 COUNT_STALE\n"},
+    {"it is not named if the next feed states those marks again",
+     "set A 3 as-of=-1h => OK 3/0 v1\n"
+     "set A 3 import=f damaged=0 as-of=-10m => OK existed 3/0 v1\n"
+     "set A 3 import=g damaged=0 as-of=-5m => OK existed 3/0 v1\n"
+     "undo f => OK restored=0 skipped=0\n"},
     {"an import whose only row was inconclusive can be undone",
      "set A 0 as-of=-1h => OK 0/0 v1\n"
      "reserve o A=1 confirm force => OK ACTIVE\n"
