@@ -1249,10 +1249,13 @@ typedef struct hf_v1_get_report_request {
     /* Assign changes to the time at which they occurred, instead of the time at which they were
      * booked. REORDER and ACCURACY always do. */
     bool by_occurred;
+    /* Accept an earlier result of the same request, if it is at most this old; maximum 1 day.
+     * The node then answers at once, and refreshes the result in the background. Requires STALE,
+     * at most 100 rows, and no page_token. */
+    int64_t max_age_ms;
 } hf_v1_get_report_request;
 
-/* Computes a report on sales, turnover, reordering or counts. Each call reads the whole period
- * and may take seconds. */
+/* Computes a report on sales, turnover, reordering or counts. The first page may take seconds. */
 HF_API HF_MUST_CHECK hf_verdict hf_v1_get_report(
     hf_client *client, const hf_v1_get_report_request *request,
     const hf_call_options *options, hf_v1_get_report_response **out);

@@ -132,6 +132,10 @@ typedef struct hf_status {
     /* True if a recovery has replaced this cluster with a new one. The node then serves only stale
      * reads. See hf_lift_fence. */
     bool fenced;
+    /* The progress of the verification that is running on the node. All are 0 if there is none. */
+    uint64_t verified_records;
+    uint64_t verified_files;
+    uint64_t files_to_verify; /* includes verified_files */
 } hf_status;
 
 HF_API HF_MUST_CHECK hf_verdict hf_get_status(hf_client *client, const char *endpoint,

@@ -43,6 +43,11 @@ static void fill_status(hf_status *status, struct arena *arena,
     status->remote = reply->remote;
     status->split_brain = decode_text(arena, reply->split_brain);
     status->fenced = reply->fenced;
+    if (reply->verifying != NULL) {
+        status->verified_records = reply->verifying->records_checked;
+        status->verified_files = reply->verifying->files_checked;
+        status->files_to_verify = reply->verifying->files;
+    }
     status->node_id = reply->node_id;
     status->incarnation = decode_text(arena, reply->incarnation);
     status->version = decode_text(arena, reply->version);
