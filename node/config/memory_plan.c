@@ -6,10 +6,12 @@
 #include "base/limits.h"
 
 /* Memory reserved for the program, its threads and its connections. Another eighth of the budget is
- * reserved for the indexes of the state's files and for memory that the allocator cannot
- * release. */
+ * reserved for the indexes of the state's files, for the working memory of reports, and for memory
+ * that the allocator cannot release. */
 #define FIXED_RESERVE_BYTES  (UINT64_C(64) << 20)
 #define MIN_PEER_QUEUE_BYTES (LIMIT_APPEND_ITERATION_BYTES + LIMIT_PEER_FRAME_BYTES)
+/* Reports and the audit take a quarter of the memory for caches, up to this size. */
+#define MAX_LONG_READ_BYTES (UINT64_C(512) << 20)
 
 _Static_assert(DISK_RESERVE_BYTES >=
                    LOG_SEGMENT_BYTES + STATE_WRITE_BUFFERS * MAX_WRITE_BUFFER_BYTES,
@@ -41,6 +43,8 @@ struct memory_plan memory_plan_of(uint64_t bytes)
         write_buffer = MAX_WRITE_BUFFER_BYTES;
     }
     size_t growth = bytes > full ? write_buffer - STATE_WRITE_BUFFER_BYTES : 0;
+    uint64_t long_reads = caches / 4 < MAX_LONG_READ_BYTES ? caches / 4 : MAX_LONG_READ_BYTES;
+    caches -= long_reads;
     return (struct memory_plan){
         .calls = LIMIT_CALL_BYTES * scale / full,
         .waiting_commands = LIMIT_WAITING_BYTES * scale / full,
@@ -54,5 +58,9 @@ struct memory_plan memory_plan_of(uint64_t bytes)
          * growth of all write buffers, including the spare one. */
         .stock_cache = caches / 3 * 2,
         .block_cache = caches / 3 - (STATE_WRITE_BUFFERS + 1) * growth,
+        .audit = long_reads / 8,
+        .report_rows = long_reads / 2 / LIMIT_VIEW_READS,
+        .report_cache = long_reads / 8 * 3,
+        .report_work = bytes / 8 / LIMIT_VIEW_READS,
     };
 }

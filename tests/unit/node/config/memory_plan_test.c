@@ -16,8 +16,10 @@ static void check_plan(uint64_t bytes)
     const struct memory_plan plan = memory_plan_of(bytes);
     uint64_t total = plan.calls + plan.waiting_commands + plan.waiting_reads + plan.log_tail +
                      2 * plan.peer_queue + (STATE_WRITE_BUFFERS + 1) * plan.write_buffer +
-                     2 * plan.id_filter + plan.stock_cache + plan.block_cache;
+                     2 * plan.id_filter + plan.stock_cache + plan.block_cache + plan.audit +
+                     LIMIT_VIEW_READS * plan.report_rows + plan.report_cache;
     assert_in_range(total, bytes / 2, bytes - bytes / 8 - (48u << 20));
+    assert_true(total + LIMIT_VIEW_READS * plan.report_work <= bytes - (48u << 20));
 
     /* The relations that limits.h asserts of the full sizes. */
     assert_in_range(plan.calls, LIMIT_REPLY_BYTES + 1, LIMIT_CALL_BYTES);
