@@ -1,36 +1,61 @@
 /*
- * view_breaks.c - throttles a slow read to about half of one CPU. After each slice of work, the
- * read sleeps for as long as the slice took, up to MAX_PAUSE_NS. If the CPUs are busy, the slices
- * take longer, and so do the pauses.
+ * view_breaks.c - pauses a slow read after each slice of work, in proportion to the CPU time that
+ * the rest of the node uses. On an idle node, the read runs at full speed. On a busy node, it
+ * sleeps for as long as the slice took, and so uses at most half of one CPU.
  */
 #include "view_breaks.h"
 
 #include <time.h>
 
-#define MAX_PAUSE_NS UINT64_C(100000000)
+enum {
+    MIN_PAUSE_NS = 200000, /* a shorter pause is not worth a context switch */
+    MAX_PAUSE_NS = 100000000,
+    /* The pauses reach their full length when the other threads use a quarter of one CPU. */
+    PAUSE_FACTOR = 2,
+};
 
-static uint64_t now_ns(void)
+static int64_t read_clock_ns(clockid_t clock)
 {
     struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (uint64_t)now.tv_sec * 1000000000 + (uint64_t)now.tv_nsec;
+    clock_gettime(clock, &now);
+    return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
+}
+
+static int64_t other_threads_cpu_ns(void)
+{
+    int64_t own_ns = read_clock_ns(CLOCK_THREAD_CPUTIME_ID);
+    return read_clock_ns(CLOCK_PROCESS_CPUTIME_ID) - own_ns;
+}
+
+int64_t view_breaks_pause_ns(int64_t worked_ns, int64_t others_ns)
+{
+    int64_t longest_ns = worked_ns < MAX_PAUSE_NS ? worked_ns : MAX_PAUSE_NS;
+    int64_t pause_ns =
+        PAUSE_FACTOR * others_ns < longest_ns ? PAUSE_FACTOR * others_ns : longest_ns;
+    return pause_ns >= MIN_PAUSE_NS ? pause_ns : 0;
 }
 
 static bool pause_read(void *context)
 {
     struct view_breaks *throttle = context;
-    uint64_t worked_ns = now_ns() - throttle->since_ns;
     if (atomic_load(&throttle->read->stop)) {
         return false;
     }
-    uint64_t pause_ns = worked_ns < MAX_PAUSE_NS ? worked_ns : MAX_PAUSE_NS;
-    nanosleep(&(struct timespec){.tv_nsec = (long)pause_ns}, NULL);
-    throttle->since_ns = now_ns();
+    int64_t others_ns = other_threads_cpu_ns();
+    int64_t pause_ns = view_breaks_pause_ns(read_clock_ns(CLOCK_MONOTONIC) - throttle->since_ns,
+                                            others_ns - throttle->others_ns);
+    if (pause_ns > 0) {
+        nanosleep(&(struct timespec){.tv_nsec = (long)pause_ns}, NULL);
+    }
+    throttle->others_ns = others_ns;
+    throttle->since_ns = read_clock_ns(CLOCK_MONOTONIC);
     return true;
 }
 
 void view_breaks_begin(struct view_breaks *throttle, struct view_read *read)
 {
-    *throttle =
-        (struct view_breaks){.breaks = {pause_read, throttle}, .read = read, .since_ns = now_ns()};
+    *throttle = (struct view_breaks){.breaks = {pause_read, throttle},
+                                     .read = read,
+                                     .others_ns = other_threads_cpu_ns(),
+                                     .since_ns = read_clock_ns(CLOCK_MONOTONIC)};
 }

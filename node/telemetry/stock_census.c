@@ -6,8 +6,7 @@
 #include "query/view_breaks.h"
 
 /* After a count, the node waits PAUSE_FACTOR times as long as the count took. Counts therefore
- * run at most 2 % of the time. A running count sleeps half of the time (view_breaks.h), so
- * counting uses at most 1 % of one CPU. */
+ * run at most 2 % of the time. */
 enum { PAUSE_FACTOR = 50, MINIMUM_PAUSE_MS = 1000 };
 
 /* Runs the count. Returns true even on a storage error, because returning false would stop the

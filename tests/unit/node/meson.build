@@ -4,6 +4,7 @@ foreach path : [
     'config/config_file', 'config/data_path', 'config/memory_plan', 'config/options',
     'core/contacts', 'core/digests', 'core/ledger_clock', 'core/proposer', 'core/reads', 'core/registrations',
     'core/wall_clocks',
+    'query/view_breaks',
     'refusals',
     'requests/admission', 'requests/json_needs', 'requests/result_reply', 'requests/results',
     'telemetry/hot_skus', 'telemetry/metrics_text',
