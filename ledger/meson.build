@@ -131,6 +131,7 @@ ledger_sources = files(
   'reports/occurrence.c',
   'reports/ranking.c',
   'reports/report.c',
+  'reports/result.c',
   'reports/scan_arrivals.c',
   'reports/scan_counts.c',
   'reports/scan_levels.c')

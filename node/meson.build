@@ -55,6 +55,8 @@ node_sources = files(
   'query/query_settings.c',
   'query/query_sums.c',
   'query/query_users.c',
+  'query/report_cache.c',
+  'query/report_reuse.c',
   'query/view_breaks.c',
   'query/view_query.c',
   'recovery/backup_copy.c',

@@ -29,6 +29,7 @@
 #include "core/membership/upgrade.h"
 #include "fatal.h"
 #include "join/rejection.h"
+#include "query/report_reuse.h"
 #include "requests/call_limits.h"
 #include "requests/json_needs.h"
 #include "services/member_view.h"
@@ -488,6 +489,7 @@ static void on_upkeep(uv_timer_t *timer)
         standby_contact_upkeep(&node->contact, &node->core);
     }
     watch_service_upkeep(&node->watches);
+    report_reuse_upkeep(node->requests.reports, core_now_ms(&node->core));
     table_service_upkeep(&node->tables);
     hot_skus_upkeep(admission_hot_skus(node->ledger.admission), monotonic_ms());
     certificates_poll(&node->certificates, monotonic_ms());
@@ -531,9 +533,11 @@ static void connect_parts(struct node *node)
         (struct requests){.core = &node->core, .peers = &node->peers, .access = &node->access};
     arena_init(&requests->arena, LIMIT_DECODE_BYTES);
     arena_init(&requests->replies, LIMIT_REPLY_ARENA_BYTES);
+    requests->reports = report_reuse_new(&node->options->memory);
     watches_open(&node->watches, requests);
-    node->cluster = (struct cluster_service){
-        .guard = &node->guard, .peers = &node->peers, .changes.requests = requests};
+    node->cluster = (struct cluster_service){.guard = &node->guard,
+                                             .peers = &node->peers,
+                                             .changes.requests = requests};
     node->verify.requests = requests;
     node->backup =
         (struct backup_service){.requests = requests, .bucket = &node->bulk_sender.bucket};
@@ -759,6 +763,7 @@ static void part_closed(void *context)
     pages_free(&node->pages);
     reflection_close(node->reflection);
     watches_close(&node->watches);
+    report_reuse_free(node->requests.reports);
     arena_free(&node->requests.arena);
     arena_free(&node->requests.replies);
     certificates_close(&node->certificates);

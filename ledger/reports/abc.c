@@ -7,18 +7,14 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "reports/scan.h"
-
 static const double percent_before_next_class[REPORT_CLASSES - 1] = {80, 95};
 
-void abc_add(struct abc *abc, int64_t net_sold)
+void abc_add(struct abc *abc, struct report_scan *scan, int64_t net_sold)
 {
     abc->skus++;
-    if (net_sold <= 0) {
-        return;
-    }
-    abc->selling_skus++;
-    if (abc->selling_skus <= LIMIT_ABC_SKUS) {
+    if (net_sold > 0 && !scan->failed &&
+        report_scan_reserve(scan, sizeof net_sold, "SKUs with sales")) {
+        abc->selling_skus++;
         buffer_append(&abc->sales, &net_sold, sizeof net_sold);
     }
 }
@@ -30,14 +26,8 @@ static int compare_descending(const void *a, const void *b)
     return (first < second) - (first > second);
 }
 
-bool abc_classify(struct abc *abc, struct report_class classes[REPORT_CLASSES], struct error *error)
+void abc_classify(struct abc *abc, struct report_class classes[REPORT_CLASSES])
 {
-    if (abc->selling_skus > LIMIT_ABC_SKUS) {
-        return error_refuse(error, ERROR_ARGUMENT,
-                            "more than %d SKUs were sold in the period; narrow the report with a "
-                            "SKU prefix, a warehouse or a shorter period",
-                            LIMIT_ABC_SKUS);
-    }
     int64_t *sales = (void *)abc->sales.data;
     size_t count = (size_t)abc->selling_skus;
     double total = 0;
@@ -66,7 +56,7 @@ bool abc_classify(struct abc *abc, struct report_class classes[REPORT_CLASSES], 
         sum->skus++;
         report_add(&sum->net_sold, sales[i]);
     }
-    return true;
+    buffer_free(&abc->sales);
 }
 
 char abc_class_of(const struct abc *abc, int64_t net_sold)

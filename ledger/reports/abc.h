@@ -4,22 +4,21 @@
 #ifndef LEDGER_REPORTS_ABC_H
 #define LEDGER_REPORTS_ABC_H
 
-#include "ledger/report.h"
+#include "reports/scan.h"
 
 /* Zero-initialize before use. */
 struct abc {
     uint64_t skus;
     uint64_t selling_skus;
-    struct buffer sales; /* int64_t net sales per selling SKU, up to LIMIT_ABC_SKUS */
+    struct buffer sales; /* int64_t net sales per selling SKU, until abc_classify */
     bool is_classified;
     int64_t minimum[REPORT_CLASSES - 1]; /* the lowest net sales in class A, and in class B */
 };
 
-void abc_add(struct abc *abc, int64_t net_sold);
-/* Computes the class boundaries and totals, after the last abc_add. Fails with ERROR_ARGUMENT if
- * more than LIMIT_ABC_SKUS SKUs have sales. */
-bool abc_classify(struct abc *abc, struct report_class classes[REPORT_CLASSES],
-                  struct error *error);
+/* Fails the scan if its memory is used up. */
+void abc_add(struct abc *abc, struct report_scan *scan, int64_t net_sold);
+/* Computes the class boundaries and totals, after the last abc_add. */
+void abc_classify(struct abc *abc, struct report_class classes[REPORT_CLASSES]);
 char abc_class_of(const struct abc *abc, int64_t net_sold);
 
 #endif

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 
 #include "commands/lines.h"
-#include "reports/scan.h"
 
 struct level_entry {
     uint64_t level;
@@ -20,13 +19,10 @@ static struct level_entry entry_of(struct stock_key level, int64_t value)
 }
 
 bool level_table_add(struct level_table *table, struct stock_key level, int64_t value,
-                     const char *what, struct error *error)
+                     const char *what, struct report_scan *scan)
 {
-    if (table->count == LIMIT_REPORT_RECORDS) {
-        return error_refuse(error, ERROR_ARGUMENT,
-                            "the report needs more than %d %s; narrow it with a SKU prefix or a "
-                            "warehouse",
-                            LIMIT_REPORT_RECORDS, what);
+    if (!report_scan_reserve(scan, sizeof *table->entries, what)) {
+        return false;
     }
     table->entries =
         array_grow(table->entries, &table->capacity, table->count + 1, sizeof *table->entries);

@@ -7,7 +7,7 @@
 #ifndef LEDGER_REPORTS_LEVEL_TABLE_H
 #define LEDGER_REPORTS_LEVEL_TABLE_H
 
-#include "ledger/record.h"
+#include "reports/scan.h"
 
 /* Initialize it to zero. */
 struct level_table {
@@ -16,9 +16,10 @@ struct level_table {
     uint32_t capacity;
 };
 
-/* Returns false if the table is full. `what` names the entries in the message. */
+/* Fails the scan and returns false if its memory is used up. `what` names the entries in the
+ * message. */
 bool level_table_add(struct level_table *table, struct stock_key level, int64_t value,
-                     const char *what, struct error *error);
+                     const char *what, struct report_scan *scan);
 void level_table_sort(struct level_table *table);
 /* Returns the sum of the stock level's numbers. */
 int64_t level_table_sum(const struct level_table *table, struct stock_key level);

@@ -103,12 +103,9 @@ void occurrence_skip(struct occurrence *occurrence, const struct history_record 
     add_change(&occurrence->sum, &change);
 }
 
-bool occurrence_add(struct occurrence *occurrence, const struct history_record *row)
+void occurrence_add(struct occurrence *occurrence, const struct history_record *row)
 {
     struct level_change change = change_of(row);
-    if (occurrence->count == LIMIT_REPORT_RECORDS) {
-        return false;
-    }
     if (row->op == HISTORY_CORRECTION) {
         change.time_ms = correction_ms(occurrence, row);
     } else if (history_op_is_correction(row->op)) {
@@ -124,7 +121,6 @@ bool occurrence_add(struct occurrence *occurrence, const struct history_record *
                                          occurrence->count + 1, sizeof *occurrence->changes);
         occurrence->changes[occurrence->count++] = change;
     }
-    return true;
 }
 
 /* ---- the replay ---- */

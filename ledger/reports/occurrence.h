@@ -58,9 +58,9 @@ static inline int64_t history_occurred_ms(const struct history_record *row)
 /* `stock` must stay valid until the replay. */
 void occurrence_begin(struct occurrence *occurrence, const struct stock_record *stock);
 /* Pass every row from the starting position to the end of the history, in order, to one of these
- * two functions. occurrence_add includes the row in the replay, and returns false if there are too
- * many rows. occurrence_skip leaves it out. */
-bool occurrence_add(struct occurrence *occurrence, const struct history_record *row);
+ * two functions. occurrence_add includes the row in the replay, and
+ * occurrence_skip leaves it out. */
+void occurrence_add(struct occurrence *occurrence, const struct history_record *row);
 void occurrence_skip(struct occurrence *occurrence, const struct history_record *row);
 
 /* Receives the state that the stock level had until end_ms. */

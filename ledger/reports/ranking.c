@@ -1,68 +1,260 @@
-/* ranking.c - top-N selection. Collects up to 2N rows, then sorts them and keeps the first N. */
+/*
+ * ranking.c - see ranking.h.
+ *
+ * A struct report_row takes over 500 bytes, and most of its figures are small or 0. Rows are
+ * therefore packed into a buffer. When the buffer is full, the rows that sort last are dropped to
+ * free a quarter of it.
+ */
 #include "reports/ranking.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
-/* Orders by descending rank, then by id, then by warehouse. */
-static int compare_keys(const struct report_key *a, const struct report_key *b)
+/* The figures are packed as 64-bit words, whether they are integers or reals. */
+enum { FIGURE_WORDS = sizeof(struct report_figures) / sizeof(uint64_t), MAX_VARINT_BYTES = 10 };
+_Static_assert(FIGURE_WORDS <= 32, "each figure needs a bit in packed_row.nonzero");
+
+/* Each row needs a pointer in the sorted array, and another in qsort's copy of that array. */
+enum { SORT_BYTES = 2 * sizeof(void *) };
+
+struct __attribute__((packed)) packed_row {
+    double rank;
+    uint32_t warehouse;
+    uint32_t nonzero; /* a bit for each figure that is stored */
+    uint16_t size;    /* of the whole row */
+    uint8_t id_len;
+    uint8_t data[]; /* the id, then each nonzero figure as a varint */
+};
+
+/* ---- order ---- */
+
+struct sort_key {
+    double rank;
+    struct bytes id;
+    uint32_t warehouse;
+};
+
+static inline struct sort_key key_of_row(const struct packed_row *row)
 {
-    if (a->rank > b->rank || a->rank < b->rank) {
-        return a->rank > b->rank ? -1 : 1;
+    return (struct sort_key){row->rank, bytes_of(row->data, row->id_len), row->warehouse};
+}
+
+static inline struct sort_key key_of(const struct report_key *key)
+{
+    return (struct sort_key){key->rank, report_key_id(key), key->warehouse};
+}
+
+/* Orders by descending rank, then by id, then by warehouse. */
+static inline int compare_keys(struct sort_key a, struct sort_key b)
+{
+    if (a.rank > b.rank || a.rank < b.rank) {
+        return a.rank > b.rank ? -1 : 1;
     }
-    int order = bytes_compare(report_key_id(a), report_key_id(b));
-    return order != 0 ? order : (a->warehouse > b->warehouse) - (a->warehouse < b->warehouse);
+    int order = bytes_compare(a.id, b.id);
+    return order != 0 ? order : (a.warehouse > b.warehouse) - (a.warehouse < b.warehouse);
+}
+
+static bool is_after(struct sort_key key, const struct report_key *bound)
+{
+    return key.id.len > 0 && (bound->id_len == 0 || compare_keys(key, key_of(bound)) > 0);
 }
 
 static int compare_rows(const void *a, const void *b)
 {
-    return compare_keys(&((const struct report_row *)a)->key, &((const struct report_row *)b)->key);
+    return compare_keys(key_of_row(*(const struct packed_row *const *)a),
+                        key_of_row(*(const struct packed_row *const *)b));
 }
 
-static void sort_and_cut(struct ranking *ranking)
+/* Returns pointers to the rows, in order. The caller frees the array. */
+static const struct packed_row **sort_rows(const struct ranking *ranking)
 {
-    struct report_rows *rows = &ranking->rows;
-    if (rows->count > 0) {
-        qsort(rows->items, rows->count, sizeof *rows->items, compare_rows);
+    assert(ranking->count > 0);
+    const struct packed_row **rows =
+        (const struct packed_row **)memory_alloc(ranking->count * sizeof(void *));
+    const uint8_t *next = ranking->packed.data;
+    for (uint32_t i = 0; i < ranking->count; i++) {
+        rows[i] = (const struct packed_row *)next;
+        next += rows[i]->size;
     }
-    ranking->is_full = rows->count >= ranking->size;
-    if (ranking->is_full) {
-        rows->count = ranking->size;
+    qsort((void *)rows, ranking->count, sizeof(void *), compare_rows);
+    return rows;
+}
+
+/* ---- packing ---- */
+
+static void pack(struct buffer *out, struct sort_key key, const struct report_figures *figures)
+{
+    uint64_t words[FIGURE_WORDS];
+    memcpy(words, figures, sizeof words);
+    uint8_t *start = buffer_reserve(out, sizeof(struct packed_row) + key.id.len +
+                                             (size_t)FIGURE_WORDS * MAX_VARINT_BYTES);
+    struct packed_row *row = (struct packed_row *)start;
+    *row = (struct packed_row){
+        .rank = key.rank, .warehouse = key.warehouse, .id_len = (uint8_t)key.id.len};
+    memcpy(row->data, key.id.data, key.id.len);
+    uint8_t *next = row->data + key.id.len;
+    for (unsigned i = 0; i < FIGURE_WORDS; i++) {
+        uint64_t word = words[i];
+        if (word != 0) {
+            row->nonzero |= UINT32_C(1) << i;
+            for (; word >= 0x80; word >>= 7) {
+                *next++ = (uint8_t)(word | 0x80);
+            }
+            *next++ = (uint8_t)word;
+        }
     }
+    row->size = (uint16_t)(next - start);
+    out->len += row->size;
+}
+
+static void unpack_key(const struct packed_row *row, struct report_key *key)
+{
+    key->rank = row->rank;
+    key->warehouse = row->warehouse;
+    key->id_len = row->id_len;
+    memcpy(key->id, row->data, row->id_len);
+}
+
+static void unpack_figures(const struct packed_row *row, struct report_figures *figures)
+{
+    uint64_t words[FIGURE_WORDS] = {0};
+    const uint8_t *next = row->data + row->id_len;
+    for (unsigned i = 0; i < FIGURE_WORDS; i++) {
+        bool has_more = (row->nonzero >> i & 1) != 0;
+        for (unsigned shift = 0; has_more; shift += 7) {
+            words[i] |= (uint64_t)(*next & 0x7f) << shift;
+            has_more = *next++ >= 0x80;
+        }
+    }
+    memcpy(figures, words, sizeof words);
+}
+
+/* ---- collecting ---- */
+
+static bool is_wanted(const struct ranking *ranking, struct sort_key key)
+{
+    return is_after(key, &ranking->after) &&
+           !(ranking->is_truncated && is_after(key, &ranking->last));
+}
+
+/* Also drops the rows after ranking->last. If `keep` is NULL, it drops only those. */
+void ranking_filter(struct ranking *ranking, ranking_test *keep, const void *context)
+{
+    assert(ranking->sorted == NULL);
+    struct buffer *packed = &ranking->packed;
+    size_t kept = 0;
+    for (size_t at = 0; at < packed->len;) {
+        const struct packed_row *row = (const struct packed_row *)(packed->data + at);
+        size_t size = row->size;
+        bool is_kept = is_wanted(ranking, key_of_row(row));
+        if (is_kept && keep != NULL) {
+            struct report_figures figures;
+            unpack_figures(row, &figures);
+            is_kept = keep(context, &figures);
+        }
+        if (is_kept) {
+            memmove(packed->data + kept, row, size);
+            kept += size;
+        } else {
+            ranking->count--;
+        }
+        at += size;
+    }
+    packed->len = kept;
+}
+
+static void drop_last_rows(struct ranking *ranking)
+{
+    const struct packed_row **rows = sort_rows(ranking);
+    uint32_t kept = 0;
+    size_t bytes = 0;
+    /* At least one row is dropped, so a truncated ranking always has a next page. */
+    while (kept < ranking->count - 1 &&
+           (kept < ranking->min_rows || bytes < ranking->max_bytes / 4 * 3)) {
+        bytes += (size_t)rows[kept++]->size + SORT_BYTES;
+    }
+    assert(kept > 0);
+    unpack_key(rows[kept - 1], &ranking->last);
+    free((void *)rows);
+    ranking->is_truncated = true;
+    ranking_filter(ranking, NULL, NULL);
 }
 
 void ranking_offer(struct ranking *ranking, double rank, struct bytes id, uint32_t warehouse,
                    const struct report_figures *figures)
 {
-    struct report_rows *rows = &ranking->rows;
-    assert(ranking->size > 0 && id.len > 0 && id.len <= LIMIT_ID_BYTES);
-    if (rows->items == NULL) {
-        rows->items = memory_alloc(2 * (size_t)ranking->size * sizeof *rows->items);
-    }
-    /* Build the key in the next free slot. The row is kept only if the count is incremented
-     * below. */
-    struct report_row *row = &rows->items[rows->count];
-    row->key.rank = rank;
-    row->key.warehouse = warehouse;
-    row->key.id_len = (uint8_t)id.len;
-    memcpy(row->key.id, id.data, id.len);
-    /* Skip a row that belongs to an earlier page. */
-    if (ranking->after != NULL && compare_keys(&row->key, ranking->after) <= 0) {
+    assert(ranking->min_rows > 0 && id.len > 0 && id.len <= LIMIT_ID_BYTES);
+    assert(ranking->sorted == NULL);
+    const struct sort_key key = {rank, id, warehouse};
+    if (!is_wanted(ranking, key)) {
         return;
     }
-    ranking->offered++;
-    if (ranking->is_full && compare_keys(&row->key, &rows->items[ranking->size - 1].key) > 0) {
-        return;
-    }
-    row->abc_class = 0;
-    row->figures = *figures;
-    if (++rows->count == 2 * ranking->size) {
-        sort_and_cut(ranking);
+    pack(&ranking->packed, key, figures);
+    ranking->count++;
+    /* The margin above min_rows avoids a sort for each new row. */
+    if (ranking_bytes(ranking) > ranking->max_bytes &&
+        ranking->count > ranking->min_rows + ranking->min_rows / 3) {
+        drop_last_rows(ranking);
     }
 }
 
-struct report_rows ranking_finish(struct ranking *ranking)
+void ranking_finish(struct ranking *ranking)
 {
-    sort_and_cut(ranking);
-    return ranking->rows;
+    struct buffer *packed = &ranking->packed;
+    if (ranking->count == 0) {
+        buffer_free(packed);
+        return;
+    }
+    /* Release the spare capacity, because the rows may be kept for a long time. */
+    packed->data = memory_realloc(packed->data, packed->len);
+    packed->capacity = packed->len;
+    ranking->sorted = sort_rows(ranking);
+}
+
+/* ---- reading ---- */
+
+bool ranking_seek(const struct ranking *ranking, const struct report_key *key, uint32_t *position)
+{
+    uint32_t low = 0;
+    uint32_t high = ranking->count;
+    while (low < high) {
+        uint32_t middle = low + (high - low) / 2;
+        if (is_after(key_of_row(ranking->sorted[middle]), key)) {
+            high = middle;
+        } else {
+            low = middle + 1;
+        }
+    }
+    *position = low;
+    return !is_after(key_of(&ranking->after), key);
+}
+
+struct report_rows ranking_rows(const struct ranking *ranking, uint32_t first, uint32_t count)
+{
+    assert(first <= ranking->count);
+    struct report_rows rows = {.count =
+                                   ranking->count - first < count ? ranking->count - first : count};
+    if (rows.count > 0) {
+        rows.items = memory_alloc(rows.count * sizeof *rows.items);
+    }
+    for (uint32_t i = 0; i < rows.count; i++) {
+        rows.items[i].abc_class = 0;
+        unpack_key(ranking->sorted[first + i], &rows.items[i].key);
+        unpack_figures(ranking->sorted[first + i], &rows.items[i].figures);
+    }
+    return rows;
+}
+
+size_t ranking_bytes(const struct ranking *ranking)
+{
+    return ranking->packed.len + (size_t)ranking->count * SORT_BYTES;
+}
+
+void ranking_clear(struct ranking *ranking)
+{
+    buffer_free(&ranking->packed);
+    free((void *)ranking->sorted);
+    ranking->sorted = NULL;
+    ranking->count = 0;
+    ranking->is_truncated = false;
 }

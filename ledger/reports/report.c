@@ -1,32 +1,24 @@
 /*
  * report.c - builds a report: determines the period, runs a scan, and ranks the results.
- *
- * No state is kept between pages, so each page repeats the scan. The cursor holds the period and
- * the key of the last row. If changes count when they occurred (by_occurred), it also holds the
- * time of the first page, because a movement that is booked later could change the period's
- * figures.
  */
 #include <float.h>
-#include <math.h>
 #include <stdlib.h>
 
-#include "base/codec.h"
 #include "reports/abc.h"
 #include "reports/forecast.h"
 #include "reports/level_table.h"
-#include "reports/ranking.h"
+#include "reports/result.h"
 #include "reports/scan.h"
 
-enum { DEFAULT_DAYS = 30, DEFAULT_REORDER_WEEKS = 26, LOW_STOCK_ROWS = 20, REPORT_CURSOR = 'r' };
+enum { DEFAULT_DAYS = 30, DEFAULT_REORDER_WEEKS = 26, LOW_STOCK_ROWS = 20 };
+enum { MAX_WORK_BYTES = 1 << 30 };
 
 struct builder {
     const struct report_request *request;
-    struct report *report;
+    struct report *report; /* the summary in `result` */
     struct report_scan scan;
-    struct report_key after;
-    struct ranking page;
+    struct report_result *result;
     struct ranking low_stock;
-    struct abc abc;
     struct reorder_rule rule;
     struct demand demand;
     struct level_table incoming_due;
@@ -89,6 +81,13 @@ static bool rank_row(enum report_kind kind, const struct report_figures *figures
     return false;
 }
 
+static bool is_in_class(const void *context, const struct report_figures *figures)
+{
+    const struct builder *builder = context;
+    return abc_class_of(&builder->result->abc, report_net_sold(figures)) ==
+           builder->request->abc_class;
+}
+
 static void offer_row(struct builder *builder, struct bytes id, uint32_t warehouse,
                       const struct report_figures *figures)
 {
@@ -97,18 +96,16 @@ static void offer_row(struct builder *builder, struct bytes id, uint32_t warehou
     if (!rank_row(request->kind, figures, &rank)) {
         return;
     }
-    if (request->kind == REPORT_ABC && !builder->abc.is_classified) {
-        abc_add(&builder->abc, report_net_sold(figures));
-    }
-    /* With a class filter, rows are collected only in the second scan, once the classes are known.
-     */
-    if (request->abc_class != 0 &&
-        (!builder->abc.is_classified ||
-         abc_class_of(&builder->abc, report_net_sold(figures)) != request->abc_class)) {
-        return;
+    struct report_result *result = builder->result;
+    if (result->abc.is_classified) { /* this is the second scan of select_class */
+        if (!is_in_class(builder, figures)) {
+            return;
+        }
+    } else if (request->kind == REPORT_ABC) {
+        abc_add(&result->abc, &builder->scan, report_net_sold(figures));
     }
     builder->report->row_count++;
-    ranking_offer(&builder->page, request->ascending ? -rank : rank, id, warehouse, figures);
+    ranking_offer(&result->rows, request->ascending ? -rank : rank, id, warehouse, figures);
 }
 
 static void end_sku(struct builder *builder)
@@ -164,77 +161,47 @@ static bool scan_rows(struct builder *builder)
     bool scanned = builder->request->kind == REPORT_ACCURACY ? report_scan_counts(&builder->scan)
                                                              : report_scan_levels(&builder->scan);
     end_sku(builder);
-    return scanned;
+    return scanned && !builder->scan.failed;
 }
 
-/* Computes the ABC classes after the first scan. If the request filters by class, scans again to
- * collect that class's rows. */
+/* Keeps only the rows of the requested class. The classes are known only after the scan, so if that
+ * had to drop rows for lack of memory, a second scan collects the class. */
+static bool select_class(struct builder *builder)
+{
+    struct ranking *rows = &builder->result->rows;
+    if (rows->is_truncated) {
+        ranking_clear(rows);
+        builder->scan.days = NULL; /* the daily totals are already complete */
+        if (!scan_rows(builder)) {
+            return false;
+        }
+    } else {
+        ranking_filter(rows, is_in_class, builder);
+    }
+    builder->report->row_count = builder->report->classes[builder->request->abc_class - 'A'].skus;
+    return true;
+}
+
 static bool classify(struct builder *builder)
 {
-    builder->scan.days = NULL; /* a second scan must not add to the daily totals again */
-    return abc_classify(&builder->abc, builder->report->classes, builder->scan.error) &&
-           (builder->request->abc_class == 0 || scan_rows(builder));
+    abc_classify(&builder->result->abc, builder->report->classes);
+    return builder->request->abc_class == 0 || select_class(builder);
 }
 
-/* ---- the cursor and the period ---- */
-
-static bool is_by_occurred(const struct report_request *request)
-{
-    return request->by_occurred || request->kind == REPORT_REORDER ||
-           request->kind == REPORT_ACCURACY;
-}
-
-/* Encodes the report's kind, direction and time basis, so that a cursor of another report is
- * refused. */
-static uint8_t sort_code(const struct report_request *request)
-{
-    return (uint8_t)(128 * is_by_occurred(request) + 2 * (int)request->kind + request->ascending);
-}
-
-static void write_cursor(const struct builder *builder)
-{
-    struct report *report = builder->report;
-    const struct report_key *last = &report->page.items[report->page.count - 1].key;
-    struct buffer *out = &report->next_cursor;
-    uint64_t rank_bits;
-    memcpy(&rank_bits, &last->rank, sizeof rank_bits);
-    write_u8(out, REPORT_CURSOR);
-    write_u8(out, sort_code(builder->request));
-    write_i64(out, report->since_ms);
-    write_i64(out, report->until_ms);
-    write_u64(out, rank_bits);
-    write_u32(out, last->warehouse);
-    write_bytes16(out, report_key_id(last));
-    if (report->by_occurred) {
-        write_i64(out, builder->scan.booked_until_ms);
-    }
-}
+/* ---- the period ---- */
 
 static bool read_cursor(struct builder *builder)
 {
-    struct report *report = builder->report;
-    struct report_key *after = &builder->after;
-    struct reader in = reader_of(builder->request->cursor);
-    bool matches_request =
-        read_u8(&in) == REPORT_CURSOR && read_u8(&in) == sort_code(builder->request);
-    report->since_ms = read_i64(&in);
-    report->until_ms = read_i64(&in);
-    uint64_t rank_bits = read_u64(&in);
-    memcpy(&after->rank, &rank_bits, sizeof rank_bits);
-    after->warehouse = read_u32(&in);
-    struct bytes id = read_bytes16(&in);
-    if (report->by_occurred) {
-        builder->scan.booked_until_ms = read_i64(&in);
-    }
-    if (!matches_request || !reader_finished(&in) || id.len == 0 || id.len > LIMIT_ID_BYTES ||
-        !isfinite(after->rank) || report->since_ms < 0 || report->until_ms > LIMIT_DUE_MS) {
+    struct report_cursor cursor;
+    if (!report_cursor_read(builder->request, &cursor)) {
         return error_refuse(
             builder->scan.error, ERROR_ARGUMENT,
             "invalid page token for this report; omit it to start from the first page");
     }
-    after->id_len = (uint8_t)id.len;
-    memcpy(after->id, id.data, id.len);
-    builder->page.after = after;
+    builder->report->since_ms = cursor.since_ms;
+    builder->report->until_ms = cursor.until_ms;
+    builder->scan.booked_until_ms = cursor.booked_until_ms;
+    builder->result->rows.after = cursor.after;
     return true;
 }
 
@@ -308,46 +275,61 @@ static bool prepare_scan(struct builder *builder)
 
 /* ---- the interface ---- */
 
-bool ledger_report(struct ledger *ledger, const struct report_request *request,
-                   const struct ledger_yield_hook *yield_hook, struct report *report,
-                   struct error *error)
+struct report_result *report_compute(struct ledger *ledger, const struct report_request *request,
+                                     const struct ledger_yield_hook *yield_hook,
+                                     struct error *error)
 {
-    *report = (struct report){.by_occurred = is_by_occurred(request)};
+    struct report_result *result = report_result_new(request);
+    struct report *report = &result->summary;
+    result->is_named_in_cursors = ledger_version(ledger) >= LEDGER_VERSION_REPORT_RESULTS;
+    result->rows.max_bytes = result->is_named_in_cursors ? request->row_bytes : 0;
+    bool has_work_limit = request->work_bytes != 0 && request->work_bytes < MAX_WORK_BYTES;
     struct builder builder = {
         .request = request,
         .report = report,
+        .result = result,
         .scan = {.ledger = ledger,
                  .warehouse = request->warehouse,
                  .sku_prefix = request->sku_prefix,
                  .by_occurred = report->by_occurred,
-                 .booked_until_ms = request->now_ms + 1,
+                 .booked_until_ms = report->by_occurred ? request->now_ms + 1 : 0,
+                 .spare_bytes = has_work_limit ? request->work_bytes : MAX_WORK_BYTES,
                  .visit = visit,
                  .context = &builder,
                  .yield_hook = yield_hook,
                  .error = error},
-        .page.size = request->max_rows != 0 ? request->max_rows : DEFAULT_PAGE_ROWS,
-        .low_stock.size = LOW_STOCK_ROWS,
+        .low_stock.min_rows = LOW_STOCK_ROWS,
     };
-    if (!resolve_period(&builder)) {
-        return false;
-    }
-    bool ok = prepare_scan(&builder) && scan_rows(&builder) &&
+    bool ok = resolve_period(&builder) && prepare_scan(&builder) && scan_rows(&builder) &&
               (request->kind != REPORT_ABC || classify(&builder));
-    report->page = ranking_finish(&builder.page);
-    report->low_stock = ranking_finish(&builder.low_stock);
-    for (uint32_t i = 0; i < report->page.count && builder.abc.is_classified; i++) {
-        struct report_row *row = &report->page.items[i];
-        row->abc_class = abc_class_of(&builder.abc, report_net_sold(&row->figures));
+    if (ok) {
+        result->booked_until_ms = builder.scan.booked_until_ms;
+        ranking_finish(&result->rows);
+        ranking_finish(&builder.low_stock);
+        report->low_stock = ranking_rows(&builder.low_stock, 0, LOW_STOCK_ROWS);
+    } else {
+        report_result_free(result);
+        result = NULL;
     }
-    /* If some rows did not fit on this page, there is a next page. */
-    if (builder.page.offered > report->page.count) {
-        write_cursor(&builder);
-    }
+    ranking_clear(&builder.low_stock);
     demand_free(&builder.demand);
     level_table_free(&builder.incoming_due);
-    buffer_free(&builder.abc.sales);
     buffer_free(&builder.sku);
-    return ok;
+    return result;
+}
+
+bool ledger_report(struct ledger *ledger, const struct report_request *request,
+                   const struct ledger_yield_hook *yield_hook, struct report *report,
+                   struct error *error)
+{
+    struct report_result *result = report_compute(ledger, request, yield_hook, error);
+    *report = (struct report){0};
+    if (result == NULL) {
+        return false;
+    }
+    report_result_page(result, request, report);
+    report_result_free(result);
+    return true;
 }
 
 void report_free(struct report *report)

@@ -41,7 +41,8 @@ struct report_scan {
     void *context;
     const struct ledger_yield_hook *yield_hook;
     struct error *error;
-    uint64_t records; /* records read so far */
+    size_t spare_bytes; /* the unused part of the request's work_bytes */
+    uint64_t records;   /* records read so far */
     bool failed;
 };
 
@@ -68,6 +69,23 @@ static inline bool report_scan_check(struct report_scan *scan, bool succeeded)
 {
     scan->failed = scan->failed || !succeeded;
     return succeeded;
+}
+
+#define REPORT_MEMORY_ADVICE                                                                       \
+    "narrow it with a SKU prefix, a warehouse or a later start, or raise the node's memory option"
+
+/* Accounts for one more record of `size` bytes in a list. It counts twice, because qsort may copy
+ * the list. If the memory is used up, fails the scan with a message that names the records. */
+static inline bool report_scan_reserve(struct report_scan *scan, size_t size, const char *records)
+{
+    if (2 * size > scan->spare_bytes) {
+        return report_scan_check(
+            scan, error_refuse(scan->error, ERROR_ARGUMENT,
+                               "the report has too many %s to fit in memory; " REPORT_MEMORY_ADVICE,
+                               records));
+    }
+    scan->spare_bytes -= 2 * size;
+    return true;
 }
 
 /* Counts a record, and periodically calls the `yield_hook` callback. Returns false if the report

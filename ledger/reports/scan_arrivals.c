@@ -31,7 +31,7 @@ static bool add_arrival(void *context, struct bytes key, struct bytes value)
     }
     return report_scan_check(
         scan, arrivals_record_decode(value, &units, scan->error) &&
-                  level_table_add(walk->due, level, units, "expected arrivals", scan->error));
+                  level_table_add(walk->due, level, units, "expected arrivals", scan));
 }
 
 bool report_scan_arrivals(struct report_scan *scan, int64_t due_ms, struct level_table *due)

@@ -141,9 +141,8 @@ static void load_count_times(struct report_scan *scan, struct level_table *times
     while (next_count(&walk)) {
         while (next_lines(&walk)) {
             for (uint32_t i = 0; i < walk.line_count && !scan->failed; i++) {
-                report_scan_check(scan, level_table_add(times, level_of(&walk, &walk.lines[i]),
-                                                        walk.lines[i].line.counted_ms,
-                                                        "lines of counts", scan->error));
+                level_table_add(times, level_of(&walk, &walk.lines[i]),
+                                walk.lines[i].line.counted_ms, "lines of counts", scan);
             }
         }
     }

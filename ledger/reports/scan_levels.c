@@ -24,7 +24,8 @@
 
 enum {
     BATCH_LEVELS = 1024,
-    SKIPPED_BEFORE_SEEK = 16,
+    SEEK_COST_ROWS = 40,   /* a seek costs about as many instructions as reading this many rows */
+    BYTES_PER_CHANGE = 96, /* in occurrence.c and demand.c, with the space to sort */
     HISTORY_KEY_SUFFIX = 8 + 4, /* index and sub, after the key of the stock level */
 };
 
@@ -37,6 +38,7 @@ struct batch_level {
     struct ledger_key key;
     struct bytes sku; /* points into `key` */
     uint32_t warehouse;
+    uint64_t unselected_before; /* levels of other warehouses since the previous selected level */
     struct stock_record stock;
 };
 
@@ -48,6 +50,8 @@ struct level_scan {
     uint32_t count;
     uint32_t at;            /* the level whose history is being read */
     uint32_t skipped;       /* consecutive rows that were not needed */
+    bool wants_seek;        /* the scan of the history stopped in order to skip rows */
+    uint64_t unselected;    /* consecutive levels of other warehouses */
     struct scanned current; /* the result for levels[at] */
     int64_t covered_ms;     /* the end of that level's last closed interval */
     double unit_ms;         /* the integral of that level's on_hand over time */
@@ -198,14 +202,13 @@ static void add_by_occurrence(struct level_scan *walk, const struct history_reco
         occurrence_skip(&walk->occurrence, row);
         return;
     }
-    if (!occurrence_add(&walk->occurrence, row)) {
+    occurrence_add(&walk->occurrence, row);
+    if (walk->occurrence.count > scan->spare_bytes / BYTES_PER_CHANGE) {
         report_scan_check(scan,
                           error_refuse(scan->error, ERROR_ARGUMENT,
-                                       "the stock level " STOCK_KEY_FORMAT
-                                       " has changed more than %d times since the start of "
-                                       "the period; choose a later start",
-                                       STOCK_KEY_ARGUMENTS(STOCK_KEY_OF(&walk->levels[walk->at])),
-                                       LIMIT_REPORT_RECORDS));
+                                       "the report has too many changes of " STOCK_KEY_FORMAT
+                                       " to fit in memory; " REPORT_MEMORY_ADVICE,
+                                       STOCK_KEY_ARGUMENTS(STOCK_KEY_OF(&walk->levels[walk->at]))));
         return;
     }
     if (time_ms >= scan->since_ms && time_ms < scan->until_ms) {
@@ -217,6 +220,15 @@ static void add_by_occurrence(struct level_scan *walk, const struct history_reco
 }
 
 /* ---- the history of a batch ---- */
+
+/* Returns how many unneeded rows to read before seeking to the level's rows instead. The length of
+ * the run is estimated from the level's version, which counts its changes of on_hand, assuming that
+ * the unselected levels before it are similar. A wrong estimate affects only the speed. */
+static uint32_t rows_before_seek(const struct batch_level *level)
+{
+    bool is_long_run = level->stock.version > SEEK_COST_ROWS / (level->unselected_before + 1);
+    return is_long_run ? SEEK_COST_ROWS / 4 : SEEK_COST_ROWS * 3 / 2;
+}
 
 static bool visit_row(void *context, struct bytes key, struct bytes value)
 {
@@ -246,7 +258,8 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
     if (order > 0 || index < walk->first_index) {
         /* The row is not needed. After a run of such rows, stop the scan, so that the next one
          * seeks past the rest. */
-        return ++walk->skipped < SKIPPED_BEFORE_SEEK;
+        walk->wants_seek = ++walk->skipped >= rows_before_seek(&walk->levels[walk->at]);
+        return !walk->wants_seek;
     }
     walk->skipped = 0;
     if (!report_scan_check(scan,
@@ -272,11 +285,12 @@ static void read_history(struct level_scan *walk)
     ledger_key_history(&from, STOCK_KEY_OF(first), walk->first_index, 0);
     ledger_key_history_end(&to, STOCK_KEY_OF(last));
     walk->skipped = 0;
+    walk->wants_seek = false;
     report_scan_check(scan,
                       store->ops->scan(store->store, LEDGER_KIND_HISTORY, ledger_key_bytes(&from),
                                        ledger_key_bytes(&to), visit_row, walk, scan->error));
     /* Unless the scan stopped in order to seek, the remaining levels have no more rows. */
-    while (!scan->failed && walk->skipped < SKIPPED_BEFORE_SEEK && walk->at < walk->count) {
+    while (!scan->failed && !walk->wants_seek && walk->at < walk->count) {
         end_level_without_later_rows(walk);
     }
 }
@@ -319,8 +333,11 @@ static bool copy_level(void *context, struct bytes key, struct bytes value)
         return false;
     }
     if (scan->warehouse != 0 && level->warehouse != scan->warehouse) {
+        walk->unselected++;
         return true;
     }
+    level->unselected_before = walk->unselected;
+    walk->unselected = 0;
     /* Copy the key, and point the SKU at the copy. A stock key begins with its SKU. */
     level->sku.data = ledger_key_bytes(ledger_key_of(&level->key, LEDGER_KIND_STOCK, key)).data;
     if (!report_scan_check(

@@ -116,6 +116,7 @@ enum query_outcome query_run(const struct query *query, struct arena *arena, str
         .age = state->age_ms != NULL ? proto_duration_to(&age, *state->age_ms) : NULL,
         .breaks = state->breaks,
         .scoped_caller = state->scoped_caller,
+        .report = state->report,
         .response = response,
         .error = error,
     };

@@ -52,6 +52,7 @@ struct query_state {
     const struct ledger_yield_hook *breaks; /* throttles a read that runs on a view */
     /* Lists return only what this caller may read. NULL if they return everything. */
     const struct caller *scoped_caller;
+    struct report_source *report; /* for GetReport (query_report.h); may be NULL */
 };
 
 enum query_outcome {

@@ -21,6 +21,7 @@ struct query_run {
     Google__Protobuf__Duration *age;        /* age of the state to report; NULL to omit it */
     const struct ledger_yield_hook *breaks; /* throttles a slow read; NULL for other reads */
     const struct caller *scoped_caller;     /* limits the rows; NULL if all are visible */
+    struct report_source *report;           /* may be NULL */
     struct buffer *response;
     struct error *error;
 };

@@ -1,8 +1,11 @@
 /*
  * query_report.c - GetReport: validates the request, and turns the ledger's report into a reply.
  */
+#include "query_report.h"
+
+#include <assert.h>
+
 #include "ledger/item.h"
-#include "ledger/report.h"
 #include "page_token.h"
 #include "query_parts.h"
 #include "requests/reply.h"
@@ -24,6 +27,27 @@ static bool read_lead_time(const Google__Protobuf__Duration *lead_time, int64_t 
     return (*ms > 0 && *ms <= LIMIT_LEAD_TIME_DAYS * SETTING_DAY_MS) ||
            error_set(error, "lead_time must be more than 0 and at most %d days",
                      LIMIT_LEAD_TIME_DAYS);
+}
+
+static bool check_max_age(const Holdfast__V1__GetReportRequest *request, struct error *error)
+{
+    const Google__Protobuf__Duration *max_age = request->max_age;
+    int64_t ms;
+    if (max_age == NULL) {
+        return true;
+    }
+    if (!proto_duration_from(max_age->seconds, max_age->nanos, "max_age", &ms, error)) {
+        return false;
+    }
+    if (ms <= 0 || ms > LIMIT_SUMMARY_AGE_MS) {
+        return error_set(error, "max_age must be more than 0 and at most %d s",
+                         LIMIT_SUMMARY_AGE_MS / 1000);
+    }
+    return (request->consistency == HOLDFAST__V1__CONSISTENCY__STALE &&
+            request->max_rows <= LIMIT_SUMMARY_ROWS && request->page_token[0] == '\0') ||
+           error_set(error,
+                     "max_age requires the consistency STALE, at most %d rows, and no page_token",
+                     LIMIT_SUMMARY_ROWS);
 }
 
 bool query_check_get_report(const void *decoded, struct error *error)
@@ -59,7 +83,8 @@ bool query_check_get_report(const void *decoded, struct error *error)
         (request->until != NULL && query_time_ms(request->until) == 0)) {
         return error_set(error, "since and until must be after 1970; omit them for the defaults");
     }
-    return read_lead_time(request->lead_time, &lead_time_ms, error);
+    return read_lead_time(request->lead_time, &lead_time_ms, error) &&
+           check_max_age(request, error);
 }
 
 /* ---- rows ---- */
@@ -200,7 +225,7 @@ static bool reply_report(struct query_run *run, const struct report_request *req
         response.next_page_token =
             page_token_encode(run->arena, buffer_bytes(&report->next_cursor));
     }
-    response.log_index = run->applied_index;
+    response.log_index = report->log_index;
     response.age = run->age;
     response.incomplete_until = timestamp(run->arena, report->incomplete_until_ms);
     response.since = timestamp(run->arena, report->since_ms);
@@ -217,28 +242,59 @@ static bool reply_report(struct query_run *run, const struct report_request *req
     return true;
 }
 
-bool query_run_get_report(struct query_run *run, const void *decoded)
+int64_t query_duration_ms(const Google__Protobuf__Duration *duration)
 {
-    const Holdfast__V1__GetReportRequest *message = decoded;
-    struct report_request request = {
+    int64_t ms = 0;
+    struct error error;
+    bool is_valid = duration == NULL ||
+                    proto_duration_from(duration->seconds, duration->nanos, "", &ms, &error);
+    assert(is_valid);
+    (void)is_valid;
+    return ms;
+}
+
+struct report_request query_report_request(const Holdfast__V1__GetReportRequest *message,
+                                           struct arena *arena)
+{
+    return (struct report_request){
         .kind = (enum report_kind)message->kind,
         .warehouse = message->warehouse,
         .sku_prefix = bytes_of_string(message->sku_prefix),
-        .now_ms = run->now_ms,
         .since_ms = query_time_ms(message->since),
         .until_ms = query_time_ms(message->until),
         .max_rows = (uint32_t)message->max_rows,
-        .cursor = page_token_decode(run->arena, message->page_token),
+        .cursor = page_token_decode(arena, message->page_token),
         .ascending = message->ascending,
         .abc_class = message->abc_class[0],
+        .lead_time_ms = query_duration_ms(message->lead_time),
         .service_level = message->service_level,
         .keep_safety_stock = message->keep_safety_stock,
         .by_occurred = message->by_occurred,
     };
-    struct report report = {0};
-    bool ok = read_lead_time(message->lead_time, &request.lead_time_ms, run->error) &&
-              ledger_report(run->ledger, &request, run->breaks, &report, run->error) &&
-              reply_report(run, &request, &report);
+}
+
+bool query_run_get_report(struct query_run *run, const void *decoded)
+{
+    struct report_source unshared = {0};
+    struct report_source *source = run->report != NULL ? run->report : &unshared;
+    struct report_request request = query_report_request(decoded, run->arena);
+    const struct report_result *result = source->cached;
+    if (result == NULL) {
+        request.now_ms = run->now_ms;
+        request.log_index = run->applied_index;
+        request.row_bytes = source->row_bytes;
+        request.work_bytes = source->work_bytes;
+        source->computed = report_compute(run->ledger, &request, run->breaks, run->error);
+        result = source->computed;
+    }
+    if (result == NULL) {
+        return false;
+    }
+    struct report report;
+    report_result_page(result, &request, &report);
+    source->has_next_page = report.next_cursor.len > 0;
+    bool ok = reply_report(run, &request, &report);
     report_free(&report);
+    report_result_free(unshared.computed);
     return ok;
 }

@@ -20,6 +20,7 @@ struct view_query {
     struct rpc_call *call;
     const struct query *query;
     struct caller *scoped_caller;
+    struct report_use report;
     struct buffer request;
     struct buffer reply;
     struct arena arena;
@@ -30,8 +31,9 @@ struct view_query {
     bool is_cancelled;
 };
 
-static void view_query_free(struct view_query *running)
+static void view_query_free(struct view_query *running, const struct core *core)
 {
+    report_use_end(&running->report, core_now_ms(core));
     caller_release(running->scoped_caller);
     buffer_free(&running->request);
     buffer_free(&running->reply);
@@ -52,14 +54,15 @@ static bool run(struct view_read *read, struct ledger *ledger)
         .age_ms = running->is_stale ? &running->age_ms : NULL,
         .breaks = &throttle.breaks,
         .scoped_caller = running->scoped_caller,
+        .report = &running->report.source,
     };
     return query_run(running->query, &running->arena, &running->replies, &state,
                      buffer_bytes(&running->request), &running->reply, &read->error) == QUERY_DONE;
 }
 
-static void ended(struct view_read *read)
+static void answer(struct view_query *running)
 {
-    struct view_query *running = (struct view_query *)read;
+    const struct view_read *read = &running->read;
     if (read->ok) {
         rpc_call_reply_take(running->call, &running->reply);
     } else if (running->is_cancelled) {
@@ -72,7 +75,15 @@ static void ended(struct view_read *read)
     } else {
         rpc_call_fail(running->call, RPC_UNAVAILABLE, "this node is stopping; try another node");
     }
-    view_query_free(running);
+}
+
+static void ended(struct view_read *read)
+{
+    struct view_query *running = (struct view_query *)read;
+    if (running->call != NULL) {
+        answer(running);
+    }
+    view_query_free(running, read->core);
 }
 
 static void cancelled(void *context, struct rpc_call *call)
@@ -84,7 +95,8 @@ static void cancelled(void *context, struct rpc_call *call)
 }
 
 void view_query_start(struct core *core, struct rpc_call *call, const struct query *query,
-                      struct buffer *request, const uint64_t *age_ms, struct caller *scoped_caller)
+                      struct buffer *request, const uint64_t *age_ms, struct caller *scoped_caller,
+                      const struct report_use *report)
 {
     struct view_query *running = memory_zalloc(sizeof *running);
     struct error error;
@@ -92,6 +104,7 @@ void view_query_start(struct core *core, struct rpc_call *call, const struct que
     running->read.ended = ended;
     running->call = call;
     running->query = query;
+    running->report = *report;
     running->scoped_caller = scoped_caller != NULL ? caller_retain(scoped_caller) : NULL;
     running->request = *request;
     running->ledger_now_ms = core_ledger_now_ms(core);
@@ -101,10 +114,14 @@ void view_query_start(struct core *core, struct rpc_call *call, const struct que
     arena_init(&running->arena, LIMIT_DECODE_BYTES);
     arena_init(&running->replies, LIMIT_REPLY_ARENA_BYTES);
     if (view_read_start(&running->read, core, &error)) {
-        rpc_call_set_cancelled(call, cancelled, running);
+        if (call != NULL) {
+            rpc_call_set_cancelled(call, cancelled, running);
+        }
         return;
     }
-    rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "%s; try again later, or use another node",
-                  error.text);
-    view_query_free(running);
+    if (call != NULL) {
+        rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED, "%s; try again later, or use another node",
+                      error.text);
+    }
+    view_query_free(running, core);
 }

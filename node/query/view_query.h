@@ -6,6 +6,7 @@
 #define NODE_VIEW_QUERY_H
 
 #include "query.h"
+#include "report_reuse.h"
 
 struct core;
 struct rpc_call;
@@ -13,8 +14,11 @@ struct rpc_call;
 /* Starts the read, and answers the call when the read ends. The call fails immediately if too
  * many slow reads are running. Takes ownership of the contents of `request`, and leaves
  * `request` empty. `age_ms` is the age of the state to report, or NULL to omit the age. If
- * `scoped_caller` is not NULL, the reply has only the rows that this caller may read. */
+ * `scoped_caller` is not NULL, the reply has only the rows that this caller may read.
+ *
+ * The read takes ownership of `report`. `call` is NULL for the refresh of a summary. */
 void view_query_start(struct core *core, struct rpc_call *call, const struct query *query,
-                      struct buffer *request, const uint64_t *age_ms, struct caller *scoped_caller);
+                      struct buffer *request, const uint64_t *age_ms, struct caller *scoped_caller,
+                      const struct report_use *report);
 
 #endif

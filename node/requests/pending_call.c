@@ -324,6 +324,71 @@ static bool find_stale_age(const struct requests *requests, uint64_t *age_ms)
     return applied_ms != 0;
 }
 
+/* Returns false only if the state could not be read. */
+static bool answer_on_loop(struct pending_read *pending, const uint64_t *age_ms,
+                           const struct caller *scoped_caller, struct report_source *report,
+                           struct error *error)
+{
+    struct requests *requests = pending->requests;
+    const struct query_state state = {
+        .ledger = requests->core->applier.ledger,
+        .applied_index = core_applied_index(requests->core),
+        .now_ms = core_ledger_now_ms(requests->core),
+        .age_ms = age_ms,
+        .scoped_caller = scoped_caller,
+        .report = report,
+    };
+    enum query_outcome outcome =
+        query_run(pending->query, &requests->arena, &requests->replies, &state,
+                  buffer_bytes(&pending->request), &pending->reply, error);
+    switch (outcome) {
+    case QUERY_DONE:
+        rpc_call_reply_take(pending->call, &pending->reply);
+        break;
+    case QUERY_REFUSED:
+        rpc_call_fail(pending->call,
+                      error->kind == ERROR_ARGUMENT ? RPC_INVALID_ARGUMENT
+                                                    : RPC_FAILED_PRECONDITION,
+                      "%s", error->text);
+        break;
+    case QUERY_FAILED:
+        rpc_call_fail(pending->call, RPC_UNAVAILABLE,
+                      "this node cannot read its state; try another node");
+        break;
+    }
+    return outcome != QUERY_FAILED;
+}
+
+/* Starts the read in the thread pool, unless a cached summary answers it. Returns false only if the
+ * state could not be read. */
+static bool answer_slow_read(struct pending_read *pending, const uint64_t *age_ms,
+                             struct caller *scoped_caller, struct error *error)
+{
+    struct requests *requests = pending->requests;
+    struct core *core = requests->core;
+    const ProtobufCMessageDescriptor *type;
+    const void *request = query_read_request(pending->query, &requests->arena,
+                                             buffer_bytes(&pending->request), &type);
+    const struct report_moment now = {.now_ms = core_now_ms(core),
+                                      .state_age_ms = age_ms != NULL ? *age_ms : 0,
+                                      .state_generation = core->state_generation};
+    arena_reset(&requests->replies);
+    struct report_use use = report_use_begin(requests->reports, request, &requests->replies, now);
+    if (!use.is_summary || use.source.cached == NULL) {
+        view_query_start(core, pending->call, pending->query, &pending->request,
+                         age_ms != NULL ? &use.age_ms : NULL, scoped_caller, &use);
+        return true;
+    }
+    bool ok = answer_on_loop(pending, &use.age_ms, scoped_caller, &use.source, error);
+    /* A refresh never takes the last free slot, because a client may need that one. */
+    if (ok && core->view_read_count + 1 < LIMIT_VIEW_READS && report_use_begin_refresh(&use)) {
+        view_query_start(core, NULL, pending->query, &pending->request, NULL, NULL, &use);
+    } else {
+        report_use_end(&use, now.now_ms);
+    }
+    return ok;
+}
+
 /* Answers a read once the state is fresh enough. Returns false only if the state could not be
  * read. A call that fails for any other reason still returns true. */
 static bool read_answer(struct state_read *read, struct error *error)
@@ -345,39 +410,12 @@ static bool read_answer(struct state_read *read, struct error *error)
         pending_read_free(pending);
         return true;
     }
-    if (query_needs_view(pending->query)) {
-        view_query_start(requests->core, pending->call, pending->query, &pending->request,
-                         stale ? &age_ms : NULL, scoped_caller);
-        pending_read_free(pending);
-        return true;
-    }
-    const struct query_state state = {
-        .ledger = requests->core->applier.ledger,
-        .applied_index = core_applied_index(requests->core),
-        .now_ms = core_ledger_now_ms(requests->core),
-        .age_ms = stale ? &age_ms : NULL,
-        .scoped_caller = scoped_caller,
-    };
-    enum query_outcome outcome =
-        query_run(pending->query, &requests->arena, &requests->replies, &state,
-                  buffer_bytes(&pending->request), &pending->reply, error);
-    switch (outcome) {
-    case QUERY_DONE:
-        rpc_call_reply_take(pending->call, &pending->reply);
-        break;
-    case QUERY_REFUSED:
-        rpc_call_fail(pending->call,
-                      error->kind == ERROR_ARGUMENT ? RPC_INVALID_ARGUMENT
-                                                    : RPC_FAILED_PRECONDITION,
-                      "%s", error->text);
-        break;
-    case QUERY_FAILED:
-        rpc_call_fail(pending->call, RPC_UNAVAILABLE,
-                      "this node cannot read its state; try another node");
-        break;
-    }
+    const uint64_t *age = stale ? &age_ms : NULL;
+    bool ok = query_needs_view(pending->query)
+                  ? answer_slow_read(pending, age, scoped_caller, error)
+                  : answer_on_loop(pending, age, scoped_caller, NULL, error);
     pending_read_free(pending);
-    return outcome != QUERY_FAILED;
+    return ok;
 }
 
 static void read_failed(struct state_read *read, enum read_failure failure)

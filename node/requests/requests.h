@@ -15,6 +15,7 @@ struct requests {
     struct core *core;
     const struct peers *peers;
     struct access *access;
+    struct report_reuse *reports;
     struct arena arena;   /* memory for decoding the current request */
     struct arena replies; /* memory for building the current reply */
     bool is_stopping;     /* the node has received a stop signal */

@@ -12,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import harness  # first: it finds grpcio and the stubs
 from harness import seconds
+from holdfast.v1 import cluster_pb2, ledger_pb2
 
 from cluster import Cluster, Node, execute, reserve, set_stock, verdict_name
 
@@ -38,7 +39,7 @@ class Memory(harness.TestCase):
         # A quarter of the budget is for an overload, which this is not.
         self.assertLess(max(peaks), MEMORY_MIB * 3 // 4, after)
 
-    def test_loading_selling_and_replaying(self) -> None:
+    def test_loading_selling_reporting_and_replaying(self) -> None:
         cluster = self.open_cluster(NODES, election_timeout_ms=5000, flags=("--memory", f"{MEMORY_MIB}MiB"))
         ledger = cluster.leader().stubs.ledger
 
@@ -58,11 +59,28 @@ class Memory(harness.TestCase):
             pick = random.Random(first).randrange
             send([reserve(f"order-{first + n}", (sku(pick(LEVELS)), 1)) for n in range(BATCH)])
 
+        def export(kind: str) -> int:
+            request = ledger_pb2.GetReportRequest(kind=f"REPORT_KIND_{kind}", max_rows=5000)
+            rows = 0
+            while True:
+                page = ledger.GetReport(request, timeout=seconds(120))
+                rows += len(page.rows)
+                request.page_token = page.next_page_token
+                if not request.page_token:
+                    return rows
+
         with ThreadPoolExecutor(4) as callers:
             list(callers.map(load, range(0, LEVELS, BATCH)))
             self.assert_within_budget(cluster, "loading")
             list(callers.map(sell, range(0, LEVELS // 10, BATCH)))
             self.assert_within_budget(cluster, "selling")
+
+            verify = cluster.leader().stubs.cluster.Verify.future(cluster_pb2.VerifyRequest(), timeout=seconds(120))
+            exports = callers.map(export, ("ABC", "TURNOVER"))
+            list(callers.map(sell, range(LEVELS, LEVELS + LEVELS // 10, BATCH)))
+            self.assertEqual(list(exports), [LEVELS, LEVELS])
+            self.assertEqual(verify.result().violation_count, 0)
+            self.assert_within_budget(cluster, "two reports and a verification while selling")
 
         cluster.nodes[0].kill()
         cluster.nodes[0].start()

@@ -84,6 +84,35 @@ class Scopes(AccessCase):
         self.assertEqual(refused.exception.code(), grpc.StatusCode.PERMISSION_DENIED, refused.exception)
         return str(refused.exception.details())
 
+    # ---- reports ----
+
+    def test_a_page_token_gives_no_access_to_the_rows_that_the_node_keeps(self) -> None:
+        request = {"kind": "REPORT_KIND_STOCK", "sku_prefix": self.sku, "max_rows": 1}
+        first = self.root("GetReport", **request)
+        request["page_token"] = first.next_page_token
+        clerk = self.user("read@1")
+        self.assert_denied(clerk, "GetReport", **request)
+        own = clerk("GetReport", **request, warehouse=1)
+        self.assertEqual((list(own.rows), own.totals.on_hand), ([], 600))
+        self.assertGreater(own.log_index, first.log_index)
+        second = self.root("GetReport", **request)
+        self.assertEqual(([row.warehouse for row in second.rows], second.log_index), ([2], first.log_index))
+
+    def test_a_summary_stays_within_the_scope_and_is_refreshed(self) -> None:
+        request = {
+            "kind": "REPORT_KIND_OVERVIEW",
+            "sku_prefix": self.sku,
+            "consistency": "STALE",
+            "max_age": {"seconds": 3600},
+        }
+        self.assertEqual(self.root("GetReport", **request).totals.on_hand, 1200)
+        clerk = self.user("read@1")
+        self.assert_denied(clerk, "GetReport", **request)
+        self.assertEqual(clerk("GetReport", **request, warehouse=1).totals.on_hand, 600)
+        self.sell(self.root, 5)
+        self.assertEqual(self.root("GetReport", **request).totals.on_hand, 1200)
+        harness.wait_until(lambda: self.root("GetReport", **request).totals.on_hand == 1195, "no refresh", 60)
+
     # ---- limits ----
 
     def test_a_cancelled_late_sale_adds_at_most_the_allowance(self) -> None:

@@ -41,6 +41,11 @@ class Ledger:
         print("report", json.dumps(request), file=self.process.stdin, flush=True)
         return json.loads(self.process.stdout.readline())
 
+    def scans(self) -> int:
+        self.flush()
+        print("scans", file=self.process.stdin, flush=True)
+        return int(self.process.stdout.readline())
+
     def close(self):
         self.flush()
         self.process.communicate()

@@ -5,8 +5,9 @@
  * A report is computed from the stock levels, their history and the counts, and stores nothing. It
  * may read millions of records, so it runs on a snapshot, off the thread that applies entries.
  *
- * Memory: one page of rows. An ABC report also needs 8 bytes for each SKU that sold. A report with
- * by_occurred also keeps the changes of one stock level, and the lines of transfers or counts.
+ * One scan produces a result, from which any number of pages can be taken.
+ *
+ * Memory: limited by the request's row_bytes and work_bytes.
  * Errors: ERROR_ARGUMENT for an invalid or too large request. Any other error means that the store
  * failed or the `yield_hook` callback cancelled the read.
  */
@@ -27,6 +28,10 @@ enum report_kind {
     REPORT_STOCK,
 };
 
+/* From this version on, a cursor identifies its result, so later pages need no scan. Before that,
+ * the next page may go to a node of an earlier release, which would refuse such a cursor. */
+#define LEDGER_VERSION_REPORT_RESULTS 5
+
 #define REPORT_WEEK_MS (7 * SETTING_DAY_MS)
 
 /* If a member is 0 or empty, the default documented for GetReportRequest applies. */
@@ -44,7 +49,14 @@ struct report_request {
     int64_t lead_time_ms;
     double service_level;
     bool keep_safety_stock;
-    bool by_occurred; /* count changes when they occurred, not when they were booked */
+    bool by_occurred;   /* count changes when they occurred, not when they were booked */
+    uint64_t log_index; /* of the snapshot; identifies the result in cursors */
+    /* Memory for the result's rows. The result always has at least the requested page. */
+    size_t row_bytes;
+    /* Memory for the records that a scan must remember: the sales of each SKU (ABC), expected
+     * arrivals, lines of counts, and the changes of one stock level (by_occurred). A report that
+     * needs more is refused. 0 means the maximum, 1 GiB. */
+    size_t work_bytes;
 };
 
 /* Each metric is additive across stock levels or counts. Sums saturate at INT64_MAX. */
@@ -155,6 +167,7 @@ struct report_class {
 enum { REPORT_CLASSES = 3 };
 
 struct report {
+    uint64_t log_index;
     int64_t since_ms;
     int64_t until_ms;
     int64_t incomplete_until_ms; /* 0 if the history covers the whole period */
@@ -169,7 +182,27 @@ struct report {
     struct report_rows low_stock;
 };
 
-/* Computes a report. `yield_hook` may be NULL. Free the report whether or not the call succeeds. */
+/* The totals and the sorted rows from one scan. It is immutable, so threads may share it, and it
+ * does not refer to the ledger. */
+struct report_result;
+
+/* Scans for the rows that follow the request's cursor. `yield_hook` may be NULL. Returns NULL on
+ * error. */
+struct report_result *report_compute(struct ledger *ledger, const struct report_request *request,
+                                     const struct ledger_yield_hook *yield_hook,
+                                     struct error *error);
+/* Returns true if the result has the whole requested page, and was computed with the same
+ * selection and options. If the request has a cursor, that must be from the same snapshot. */
+bool report_result_has_page(const struct report_result *result,
+                            const struct report_request *request);
+/* Copies a page that the result has into `report`, which the caller frees. */
+void report_result_page(const struct report_result *result, const struct report_request *request,
+                        struct report *report);
+uint64_t report_result_log_index(const struct report_result *result);
+size_t report_result_bytes(const struct report_result *result);
+void report_result_free(struct report_result *result); /* NULL is allowed */
+
+/* Computes one page. `yield_hook` may be NULL. Free the report whether or not the call succeeds. */
 bool ledger_report(struct ledger *ledger, const struct report_request *request,
                    const struct ledger_yield_hook *yield_hook, struct report *report,
                    struct error *error);

@@ -162,18 +162,14 @@
 /* Once a page of sums has covered this many history rows, it finishes the current stock level
  * and ends. This takes some seconds in the thread pool. */
 #define LIMIT_SUMMED_ROWS 1000000
-/* Maximum rows in a page of a report. Each page repeats the scan, so pages are larger than in
- * lists. */
+/* Maximum rows in a page of a report. */
 #define LIMIT_REPORT_ROWS 5000
-/* Maximum records that a report keeps in memory. The limit applies to:
- * - The changes of one stock level in a report by time of occurrence, at up to 72 bytes each.
- * - Expected arrivals or lines of counts, at 16 bytes each. */
-#define LIMIT_REPORT_RECORDS 4000000
 /* Maximum period of a report, and maximum lead time in the reorder report. */
 #define LIMIT_REPORT_DAYS    3660
 #define LIMIT_LEAD_TIME_DAYS 366
-/* Maximum SKUs with sales in one ABC report, which keeps 8 bytes for each. */
-#define LIMIT_ABC_SKUS 4000000
+/* Maximum rows and maximum max_age of a report request that accepts an earlier result. */
+#define LIMIT_SUMMARY_ROWS   100
+#define LIMIT_SUMMARY_AGE_MS 86400000
 /* An order's record stores the times at which the order changed, so that its history rows can be
  * found. This is the maximum number of those times (800 bytes), not counting creation and closing.
  * Any later changes to the order's lines are found by scanning all changes. */

@@ -1,0 +1,36 @@
+/* result.h - the result of a report's scan, and the cursors of its pages. Private to reports/. */
+#ifndef LEDGER_REPORTS_RESULT_H
+#define LEDGER_REPORTS_RESULT_H
+
+#include "reports/abc.h"
+#include "reports/ranking.h"
+
+struct report_result {
+    struct buffer selection; /* the encoded members of the request that determine the rows */
+    /* The period as requested, where 0 stands for a default. */
+    int64_t requested_since_ms;
+    int64_t requested_until_ms;
+    int64_t booked_until_ms;
+    bool is_named_in_cursors; /* its cursors include the log index */
+    struct report summary;    /* the parts that all pages share */
+    struct ranking rows;
+    struct abc abc;
+};
+
+/* A cursor has enough information for any node to continue the report with a new scan. */
+struct report_cursor {
+    uint64_t log_index; /* of the result that the cursor came from; UINT64_MAX if unknown */
+    int64_t since_ms;
+    int64_t until_ms;
+    /* With by_occurred: the time of the first page. A movement that is booked later is left out
+     * even if it occurred in the period, because it could change the ranking. */
+    int64_t booked_until_ms;
+    struct report_key after; /* the last row of the previous page */
+};
+
+/* Returns an empty result for this request. */
+struct report_result *report_result_new(const struct report_request *request);
+/* Returns false if the request's cursor is malformed, or is from a report with another order. */
+bool report_cursor_read(const struct report_request *request, struct report_cursor *cursor);
+
+#endif

@@ -1,0 +1,24 @@
+/* query_report.h - lets the caller of query_run supply or keep the result of a report's scan. */
+#ifndef NODE_QUERY_REPORT_H
+#define NODE_QUERY_REPORT_H
+
+#include "holdfast/v1/ledger.pb-c.h"
+#include "ledger/report.h"
+#include "requests/decode_arena.h"
+
+struct report_source {
+    const struct report_result *cached; /* has the requested page; NULL to scan */
+    size_t row_bytes; /* this and work_bytes limit a scan (struct report_request) */
+    size_t work_bytes;
+    /* Set by query_run. */
+    struct report_result *computed; /* the result of a scan, which the caller frees; or NULL */
+    bool has_next_page;
+};
+
+/* Converts a validated request. The result points into `message` and `arena`. */
+struct report_request query_report_request(const Holdfast__V1__GetReportRequest *message,
+                                           struct arena *arena);
+/* Converts a validated duration to milliseconds. Returns 0 if it is NULL. */
+int64_t query_duration_ms(const Google__Protobuf__Duration *duration);
+
+#endif

@@ -1,0 +1,87 @@
+/* report_cache.c - see report_cache.h. The cache holds one reference to each of its entries. */
+#include "report_cache.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+void report_cache_release(struct cached_report *entry)
+{
+    if (entry != NULL && --entry->references == 0) {
+        report_result_free(entry->result);
+        free(entry);
+    }
+}
+
+static struct cached_report *take(struct report_cache *cache, size_t at)
+{
+    assert(at < cache->count);
+    struct cached_report *entry = cache->entries[at];
+    cache->bytes -= report_result_bytes(entry->result);
+    cache->count--;
+    for (size_t i = at; i < cache->count; i++) {
+        cache->entries[i] = cache->entries[i + 1];
+    }
+    return entry;
+}
+
+static void append(struct report_cache *cache, struct cached_report *entry, uint64_t now_ms)
+{
+    entry->used_ms = now_ms;
+    cache->entries[cache->count++] = entry;
+    cache->bytes += report_result_bytes(entry->result);
+    assert(cache->bytes <= cache->max_bytes);
+}
+
+void report_cache_add(struct report_cache *cache, struct cached_report report, uint64_t now_ms)
+{
+    size_t bytes = report_result_bytes(report.result);
+    if (bytes > cache->max_bytes) {
+        report_result_free(report.result);
+        return;
+    }
+    while (cache->count == REPORT_CACHE_ENTRIES || cache->bytes + bytes > cache->max_bytes) {
+        report_cache_release(take(cache, 0));
+    }
+    struct cached_report *entry = memory_alloc(sizeof *entry);
+    *entry = report;
+    entry->references = 1;
+    append(cache, entry, now_ms);
+}
+
+struct cached_report *report_cache_find(struct report_cache *cache,
+                                        const struct report_request *request, uint64_t now_ms)
+{
+    for (size_t i = cache->count; i > 0; i--) {
+        if (report_result_has_page(cache->entries[i - 1]->result, request)) {
+            struct cached_report *entry = take(cache, i - 1);
+            append(cache, entry, now_ms);
+            entry->references++;
+            return entry;
+        }
+    }
+    return NULL;
+}
+
+void report_cache_remove(struct report_cache *cache, const struct cached_report *entry)
+{
+    for (size_t i = 0; i < cache->count; i++) {
+        if (cache->entries[i] == entry) {
+            report_cache_release(take(cache, i));
+            return;
+        }
+    }
+}
+
+void report_cache_expire(struct report_cache *cache, uint64_t now_ms)
+{
+    while (cache->count > 0 && now_ms >= cache->entries[0]->used_ms + cache->kept_ms) {
+        report_cache_release(take(cache, 0));
+    }
+}
+
+void report_cache_clear(struct report_cache *cache)
+{
+    while (cache->count > 0) {
+        report_cache_release(take(cache, cache->count - 1));
+    }
+}

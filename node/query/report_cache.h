@@ -1,0 +1,45 @@
+/*
+ * report_cache.h - a cache of report results that evicts the least recently used one.
+ *
+ * Threads: event loop only. Another thread may read a result while the loop holds a reference for
+ * it. All times are on the monotonic clock.
+ */
+#ifndef NODE_REPORT_CACHE_H
+#define NODE_REPORT_CACHE_H
+
+#include "ledger/report.h"
+
+enum { REPORT_CACHE_ENTRIES = 128 };
+
+struct cached_report {
+    struct report_result *result;
+    int64_t state_ms;    /* when the scanned state was last known to be current */
+    uint64_t scan_ms;    /* how long the scan took */
+    uint64_t scanned_ms; /* when the scan ended, or when a refresh last began */
+    /* private */
+    uint64_t used_ms;
+    unsigned references;
+};
+
+/* To initialize, set max_bytes and kept_ms, and zero the rest. */
+struct report_cache {
+    size_t max_bytes;
+    uint64_t kept_ms; /* how long an unused entry stays */
+    size_t bytes;
+    size_t count;
+    struct cached_report *entries[REPORT_CACHE_ENTRIES]; /* the most recently used one is last */
+};
+
+/* Takes ownership of report.result. A result that exceeds the whole cache is freed at once. */
+void report_cache_add(struct report_cache *cache, struct cached_report report, uint64_t now_ms);
+/* Returns a reference to the most recently used entry that has the requested page, or NULL. The
+ * entry stays valid until it is released, even if it is evicted. */
+struct cached_report *report_cache_find(struct report_cache *cache,
+                                        const struct report_request *request, uint64_t now_ms);
+void report_cache_release(struct cached_report *entry); /* NULL is allowed */
+/* Evicts the entry, if it is in the cache. */
+void report_cache_remove(struct report_cache *cache, const struct cached_report *entry);
+void report_cache_expire(struct report_cache *cache, uint64_t now_ms);
+void report_cache_clear(struct report_cache *cache);
+
+#endif

@@ -1,0 +1,127 @@
+/* report_reuse.c - see report_reuse.h. */
+#include "report_reuse.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "report_cache.h"
+
+enum {
+    PAGES_KEPT_MS = 120000,
+    /* Summaries have their own eighth of the memory, so that a large export cannot evict them. */
+    SUMMARY_DIVISOR = 8,
+    /* A summary is not refreshed for REST_FACTOR times as long as its scan took. However many
+     * clients poll it, the refreshes then run less than 5 % of the time. */
+    REST_FACTOR = 20,
+    MIN_REST_MS = 1000,
+};
+
+struct report_reuse {
+    struct report_cache pages;
+    struct report_cache summaries;
+    size_t row_bytes;
+    size_t work_bytes;
+    uint64_t state_generation; /* of all cached results */
+};
+
+struct report_reuse *report_reuse_new(const struct memory_plan *memory)
+{
+    struct report_reuse *reuse = memory_alloc(sizeof *reuse);
+    size_t summary_bytes = memory->report_cache / SUMMARY_DIVISOR;
+    *reuse = (struct report_reuse){
+        .pages = {.max_bytes = memory->report_cache - summary_bytes, .kept_ms = PAGES_KEPT_MS},
+        .summaries = {.max_bytes = summary_bytes, .kept_ms = LIMIT_SUMMARY_AGE_MS},
+        .row_bytes = memory->report_rows,
+        .work_bytes = memory->report_work,
+    };
+    return reuse;
+}
+
+static void clear(struct report_reuse *reuse)
+{
+    report_cache_clear(&reuse->pages);
+    report_cache_clear(&reuse->summaries);
+}
+
+void report_reuse_free(struct report_reuse *reuse)
+{
+    clear(reuse);
+    free(reuse);
+}
+
+void report_reuse_upkeep(struct report_reuse *reuse, uint64_t now_ms)
+{
+    report_cache_expire(&reuse->pages, now_ms);
+    report_cache_expire(&reuse->summaries, now_ms);
+}
+
+static struct report_cache *cache_of(const struct report_use *use)
+{
+    return use->is_summary ? &use->reuse->summaries : &use->reuse->pages;
+}
+
+struct report_use report_use_begin(struct report_reuse *reuse, const ProtobufCMessage *message,
+                                   struct arena *arena, struct report_moment now)
+{
+    struct report_use use = {.age_ms = now.state_age_ms, .reuse = reuse, .began = now};
+    if (message->descriptor != &holdfast__v1__get_report_request__descriptor) {
+        return use;
+    }
+    if (reuse->state_generation != now.state_generation) {
+        reuse->state_generation = now.state_generation;
+        clear(reuse); /* the replaced state may have been damaged */
+    }
+    const Holdfast__V1__GetReportRequest *asked = (const void *)message;
+    const struct report_request request = query_report_request(asked, arena);
+    use.is_summary = asked->max_age != NULL;
+    use.source.row_bytes = use.is_summary ? 0 : reuse->row_bytes;
+    use.source.work_bytes = reuse->work_bytes;
+    if (use.is_summary || request.cursor.len > 0) {
+        use.entry = report_cache_find(cache_of(&use), &request, now.now_ms);
+    }
+    if (use.entry == NULL) {
+        return use;
+    }
+    int64_t age_ms = (int64_t)now.now_ms - use.entry->state_ms;
+    if (report_result_log_index(use.entry->result) >= asked->min_log_index &&
+        (!use.is_summary || age_ms <= query_duration_ms(asked->max_age))) {
+        use.source.cached = use.entry->result;
+        use.age_ms = (uint64_t)age_ms;
+    } else if (!use.is_summary) {
+        /* Holding the old rows during the new scan could exceed the memory budget. */
+        report_cache_release(use.entry);
+        use.entry = NULL;
+    }
+    return use;
+}
+
+bool report_use_begin_refresh(struct report_use *use)
+{
+    assert(use->is_summary && use->source.cached != NULL);
+    struct cached_report *entry = use->entry;
+    if (use->began.now_ms < entry->scanned_ms + MIN_REST_MS + REST_FACTOR * entry->scan_ms) {
+        return false;
+    }
+    entry->scanned_ms = use->began.now_ms; /* so that a failed refresh is not retried at once */
+    use->source.cached = NULL;
+    return true;
+}
+
+void report_use_end(struct report_use *use, uint64_t now_ms)
+{
+    struct report_result *computed = use->source.computed;
+    if (computed != NULL && (use->is_summary || use->source.has_next_page)) {
+        const struct cached_report report = {
+            .result = computed,
+            .state_ms = (int64_t)use->began.now_ms - (int64_t)use->began.state_age_ms,
+            .scan_ms = now_ms - use->began.now_ms,
+            .scanned_ms = now_ms,
+        };
+        report_cache_remove(cache_of(use), use->entry);
+        report_cache_add(cache_of(use), report, now_ms);
+    } else {
+        report_result_free(computed);
+    }
+    report_cache_release(use->entry);
+    *use = (struct report_use){0};
+}

@@ -1,0 +1,191 @@
+#!/usr/bin/python3
+"""Later pages and summaries come from an earlier scan, within the memory limits.
+
+usage: test_reuse.py DRIVER
+"""
+
+import sys
+import unittest
+from typing import Any
+
+sys.dont_write_bytecode = True
+
+from shop import MINUTE, Ledger  # noqa: E402
+
+DRIVER = sys.argv[1]
+START = 1_700_000_000_000
+SKUS = 120
+AMPLE = 10_000_000
+SUMMARY = {"kind": "OVERVIEW", "consistency": "STALE", "maxAge": "60s"}
+Message = dict[str, Any]
+
+
+class Case(unittest.TestCase):
+    def setUp(self) -> None:
+        self.open()
+
+    def open(self, *arguments: str) -> None:
+        self.ledger = Ledger(DRIVER, *arguments)
+        self.addCleanup(self.ledger.close)
+        self.limit()
+        self.at(0)
+        for number in range(SKUS):
+            level = f"S{number}@{1 + number % 2}"
+            self.ledger.send(f"set {level} 100")
+            self.ledger.send(f"sell o{number} {level}={1 + number * 7 % 31}")
+
+    def at(self, ms: int) -> None:
+        self.ledger.send(f"at {START + ms}")
+
+    def limit(self, rows: int = AMPLE, cache: int = AMPLE, work: int = AMPLE) -> None:
+        self.ledger.send(f"memory {rows} {cache} {work}")
+
+    def page(self, scans: int | None = None, kind: str = "BEST_SELLERS", **request: object) -> Message:
+        before = self.ledger.scans()
+        page: Message = self.ledger.report(**{"kind": f"REPORT_KIND_{kind}", "maxRows": 5} | request)
+        if scans is not None:
+            self.assertNotIn("error", page)
+            self.assertEqual(self.ledger.scans() - before, scans)
+        return page
+
+    def export(self, **request: Any) -> tuple[list[Message], int]:
+        """Returns all pages, and the number of scans that they took."""
+        before = self.ledger.scans()
+        pages = [self.page(**request)]
+        while token := pages[-1]["nextPageToken"]:
+            pages.append(self.page(**request, pageToken=token))
+        return pages, self.ledger.scans() - before
+
+
+class Pages(Case):
+    def test_one_scan_gives_the_same_pages_as_a_scan_for_each(self) -> None:
+        kinds = ("BEST_SELLERS", "TURNOVER", "ABC", "REORDER", "OVERVIEW", "STOCK")
+        requests: list[Message] = [{"kind": kind} for kind in kinds]
+        for request in [*requests, {"kind": "ABC", "abcClass": "B"}, {"ascending": True, "byOccurred": True}]:
+            with self.subTest(request):
+                self.limit(rows=0, cache=0)
+                expected, scans = self.export(**request)
+                self.assertGreaterEqual(scans, len(expected))
+                self.assertGreater(len(expected), 3)
+                self.limit()
+                self.assertEqual(self.export(**request), (expected, 1))
+
+    def test_rows_that_do_not_fit_take_a_scan_for_each_part(self) -> None:
+        expected, _ = self.export()
+        self.limit(rows=3000)
+        pages, scans = self.export()
+        self.assertEqual(pages, expected)
+        self.assertIn(scans, range(3, 7))
+        for number in (10, 2, 20, 1):  # tokens may be repeated in any order
+            self.assertEqual(self.page(pageToken=pages[number - 1]["nextPageToken"]), pages[number])
+
+    def test_pages_show_the_state_of_their_own_first_page(self) -> None:
+        old = self.page(1)
+        self.ledger.send("sell more S0=1")
+        new = self.page(1)
+        self.at(3000)
+        self.assertNotEqual(old["totals"], new["totals"])
+        for first in (old, new):
+            page = self.page(0, pageToken=first["nextPageToken"], minLogIndex=first["logIndex"])
+            self.assertEqual(
+                (page["totals"], page["logIndex"], page["age"]), (first["totals"], first["logIndex"], "3s")
+            )
+        page = self.page(1, pageToken=old["nextPageToken"], minLogIndex=new["logIndex"])
+        self.assertEqual(page["totals"], new["totals"])
+
+    def test_a_token_never_gives_the_rows_of_another_request(self) -> None:
+        changes: list[tuple[str, Message]] = [
+            ("ABC", {"warehouse": 2}),
+            ("ABC", {"skuPrefix": "S1"}),
+            ("ABC", {"abcClass": "C"}),
+            ("REORDER", {"leadTime": "5s"}),
+            ("REORDER", {"serviceLevel": 0.6}),
+            ("REORDER", {"keepSafetyStock": True}),
+        ]
+        for kind, change in changes:
+            with self.subTest(change):
+                token = self.page(1, kind)["nextPageToken"]
+                page = self.page(1, kind, pageToken=token, **change)
+                self.limit()
+                self.assertEqual(page, self.page(1, kind, pageToken=token, **change))
+
+    def test_an_unused_result_expires(self) -> None:
+        token = self.page(1)["nextPageToken"]
+        for minutes, scans in ((1, 0), (2, 0), (4, 1)):
+            self.at(minutes * MINUTE)
+            self.page(scans, pageToken=token)
+
+    def test_the_least_recently_used_result_is_evicted(self) -> None:
+        self.limit(cache=32000)  # two results
+        tokens = {kind: self.page(1, kind)["nextPageToken"] for kind in ("ABC", "STOCK")}
+        self.page(0, "ABC", pageToken=tokens["ABC"])
+        self.page(1)
+        self.page(0, "ABC", pageToken=tokens["ABC"])
+        self.page(1, "STOCK", pageToken=tokens["STOCK"])
+
+    def test_results_do_not_outlive_their_state(self) -> None:
+        token = self.page(1)["nextPageToken"]
+        self.page(1, **SUMMARY)
+        self.ledger.send("replace")
+        self.page(1, pageToken=token)
+        self.page(1, **SUMMARY)
+
+    def test_tokens_keep_the_released_format_until_the_ledger_is_upgraded(self) -> None:
+        token = self.page(1)["nextPageToken"]
+        without_index = token[:-16]
+        self.assertEqual(self.page(1, pageToken=without_index), self.page(0, pageToken=token))
+        self.open("released")
+        self.assertEqual(self.page(1)["nextPageToken"], without_index)
+
+    def test_a_report_that_exceeds_its_working_memory_is_refused(self) -> None:
+        self.limit(work=16 * SKUS)
+        self.page(1, "ABC")
+        self.limit(work=16 * SKUS - 1)
+        self.assertIn("too many SKUs with sales", self.page(kind="ABC")["error"])
+        self.page(1, "REORDER")
+        for number in range(20):
+            self.ledger.send(f"sell hot{number} S0=1")
+        self.assertIn("too many changes of S0@1", self.page(kind="REORDER")["error"])
+        for number in range(0, SKUS, 2):
+            self.ledger.send(f"ship t{number} S{number}=1 to=3 expected=1h")
+        self.assertIn("too many expected arrivals", self.page(kind="REORDER")["error"])
+        self.page(1)
+
+
+class Summaries(Case):
+    def test_a_summary_is_answered_first_and_refreshed_afterwards(self) -> None:
+        sold = self.page(1, **SUMMARY)["totals"]["sold"]
+        self.ledger.send("sell more S0=1")
+        for ms, scans, more, age in ((500, 0, 0, "0.500s"), (2000, 1, 0, "2s"), (2000, 0, 1, "0s")):
+            self.at(ms)
+            page = self.page(scans, **SUMMARY)
+            self.assertEqual((page["totals"]["sold"], page["age"]), (sold + more, age))
+
+    def test_a_summary_is_as_fresh_as_requested(self) -> None:
+        first = self.page(1, **SUMMARY)
+        self.ledger.send("sell more S0=1")
+        page = self.page(1, **SUMMARY, minLogIndex=first["logIndex"] + 1)
+        self.assertEqual(page["totals"]["sold"], first["totals"]["sold"] + 1)
+        self.at(MINUTE + 1)
+        self.assertEqual(self.page(1, **SUMMARY)["age"], "0s")
+        self.page(1, "OVERVIEW", consistency="STALE")
+
+    def test_each_selection_has_its_own_summary(self) -> None:
+        day = "2023-11-01T00:00:00Z"
+        changes: list[Message] = [{}, {"warehouse": 2}, {"skuPrefix": "S1"}, {"since": day}, {"until": day}]
+        for change in [*changes, {"maxRows": 50}]:
+            self.assertEqual(self.page(1, **SUMMARY, **change), self.page(1, "OVERVIEW", **change))
+        for _ in range(130):  # more results than the cache of pages has entries
+            self.page(1)
+        for change in changes:
+            self.page(0, **SUMMARY, **change)
+
+    def test_invalid_requests(self) -> None:
+        changes: list[Message] = [{"maxAge": age} for age in ("0s", "-1s", "86401s")]
+        changes += [{"maxRows": 101}, {"consistency": "LINEARIZABLE"}, {"pageToken": self.page(1)["nextPageToken"]}]
+        for change in changes:
+            self.assertIn("max_age", self.page(None, **SUMMARY | change)["error"])
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1])
