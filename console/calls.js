@@ -110,7 +110,7 @@ function catchUp({ logIndex }) {
  * @returns {Promise<Response>}
  */
 export function read(method, request, signal, timeoutMs = READ_TIMEOUT_MS) {
-  return call(`Ledger/${method}`, { ...request, consistency: 'STALE', minLogIndex: changedAt }, timeoutMs, signal);
+  return call(`Ledger/${method}`, { minLogIndex: changedAt, ...request, consistency: 'STALE' }, timeoutMs, signal);
 }
 
 /**

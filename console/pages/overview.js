@@ -11,7 +11,7 @@ import { readAll } from "../paging.js";
 import { DayChart, salesSeries, tile } from "../reports/charts.js";
 import { topBars } from "../reports/kinds.js";
 import { incompleteNotice, periodChoice, periodOf } from "../reports/period.js";
-import { readReport } from "../reports/reader.js";
+import { readSummary } from "../reports/reader.js";
 import { mayStock, ownWarehouses } from "../scope.js";
 import { Table } from "../table.js";
 import { heldLines } from "../tasks/orders.js";
@@ -36,6 +36,8 @@ const ROWS = 6;
 const MAX_COUNTED = 1000;
 /** Orders are large, so fewer are read. */
 const MAX_ORDERS = 100;
+/** The node does not announce a refreshed summary, so the page polls for it. */
+const POLL_MS = 3000;
 
 /** @type {Column<import('../messages.d.ts').ReportRow>[]} */
 const lowColumns = [
@@ -101,16 +103,31 @@ async function ifPermitted(work, ...tables) {
   }
 }
 
-/** The parts that come from the overview report. @param {Address} address */
-function salesPart(address) {
+/** The parts that come from the overview report. @param {Address} address @param {() => void} again */
+function salesPart(address, again) {
   const tiles = [tile("Net units sold", "#/reports"), tile("Low stock", "#/stocks"), tile("Sold out", "#/stocks")];
   const links = [viewAll("#/reports"), viewAll("#/stocks")];
   const chart = new DayChart(salesSeries);
   const best = el("div", {}, el("p", { class: "empty busy" }, "Calculating…"));
   const low = new Table("Low and sold-out stock", lowColumns, keyText, "No stock is low or sold out.");
   const notice = el("div");
-  /** @type {unknown} */
+  const age = el("span", { class: "note" });
+  /** Identifies the result on display. @type {string | undefined} */
   let shown;
+
+  /** @param {AbortSignal} signal */
+  function pollLater(signal) {
+    setTimeout(() => {
+      if (signal.aborted) {
+        return;
+      }
+      if (document.hidden) {
+        pollLater(signal);
+      } else {
+        show(signal).catch(() => signal.aborted || again()); // a full refresh reports the error
+      }
+    }, POLL_MS);
+  }
 
   /** @param {AbortSignal} signal */
   async function show(signal) {
@@ -121,15 +138,23 @@ function salesPart(address) {
     [tiles[1].node, tiles[2].node, links[1]].forEach((link) =>
       link.setAttribute("href", href(["stocks"], { show: "low", warehouse })),
     );
-    const report = await readReport(
-      { kind: "REPORT_KIND_OVERVIEW", maxRows: ROWS, warehouse, ...periodOf(address, DAYS) },
-      signal,
-    );
+    const request = { kind: "REPORT_KIND_OVERVIEW", maxRows: ROWS, warehouse, ...periodOf(address, DAYS) };
+    if (shown === undefined) {
+      // A summary with this tab's latest change may need a new scan, so show any summary first.
+      await draw(await readSummary({ ...request, minLogIndex: 0 }, signal), warehouse, signal);
+    }
+    await draw(await readSummary(request, signal), warehouse, signal);
+    pollLater(signal);
+  }
+
+  /** @param {import('../messages.d.ts').GetReportResponse} report @param {number} warehouse @param {AbortSignal} signal */
+  async function draw(report, warehouse, signal) {
     const { totals } = report;
-    if (report !== shown && totals) {
+    const result = [warehouse, report.since, report.days.length, report.logIndex].join();
+    if (result !== shown && totals) {
       await Promise.all([low.show(report.lowStock.slice(0, ROWS)), loadItems(report.rows.map(({ sku }) => sku))]);
       signal.throwIfAborted(); // a newer refresh may have finished meanwhile
-      shown = report;
+      shown = result;
       tiles[0].show(number(totals.netSold), `${number(totals.returned)} returned`);
       tiles[1].show(
         number(totals.lowLevels),
@@ -152,12 +177,13 @@ function salesPart(address) {
       fill(notice, incompleteNotice(report));
       chart.show(report.days);
     }
+    fill(age, `Figures from ${span(1000 * parseFloat(report.age ?? "0"))} ago`);
   }
 
   return {
     tiles,
     notice,
-    sales: section("Sales over time", [], chart.node),
+    sales: section("Sales over time", [age], chart.node),
     best: section("Best sellers", [links[0]], best),
     low: section("Low and sold-out stock", [links[1]], low.node),
     /** @param {AbortSignal} signal */
@@ -166,6 +192,7 @@ function salesPart(address) {
         fill(best, el("p", { class: "empty" }, "Not available. Choose a warehouse that your role covers."));
         tiles.forEach((each) => each.show("–"));
         fill(notice);
+        fill(age);
         chart.show([]);
         shown = best.dataset.shown = undefined;
       }
@@ -305,7 +332,7 @@ function firstSteps() {
 
 /** @param {Address} address @param {() => void} again @returns {import('../page.js').Page} */
 export function overviewPage(address, again) {
-  const [sales, work, cluster] = [salesPart(address), workPart(address), clusterPart()];
+  const [sales, work, cluster] = [salesPart(address, again), workPart(address), clusterPart()];
   const filter = filterForm(address, again, [...periodChoice(address, DAYS), warehouseChoice(address)]);
   const tools = [
     filter,

@@ -12,6 +12,7 @@ const MAX_REUSE_MS = 30000;
 /** Of the time that the report took. */
 const REUSE_FACTOR = 50;
 const MAX_PAGE_ROWS = 5000;
+const MAX_SUMMARY_AGE = "86400s";
 
 /** @type {Promise<unknown>} */
 let queue = Promise.resolve();
@@ -39,11 +40,29 @@ async function readNext(request, signal) {
   return last.report;
 }
 
-/** @param {object} request @param {AbortSignal} [signal] */
-export function readReport(request, signal) {
-  const reply = queue.then(() => readNext(withinScope(request), signal));
+/** @param {() => Promise<Report>} work */
+function enqueue(work) {
+  const reply = queue.then(work);
   queue = Promise.allSettled([reply]);
   return reply;
+}
+
+/** @param {object} request @param {AbortSignal} [signal] */
+export function readReport(request, signal) {
+  return enqueue(() => readNext(withinScope(request), signal));
+}
+
+/**
+ * Reads the node's last result for this request, which the node then refreshes in the background.
+ * @param {object} request @param {AbortSignal} signal
+ */
+export async function readSummary(request, signal) {
+  const report = await enqueue(() => {
+    signal.throwIfAborted();
+    return read("GetReport", { ...withinScope(request), maxAge: MAX_SUMMARY_AGE }, undefined, TIMEOUT_MS);
+  });
+  signal.throwIfAborted();
+  return report;
 }
 
 /** Reads the rows of all pages, until there are `count`. @param {object} request @param {number} count */

@@ -980,6 +980,7 @@ class Pages(Case):
             "Node 1 leader",
         ):
             self.user.sees(text)
+        self.assertRegex(self.page.text("main"), r"Figures from \d+ s ago")
         command("ReturnOrder", orderId=self.tag, lines=lines((self.pot, 1), warehouse=warehouse))
         self.user.sees("Net units sold 49", timeout=300)  # the slower the node, the longer the page rests
         self.user.press("Low stock", "main .tiles")
