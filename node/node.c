@@ -537,6 +537,7 @@ static void connect_parts(struct node *node)
     watches_open(&node->watches, requests);
     node->cluster = (struct cluster_service){.guard = &node->guard,
                                              .peers = &node->peers,
+                                             .verify = &node->verify,
                                              .changes.requests = requests};
     node->verify.requests = requests;
     node->backup =

@@ -145,7 +145,8 @@ bool cli_open(struct cli *cli)
         return false;
     }
     options.endpoints = cli->endpoints;
-    options.timeout_ms = (uint32_t)cli->timeout_ms;
+    options.timeout_ms =
+        (uint32_t)(cli->timeout_ms < LIMIT_DEADLINE_MS ? cli->timeout_ms : LIMIT_DEADLINE_MS);
     const hf_tls *tls;
     if (!find_tls(cli, &tls)) {
         return false;

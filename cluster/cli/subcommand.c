@@ -73,7 +73,9 @@ static void append_common_options(struct command_option *table, struct cli *cli)
                 "File containing the access token (default: the token in $HOLDFAST_TOKEN if set, "
                 "otherwise the file $HOLDFAST_TOKEN_FILE)",
                 .given = &cli->token_given),
-            DURATION_OPTION("timeout", &cli->timeout_ms, 1, LIMIT_DEADLINE_MS,
+            DURATION_OPTION("timeout", &cli->timeout_ms, 1,
+                            cli->timeout_ms > LIMIT_DEADLINE_MS ? cli->timeout_ms
+                                                                : LIMIT_DEADLINE_MS,
                             "Time limit including retries, such as 500ms, 10s, 2m",
                             .given = &cli->timeout_given),
             ID_OPTION("request-id", &cli->request_id, "ID",

@@ -37,7 +37,9 @@ struct subcommand {
     const char *details;
     const char *examples;
     const struct command_option *options; /* may be NULL */
-    int64_t timeout_ms; /* the default of --timeout; 0 means DEFAULT_DEADLINE_MS */
+    /* The default of --timeout; 0 means DEFAULT_DEADLINE_MS. A default above LIMIT_DEADLINE_MS is
+     * also the maximum, and the subcommand must spread that time over several calls. */
+    int64_t timeout_ms;
 
     /* The remaining members are optional, and take effect in this order. */
 

@@ -11,12 +11,16 @@
 
 #include <inttypes.h>
 
+#include "ledger/audit_options.h"
+
 static void audit_run(struct pool_work *work)
 {
     struct audit *audit = (struct audit *)work; /* `work` is the first member */
     struct ledger_store records = audit->core->applier.state.ops->view_records(audit->view);
-    audit->ok = ledger_audit_run_until(records, &audit->core->audits_stopped, &audit->result,
-                                       &audit->error);
+    const struct ledger_audit_options options = {.level_set_bytes = audit->level_set_bytes,
+                                                 .stop = &audit->core->audits_stopped,
+                                                 .records_checked = &audit->records_checked};
+    audit->ok = ledger_audit_run_with(records, &options, &audit->result, &audit->error);
     /* `why` is read only if `ok` is false. */
     audit->why = AUDIT_FAILED;
 }
@@ -153,6 +157,7 @@ bool audit_start(struct audit *audit, struct core *core, enum audit_refusal *why
     *audit = (struct audit){.work = {audit_run, audit_run_done},
                             .core = core,
                             .at_index = audit->at_index,
+                            .level_set_bytes = audit->level_set_bytes,
                             .ended = audit->ended};
     /* No view can be opened while the applier is busy, so wait for the next entry to be applied. */
     if (audit->at_index == 0 && applier_is_busy(&core->applier)) {

@@ -31,19 +31,21 @@ struct audit {
     struct pool_work work;
     struct core *core;
     void *view;
-    uint64_t at_index; /* log index to audit, set by the caller; 0 for the current state */
-    bool ok;           /* if false, `why` and `error` describe the failure */
+    uint64_t at_index;      /* log index to audit, set by the caller; 0 for the current state */
+    size_t level_set_bytes; /* set by the caller; see struct ledger_audit_options */
+    bool ok;                /* if false, `why` and `error` describe the failure */
     enum audit_refusal why;
     struct error error;
     uint64_t applied_index;
     struct ledger_audit result;
+    _Atomic uint64_t records_checked;
     void (*ended)(struct audit *audit); /* called on the event loop; frees the audit */
     unsigned upkeeps;                   /* calls of audit_upkeep spent waiting for at_index */
 };
 
-/* Starts an audit. The caller sets `ended` and `at_index`, and this function initializes the rest.
- * Returns false and sets `why` and `error` if the audit cannot start; `ended` is then not
- * called. */
+/* Starts an audit. The caller sets `ended`, `at_index` and `level_set_bytes`, and this function
+ * initializes the rest. Returns false and sets `why` and `error` if the audit cannot start; `ended`
+ * is then not called. */
 bool audit_start(struct audit *audit, struct core *core, enum audit_refusal *why,
                  struct error *error);
 /* Ends the audit now if it is still waiting for its index. A running audit is not affected. */

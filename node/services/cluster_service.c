@@ -125,6 +125,8 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     response.read_only = read_only.text;
     struct damage_description damage;
     describe_damage(peers->core, &damage, &response);
+    Holdfast__V1__VerifyProgress progress;
+    response.verifying = verify_service_progress(service->verify, &progress) ? &progress : NULL;
 
     requests_reply(call, &response.base);
 }

@@ -6,6 +6,7 @@
 #define NODE_HANDLERS_H
 
 #include "cluster_change.h"
+#include "holdfast/v1/cluster.pb-c.h"
 #include "requests/requests.h"
 
 struct ledger_service {
@@ -23,6 +24,7 @@ void ledger_service_identify(void *context, struct rpc_call *call, struct bytes 
 struct cluster_service {
     const struct cluster_guard *guard;
     struct peers *peers;
+    const struct verify_service *verify;
     struct cluster_changes changes;
 };
 void cluster_service_status(void *context, struct rpc_call *call, struct bytes message);
@@ -41,6 +43,9 @@ struct verify_service {
     uint64_t violations; /* number of violations in the last audit */
 };
 void cluster_service_verify(void *context, struct rpc_call *call, struct bytes message);
+/* Describes the running verification. Returns false if there is none. */
+bool verify_service_progress(const struct verify_service *service,
+                             Holdfast__V1__VerifyProgress *progress);
 /* Frees the finished verification, if any. No verification may be running. */
 void verify_service_clear(struct verify_service *service);
 

@@ -148,6 +148,20 @@ static bool is_running(const struct verify *verify)
     return verify->is_auditing || verify->is_scanning;
 }
 
+bool verify_service_progress(const struct verify_service *service,
+                             Holdfast__V1__VerifyProgress *progress)
+{
+    const struct verify *verify = service->latest;
+    if (verify == NULL || !is_running(verify)) {
+        return false;
+    }
+    holdfast__v1__verify_progress__init(progress);
+    progress->records_checked = atomic_load(&verify->audit.records_checked);
+    progress->files_checked = verify->scan.index;
+    progress->files = verify->scan.plan.count;
+    return true;
+}
+
 void verify_service_clear(struct verify_service *service)
 {
     struct verify *verify = service->latest;
@@ -267,6 +281,7 @@ static void begin(struct verify_service *service, struct rpc_call *call, uint64_
     struct error error;
     verify->audit.ended = audit_ended;
     verify->audit.at_index = at_index;
+    verify->audit.level_set_bytes = service->requests->peers->options->memory.audit;
     verify->service = service;
     verify->call = call;
     verify->was_state_damaged = damage_find(service->requests->core, DAMAGE_STATE) != NULL;

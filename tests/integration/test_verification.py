@@ -1,6 +1,12 @@
 #!/usr/bin/python3
 """--force-new-cluster verifies the state first, and a verification outlives the call that began it."""
 
+import os
+import pty
+import re
+import select
+import subprocess
+
 import harness  # first: it finds grpcio and the stubs
 
 # isort: split
@@ -74,6 +80,28 @@ class LongVerification(DamageTest):
         with self.assertRaises(grpc.RpcError) as caught:
             node.stubs.cluster.Verify(request, timeout=seconds(120))
         self.assertEqual(caught.exception.code(), grpc.StatusCode.OUT_OF_RANGE)
+
+    def test_a_terminal_shows_the_progress(self) -> None:
+        disks = []
+        cluster = self.open_filled(1, *NO_SCRUBBER, prepare=lambda new: disks.append(Disk(new.nodes[0])))
+        node = cluster.nodes[0]
+        disks[0].fail("read /log/ 5000")
+        terminal, theirs = pty.openpty()
+        self.addCleanup(os.close, terminal)
+        self.addCleanup(os.close, theirs)
+        shown = bytearray()
+
+        def has_progress() -> bool:
+            if select.select([terminal], [], [], 0)[0]:
+                shown.extend(os.read(terminal, 65536))
+            return re.search(rb"verified \(node 1: [1-9][\d,]* records, \d+ of [1-9]\d* files\)", shown) is not None
+
+        command = [harness.HOLDFAST, "cluster", "verify", "--endpoints", node.client_address]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=theirs, text=True) as process:
+            wait_until(has_progress, "no progress is shown", 30)
+            disks[0].mend()
+            self.assertIn("EQUAL", process.communicate(timeout=seconds(60))[0])
+        self.assertFalse(node.status().HasField("verifying"))
 
 
 if __name__ == "__main__":

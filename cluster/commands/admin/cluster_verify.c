@@ -46,9 +46,10 @@
 #define AHEAD_ENTRIES_MAX (LIMIT_AUDIT_ENTRIES - AHEAD_MARGIN)
 /* Each attempt doubles the distance to the target index. */
 #define ATTEMPTS 4
-/* The maximum number of calls to one node. A call times out after ten minutes, but the node keeps
- * verifying and is called again. 144 such calls take one day. */
-#define MAX_CALLS 144
+/* The default and maximum of --timeout. One call lasts at most LIMIT_DEADLINE_MS, but the node
+ * keeps verifying after that and is called again. */
+#define MAX_TIMEOUT_MS       (INT64_C(7) * 24 * 3600 * 1000)
+#define PROGRESS_INTERVAL_NS UINT64_C(1000000000)
 /* A node may notice that a call has timed out this much earlier or later than the client does. */
 #define DEADLINE_SLACK_MS 2000
 
@@ -61,6 +62,7 @@ struct verified_node {
     bool is_checked;         /* the node answered, and its digest could be compared */
     bool is_wrong;
     bool was_resumed; /* a call timed out, and the node was asked again */
+    _Atomic bool is_verifying;
 };
 
 struct verify_run {
@@ -71,6 +73,9 @@ struct verify_run {
     const char *leader; /* the leader's endpoint; "" if there is no known leader */
     uint64_t at_index;  /* the target index; 0 to verify each node at its current index */
     struct ticker ticker;
+    /* The ticker's thread owns these two while it runs. */
+    uint64_t progress_read_ns;
+    char progress[160];
 };
 
 static const char *const headings[] = {">NODE",   "ENDPOINT", ">INDEX",      "+DIGEST", ">STOCKS",
@@ -161,20 +166,52 @@ static void choose_index(struct verify_run *run, unsigned attempt)
     }
 }
 
+/* ---- progress ---- */
+
+/* Updates the progress line with the node that has checked the fewest records. Nodes of earlier
+ * releases report no progress. */
+static void read_progress(void *user)
+{
+    struct verify_run *run = user;
+    const hf_call_options options = {.timeout_ms = status_timeout_ms(run->cli)};
+    uint64_t fewest = UINT64_MAX;
+    if (clock_now_ns() - run->progress_read_ns < PROGRESS_INTERVAL_NS) {
+        return;
+    }
+    run->ticker.target = NULL;
+    for (size_t i = 0; i < run->count; i++) {
+        const struct verified_node *node = &run->nodes[i];
+        hf_status *status = NULL;
+        if (node->is_verifying &&
+            hf_get_status(run->cli->client, node->endpoint, &options, &status) == HF_OK &&
+            status->files_to_verify > 0 && status->verified_records < fewest) {
+            char records[READABLE_BYTES];
+            fewest = status->verified_records;
+            snprintf(run->progress, sizeof run->progress,
+                     "(node %" PRIu64 ": %s records, %" PRIu64 " of %" PRIu64 " files)", node->id,
+                     readable_number((int64_t)fewest, records), status->verified_files,
+                     status->files_to_verify);
+            run->ticker.target = run->progress;
+        }
+        hf_free(status);
+    }
+    run->progress_read_ns = clock_now_ns();
+}
+
 /* ---- running the verification ---- */
 
 /* Makes one verification call and stores the reply in `node`. Returns true if the call reached its
  * deadline without a result. */
-static bool verify_until_deadline(struct verified_node *node)
+static bool verify_until_deadline(struct verified_node *node, uint32_t timeout_ms)
 {
+    const hf_call_options options = {.timeout_ms = timeout_ms};
     const struct cli *cli = node->run->cli;
     uint64_t begun_ns = clock_now_ns();
     hf_free(node->answer);
     node->verdict =
-        hf_verify_at(cli->client, node->endpoint, node->run->at_index, NULL, &node->answer);
+        hf_verify_at(cli->client, node->endpoint, node->run->at_index, &options, &node->answer);
     uint64_t took_ms = (clock_now_ns() - begun_ns) / 1000000;
-    return node->verdict == HF_UNREACHABLE &&
-           took_ms + DEADLINE_SLACK_MS >= (uint64_t)cli->timeout_ms;
+    return node->verdict == HF_UNREACHABLE && took_ms + DEADLINE_SLACK_MS >= timeout_ms;
 }
 
 /* Waits until the node has dropped the previous call, and checks that it still responds. */
@@ -193,17 +230,16 @@ static bool can_ask_again(const struct verified_node *node)
 static void verify_node(void *item)
 {
     struct verified_node *node = item;
-    /* If the user gave --timeout, make only one call. Otherwise call again after each timeout. */
-    unsigned calls_left = node->run->cli->timeout_given ? 1 : MAX_CALLS;
+    int64_t left_ms = node->run->cli->timeout_ms;
     node->was_resumed = false;
-    if (node->endpoint[0] != '\0') {
-        for (;;) {
-            bool timed_out = verify_until_deadline(node);
-            calls_left--;
-            if (!timed_out || calls_left == 0 || !can_ask_again(node)) {
-                break;
-            }
+    node->is_verifying = node->endpoint[0] != '\0';
+    while (node->is_verifying) {
+        int64_t call_ms = left_ms < LIMIT_DEADLINE_MS ? left_ms : LIMIT_DEADLINE_MS;
+        left_ms -= call_ms + DEADLINE_SLACK_MS;
+        if (verify_until_deadline(node, (uint32_t)call_ms) && left_ms > 0 && can_ask_again(node)) {
             node->was_resumed = true;
+        } else {
+            node->is_verifying = false;
         }
     }
     node->run->ticker.done++;
@@ -539,6 +575,9 @@ static void verify_all(struct cli *cli, const struct endpoints *endpoints)
         unsigned attempt = 0;
         run->ticker.what = readable_plural(run->count, "node verified", "nodes verified");
         run->ticker.total = run->count;
+        run->ticker.on_tick = read_progress;
+        run->ticker.user = run;
+        run->progress_read_ns = clock_now_ns();
         ticker_begin(&run->ticker);
         do {
             run->ticker.done = 0;
@@ -583,9 +622,9 @@ const struct subcommand cluster_verify_subcommand = {
         "On an idle cluster, the leader writes a few empty entries to reach the target index. "
         "Without a leader, each node is checked at its current index, and only nodes at the "
         "same index are compared.\n\n"
-        "Without --timeout, the command waits up to a day for nodes that keep responding.",
+        "Without --timeout, the command waits up to a week for nodes that keep responding. On a "
+        "terminal, it shows how many records and files the slowest node has checked.",
     .examples = "holdfast cluster verify\n",
-    /* Each node reads its whole state, so use the longest timeout that a call can have. */
-    .timeout_ms = LIMIT_DEADLINE_MS,
+    .timeout_ms = MAX_TIMEOUT_MS,
     .run = run_verify,
 };

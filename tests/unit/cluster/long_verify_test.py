@@ -33,6 +33,11 @@ class LongVerify(unittest.TestCase):
         result = verify([SOUND, ALSO_SOUND], "--timeout", "10m", STAND_IN_LONG_VERIFY="1")
         self.assertEqual((result["verdict"], result["unchecked"]), ("INCOMPLETE", [1, 2]))
 
+    def test_a_given_timeout_may_span_several_calls(self) -> None:
+        for timeouts, verdict in (("1", "EQUAL"), ("2", "INCOMPLETE")):
+            result = verify([SOUND, ALSO_SOUND], "--timeout", "15m", STAND_IN_LONG_VERIFY=timeouts)
+            self.assertEqual(result["verdict"], verdict)
+
     def test_a_node_that_has_stopped_responding_is_given_up(self):
         result = verify([SOUND, ALSO_SOUND, 2], STAND_IN_LONG_VERIFY="1")
         self.assertEqual((result["verdict"], result["unchecked"]), ("INCOMPLETE", [3]))
