@@ -130,23 +130,34 @@ static void book_empty_row(struct model *model, struct bytes sku, struct complet
     model->holds_wants_next = holds_wants_next;
 }
 
+const struct complete_feed *cutoffs_find(struct model *model, struct bytes sku, uint32_t warehouse,
+                                         int64_t time_ms, int64_t ignored_tag)
+{
+    const struct stock_record now = state_record(model, sku, warehouse);
+    for (uint32_t i = 0; i < model->cutoffs.count; i++) {
+        const struct complete_feed *feed = &model->cutoffs.items[i];
+        const struct ledger_command named = {.import_id = feed->cutoff.import_id};
+        bool existed = now.version != 0 && now.created_ms <= feed->cutoff.booked_ms;
+        if (feed->warehouse == warehouse && feed->cutoff.as_of_ms >= time_ms && !existed &&
+            bytes_begin_with(sku, feed->cutoff.sku_prefix) && imports_tag(&named) != ignored_tag &&
+            is_in_force(model, feed)) {
+            return feed;
+        }
+    }
+    return NULL;
+}
+
 void cutoffs_apply(struct model *model, struct bytes sku, uint32_t warehouse, int64_t time_ms)
 {
     const struct stock_record now = state_record(model, sku, warehouse);
     if (stock_newest_observed_ms(&now) > NEVER_OBSERVED_MS) {
         return;
     }
-    for (uint32_t i = 0; i < model->cutoffs.count; i++) {
-        const struct complete_feed *feed = &model->cutoffs.items[i];
-        bool existed = now.version != 0 && now.created_ms <= feed->cutoff.booked_ms;
-        if (feed->warehouse == warehouse && feed->cutoff.as_of_ms >= time_ms && !existed &&
-            bytes_begin_with(sku, feed->cutoff.sku_prefix) && is_in_force(model, feed)) {
-            /* The feed's own row may be waiting for approval. */
-            if (adjustments_newest_observation(model, sku, warehouse) < feed->cutoff.as_of_ms) {
-                book_empty_row(model, sku, *feed);
-            }
-            return;
-        }
+    const struct complete_feed *feed = cutoffs_find(model, sku, warehouse, time_ms, 0);
+    /* The feed's own row may be waiting for approval. */
+    if (feed != NULL &&
+        adjustments_newest_observation(model, sku, warehouse) < feed->cutoff.as_of_ms) {
+        book_empty_row(model, sku, *feed);
     }
 }
 

@@ -970,6 +970,9 @@ void cutoffs_complete(struct model *model, const struct ledger_command *command,
                       struct ledger_result *result);
 /* Books the row of the newest complete feed, of time_ms or later, that left the level out. */
 void cutoffs_apply(struct model *model, struct bytes sku, uint32_t warehouse, int64_t time_ms);
+/* Returns the newest complete feed of time_ms or later that left the stock level out, or NULL. */
+const struct complete_feed *cutoffs_find(struct model *model, struct bytes sku, uint32_t warehouse,
+                                         int64_t time_ms, int64_t ignored_tag);
 uint64_t cutoffs_count_warehouses(const struct model *model);
 
 /* ---- undo.c ---- */

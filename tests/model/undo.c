@@ -119,6 +119,22 @@ static bool is_incomplete(const struct model *model, int64_t tag,
            (import != NULL && (import->is_undone || import->tag == tag));
 }
 
+/* Returns whether a complete feed would have offset a movement, had the import not come first. */
+static bool lacks_empty_row(struct model *model, const struct stock *stock, int64_t tag,
+                            const struct imported_level *did)
+{
+    int64_t earliest_ms = INT64_MAX;
+    for (uint32_t i = 0; i < stock->changes.count; i++) {
+        const struct history_record *row = &stock->changes.items[i].row;
+        if (row->occurred_ms != 0 && observations_is_from(row, did->from) &&
+            !observations_corrects(row)) {
+            earliest_ms = lesser(earliest_ms, row->occurred_ms);
+        }
+    }
+    return greater(did->before.time_ms, did->before.newest_ms) == NEVER_OBSERVED_MS &&
+           cutoffs_find(model, stock->sku, stock->warehouse, earliest_ms, tag) != NULL;
+}
+
 struct withdrawn undo_plan(struct model *model, const struct imported *level)
 {
     const struct stock *stock = state_stock(model, level->sku, level->warehouse);
@@ -163,8 +179,9 @@ struct withdrawn undo_plan(struct model *model, const struct imported *level)
     /* An older count has followed a feed row, and nobody knows whether that was undone. */
     bool has_unknown_row = chain.oldest.before.import == 0 &&
                            chain.oldest.before.newest_ms > chain.oldest.before.time_ms;
-    result.is_incomplete =
-        has_unknown_row || is_incomplete(model, level->tag, &result.stock.observed,
+    result.is_incomplete = lacks_empty_row(model, stock, level->tag, &chain.oldest) ||
+                           has_unknown_row ||
+                           is_incomplete(model, level->tag, &result.stock.observed,
                                          result.signed_change != 0 || balance_has_units(result.by));
     return result;
 }

@@ -57,39 +57,51 @@ static bool left_out(const struct ledger *ledger, const struct cutoff *cutoff,
            (!level->found || level->record.created_ms > booked_ms);
 }
 
-void ledger_observe_cutoff(struct ledger *ledger, struct stock_slot *level, int64_t time_ms)
+const struct cutoff *ledger_find_cutoff(struct ledger *ledger, const struct stock_slot *level,
+                                        int64_t time_ms, int64_t ignored_import)
 {
     struct ledger_key key;
-    if (level->found && stock_newest_observed_ms(&level->record) != NEVER_OBSERVED_MS) {
-        return;
-    }
     const struct cutoffs_slot *cutoffs =
         load_cutoffs(ledger, ledger_key_warehouse(&key, LEDGER_KIND_CUTOFF, level->key.warehouse));
     for (uint32_t i = 0; cutoffs != NULL && i < cutoffs->count; i++) {
         const struct cutoff *cutoff = &cutoffs->items[i];
-        int64_t as_of_ms = time_from_stored(&ledger->times, cutoff->as_of_ms);
-        if (as_of_ms >= time_ms && left_out(ledger, cutoff, level) && is_in_force(ledger, cutoff)) {
-            /* The feed may have listed the stock level, in a row that awaits approval. */
-            if (ledger_pending_observation_ms(ledger, level->key) >= as_of_ms) {
-                return;
-            }
-            const struct ledger_command row = {.kind = LEDGER_SET_STOCK,
-                                               .reason = BYTES_LITERAL("COMPLETE_FEED"),
-                                               .sku = level->key.sku,
-                                               .warehouse = level->key.warehouse,
-                                               .as_of_ms = as_of_ms,
-                                               .import_id = cutoff->import_id};
-            /* If the row is refused, the stock level stays as if no feed had left it out. */
-            struct ledger_result unreported = {0};
-            /* Hide the client's original command, so that the row is executed with its own
-             * as_of. */
-            const struct ledger_command *sent = ledger->sent;
-            ledger->sent = NULL;
-            ledger_set_stock(ledger, &row, NULL, &unreported);
-            ledger->sent = sent;
-            return;
+        if (time_from_stored(&ledger->times, cutoff->as_of_ms) >= time_ms &&
+            left_out(ledger, cutoff, level) && import_tag(cutoff->import_id) != ignored_import &&
+            is_in_force(ledger, cutoff)) {
+            return cutoff;
         }
     }
+    return NULL;
+}
+
+void ledger_observe_cutoff(struct ledger *ledger, struct stock_slot *level, int64_t time_ms)
+{
+    if (level->found && stock_newest_observed_ms(&level->record) != NEVER_OBSERVED_MS) {
+        return;
+    }
+    const struct cutoff *cutoff = ledger_find_cutoff(ledger, level, time_ms, 0);
+    if (cutoff == NULL) {
+        return;
+    }
+    int64_t as_of_ms = time_from_stored(&ledger->times, cutoff->as_of_ms);
+    /* The feed may have listed the stock level, in a row that awaits approval. */
+    if (ledger_pending_observation_ms(ledger, level->key) >= as_of_ms) {
+        return;
+    }
+    const struct ledger_command row = {.kind = LEDGER_SET_STOCK,
+                                       .reason = BYTES_LITERAL("COMPLETE_FEED"),
+                                       .sku = level->key.sku,
+                                       .warehouse = level->key.warehouse,
+                                       .as_of_ms = as_of_ms,
+                                       .import_id = cutoff->import_id};
+    /* If the row is refused, the stock level stays as if no feed had left it out. */
+    struct ledger_result unreported = {0};
+    /* Hide the client's original command, so that the row is executed with its own
+     * as_of. */
+    const struct ledger_command *sent = ledger->sent;
+    ledger->sent = NULL;
+    ledger_set_stock(ledger, &row, NULL, &unreported);
+    ledger->sent = sent;
 }
 
 /* ---- CompleteImport ---- */

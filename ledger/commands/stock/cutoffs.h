@@ -16,6 +16,11 @@
 
 #include "state.h"
 
+/* Returns the cutoff of the newest complete feed of time_ms or later that left the stock level out,
+ * or NULL. Skips the import with the tag ignored_import, which may be 0. */
+const struct cutoff *ledger_find_cutoff(struct ledger *ledger, const struct stock_slot *level,
+                                        int64_t time_ms, int64_t ignored_import);
+
 /* If the stock level was never observed, and a complete feed of time_ms or later left it out,
  * records that feed's row. */
 void ledger_observe_cutoff(struct ledger *ledger, struct stock_slot *level, int64_t time_ms);

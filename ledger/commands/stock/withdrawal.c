@@ -11,6 +11,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "commands/stock/cutoffs.h"
 #include "commands/stock/limits.h"
 
 /* ---- the chain of undone imports ---- */
@@ -167,9 +168,11 @@ static bool exceeds_allowance(const struct ledger *ledger, const struct dated_ro
     return rows->returned > limit || llabs(rows->transferred_since_request) > limit;
 }
 
+/* Lowers *earliest_ms to the time of the earliest movement that is applied again. */
 static enum ledger_verdict replay(struct ledger *ledger, const struct import_slot *import,
                                   const struct stock_slot *level,
-                                  const struct imported_level *oldest, struct signed_stock *stock)
+                                  const struct imported_level *oldest, struct signed_stock *stock,
+                                  int64_t *earliest_ms)
 {
     struct dated_rows rows = {.restored_basis_ms =
                                   larger(oldest->before.basis_ms, oldest->before.time_ms),
@@ -181,6 +184,7 @@ static enum ledger_verdict replay(struct ledger *ledger, const struct import_slo
     uint32_t left = rows.count;
     while (refusal == NULL && left > 0 && is_within_bounds(stock)) {
         (void)signed_stock_move(stock, &rows.movements[--left]);
+        *earliest_ms = smaller(*earliest_ms, rows.movements[left].time_ms);
     }
     free(rows.movements);
     if (refusal != NULL) {
@@ -198,7 +202,8 @@ static void plan(struct ledger *ledger, const struct import_slot *import,
     const struct stock_record *record = &level->record;
     struct stock_quantities after = stock_quantities_of(record);
     struct signed_stock stock;
-    withdrawal->verdict = replay(ledger, import, level, &withdrawal->oldest, &stock);
+    int64_t earliest_ms = INT64_MAX;
+    withdrawal->verdict = replay(ledger, import, level, &withdrawal->oldest, &stock, &earliest_ms);
     if (withdrawal->verdict != LEDGER_OK) {
         return;
     }
@@ -221,8 +226,11 @@ static void plan(struct ledger *ledger, const struct import_slot *import,
      * and may have been undone. Ledger version 4 did not record that in stale_ms. */
     const struct stock_observed *before = &withdrawal->oldest.before;
     bool has_unknown_row = before->import == 0 && before->newest_ms != 0;
+    /* Without the import, a late movement would have brought in the row of a complete feed. */
+    bool lacks_cutoff_row = larger(before->time_ms, before->newest_ms) == NEVER_OBSERVED_MS &&
+                            ledger_find_cutoff(ledger, level, earliest_ms, import->tag) != NULL;
     withdrawal->is_incomplete = observed->stale_ms >= observed->time_ms || passes_lost_rows ||
-                                is_still_imported || has_unknown_row;
+                                is_still_imported || has_unknown_row || lacks_cutoff_row;
 }
 
 /* The rule of ledger version 4, before FEATURE_COMPLETE_UNDO. */

@@ -41,6 +41,15 @@ static const struct fixture_case cases[] = {
      "undo second => OK restored=0 skipped=0\n"
      "set N 9 as-of=-20m import=old => OK 9/0 v1\n"
      "set M 9 as-of=-40m import=old => COUNT_STALE 0/0 v1\n"},
+    {"an undo names a new stock level that lacks the row of a complete feed",
+     "complete full as-of=-30m => OK\n"
+     "wait 1m\n"
+     "set M 4 as-of=-10m import=wrong => OK 4/0 v1\n"
+     "set N 4 as-of=-10m import=wrong => OK 4/0 v1\n"
+     "adjust M +9 occurred=-40m => OK 4/0 v3\n"
+     "adjust N +9 occurred=-20m => OK 4/0 v3\n"
+     "undo wrong => OK restored=1 skipped=1 | M 4>9 COUNT_STALE\n"
+     "set M 0 as-of=-31m import=full => OK existed 0/0 v5\n"},
     {"a cutoff ends with its import", "complete new as-of=-10m => OK\n"
                                       "wait 400d\n"
                                       "tick\n"
