@@ -83,6 +83,9 @@ enum ledger_feature {
     /* A count line remembered only its last contributor, and a counted_at just before the opening
      * of the count was moved to the opening. */
     FEATURE_EXACT_COUNT_LINES = LEDGER_VERSION_SIGNED_STOCK,
+    /* A DeductNow could be placed in a source in which the replaced order's units were missing, and
+     * was then refused. */
+    FEATURE_PLACES_PRESENT_UNITS = LEDGER_VERSION_SIGNED_STOCK,
 };
 
 static inline bool version_has(unsigned version, enum ledger_feature feature)

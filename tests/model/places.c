@@ -27,13 +27,34 @@ static int64_t asked_there(const struct ledger_line *lines, uint32_t count, bool
     return sum;
 }
 
+/* From version 5 on, a source supplies an ordinary sale only with units that are present. */
+static enum ledger_verdict judge_source(const struct model *model, const struct want *want,
+                                        const struct order_record *order, bool may_wait,
+                                        int64_t *available)
+{
+    const struct ledger_command *command = model->sent;
+    int64_t lacking;
+    enum ledger_verdict reason = confirm_judge(model, want, order, may_wait, available, &lacking);
+    bool ships_now = command->kind == LEDGER_DEDUCT_NOW && !command->force &&
+                     command->occurred_at_ms == 0 && model->replaced.len != 0;
+    int64_t supplied = reason == LEDGER_OK ? want->quantity : *available;
+    if (model_version(model) < 5 || !ships_now || supplied <= 0) {
+        return reason;
+    }
+    int64_t present = confirm_shippable(model, want, confirm_is_confirmed(model, model->replaced));
+    if (present >= supplied) {
+        return reason;
+    }
+    *available = present;
+    return LEDGER_INSUFFICIENT_STOCK;
+}
+
 static bool could_give(const struct model *model, struct bytes sku, uint32_t warehouse,
                        int64_t quantity, bool may_wait)
 {
     const struct want want = {sku, warehouse, quantity, 0};
     int64_t available;
-    int64_t lacking;
-    return confirm_judge(model, &want, NULL, may_wait, &available, &lacking) == LEDGER_OK;
+    return judge_source(model, &want, NULL, may_wait, &available) == LEDGER_OK;
 }
 
 static bool could_give_all(const struct model *model, const struct ledger_line *lines,
@@ -120,7 +141,6 @@ static int64_t given_in_round(const struct model *model, const struct ledger_com
                               enum round round)
 {
     int64_t available;
-    int64_t lacking;
     if (round == WHAT_THE_ORDER_HAS) {
         const struct order_line *line =
             state_order_line(order, (struct order_line *)order->lines, want->sku, want->warehouse);
@@ -129,7 +149,7 @@ static int64_t given_in_round(const struct model *model, const struct ledger_com
                             : rules_had_of(line) - (edits ? line->deducted - line->returned : 0);
     }
     enum ledger_verdict reason =
-        confirm_judge(model, want, order, round == WHAT_IS_PROMISED, &available, &lacking);
+        judge_source(model, want, order, round == WHAT_IS_PROMISED, &available);
     return reason == LEDGER_OK || (round == THE_REST && reason == LEDGER_INSUFFICIENT_STOCK)
                ? want->quantity
                : available;

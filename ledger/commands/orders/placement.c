@@ -73,6 +73,29 @@ static uint32_t warehouse_in_order(const struct order_record *order, struct byte
     return 0;
 }
 
+/* Like ledger_check_availability. The units of a replaced order count as available, but a sale
+ * cannot take those that are missing. A forced or dated sale may already have taken them. */
+static void check_supply(struct order_context *context, struct order_slot *edited,
+                         bool may_backorder)
+{
+    const struct ledger_command *command = context->command;
+    ledger_check_availability(context, edited, may_backorder);
+    if (command->kind != LEDGER_DEDUCT_NOW || context->replaced == NULL || command->force ||
+        command->occurred_at_ms != 0 ||
+        !ledger_has(context->ledger, FEATURE_PLACES_PRESENT_UNITS)) {
+        return;
+    }
+    for (uint32_t i = 0; i < context->lines->count; i++) {
+        struct summed_line *line = &context->lines->items[i];
+        int64_t present = ledger_shippable(context->replaced, &line->stock->record);
+        int64_t supplied =
+            line->reason == LEDGER_VERDICT_UNSPECIFIED ? line->quantity : line->available;
+        if (supplied > 0 && present < supplied) {
+            ledger_check_line_available(line, present);
+        }
+    }
+}
+
 /* Checks the lines as if all unplaced ones came from the source, and returns true if all are
  * available. For an existing order, only the unplaced lines are checked. */
 static bool try_source(const struct placement *placement, uint32_t source, bool may_backorder)
@@ -87,7 +110,7 @@ static bool try_source(const struct placement *placement, uint32_t source, bool 
         }
     }
     line_set_sum(context->lines, placement->tried, count);
-    ledger_check_availability(context, NULL, may_backorder);
+    check_supply(context, NULL, may_backorder);
     for (uint32_t i = 0; i < context->lines->count; i++) {
         if (context->lines->items[i].reason != LEDGER_VERDICT_UNSPECIFIED) {
             return false;
@@ -158,7 +181,7 @@ static void check_share(const struct placement *placement, uint32_t source, enum
         }
     }
     line_set_sum(context->lines, placement->tried, count);
-    ledger_check_availability(context, context->order, share == SHARE_BACKORDER);
+    check_supply(context, context->order, share == SHARE_BACKORDER);
     for (uint32_t i = 0; i < context->lines->count; i++) {
         struct summed_line *line = &context->lines->items[i];
         if (share == SHARE_OWN) {

@@ -61,6 +61,18 @@ static const struct fixture_case cases[] = {
      "reserve q B=20 sources=1,2 fill=units limit=b:6:1d => OK ACTIVE placed B=6\n"
      "sell r B=20 sources=1,2 fill=units replaces=q => OK DEDUCTED placed B=6\n"
      "sell s B=20 sources=2 fill=units limit=b:6:1d => LIMIT_EXCEEDED | B@2 20>0 LIMIT_EXCEEDED\n"},
+    {"a sale takes the replaced order's missing units from the next source",
+     "set A 6 => OK 6/0 v1\n"
+     "set A@2 4 => OK 4/0 v1\n"
+     "reserve cart A=6 => OK ACTIVE\n"
+     "set A 3 force => OK 3/6 v2\n"
+     "sell o A=5 sources=1,2 fill=units replaces=cart => OK DEDUCTED placed A=3 A@2=2\n"},
+    {"without fill, that sale moves to the next source",
+     "set A 6 => OK 6/0 v1\n"
+     "set A@2 9 => OK 9/0 v1\n"
+     "reserve cart A=6 => OK ACTIVE\n"
+     "set A 3 force => OK 3/6 v2\n"
+     "sell o A=5 sources=1,2 replaces=cart => OK DEDUCTED placed A@2=5\n"},
     {"a divided line is granted completely or not at all",
      "set A@1 2 => OK 2/0 v1\n"
      "set A@2 3 => OK 3/0 v1\n"
