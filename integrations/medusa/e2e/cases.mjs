@@ -182,6 +182,23 @@ export const CASES = {
     return `${done} succeeded`;
   },
 
+  async "the same fulfillment is cancelled twice at once"(context) {
+    const { api, second, sql } = context;
+    const product = await api.product([2]);
+    const order = await api.buy(product, 2);
+    const fulfillment = await api.fulfill(order, 2);
+    closeGate(sql, product);
+    const requests = Promise.allSettled([api, second].map((server) => server.cancelFulfillment(order, fulfillment)));
+    await waitAtGate(sql, 1);
+    const waiting = "select count(*) from pg_stat_activity where wait_event_type = 'Lock' or wait_event = 'PgSleep'";
+    await until("the second cancellation", () => Number(sql(waiting)) >= 2).finally(() =>
+      openGate(sql, product, "commit"),
+    );
+    const done = (await requests).filter(({ status }) => status === "fulfilled").length;
+    await expectLevels(context, product, done > 0 ? [2, 2] : [0, 0]);
+    return `${done} succeeded`;
+  },
+
   async "a kit is sold, fulfilled in parts and returned"(context) {
     const { api } = context;
     const cups = await api.product([5]);

@@ -244,6 +244,39 @@ export const CHANNEL_CASES = {
     await waitForStock(context, product.sku, [0, 0], 2);
   },
 
+  async "of two equal fulfillments from different warehouses, the right one is cancelled"(context) {
+    const { api } = context;
+    const product = await api.product([0, 2]);
+    const order = await api.buy(product, 2);
+    await api.setStock(product, 1);
+    // Both name Berlin, which is the location of the shipping option.
+    const fromHamburg = await api.fulfill(order, 1);
+    const fromBerlin = await api.fulfill(order, 1, { location_id: api.store.locations[0] });
+    await api.cancelFulfillment(order, fromHamburg);
+    await expectLevels(context, product, [0, 0], [2, 1]);
+    await api.ship(order, fromBerlin, 1);
+    await waitForStock(context, product.sku, [0, 0]);
+    await expectLevels(context, product, [0, 0], [2, 1]);
+  },
+
+  async "the admin saves the quantity that it shows after a warehouse has deducted"(context) {
+    const { api, holdfast, sql, deductAt } = context;
+    const product = await api.product([10]);
+    const order = await api.buy(product, 2);
+    const orderId = sql(`select order_id from holdfast_hold where sku = '${product.sku}'`);
+    await api.buy(product, 3);
+    const fulfillment = await api.fulfill(order, 2);
+    if (deductAt === "shipment") {
+      holdfast.command("order", "deduct", orderId);
+    }
+    assert.deepEqual(await api.levels(product), [[8, 3]]);
+    await api.setStock(product, 8);
+    await api.ship(order, fulfillment, 2);
+    const holds = `select count(*) from holdfast_hold where order_id = '${orderId}'`;
+    await until("the shipment", () => sql(holds) === "0");
+    await expectLevels(context, product, [8, 3]);
+  },
+
   async "orders that are open when deductAt changes finish correctly"(context) {
     const { api, deductAt } = context;
     const product = await api.product([10]);
@@ -273,6 +306,11 @@ export const CHANNEL_CASES = {
     assert.match(
       errorOf(`require("@holdfast/medusa/dist/medusa/workflows").WORKFLOWS.push("renamed"); ${load}.loaders[0]({})`),
       /This release of Medusa has no workflow renamed/,
+    );
+    const steps = 'require("@medusajs/core-flows"); WorkflowManager.getWorkflow("cancel-order-fulfillment").handlers_';
+    assert.match(
+      errorOf(`${steps}.clear(); ${load}.loaders[0]({})`),
+      /This release of Medusa has no step adjust-inventory-levels-step in its workflow cancel-order-fulfillment/,
     );
   },
 

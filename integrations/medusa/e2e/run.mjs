@@ -101,7 +101,7 @@ async function runMode(mode, postgres, { store, existing }) {
     unmigratedUrl() {
       postgres.sql("postgres", "drop database if exists unmigrated with (force)");
       postgres.sql("postgres", "create database unmigrated template template");
-      postgres.sql("unmigrated", "drop table holdfast_sale");
+      postgres.sql("unmigrated", "drop table holdfast_parcel");
       return postgres.url("unmigrated");
     },
     startLog: () => readFileSync(join(work, `${mode}-3.log`), "utf8"),

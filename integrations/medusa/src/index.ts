@@ -1,7 +1,8 @@
 /** @holdfast/medusa: an inventory module for Medusa that keeps stock in Holdfast. */
 import { join } from "node:path";
-import { checkWorkflows, databaseOf, inventoryPath, utils, type EntityManager } from "./medusa/framework";
+import { checkWorkflows, databaseOf, findStep, inventoryPath, utils, type EntityManager } from "./medusa/framework";
 import { HoldfastInventoryService } from "./medusa/service";
+import { passSubjects } from "./medusa/subjects";
 import { WORKFLOWS } from "./medusa/workflows";
 import { checkTables } from "./stock/schema";
 
@@ -15,6 +16,7 @@ const { buildMigrationScript, buildRevertMigrationScript } = utils.ModulesSdkUti
 /** This is a loader because Medusa ignores the errors of a module's start hook. */
 async function checkInstallation({ container }: { container: { resolve(name: "manager"): EntityManager } }) {
   checkWorkflows(WORKFLOWS);
+  passSubjects(findStep);
   await checkTables(databaseOf(container.resolve("manager").getKnex()));
 }
 

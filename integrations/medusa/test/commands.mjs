@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { assertOk } from "@holdfast/client";
 import { parseCommand } from "../dist/commands.js";
 import { PAGE } from "../dist/stock/database.js";
-import { insert, testShop } from "./fixture.mjs";
+import { at, insert, testShop } from "./fixture.mjs";
 
 const ENVIRONMENT = { HOLDFAST_ENDPOINTS: "127.0.0.1:1" };
 
@@ -92,7 +92,7 @@ test("compare finds a partial fulfillment that a restored ledger lacks", async (
   const shop = await testShop(context);
   await shop.addLevel("TEAPOT", 5);
   await shop.reserve("r1", "TEAPOT", 3);
-  await shop.commit(["r1"], "update reservation_item set quantity = 2", { movesStockAt: () => "berlin" });
+  await shop.commit(["r1"], "update reservation_item set quantity = 2", at("berlin"));
   await shop.db.query("update holdfast_hold set due_at = null");
   assert.match((await run(shop, "compare")).output, /^hold r1: .* holds 3 and has not deducted 1 fulfilled/m);
   assert.equal((await run(shop, "compare", "--repair")).status, 0);

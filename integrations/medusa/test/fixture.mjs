@@ -22,10 +22,8 @@ const MEDUSA_TABLES = {
   order_payment_collection: "order_id text, payment_collection_id text",
   payment_session: "payment_collection_id text, status text",
   fulfillment: `id text, location_id text, requires_shipping boolean, metadata jsonb, shipped_at timestamptz,
-    delivered_at timestamptz, canceled_at timestamptz, created_at timestamptz default now()`,
-  fulfillment_item: "id text, fulfillment_id text, line_item_id text, inventory_item_id text, quantity numeric",
-  return: "id text, location_id text",
-  order_change: "id text, return_id text, status text, confirmed_at timestamptz",
+    delivered_at timestamptz, canceled_at timestamptz`,
+  order_change: "id text, return_id text",
   order_change_action: "order_change_id text, action text, details jsonb, created_at timestamptz default now()",
 };
 const MIGRATE = [...CREATE_TABLES, ...ADD_FULFILLMENTS];
@@ -141,6 +139,11 @@ export async function testShop(context, options = {}) {
     },
   };
   return fixture;
+}
+
+/** The cause of a change by a fulfillment or its cancellation. */
+export function at(locationId, fulfillmentId = "fulfillment") {
+  return { movesStockAt: () => ({ locationId, fulfillmentId }) };
 }
 
 export function insert(id, sku, quantity, backorder = false) {

@@ -4,12 +4,13 @@ import { assertOk } from "@holdfast/client";
 import { compare } from "../dist/stock/compare.js";
 import { adjustLevels, readLevels, updateLevels } from "../dist/stock/levels.js";
 import { findLevels } from "../dist/stock/links.js";
+import { relink } from "../dist/stock/relink.js";
 import { newRun } from "../dist/stock/runs.js";
 import { DROP_FULFILLMENTS, ADD_FULFILLMENTS } from "../dist/stock/schema.js";
 import { settleDue, settleReservations, settleShipments } from "../dist/stock/settle.js";
 import { recordShipments } from "../dist/stock/shipments.js";
 import { startWorker } from "../dist/stock/worker.js";
-import { insert, testShop, until } from "./fixture.mjs";
+import { at, insert, testShop, until } from "./fixture.mjs";
 
 const LEVEL = "TEAPOT@berlin";
 
@@ -20,9 +21,9 @@ async function shopWithOrder(context, deductAt, stocked, ordered) {
   await shop.addLevel("TEAPOT", stocked);
   await shop.reserve("r1", "TEAPOT", ordered);
   const fulfillments = [];
-  const move = (units, location, { cause, run, set = "", step = "change" } = {}) => {
+  const move = (id, units, location, { cause, run, set = "", step = "change" } = {}) => {
     const sql = `update reservation_item set quantity = quantity + ${units} ${set} where id = 'r1'`;
-    return shop[step](["r1"], sql, { movesStockAt: () => location, ...cause }, run);
+    return shop[step](["r1"], sql, { ...at(location, String(id)), ...cause }, run);
   };
   const stamp = (id, column) => db.query(`update fulfillment set ${column} = now() where id = ?`, String(id));
   /** Adds a fulfillment to Medusa's tables only. */
@@ -30,7 +31,6 @@ async function shopWithOrder(context, deductAt, stocked, ordered) {
     const id = fulfillments.push({ units, named }) - 1;
     const metadata = JSON.stringify({ holdfast_shipped_at: time });
     await db.query("insert into fulfillment values (?, ?, ?, ?::text::jsonb)", String(id), named, ships, metadata);
-    await db.query("insert into fulfillment_item values (?, ?, 'line-r1', 'TEAPOT', ?)", `item-${id}`, `${id}`, units);
     return id;
   };
   return {
@@ -49,7 +49,7 @@ async function shopWithOrder(context, deductAt, stocked, ordered) {
     /** `location` is where Medusa takes the units, and `named` the fulfillment's own location. */
     async fulfill(units, { location = "berlin", named = location, ships, time, ...options } = {}) {
       const id = await create(units, named, ships, time);
-      await move(-units, location, options).catch(async (error) => {
+      await move(id, -units, location, options).catch(async (error) => {
         await stamp(id, "canceled_at");
         throw error;
       });
@@ -57,7 +57,7 @@ async function shopWithOrder(context, deductAt, stocked, ordered) {
     },
 
     async cancel(id) {
-      await move(fulfillments[id].units, fulfillments[id].named);
+      await move(id, fulfillments[id].units, fulfillments[id].named);
       await stamp(id, "canceled_at");
     },
 
@@ -74,6 +74,11 @@ async function shopWithOrder(context, deductAt, stocked, ordered) {
       db.transaction((inner) =>
         updateLevels(shop, inner, [LEVEL], [{ itemId: "TEAPOT", locationId: "berlin", stocked }]),
       ),
+
+    /** Deducts from the order of r1, as a warehouse system does. */
+    async deduct(quantity) {
+      assertOk(await ledger.deductLines({ orderId: await shop.orderOf("r1"), lines: [{ sku: "TEAPOT", quantity }] }));
+    },
 
     async feed(onHand) {
       await tick();
@@ -242,12 +247,12 @@ for (const deductAt of ["fulfillment", "shipment"]) {
     const both = async () => [await shop.shown(), await shop.stock("TEAPOT", 2)];
     const fulfillment = await shop.fulfill(2, { named: "hamburg" });
     const run = newRun();
-    await shop.move(2, "hamburg", { run, set: ", location_id = 'hamburg'" });
+    await shop.move(fulfillment, 2, "hamburg", { run, set: ", location_id = 'hamburg'" });
     assert.deepEqual(await both(), [
       [2, 2],
       [0, 0, 0],
     ]);
-    await shop.move(-2, "hamburg", { run, cause: { compensates: true } });
+    await shop.move(fulfillment, -2, "hamburg", { run, cause: { compensates: true } });
     await shop.ship(fulfillment);
     assert.deepEqual(await both(), [
       [0, 0],
@@ -275,7 +280,7 @@ test("a past shipment is recorded even from a location without available units",
 test("a fulfillment without a recorded sale is cancelled ahead of backorders", async (context) => {
   const shop = await shopWithOrder(context, "fulfillment", 2, 2);
   const fulfillment = await shop.fulfill(2);
-  await shop.db.query("delete from holdfast_sale");
+  await shop.db.query("delete from holdfast_parcel");
   await shop.change(["r2"], insert("r2", "TEAPOT", 2, true));
   await shop.cancel(fulfillment);
   assert.equal((await shop.ledger.getOrder({ orderId: await shop.orderOf("r2") })).order.lines[0].backordered, 2);
@@ -284,8 +289,8 @@ test("a fulfillment without a recorded sale is cancelled ahead of backorders", a
 
 test("a fulfillment and its cancellation that a crash left unsent cancel out", async (context) => {
   const shop = await shopWithOrder(context, "fulfillment", 5, 2);
-  await shop.fulfill(2, { step: "commit" });
-  await shop.move(2, "berlin", { step: "commit" });
+  const fulfillment = await shop.fulfill(2, { step: "commit" });
+  await shop.move(fulfillment, 2, "berlin", { step: "commit" });
   await assert.rejects(settleDue(shop.failing("execute", "unknown")), { kind: "unknown" });
   await settleDue(shop);
   assert.deepEqual(
@@ -329,7 +334,7 @@ for (const [end, expected] of [
   test(`of two racing fulfillments, the one that is left keeps the packed units (${end})`, async (context) => {
     const shop = await shopWithOrder(context, "shipment", 10, 2);
     const [winner, loser] = [await shop.create(2), await shop.create(2)];
-    await shop.move(-2, "berlin");
+    await shop.move(winner, -2, "berlin");
     await shop.stamp(loser, "canceled_at");
     assert.deepEqual(await shop.settled(), [10, 2, 2]);
     await shop.feed(10);
@@ -338,10 +343,9 @@ for (const [end, expected] of [
   });
 }
 
-test("a fulfillment from before the import does not take over a cancelled claim", async (context) => {
+test("a fulfillment from before the import does not delay the shipment of an equal one", async (context) => {
   const shop = await shopWithOrder(context, "shipment", 10, 2);
   await shop.create(2);
-  await shop.db.query("update fulfillment set created_at = now() - interval '1 day'");
   await shop.cancel(await shop.fulfill(2));
   await shop.ship(await shop.fulfill(2));
   assert.deepEqual(await shop.stock("TEAPOT"), [8, 0, 0]);
@@ -351,8 +355,7 @@ for (const ordered of [2, 3]) {
   test(`the admin's quantity does not add packed units that a warehouse has deducted (${ordered})`, async (context) => {
     const shop = await shopWithOrder(context, "shipment", 10, ordered);
     const fulfillment = await shop.fulfill(2);
-    const lines = [{ sku: "TEAPOT", quantity: 2 }];
-    assertOk(await shop.ledger.deductLines({ orderId: await shop.orderOf("r1"), lines }));
+    await shop.deduct(2);
     await shop.set(8);
     await shop.ship(fulfillment);
     assert.deepEqual(await shop.stock("TEAPOT"), [8, ordered - 2, ordered - 2]);
@@ -422,22 +425,178 @@ test("an order edit does not give packed units to another line", async (context)
 test("a return goes to the order that sold it, and the rest is an adjustment", async (context) => {
   const shop = await shopWithOrder(context, "shipment", 5, 3);
   await shop.reserve("r2", "TEAPOT", 2);
-  await shop.update("r2", "deleted_at = now()", { movesStockAt: () => "berlin" });
+  await shop.update("r2", "deleted_at = now()", at("berlin"));
   const orderId = await shop.orderOf("r1");
   await shop.stamp(await shop.fulfill(3), "shipped_at");
-  await shop.db.query("insert into return values ('return', 'berlin')");
-  await shop.db.query("insert into order_change values ('change', 'return', 'pending')");
-  await shop.db.query(
-    `insert into order_change_action values ('change', 'RECEIVE_RETURN_ITEM', '{"reference_id": "line-r1"}')`,
-  );
+  for (const line of ["r1", "r2"]) {
+    await tick();
+    await shop.db.query("insert into order_change values (?, ?)", line, `return-${line}`);
+    await shop.db.query(
+      `insert into order_change_action values ('${line}', 'RECEIVE_RETURN_ITEM', '{"reference_id": "line-${line}"}')`,
+    );
+  }
   await settleShipments(shop, ["TEAPOT"]);
   const levels = await findLevels(shop.db, [LEVEL]);
   const receive = async (units) =>
-    (await adjustLevels(shop, shop.db, levels, new Map([[LEVEL, units]]), "RETURN")).get(LEVEL);
+    (await adjustLevels(shop, shop.db, levels, new Map([[LEVEL, units]]), "RETURN", "return-r1")).get(LEVEL);
   assert.deepEqual([(await receive(2)).stocked, await shop.movements()], [2, [5, 2, 0]]);
   await receive(2);
   assert.deepEqual(await shop.movements(), [5, 3, 1]);
   assert.equal((await shop.ledger.getOrder({ orderId })).order.state, "RETURNED");
+});
+
+for (const deductAt of ["fulfillment", "shipment"]) {
+  test(`of equal fulfillments from two warehouses, the right one is cancelled (${deductAt})`, async (context) => {
+    const shop = await shopWithOrder(context, deductAt, 5, 2);
+    await shop.addLevel("TEAPOT", 1, "hamburg");
+    const fromBerlin = await shop.fulfill(1, { named: "hamburg" });
+    const fromHamburg = await shop.fulfill(1, { location: "hamburg" });
+    await shop.cancel(fromBerlin);
+    await shop.ship(fromHamburg);
+    assert.deepEqual(await shop.stock("TEAPOT"), [5, 1, 1]);
+    assert.deepEqual(await shop.stock("TEAPOT", 2), [0, 0, 0]);
+  });
+
+  test(`a fulfillment gives its units back only once (${deductAt})`, async (context) => {
+    const shop = await shopWithOrder(context, deductAt, 5, 2);
+    // The second one is from before the import.
+    for (const fulfillment of [await shop.fulfill(2), await shop.create(1)]) {
+      await shop.cancel(fulfillment);
+      await assert.rejects(shop.cancel(fulfillment), /Another request has cancelled fulfillment/);
+    }
+    assert.deepEqual(await shop.settled(), [6, 3, 3]);
+  });
+
+  test(`a failed fulfillment does not take back the units of a later one (${deductAt})`, async (context) => {
+    const shop = await shopWithOrder(context, deductAt, 5, 3);
+    const run = newRun();
+    const [failed, later] = [await shop.fulfill(1, { run }), await shop.fulfill(1)];
+    // Medusa restores the quantity that it read before both.
+    await shop.move(failed, 2, "berlin", { run, cause: { compensates: true } });
+    await shop.stamp(failed, "canceled_at");
+    await shop.ship(later);
+    assert.deepEqual(await shop.stock("TEAPOT"), [4, 3, 3]);
+  });
+}
+
+test("a cancellation that updates one of a line's two reservations gives back the units of both", async (context) => {
+  const shop = await shopWithOrder(context, "fulfillment", 5, 2);
+  await shop.change(["r2"], insert("r2", "TEAPOT", 1).replace("line-r2", "line-r1"));
+  const fulfillment = await shop.fulfill(1);
+  await shop.update("r2", "deleted_at = now()", at("berlin", String(fulfillment)));
+  await shop.cancel(fulfillment);
+  assert.deepEqual(await shop.settled(), [5, 2, 2]);
+});
+
+test("a cancellation has the shipping time of its own fulfillment", async (context) => {
+  const shop = await shopWithOrder(context, "fulfillment", 10, 4);
+  const time = await tick();
+  await shop.feed(8);
+  const late = await shop.fulfill(2, { time });
+  await shop.fulfill(2);
+  await shop.cancel(late);
+  assert.deepEqual(await shop.settled(), [6, 2, 2]);
+});
+
+test("shipments that wait together keep their own times, also in a new order", async (context) => {
+  const shop = await shopWithOrder(context, "shipment", 10, 7);
+  await shop.ship(await shop.fulfill(4));
+  const [unseen, seen] = [await shop.fulfill(1), await shop.fulfill(2)];
+  await shop.stamp(seen, "shipped_at");
+  await shop.feed(4);
+  await shop.stamp(unseen, "shipped_at");
+  assertOk(await shop.ledger.releaseAll({ orderId: await shop.orderOf("r1") }));
+  assert.deepEqual(await shop.settled(), [3, 0, 0]);
+});
+
+test("the admin shows the same quantities whoever deducts fulfilled units, and when", async (context) => {
+  const shop = await shopWithOrder(context, "shipment", 10, 4);
+  await shop.reserve("r2", "TEAPOT", 3);
+  const fulfillment = await shop.fulfill(4);
+  for (const step of [
+    () => shop.deduct(1),
+    () => shop.deduct(2),
+    () => shop.set(6),
+    () => tick().then(() => shop.stamp(fulfillment, "shipped_at")),
+    () => recordShipments(shop.db),
+    () => settleDue(shop),
+  ]) {
+    await step();
+    assert.deepEqual(await shop.shown(), [6, 3], String(step));
+  }
+});
+
+for (const returned of [0, 2]) {
+  test(`cancelled units that a warehouse has deducted are held again (${returned} returned)`, async (context) => {
+    const shop = await shopWithOrder(context, "shipment", 10, 3);
+    const fulfillment = await shop.fulfill(3);
+    await shop.deduct(2);
+    if (returned > 0) {
+      const lines = [{ sku: "TEAPOT", quantity: returned }];
+      assertOk(await shop.ledger.returnOrder({ orderId: await shop.orderOf("r1"), lines }));
+    }
+    await shop.cancel(fulfillment);
+    assert.deepEqual(await shop.stock("TEAPOT"), [10, 3, 3]);
+    await shop.ship(await shop.fulfill(3));
+    assert.deepEqual(await shop.stock("TEAPOT"), [7, 0, 0]);
+  });
+}
+
+test("a level that has not changed is read without its orders", async (context) => {
+  const shop = await shopWithOrder(context, "shipment", 10, 4);
+  await shop.fulfill(4);
+  await shop.shown();
+  const levels = await readLevels(shop.failing("getOrder", "notExecuted"), await findLevels(shop.db, [LEVEL]));
+  assert.deepEqual(levels.get(LEVEL), { stocked: 6, reserved: 0 });
+});
+
+test("the admin's quantity is not lowered by a Deduct that a crash left unsent", async (context) => {
+  const shop = await shopWithOrder(context, "fulfillment", 10, 2);
+  await shop.fulfill(2, { step: "commit" });
+  await shop.set(8);
+  assert.deepEqual(await shop.settled(), [8, 0, 0]);
+});
+
+test("the admin's quantity does not put back units that a warehouse deducts at that moment", async (context) => {
+  const shop = await shopWithOrder(context, "shipment", 10, 2);
+  await shop.fulfill(2);
+  let deduction;
+  const execute = async (request) => {
+    await (deduction ??= shop.deduct(2));
+    return shop.ledger.execute(request);
+  };
+  const ledger = new Proxy(shop.ledger, { get: (target, name) => (name === "execute" ? execute : target[name]) });
+  await updateLevels({ ...shop, ledger }, shop.db, [LEVEL], [{ itemId: "TEAPOT", locationId: "berlin", stocked: 8 }]);
+  assert.deepEqual(await shop.stock("TEAPOT"), [8, 0, 0]);
+});
+
+/** Renames the teapot to POT, which has these quantities in Berlin and Hamburg. */
+async function rename(shop, ...quantities) {
+  for (const [index, onHand] of quantities.entries()) {
+    assertOk(await shop.ledger.setStock({ sku: "POT", warehouse: index + 1, onHand }));
+  }
+  await shop.db.query("update inventory_item set sku = 'POT'");
+  await relink(shop, ["TEAPOT"]);
+  await tick();
+}
+
+test("units that a warehouse has deducted are not deducted again after a relink", async (context) => {
+  const shop = await shopWithOrder(context, "shipment", 10, 3);
+  const fulfillment = await shop.fulfill(3);
+  await shop.deduct(2);
+  await rename(shop, 8);
+  await shop.ship(fulfillment);
+  assert.deepEqual(await shop.stock("POT"), [7, 0, 0]);
+});
+
+test("cancelled units go back to their warehouse after a relink", async (context) => {
+  const shop = await shopWithOrder(context, "fulfillment", 10, 2);
+  await shop.addLevel("TEAPOT", 0, "hamburg");
+  const fulfillment = await shop.fulfill(2, { named: "hamburg" });
+  await rename(shop, 8, 0);
+  await shop.cancel(fulfillment);
+  assert.deepEqual(await shop.stock("POT"), [10, 2, 2]);
+  assert.deepEqual(await shop.stock("POT", 2), [0, 0, 0]);
 });
 
 test("reverting the migration deducts the packed units", async (context) => {

@@ -5,9 +5,8 @@ import { releaseAbandoned } from "../dist/stock/checkouts.js";
 import { recordChanges } from "../dist/stock/reservations.js";
 import { confirmReservations, settleDue, settleReservations } from "../dist/stock/settle.js";
 import { startWorker } from "../dist/stock/worker.js";
-import { insert, testShop, until } from "./fixture.mjs";
+import { at, insert, testShop, until } from "./fixture.mjs";
 
-const at = (location) => ({ movesStockAt: () => location });
 const DELETE = "deleted_at = now()";
 const RESTORE = "deleted_at = null";
 const count = async (shop, table) => (await shop.db.query(`select 1 from ${table}`)).length;
@@ -186,7 +185,7 @@ test("the units of a cancelled fulfillment come back even if they cannot be held
   await shop.reserve("r1", "TEAPOT", 2);
   await shop.update("r1", DELETE, at("berlin"));
   // Only a fulfillment without a recorded sale needs available units, and only in a shop that cannot force.
-  await shop.db.query("delete from holdfast_sale");
+  await shop.db.query("delete from holdfast_parcel");
   shop.rights.force = false;
   assertOk(await shop.ledger.setPolicy({ sku: "TEAPOT", safetyStock: 1 }));
   await shop.commit(["r1"], `update reservation_item set ${RESTORE}`, at("berlin"));

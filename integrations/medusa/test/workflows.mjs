@@ -1,12 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertOk } from "@holdfast/client";
+import { passSubjects } from "../dist/medusa/subjects.js";
 import { reasonOf, Workflows } from "../dist/medusa/workflows.js";
 import { compare } from "../dist/stock/compare.js";
 import { confirmReservations, settleDue } from "../dist/stock/settle.js";
 import { insert, testShop } from "./fixture.mjs";
 
-const step = (workflow, name, run = "run:1") => ({ idempotencyKey: `${workflow}:${run}:${name}:invoke` });
+const step = (workflow, name, run = "run:1") => ({
+  idempotencyKey: `${workflow}:${run}:${name}:invoke`,
+  holdfastSubject: "f1",
+});
 const adjust = (adjustment, locationId = "berlin") => ({ inventoryItemId: "TEAPOT", locationId, adjustment });
 const adjustments = [adjust(1, "berlin"), adjust(1, "hamburg")];
 const reservation = (locationId) => ({ id: "r1", itemId: "TEAPOT", locationId });
@@ -16,11 +20,24 @@ test("a fulfillment's adjustment is left to the reservations of the same run", (
   for (const workflow of ["create-order-fulfillment", "cancel-order-fulfillment"]) {
     assert.ok(workflows.defer(step(workflow, "adjust-inventory-levels-step"), adjustments));
     const { movesStockAt } = workflows.causeOf(step(workflow, "delete-reservations"));
-    assert.equal(movesStockAt(reservation("hamburg"), 1), "hamburg");
-    assert.equal(movesStockAt(reservation("munich"), 1), "berlin");
+    assert.deepEqual(movesStockAt(reservation("hamburg"), 1), { fulfillmentId: "f1", locationId: "hamburg" });
+    assert.deepEqual(movesStockAt(reservation("munich"), 1), { fulfillmentId: "f1", locationId: "berlin" });
     const other = workflows.causeOf(step(workflow, "delete-reservations", "run:2"));
     assert.throws(() => other.movesStockAt(reservation("berlin"), 1), /without adjusting its stock/);
   }
+});
+
+test("the adjusting step passes on its fulfillment or return, and a fulfillment without one is refused", () => {
+  const steps = {};
+  passSubjects((workflow, name) => (steps[`${workflow}:${name}`] = { invoke: ({ context }) => context }));
+  const payload = { fulfillment_id: "cancelled", return_id: "received" };
+  const invoke = { "create-fulfillment-workflow-as-step": { output: { output: { id: "created" } } } };
+  const subjectOf = (workflow) =>
+    steps[`${workflow}:adjust-inventory-levels-step`].invoke({ context: {}, payload, invoke }).holdfastSubject;
+  const names = ["create-order-fulfillment", "cancel-order-fulfillment", "confirm-return-receive"];
+  assert.deepEqual(names.map(subjectOf), ["created", "cancelled", "received"]);
+  const { idempotencyKey } = step(names[0], "adjust-inventory-levels-step");
+  assert.throws(() => new Workflows().defer({ idempotencyKey }, adjustments), /did not pass its fulfillment/);
 });
 
 test("other calls are taken as they are", () => {

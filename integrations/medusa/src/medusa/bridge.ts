@@ -107,6 +107,10 @@ export class Bridge {
       ({ inventory_item_id: itemId, location_id: locationId, stocked_quantity: stocked }) =>
         stocked === undefined ? [] : [{ itemId, locationId, stocked: numberOf(stocked) }],
     );
+    if (outer.transactionManager === undefined) {
+      const itemIds = updates.map(({ itemId }) => itemId);
+      await this.#translated(settleShipments(this.shop, itemIds));
+    }
     const [result, unheld] = await this.#transaction(outer, async (context, transaction, flush) => {
       const result = await call(context);
       await flush();
@@ -134,7 +138,8 @@ export class Bridge {
     const adjustments = (input as Adjustment[]).map((each) => ({ ...each, adjustment: numberOf(each.adjustment) }));
     const deferred = this.#workflows.defer(outer, adjustments);
     const reason = reasonOf(outer);
-    if (reason === "RETURN" && outer.transactionManager === undefined) {
+    const returnId = reason === "RETURN" ? outer.holdfastSubject : undefined;
+    if (returnId !== undefined && outer.transactionManager === undefined) {
       const itemIds = adjustments.map(({ inventoryItemId }) => inventoryItemId);
       await this.#translated(settleShipments(this.shop, itemIds));
     }
@@ -147,7 +152,7 @@ export class Bridge {
         changes.set(id, (changes.get(id) ?? 0) + (adjustments[index]?.adjustment ?? 0));
       }
       const levels = await findLevels(transaction, idsOf(result));
-      showQuantities(result, await adjustLevels(this.shop, transaction, levels, changes, reason));
+      showQuantities(result, await adjustLevels(this.shop, transaction, levels, changes, reason, returnId));
       return result;
     });
   }

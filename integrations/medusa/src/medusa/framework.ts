@@ -6,6 +6,8 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import type { Database, Parameter } from "../stock/database";
 import type { Log } from "../stock/shop";
+import type { Step } from "./subjects";
+import type { StepContext } from "./workflows";
 
 export interface Knex {
   raw(sql: string, bindings: Parameter[]): Promise<{ rows: unknown[] }>;
@@ -28,8 +30,7 @@ export interface MessageAggregator {
   clearMessages(): void;
 }
 
-export interface Context {
-  idempotencyKey?: string;
+export interface Context extends StepContext {
   transactionManager?: EntityManager;
   messageAggregator?: MessageAggregator;
 }
@@ -109,6 +110,18 @@ export function checkWorkflows(names: string[]): void {
   if (missing !== undefined) {
     throw incompatible(`workflow ${missing}`);
   }
+}
+
+/** Returns the handler of a step from Medusa's registry of loaded workflows. */
+export function findStep(workflow: string, name: string): Step {
+  const { WorkflowManager } = load("@medusajs/framework/orchestration") as {
+    WorkflowManager: { getWorkflow(id: string): { handlers_?: Map<string, Step> } | undefined };
+  };
+  const step = WorkflowManager.getWorkflow(workflow)?.handlers_?.get(name);
+  if (typeof step?.invoke !== "function") {
+    throw incompatible(`step ${name} in its workflow ${workflow}`);
+  }
+  return step;
 }
 
 export function databaseOf(knex: Knex): Database {

@@ -5,8 +5,17 @@
 import { startWorker } from "../stock/worker";
 import type { Options } from "../stock/shop";
 import { Bridge, type Call, type Selection } from "./bridge";
-import { incompatible, loadInventory, utils, type Container, type Context, type InventoryService } from "./framework";
+import {
+  findStep,
+  incompatible,
+  loadInventory,
+  utils,
+  type Container,
+  type Context,
+  type InventoryService,
+} from "./framework";
 import type { Entity } from "./overlay";
+import { passSubjects } from "./subjects";
 
 const Base = loadInventory("services/inventory-module")["default"] as typeof InventoryService;
 
@@ -70,6 +79,7 @@ export class HoldfastInventoryService extends Base {
   readonly __hooks = {
     onApplicationStart: async (): Promise<void> => {
       this.stopWorker ??= startWorker(this.holdfast.shop);
+      passSubjects(findStep); // a plugin with its own copy of the workflows has registered them again by now
     },
     onApplicationPrepareShutdown: async (): Promise<void> => {
       await this.stopWorker?.();

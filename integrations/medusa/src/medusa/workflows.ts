@@ -10,9 +10,12 @@ import type { Cause } from "../stock/plan";
 import { newRun, type Run } from "../stock/runs";
 import { StockError } from "../stock/shop";
 
-/** The part of Medusa's context that identifies a step: "WORKFLOW:TRANSACTION:STEP:ACTION". */
-interface StepContext {
+/** The part of Medusa's context that identifies a step. */
+export interface StepContext {
+  /** "WORKFLOW:TRANSACTION:STEP:ACTION" */
   idempotencyKey?: string | undefined;
+  /** The id of the workflow's fulfillment or return. See subjects.ts. */
+  holdfastSubject?: string | undefined;
 }
 
 export interface Adjustment {
@@ -21,13 +24,15 @@ export interface Adjustment {
   adjustment: number;
 }
 
+export const FULFILL_WORKFLOW = "create-order-fulfillment";
+export const CANCEL_WORKFLOW = "cancel-order-fulfillment";
 /** Each with its hook. The shop's own code in a hook makes ordinary calls. */
 const FULFILLMENT_WORKFLOWS = new Map([
-  ["create-order-fulfillment", "fulfillmentCreated"],
-  ["cancel-order-fulfillment", "orderFulfillmentCanceled"],
+  [FULFILL_WORKFLOW, "fulfillmentCreated"],
+  [CANCEL_WORKFLOW, "orderFulfillmentCanceled"],
 ]);
 const EDIT_WORKFLOW = "confirm-order-edit-request";
-const RETURN_WORKFLOW = "confirm-return-receive";
+export const RETURN_WORKFLOW = "confirm-return-receive";
 /** Medusa must have a workflow with each of these names. */
 export const WORKFLOWS = [...FULFILLMENT_WORKFLOWS.keys(), EDIT_WORKFLOW, RETURN_WORKFLOW, CHECKOUT_WORKFLOW];
 const CHECKOUT_HOOKS = ["validate", "beforePaymentAuthorization", "orderCreated"];
@@ -52,14 +57,19 @@ export function reasonOf(context: StepContext): string {
   return parse(context).workflow === RETURN_WORKFLOW ? "RETURN" : "ADJUST";
 }
 
+interface WorkflowRun extends Run {
+  adjustments: Adjustment[];
+  fulfillmentId: string;
+}
+
 export class Workflows {
-  readonly #runs = new Map<string, Run & { adjustments: Adjustment[] }>();
+  readonly #runs = new Map<string, WorkflowRun>();
 
   /** Returns what is known about the workflow run that makes a call. A call outside a workflow is a run of its own. */
-  runOf(context: StepContext): Run & { adjustments: Adjustment[] } {
+  runOf(context: StepContext): WorkflowRun {
     const { workflow, transaction } = parse(context);
     const key = `${workflow}:${transaction}`;
-    const run = this.#runs.get(key) ?? { ...newRun(), adjustments: [] };
+    const run = this.#runs.get(key) ?? { ...newRun(), adjustments: [], fulfillmentId: "" };
     if (transaction !== "") {
       this.#runs.set(key, run);
     }
@@ -72,9 +82,13 @@ export class Workflows {
 
   /** Returns whether the adjustments are left to the change of the reservations. */
   defer(context: StepContext, adjustments: Adjustment[]): boolean {
-    const { fulfills } = parse(context);
-    if (fulfills) {
-      this.runOf(context).adjustments = adjustments;
+    const { workflow, fulfills, compensates } = parse(context);
+    if (fulfills && !compensates) {
+      if (context.holdfastSubject === undefined) {
+        const problem = `The workflow ${workflow} did not pass its fulfillment to @holdfast/medusa`;
+        throw new StockError("setup", `${problem}. Install a single, supported release of @medusajs/core-flows.`);
+      }
+      Object.assign(this.runOf(context), { adjustments, fulfillmentId: context.holdfastSubject });
     }
     return fulfills;
   }
@@ -91,7 +105,7 @@ export class Workflows {
     if (!fulfills) {
       return cause;
     }
-    const { adjustments } = this.runOf(context);
+    const { adjustments, fulfillmentId } = this.runOf(context);
     return {
       ...cause,
       movesStockAt: ({ id, itemId, locationId }, change) => {
@@ -105,7 +119,7 @@ export class Workflows {
         if (match === undefined) {
           throw new StockError("invalid", `Another request has changed reservation ${id}. Check the order and retry.`);
         }
-        return match.locationId;
+        return { fulfillmentId, locationId: match.locationId };
       },
     };
   }

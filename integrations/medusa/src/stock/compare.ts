@@ -2,7 +2,7 @@
 import { assertOk } from "@holdfast/client";
 import { PAGE, pages } from "./database";
 import { lockHolds, orderPrefix, readOrder, unitsNeeded } from "./holds";
-import { isCurrent, quantitiesOf, readStocks, refreshCopy } from "./levels";
+import { isCurrent, readQuantities, readStocks, refreshCopy } from "./levels";
 import { allLevels, placeOf } from "./links";
 import { findRenamed } from "./relink";
 import { lockReservations, recordChanges } from "./reservations";
@@ -27,7 +27,7 @@ async function* compareLevels(shop: Shop): AsyncGenerator<Difference> {
     const stocks = await readStocks(shop, levels.map(placeOf));
     for (const [index, level] of levels.entries()) {
       const name = `SKU ${placeOf(level).sku} in warehouse ${placeOf(level).warehouse}`;
-      const actual = stocks[index] && quantitiesOf(stocks[index], level.packed);
+      const actual = stocks[index] && (await readQuantities(shop, level, stocks[index]));
       if (actual === undefined) {
         const message = `Holdfast has no ${name}; check the endpoints, or create it with holdfast stock set`;
         yield { kind: "missing-stock", id: level.id, message };

@@ -8,30 +8,20 @@ import type { Database, Parameter } from "./database";
 import type { Place } from "./links";
 import { ACTOR, type Shop } from "./shop";
 
-/** Fulfilled units of one order line and inventory item. The location is that of their latest fulfillment. */
-export interface Parcel {
-  lineItemId: string;
-  itemId: string;
-  locationId: string;
-}
-
 /** Times are in Unix milliseconds. */
 export interface Hold extends Place {
   orderId: string;
   reservationId: string;
   /** The units to hold for the reservation. The holds of a reservation add up to its quantity. */
   quantity: number;
-  /** Further units to hold: they are fulfilled, but have not shipped. They belong to `parcel`. */
+  /** Further units to hold: they are fulfilled, but have not shipped. See parcels.ts. */
   packed: number;
-  parcel: Parcel | null;
-  /** The units to deduct, in total. */
+  /** The units to deduct, in total. It starts below 0 if a warehouse has deducted ahead, from an earlier order. */
   shipped: number;
-  /** When the units that are not deducted yet left the warehouse. Null stands for the time of the Deduct. */
-  shippedAt: number | null;
   /** Units that come back from a cancelled fulfillment. They are added to restockWarehouse as the order is created. */
   restock: number;
   restockWarehouse: number;
-  /** The order that sold them and the `shippedAt` of that sale, if known. */
+  /** The order that sold them and the `leftAt` of their parcel, if known. */
   restockOrder: string | null;
   restockAt: number | null;
   allowBackorder: boolean;
@@ -63,7 +53,7 @@ export interface OrderState {
 export function newHold(prefix: string, reservationId: string, { sku, warehouse }: Place): Hold {
   return {
     ...{ sku, warehouse, reservationId, orderId: newOrderId(prefix, reservationId) },
-    ...{ quantity: 0, packed: 0, parcel: null, shipped: 0, shippedAt: null },
+    ...{ quantity: 0, packed: 0, shipped: 0 },
     ...{ restock: 0, restockWarehouse: 0, restockOrder: null, restockAt: null },
     ...{ allowBackorder: false, promised: false, pending: false },
   };
@@ -74,9 +64,6 @@ export function lockHolds(transaction: Database, condition: string, ...parameter
   return transaction.query<StoredHold>(
     `select h.id::text, order_id as "orderId", reservation_id as "reservationId", sku, warehouse::float8,
        quantity::float8, packed::float8, shipped::float8,
-       case when packed > 0 then json_build_object(
-         'lineItemId', line_item_id, 'itemId', inventory_item_id, 'locationId', fulfillment_location_id) end as parcel,
-       round(extract(epoch from shipped_at) * 1000)::float8 as "shippedAt",
        restock::float8, restock_warehouse::float8 as "restockWarehouse", restock_order_id as "restockOrder",
        round(extract(epoch from restock_at) * 1000)::float8 as "restockAt",
        allow_backorder as "allowBackorder", promised, due_at is not null as pending, refusals, problem
@@ -85,14 +72,12 @@ export function lockHolds(transaction: Database, condition: string, ...parameter
   );
 }
 
-const CHANGING_COLUMNS = `reservation_id, quantity, packed, shipped, promised,
-  line_item_id, inventory_item_id, fulfillment_location_id, shipped_at`;
+const CHANGING_COLUMNS = "reservation_id, quantity, packed, shipped, promised";
+const CHANGING_VALUES = "?, ?, ?, ?, ?";
 const TIME = "to_timestamp(?::float8 / 1000)";
-const CHANGING_VALUES = `?, ?, ?, ?, ?, ?, ?, ?, ${TIME}`;
 
-function changingValues({ reservationId, quantity, packed, shipped, promised, parcel, shippedAt }: Hold): Parameter[] {
-  const key = parcel === null ? [null, null, null] : [parcel.lineItemId, parcel.itemId, parcel.locationId];
-  return [reservationId, quantity, packed, shipped, promised, ...key, shippedAt];
+function changingValues({ reservationId, quantity, packed, shipped, promised }: Hold): Parameter[] {
+  return [reservationId, quantity, packed, shipped, promised];
 }
 
 export async function insertHold(transaction: Database, hold: Hold, checkoutId: string | null): Promise<void> {

@@ -1,9 +1,9 @@
 /** Reads and changes the quantities of inventory levels in Holdfast. */
 import { assertOk, HoldfastError, VerdictError } from "@holdfast/client";
 import type { Database } from "./database";
-import { readOrder } from "./holds";
 import { allLevels, findLevels, isAt, linkLevels, placeOf, type Level, type Place } from "./links";
-import { returnCommands } from "./sales";
+import { countDeparted, countOutgoing } from "./outgoing";
+import { returnCommands } from "./returns";
 import { recordShipments } from "./shipments";
 import { ACTOR, StockError, wholeNumber, type Command, type Shop, type Stock } from "./shop";
 
@@ -22,13 +22,17 @@ const ATTEMPTS = 5;
 const RACES = ["VERSION_MISMATCH", "BELOW_RESERVED", "ALREADY_EXISTS", "QUANTITY_EXCEEDS_OPEN"];
 
 /**
- * Medusa knows no safety stock and no damaged units, so everything that is not for sale counts as reserved. Packed
- * units are neither stocked nor reserved, unless a warehouse system has already deducted them.
+ * Medusa knows no safety stock and no damaged units, so everything that is not for sale counts as reserved. Outgoing
+ * units are neither stocked nor reserved.
  */
-export function quantitiesOf(stock: Stock, packed: number): Quantities {
+export function quantitiesOf(stock: Stock, outgoing: number): Quantities {
   const reserved = Math.max(stock.onHand - stock.available, stock.reserved + stock.backordered);
-  const gone = Math.min(packed, reserved);
+  const gone = Math.min(outgoing, reserved);
   return { stocked: stock.onHand - gone, reserved: reserved - gone };
+}
+
+export async function readQuantities(shop: Shop, level: Level, stock: Stock): Promise<Quantities> {
+  return quantitiesOf(stock, await countOutgoing(shop, level, stock));
 }
 
 /** Returns a stock level for each place, or undefined if Holdfast has none. */
@@ -58,10 +62,10 @@ export async function readLevels(shop: Shop, levels: Level[]): Promise<QuantityM
   for (const { id, stocked, reserved } of levels) {
     quantities.set(id, { stocked, reserved: Math.max(stocked, reserved) });
   }
-  for (const [index, { id, packed }] of linked.entries()) {
+  for (const [index, level] of linked.entries()) {
     const stock = stocks[index];
     if (stock !== undefined) {
-      quantities.set(id, quantitiesOf(stock, packed));
+      quantities.set(level.id, await readQuantities(shop, level, stock));
     }
   }
   return quantities;
@@ -86,9 +90,11 @@ async function change({ ledger, log }: Shop, levels: Level[], commands: Command[
   }
 }
 
-/** `stocks` has one stock level for each level. */
-function byLevel(levels: Level[], stocks: (Stock | undefined)[]): QuantityMap {
-  return new Map(levels.map((level, index) => [level.id, quantitiesOf(existing(stocks[index], level), level.packed)]));
+/** `stocks` and `outgoing` have one element for each level. */
+function byLevel(levels: Level[], stocks: Stock[], outgoing: number[] = []): QuantityMap {
+  return new Map(
+    levels.map((level, index) => [level.id, quantitiesOf(existing(stocks[index], level), outgoing[index] ?? 0)]),
+  );
 }
 
 /** Repeats work that reads the stock and then changes it, if another change came in between. */
@@ -104,30 +110,23 @@ async function withRetries(work: () => Promise<QuantityMap>): Promise<QuantityMa
   }
 }
 
-/** Counts the packed units that are still on hand. A warehouse system may have deducted some from their orders. */
-async function packedOnHand(shop: Shop, db: Database, { sku, warehouse }: Place): Promise<number> {
-  const holds = await db.query<{ orderId: string; packed: number; shipped: number }>(
-    `select order_id as "orderId", packed::float8, shipped::float8 from holdfast_hold
-     where packed > 0 and sku = ? and warehouse = ?`,
-    ...[sku, warehouse],
-  );
-  let units = 0;
-  for (const { orderId, packed, shipped } of holds) {
-    const { deducted } = await readOrder(shop, orderId);
-    units += Math.max(0, Math.min(packed, packed + shipped - deducted));
-  }
-  return units;
-}
-
-/** Sets on_hand to each level's `stocked` plus its packed units. As in Medusa, that may be less than is reserved. */
-export async function setLevels(shop: Shop, db: Database, levels: Level[]): Promise<QuantityMap> {
-  const commands: Command[] = [];
-  for (const level of levels) {
-    const packed = level.packed === 0 ? 0 : await packedOnHand(shop, db, placeOf(level));
-    const onHand = wholeNumber(level.stocked, -packed) + packed;
-    commands.push({ setStock: { ...placeOf(level), onHand, force: true, actor: ACTOR } });
-  }
-  return byLevel(levels, await change(shop, levels, commands));
+/** Sets on_hand to each level's `stocked` plus its outgoing units. As in Medusa, that may be less than is reserved. */
+export function setLevels(shop: Shop, db: Database, levels: Level[]): Promise<QuantityMap> {
+  return withRetries(async () => {
+    const commands: Command[] = [];
+    const outgoing: number[] = [];
+    for (const level of levels) {
+      const [stock] = level.outgoing.length === 0 ? [] : await readStocks(shop, [placeOf(level)]);
+      const all = stock === undefined ? 0 : await countOutgoing(shop, level, stock);
+      const present = stock === undefined ? 0 : all - (await countDeparted(shop, db, level, stock));
+      const onHand = wholeNumber(level.stocked, -present) + present;
+      // Outgoing units that are deducted after this count would otherwise be put back.
+      const condition = stock && { expectedVersion: stock.version };
+      commands.push({ setStock: { ...placeOf(level), onHand, ...condition, force: true, actor: ACTOR } });
+      outgoing.push(present);
+    }
+    return byLevel(levels, await change(shop, levels, commands), outgoing);
+  });
 }
 
 /**
@@ -185,12 +184,13 @@ export async function createLevels(shop: Shop, transaction: Database, levels: Le
     for (const [index, level] of levels.entries()) {
       const stock = stocks[index];
       const onHand = wholeNumber(level.stocked, 0);
-      if (stock === undefined || (onHand !== 0 && level.packed === 0 && (await isUntouched(transaction, stock)))) {
+      const mayReplace = onHand !== 0 && level.outgoing.length === 0;
+      if (stock === undefined || (mayReplace && (await isUntouched(transaction, stock)))) {
         const expectedVersion = stock?.version ?? 0;
         commands.push({ setStock: { ...placeOf(level), onHand, expectedVersion, force: true, actor: ACTOR } });
         continue;
       }
-      adopted.set(level.id, quantitiesOf(stock, level.packed));
+      adopted.set(level.id, await readQuantities(shop, level, stock));
       if (onHand !== 0 && onHand !== stock.onHand) {
         const problem = `Holdfast already has ${stock.onHand} of SKU ${stock.sku} in warehouse ${stock.warehouse}`;
         shop.log.warn(`${problem}. The new level ${level.id} uses that stock instead of ${onHand}.`);
@@ -219,8 +219,8 @@ function adjustment(level: Level, stock: Stock, amount: number, reason: string):
 }
 
 /**
- * Adds to on_hand. `changes` is by the id of the level. As in Medusa, reserved units can be removed. With the reason
- * RETURN, added units are returned to the orders that sold them, as far as those are known.
+ * Adds to on_hand. `changes` is by the id of the level. As in Medusa, reserved units can be removed. With a
+ * `returnId`, added units are returned to the orders that sold them, as far as those are known.
  */
 export function adjustLevels(
   shop: Shop,
@@ -228,16 +228,19 @@ export function adjustLevels(
   levels: Level[],
   changes: Map<string, number>,
   reason: string,
+  returnId?: string,
 ): Promise<QuantityMap> {
   const changeOf = (level: Level): number => wholeNumber(changes.get(level.id) ?? 0, -Infinity);
   return withRetries(async () => {
     const stocks = await readStocks(shop, levels.map(placeOf));
     const commands: Command[] = [];
+    const outgoing: number[] = [];
     for (const [index, level] of levels.entries()) {
       const stock = existing(stocks[index], level);
+      outgoing.push(await countOutgoing(shop, level, stock));
       let amount = changeOf(level);
-      if (amount > 0 && reason === "RETURN") {
-        const returns = await returnCommands(shop, db, { ...level, place: stock }, amount);
+      if (amount > 0 && returnId !== undefined) {
+        const returns = await returnCommands(shop, db, { returnId, itemId: level.itemId, place: stock }, amount);
         commands.push(...returns.commands);
         amount = returns.rest;
       }
@@ -249,10 +252,10 @@ export function adjustLevels(
     const quantities: QuantityMap = new Map();
     for (const [index, level] of levels.entries()) {
       // The reply to a return has no stock level. Reading it now could fail a change that has been made.
-      const { stocked, reserved } = quantitiesOf(existing(stocks[index], level), level.packed);
+      const { stocked, reserved } = quantitiesOf(existing(stocks[index], level), outgoing[index] ?? 0);
       const stock = changed.find((each) => isAt(each, placeOf(level)));
       const expected = { stocked: stocked + changeOf(level), reserved };
-      quantities.set(level.id, stock === undefined ? expected : quantitiesOf(stock, level.packed));
+      quantities.set(level.id, stock === undefined ? expected : quantitiesOf(stock, outgoing[index] ?? 0));
     }
     return quantities;
   });
@@ -296,8 +299,9 @@ export async function refreshCopy(shop: Shop): Promise<number> {
     unknown += page.length - stocks.filter((stock) => stock !== undefined).length;
     for (const [index, level] of levels.entries()) {
       const stock = stocks[index];
-      if (stock !== undefined && !isCurrent(level, quantitiesOf(stock, level.packed))) {
-        await writeCopy(shop.db, level, quantitiesOf(stock, level.packed));
+      const current = stock && (await readQuantities(shop, level, stock));
+      if (current !== undefined && !isCurrent(level, current)) {
+        await writeCopy(shop.db, level, current);
       }
     }
   }

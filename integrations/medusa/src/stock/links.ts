@@ -21,8 +21,8 @@ export interface Level {
   stocked: number;
   reserved: number;
   place: Place | null;
-  /** Fulfilled units that have not shipped. They are on hand and held in Holdfast, but gone for Medusa. */
-  packed: number;
+  /** The holds with fulfilled units that may still be on hand. See outgoing.ts. */
+  outgoing: { orderId: string; packed: number; shipped: number }[];
 }
 
 export function isAt(hold: Place, place: Place | undefined): boolean {
@@ -34,8 +34,9 @@ function selectLevels(db: Database, condition: string, ...parameters: Parameter[
     `select l.id, l.inventory_item_id as "itemId", l.location_id as "locationId",
        l.stocked_quantity::float8 as stocked, l.reserved_quantity::float8 as reserved,
        case when h.sku is not null then json_build_object('sku', h.sku, 'warehouse', h.warehouse) end as place,
-       (select coalesce(sum(packed), 0) from holdfast_hold p
-        where p.packed > 0 and p.sku = h.sku and p.warehouse = h.warehouse)::float8 as packed
+       (select coalesce(json_agg(json_build_object('orderId', order_id, 'packed', packed, 'shipped', shipped)), '[]')
+        from holdfast_hold o where o.sku = h.sku and o.warehouse = h.warehouse
+          and (packed > 0 or (shipped > 0 and due_at is not null))) as outgoing
      from inventory_level l left join holdfast_level h using (inventory_item_id, location_id)
      where l.deleted_at is null and ${condition}`,
     ...parameters,

@@ -1,12 +1,12 @@
 /** Changes the holds of one reservation to fit it. Holdfast is only read here. */
-import { claimNew, findCancelled, findFailed, shippedAtOf } from "./claims";
 import type { Database } from "./database";
-import { newHold, type Hold, type Parcel } from "./holds";
+import { newHold, readOrder, type Hold } from "./holds";
 import { readStocks } from "./levels";
 import { findPlace, isAt, type Place } from "./links";
+import { insertParcel, lockParcels, type Parcel, type StoredParcel } from "./parcels";
 import type { Run } from "./runs";
-import { sell, takeSales, type Sale } from "./sales";
-import { wholeNumber, type Shop } from "./shop";
+import { departureOf } from "./shipments";
+import { StockError, wholeNumber, type Shop } from "./shop";
 
 export interface Reservation {
   id: string;
@@ -19,14 +19,20 @@ export interface Reservation {
   allowBackorder: boolean;
 }
 
+/** A fulfillment, and the location whose stock Medusa adjusts for it. */
+export interface Movement {
+  fulfillmentId: string;
+  locationId: string;
+}
+
 export interface Cause {
   /** The run of the checkout workflow that creates the reservations. */
   checkoutId?: string;
   /**
    * Set by a fulfillment and its cancellation: units that leave a reservation are fulfilled, and units that join it
-   * come back. Returns the location whose stock Medusa adjusts, or throws if the quantity's change is unexpected.
+   * come back. Throws if the quantity's change is unexpected.
    */
-  movesStockAt?: (reservation: Reservation, change: number) => string;
+  movesStockAt?: (reservation: Reservation, change: number) => Movement;
   /** The reservations exist already and cannot be refused. Their holds wait for stock if necessary. */
   existing?: boolean;
   /** The change undoes an earlier step. Nothing would handle its failure, so it is not refused either. */
@@ -44,6 +50,8 @@ export interface Plan {
   prefix: string;
   /** All locked holds, followed by the new ones. */
   holds: Hold[];
+  /** The holds whose fulfillment reports a past shipment. */
+  late: Set<Hold>;
 }
 
 function holdsOf({ holds }: Plan, { id }: Reservation): Hold[] {
@@ -61,35 +69,31 @@ async function relocate({ transaction }: Plan, reservation: Reservation, locatio
   reservation.locationId = locationId;
 }
 
-/** Packs or sells units that have left a reservation. */
-async function fulfill(plan: Plan, reservation: Reservation, adjusted: Parcel, units: number): Promise<void> {
-  const { shop, transaction, run } = plan;
-  const place = run.origins.get(reservation.id) ?? (await findPlace(transaction, adjusted.itemId, adjusted.locationId));
-  // When a cancellation is undone, the fulfillment's first claim still stands.
-  const claim =
-    plan.cause.compensates === true
-      ? await findCancelled(transaction, adjusted, units, place.warehouse)
-      : await claimNew(shop, transaction, adjusted, units, place.warehouse);
-  const shippedAt = shippedAtOf(claim);
-  const parcel = { ...adjusted, locationId: claim.locationId };
-  const book = async (hold: Hold, part: number): Promise<void> => {
-    if (claim.packed) {
-      Object.assign(hold, { parcel, packed: hold.packed + part, promised: true });
-    } else {
-      await sell(transaction, hold, parcel, part, shippedAt);
+/** Packs or sells units that have left a reservation. Returns a parcel for each hold that they come from. */
+async function fulfill(plan: Plan, reservation: Reservation, wanted: Parcel): Promise<StoredParcel[]> {
+  const parcels: StoredParcel[] = [];
+  const book = async (hold: Hold, units: number): Promise<void> => {
+    hold[wanted.packed ? "packed" : "shipped"] += units;
+    hold.promised = true;
+    if (wanted.leftAt !== null) {
+      plan.late.add(hold);
     }
+    const parcel = { ...wanted, orderId: hold.orderId, units };
+    parcels.push(...(await insertParcel(plan.transaction, parcel, wanted.packed ? null : hold.shipped)));
   };
+  let lacking = wanted.units;
   for (const hold of holdsOf(plan, reservation)) {
-    const part = isAt(hold, place) ? Math.min(hold.quantity, units) : 0;
+    const part = isAt(hold, wanted) ? Math.min(hold.quantity, lacking) : 0;
     if (part > 0) {
       hold.quantity -= part;
-      units -= part;
+      lacking -= part;
       await book(hold, part);
     }
   }
-  if (units > 0) {
-    await book(addHold(plan, reservation, place, { allowBackorder: false }), units);
+  if (lacking > 0) {
+    await book(addHold(plan, reservation, wanted, { allowBackorder: false }), lacking);
   }
+  return parcels;
 }
 
 /** Medusa moves the rest of a reservation to the location of a partial fulfillment. It stays if units are lacking. */
@@ -99,21 +103,6 @@ async function keepRest(plan: Plan, reservation: Reservation, previous: Reservat
   if ((stock?.available ?? 0) < previous.quantity) {
     await relocate(plan, reservation, previous.locationId);
   }
-}
-
-/** Takes up to `units` out of the packed units of a line, first those in `warehouse`. */
-function unpack(holds: Hold[], { lineItemId, itemId }: Parcel, warehouse: number, units: number) {
-  const ofLine = holds.filter(({ parcel }) => parcel?.lineItemId === lineItemId && parcel.itemId === itemId);
-  const taken: { hold: Hold; units: number }[] = [];
-  for (const hold of [...ofLine.filter((each) => each.warehouse === warehouse), ...ofLine]) {
-    const part = Math.min(hold.packed, units);
-    if (part > 0) {
-      hold.packed -= part;
-      units -= part;
-      taken.push({ hold, units: part });
-    }
-  }
-  return taken;
 }
 
 /** Moves a new reservation to the location of a stock level, if the item still has a level there. */
@@ -129,60 +118,122 @@ async function follow(plan: Plan, reservation: Reservation, { warehouse }: Place
 }
 
 /**
- * Gives the units of a cancelled fulfillment to its reservation. They return to the stock level that they left. If the
+ * Cancels a parcel, and gives its units to a reservation. They return to the warehouse that they left. If the
  * reservation is elsewhere, planHolds releases them and requests others at its location, which Holdfast may refuse.
  */
-async function takeBack(plan: Plan, reservation: Reservation, parcel: Parcel, units: number): Promise<void> {
-  const { transaction, cause, run } = plan;
-  const sum = (parts: { units: number }[]): number => parts.reduce((total, part) => total + part.units, 0);
-  const adjusted = await findPlace(transaction, parcel.itemId, parcel.locationId);
-  const find = cause.compensates === true ? findFailed : findCancelled;
-  const claim = await find(transaction, parcel, units, adjusted.warehouse);
-  const unpacked = claim.packed ? unpack(plan.holds, parcel, claim.warehouse, units) : [];
-  const sales = await takeSales(transaction, parcel, claim.warehouse, units - sum(unpacked));
-  const { sku, warehouse } = unpacked[0]?.hold ?? sales[0] ?? adjusted;
-  if (cause.compensates !== true) {
-    run.origins.set(reservation.id, { sku, warehouse });
-    if (reservation.quantity === units) {
-      await follow(plan, reservation, { sku, warehouse });
-    }
-  }
-
-  const home = await findPlace(transaction, reservation.itemId, reservation.locationId);
-  for (const { hold, units: quantity } of unpacked) {
-    if (isAt(hold, home) && (hold.quantity === 0 || hold.reservationId === reservation.id)) {
-      Object.assign(hold, { reservationId: reservation.id, quantity: hold.quantity + quantity });
-    } else if (hold.warehouse === home.warehouse) {
-      addHold(plan, reservation, home, { quantity, promised: true });
-    }
-  }
-  const restock = (quantity: number, from: Place, sale?: Sale): void => {
-    const source = { restockOrder: sale?.orderId ?? null, restockAt: sale?.occurredAt ?? null };
-    const fields = { quantity, restock: quantity, restockWarehouse: from.warehouse, promised: true };
-    addHold(plan, reservation, { sku: home.sku, warehouse: from.warehouse }, { ...fields, ...source });
+async function takeBack(plan: Plan, reservation: Reservation, parcel: StoredParcel): Promise<void> {
+  const { units, warehouse } = parcel;
+  await plan.transaction.query("update holdfast_parcel set cancelled = true where id = ?", parcel.id);
+  const home = await findPlace(plan.transaction, reservation.itemId, reservation.locationId);
+  const restock = (quantity: number): void => {
+    // After a relink, the units belong to a SKU that their order did not sell.
+    const sale = parcel.sku === home.sku && { restockOrder: parcel.orderId, restockAt: parcel.leftAt };
+    const fields = { quantity, restock: quantity, restockWarehouse: warehouse, promised: true };
+    addHold(plan, reservation, { sku: home.sku, warehouse }, { ...fields, ...sale });
   };
-  for (const sale of sales) {
-    restock(sale.units, sale, sale);
+  if (!parcel.packed) {
+    restock(units);
+    return;
   }
-  // The module has no record of a fulfillment that was created before the import.
-  const unknown = units - sum(unpacked) - sum(sales);
-  if (unknown > 0) {
-    restock(unknown, adjusted);
+  const hold = plan.holds.find(({ orderId }) => orderId === parcel.orderId);
+  if (hold === undefined) {
+    throw new StockError("invalid", `Another request has changed fulfillment ${parcel.fulfillmentId}. Try again.`);
   }
+  hold.packed -= units;
+  // Units that a warehouse system has deducted come back like sold ones, unless it has also returned them. A
+  // fulfillment that merely failed says nothing about where they are.
+  const order = plan.cause.compensates === true ? undefined : await readOrder(plan.shop, hold.orderId);
+  const sold = order === undefined ? 0 : Math.max(0, Math.min(units, order.deducted - hold.shipped - hold.packed));
+  const missing = Math.min(sold, order?.returnable ?? 0);
+  hold.shipped += sold;
+  if (missing > 0) {
+    restock(missing);
+  }
+  const quantity = units - missing;
+  if (isAt(hold, home) && (hold.quantity === 0 || hold.reservationId === reservation.id)) {
+    Object.assign(hold, { reservationId: reservation.id, quantity: hold.quantity + quantity });
+  } else if (warehouse === home.warehouse && quantity > 0) {
+    addHold(plan, reservation, home, { quantity, promised: true });
+  }
+}
+
+/** Locks the parcels that a cancellation can take back. A fulfillment from before the import gets `assumed`. */
+async function lockCancellable({ transaction, run }: Plan, assumed: Parcel): Promise<StoredParcel[]> {
+  const { fulfillmentId, lineItemId, itemId } = assumed;
+  // Medusa lets two requests cancel the same fulfillment, and there may be no row to lock.
+  await transaction.query("select from pg_advisory_xact_lock(hashtextextended(?, 0))", `holdfast:${fulfillmentId}`);
+  const condition = "fulfillment_id = ? and line_item_id = ? and inventory_item_id = ?";
+  const own = [...run.parcels.values()].flat().map(({ id }) => id);
+  const all = await lockParcels(transaction, condition, fulfillmentId, lineItemId, itemId);
+  if (all.every(({ id }) => own.includes(id))) {
+    return insertParcel(transaction, assumed, null);
+  }
+  if (all.every(({ cancelled }) => cancelled)) {
+    throw new StockError("invalid", `Another request has cancelled fulfillment ${fulfillmentId}. Check the order.`);
+  }
+  return all.filter(({ cancelled }) => !cancelled);
+}
+
+/**
+ * Returns the parcels that it has cancelled. If a fulfillment took from several reservations of a line, Medusa either
+ * creates each of them again, or updates a single one. That one then stands for all.
+ */
+async function cancel(plan: Plan, reservation: Reservation, assumed: Parcel): Promise<StoredParcel[]> {
+  const isNew = reservation.quantity === assumed.units;
+  const parcels: StoredParcel[] = [];
+  let lacking = isNew ? assumed.units : Infinity;
+  for (const parcel of await lockCancellable(plan, assumed)) {
+    if (lacking > 0) {
+      if (isNew) {
+        await follow(plan, reservation, parcel);
+      }
+      await takeBack(plan, reservation, parcel);
+      parcels.push({ ...parcel, sku: assumed.sku, cancelled: true });
+      lacking -= parcel.units;
+    }
+  }
+  return parcels;
+}
+
+/** Fulfills the units that have left a reservation, or takes back those that have joined it. */
+async function move(plan: Plan, reservation: Reservation, movement: Movement, change: number): Promise<void> {
+  const { shop, transaction, run } = plan;
+  const { id, lineItemId, itemId } = reservation;
+  const { fulfillmentId, locationId } = movement;
+  const place = await findPlace(transaction, itemId, locationId);
+  const parcel = { ...place, fulfillmentId, lineItemId, itemId, orderId: null, units: Math.abs(change) };
+  const parcels =
+    change > 0
+      ? await cancel(plan, reservation, { ...parcel, packed: false, leftAt: null })
+      : await fulfill(plan, reservation, { ...parcel, ...(await departureOf(shop, transaction, fulfillmentId)) });
+  run.parcels.set(id, parcels);
+}
+
+/** Reverses what `move` did. The quantity is no guide: Medusa restores its old value, whatever has happened since. */
+async function undoMove(plan: Plan, reservation: Reservation): Promise<void> {
+  for (const parcel of plan.run.parcels.get(reservation.id) ?? []) {
+    if (parcel.cancelled) {
+      await fulfill(plan, reservation, parcel);
+    } else {
+      for (const current of await lockParcels(plan.transaction, "id = ? and not cancelled", parcel.id)) {
+        await takeBack(plan, reservation, current);
+      }
+    }
+  }
+  plan.run.parcels.delete(reservation.id);
 }
 
 /** `previous` is the reservation before the change, if it existed. */
 export async function planHolds(plan: Plan, reservation: Reservation, previous?: Reservation): Promise<void> {
-  const { itemId, lineItemId } = reservation;
+  const { itemId } = reservation;
   const quantity = wholeNumber(reservation.quantity, 0);
   const change = quantity - (previous?.quantity ?? 0);
-  const locationId = plan.cause.movesStockAt?.(reservation, change);
-  if (locationId !== undefined && change > 0) {
-    await takeBack(plan, reservation, { lineItemId, itemId, locationId }, change);
-  }
-  if (locationId !== undefined && change < 0) {
-    await fulfill(plan, reservation, { lineItemId, itemId, locationId }, -change);
-    if (previous !== undefined && previous.locationId !== reservation.locationId && plan.cause.compensates !== true) {
+  const movement = plan.cause.movesStockAt?.(reservation, change);
+  if (movement !== undefined && plan.cause.compensates === true) {
+    await undoMove(plan, reservation);
+  } else if (movement !== undefined && change !== 0) {
+    await move(plan, reservation, movement, change);
+    if (change < 0 && previous !== undefined && previous.locationId !== reservation.locationId) {
       await keepRest(plan, reservation, previous);
     }
   }

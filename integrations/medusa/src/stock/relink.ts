@@ -1,8 +1,9 @@
 /** Moves the links of items whose SKU was edited in Medusa. */
 import type { Database } from "./database";
-import { insertHold, lockHolds, newHold, orderPrefix, saveHold } from "./holds";
+import { insertHold, lockHolds, newHold, orderPrefix, readOrder, saveHold } from "./holds";
 import { readStocks, refreshCopy } from "./levels";
 import { SKU_BYTES, type Place } from "./links";
+import { IS_PACKED, packingHolds } from "./parcels";
 import { lockReservations } from "./reservations";
 import { settleReservations } from "./settle";
 import { StockError, type Shop } from "./shop";
@@ -40,12 +41,12 @@ async function check(shop: Shop, itemIds: string[], levels: Renamed[]): Promise<
 }
 
 /** Returns the reservations to settle. */
-async function moveLinks(transaction: Database, itemIds: string[], levels: Renamed[]): Promise<string[]> {
+async function moveLinks(shop: Shop, transaction: Database, itemIds: string[], levels: Renamed[]): Promise<string[]> {
   const skus = new Map(levels.map(({ linkedSku, sku }) => [linkedSku, sku]));
   const reservations = await lockReservations(transaction, "inventory_item_id", itemIds);
   const holds = await lockHolds(
     transaction,
-    "(quantity > 0 and reservation_id = any(?)) or (packed > 0 and inventory_item_id = any(?))",
+    `(quantity > 0 and reservation_id = any(?)) or ${packingHolds("p.inventory_item_id = any(?)")}`,
     ...[reservations.map(({ id }) => id), itemIds],
   );
   await transaction.query(
@@ -61,15 +62,19 @@ async function moveLinks(transaction: Database, itemIds: string[], levels: Renam
   if (shared !== undefined) {
     throw new StockError("invalid", `Item ${shared.itemId} is still linked to SKU ${shared.sku}. Relink it as well.`);
   }
-  // Units that come back from now on belong to the new SKU, which the earlier orders did not sell.
-  await transaction.query("delete from holdfast_sale where inventory_item_id = any(?)", itemIds);
 
   const prefix = await orderPrefix(transaction);
   for (const hold of holds) {
-    const { reservationId, warehouse, quantity, packed, parcel, allowBackorder } = hold;
+    const { reservationId, warehouse, quantity, packed, allowBackorder } = hold;
     const successor = newHold(prefix, reservationId, { sku: skus.get(hold.sku) ?? hold.sku, warehouse });
+    // Units that a warehouse system has already deducted must not be held and deducted again.
+    const shipped = Math.min(0, hold.shipped - (await readOrder(shop, hold.orderId)).deducted);
     await saveHold(transaction, { ...hold, quantity: 0, packed: 0 }, 0);
-    await insertHold(transaction, { ...successor, quantity, packed, parcel, allowBackorder, promised: true }, null);
+    await insertHold(transaction, { ...successor, quantity, packed, shipped, allowBackorder, promised: true }, null);
+    await transaction.query(
+      `update holdfast_parcel p set order_id = ?, sku = ? where order_id = ? and ${IS_PACKED}`,
+      ...[successor.orderId, successor.sku, hold.orderId],
+    );
   }
   return [...new Set(holds.map(({ reservationId }) => reservationId))];
 }
@@ -80,7 +85,7 @@ export async function relink(shop: Shop, itemIds: string[]): Promise<Renamed[]> 
     await transaction.query("lock table holdfast_location in exclusive mode");
     const renamed = (await findRenamed(transaction)).filter(({ itemId }) => itemIds.includes(itemId));
     await check(shop, itemIds, renamed);
-    return [renamed, await moveLinks(transaction, itemIds, renamed)] as const;
+    return [renamed, await moveLinks(shop, transaction, itemIds, renamed)] as const;
   });
   await settleReservations(shop, reservationIds);
   await refreshCopy(shop);

@@ -20,6 +20,7 @@ import {
 } from "./holds";
 import { permitBackorders, readStocks } from "./levels";
 import { isAt } from "./links";
+import { packingHolds } from "./parcels";
 import { planHolds, type Cause, type Plan, type Reservation } from "./plan";
 import { KEEP_SECONDS, lockKeptHolds, newRun, remember, reuseHolds, undoExcessRestores, type Run } from "./runs";
 import { StockError, type Shop } from "./shop";
@@ -39,10 +40,10 @@ export function lockReservations(transaction: Database, column: Column, values: 
 }
 
 /** Returns the holds, except those of a fulfillment that reports a past shipment. That is recorded in any case. */
-async function refusable(shop: Shop, holds: Hold[]): Promise<Hold[]> {
+async function refusable({ shop, late }: Plan, holds: Hold[]): Promise<Hold[]> {
   const result = [];
   for (const hold of holds) {
-    if (hold.shippedAt === null || !(await canForce(shop, hold))) {
+    if (!late.has(hold) || !(await canForce(shop, hold))) {
       result.push(hold);
     }
   }
@@ -99,19 +100,19 @@ async function admit(plan: Plan, stored: StoredHold[], holds: StoredHold[], adde
   const { shop, run } = plan;
   const fulfilled = (hold?: Hold): number => (hold?.packed ?? 0) + (hold?.shipped ?? 0);
   const fulfilling = holds.filter((hold, index) => fulfilled(hold) > fulfilled(stored[index]));
-  await checkFulfillments(shop, await refusable(shop, fulfilling));
+  await checkFulfillments(shop, await refusable(plan, fulfilling));
   // A hold that may need units which the edit is about to release is placed after the commit instead.
   const shrinking = holds.filter(({ id, quantity }) => quantity < (run.kept.get(id) ?? 0));
   const takesBack = (hold: Hold): boolean => hold.restock > 0 || (hold.promised && hold.quantity > 0);
   const wanted = added.filter((hold) => !takesBack(hold) && !shrinking.some((other) => isAt(other, hold)));
-  await acquire(plan, await refusable(shop, wanted));
+  await acquire(plan, await refusable(plan, wanted));
 }
 
 /** Locks the holds of the reservations. A cancelled fulfillment also needs the packed units of their lines. */
 function lockOwnHolds(transaction: Database, reservations: Reservation[], cause: Cause): Promise<StoredHold[]> {
   const lines = cause.movesStockAt === undefined ? [] : reservations.map(({ lineItemId }) => lineItemId);
   const ids = reservations.map(({ id }) => id);
-  return lockHolds(transaction, "reservation_id = any(?) or (packed > 0 and line_item_id = any(?))", ids, lines);
+  return lockHolds(transaction, `reservation_id = any(?) or ${packingHolds("p.line_item_id = any(?)")}`, ids, lines);
 }
 
 /**
@@ -142,7 +143,8 @@ export async function recordChanges(
   const kept = keeps || run.kept.size === 0 ? [] : await lockKeptHolds(transaction, run);
   const stored = [...own, ...kept.filter(({ reservationId }) => !current.has(reservationId))];
   const holds = stored.map((hold) => ({ ...hold }));
-  const plan: Plan = { shop, transaction, cause, run, prefix: await orderPrefix(transaction), holds: [...holds] };
+  const prefix = await orderPrefix(transaction);
+  const plan: Plan = { shop, transaction, cause, run, prefix, holds: [...holds], late: new Set() };
   for (const [id, reservation] of current) {
     if (kept.length > 0 && (previous.get(id)?.quantity ?? 0) === 0 && reservation.quantity > 0) {
       await reuseHolds(transaction, run, reservation, holds);

@@ -1,7 +1,8 @@
 /** What one run of a Medusa workflow has done to reservations, for its later steps and its compensation. */
 import type { Database } from "./database";
 import { lockHolds, type StoredHold } from "./holds";
-import { findPlace, isAt, type Place } from "./links";
+import { findPlace, isAt } from "./links";
+import { IS_PACKED, lockParcels, type StoredParcel } from "./parcels";
 import type { Reservation } from "./plan";
 
 export interface Run {
@@ -9,12 +10,12 @@ export interface Run {
   existed: Map<string, boolean>;
   /** The holds whose release it has put off, by id, with the units that they had. */
   kept: Map<string, number>;
-  /** By reservation, the stock level that a cancelled fulfillment's units went back to. */
-  origins: Map<string, Place>;
+  /** By reservation, the parcels that it has created or cancelled. */
+  parcels: Map<string, StoredParcel[]>;
 }
 
 export function newRun(): Run {
-  return { existed: new Map(), kept: new Map(), origins: new Map() };
+  return { existed: new Map(), kept: new Map(), parcels: new Map() };
 }
 
 /** How long an order edit has to replace the reservations that it has deleted. */
@@ -51,11 +52,16 @@ export async function reuseHolds(
   holds: StoredHold[],
 ): Promise<void> {
   const place = await findPlace(transaction, reservation.itemId, reservation.locationId);
+  const others = await lockParcels(
+    transaction,
+    `${IS_PACKED} and order_id = any(?) and line_item_id <> ?`,
+    ...[holds.map(({ orderId }) => orderId), reservation.lineItemId],
+  );
   let lacking = reservation.quantity;
   for (const hold of holds) {
     const fits = isAt(hold, place) && (reservation.allowBackorder || !hold.allowBackorder);
     // A hold has the packed units of one line only.
-    const ofOtherLine = hold.parcel !== null && hold.parcel.lineItemId !== reservation.lineItemId;
+    const ofOtherLine = others.some(({ orderId }) => orderId === hold.orderId);
     if (fits && !ofOtherLine && lacking > 0 && hold.quantity === 0 && run.kept.has(hold.id)) {
       hold.reservationId = reservation.id;
       hold.quantity = Math.min(lacking, run.kept.get(hold.id) ?? 0);

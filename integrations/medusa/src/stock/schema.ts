@@ -45,49 +45,41 @@ export const ADD_FULFILLMENTS = [
   "alter table holdfast_level add created_version bigint",
   `alter table holdfast_hold
     add packed bigint not null default 0,
-    add line_item_id text,
-    add inventory_item_id text,
-    add fulfillment_location_id text,
-    add shipped_at timestamptz,
     add restock_order_id text,
     add restock_at timestamptz,
     add promised boolean not null default false`,
-  "create index on holdfast_hold (sku, warehouse) where packed > 0",
-  "create index on holdfast_hold (line_item_id) where packed > 0",
-  // See claims.ts.
-  `create table holdfast_claim (
-    fulfillment_item_id text primary key,
-    packed boolean not null,
-    warehouse bigint not null
-  )`,
-  // See sales.ts.
-  `create table holdfast_sale (
+  "create index on holdfast_hold (sku, warehouse) where packed > 0 or (shipped > 0 and due_at is not null)",
+  // See parcels.ts.
+  `create table holdfast_parcel (
     id bigserial primary key,
+    fulfillment_id text not null,
     line_item_id text not null,
     inventory_item_id text not null,
-    location_id text not null,
-    order_id text not null,
+    order_id text,
     sku text not null,
     warehouse bigint not null,
     units bigint not null,
-    occurred_at timestamptz
+    packed boolean not null,
+    cancelled boolean not null default false,
+    left_at timestamptz,
+    shipped_total bigint
   )`,
-  "create index on holdfast_sale (line_item_id)",
-  "create index on holdfast_sale (order_id)",
+  "create index on holdfast_parcel (line_item_id)",
+  "create index on holdfast_parcel (order_id)",
+  "create index on holdfast_parcel (inventory_item_id) where packed and not cancelled",
 ];
 
 export const DROP_FULFILLMENTS = [
   // Packed units that were forgotten would go on sale again. They are deducted instead.
   "update holdfast_hold set shipped = shipped + packed, due_at = now() where packed > 0",
-  "drop table holdfast_sale, holdfast_claim",
-  `alter table holdfast_hold drop packed, drop line_item_id, drop inventory_item_id, drop fulfillment_location_id,
-    drop shipped_at, drop restock_order_id, drop restock_at, drop promised`,
+  "drop table holdfast_parcel",
+  "alter table holdfast_hold drop packed, drop restock_order_id, drop restock_at, drop promised",
   "alter table holdfast_level drop created_version",
 ];
 
 /** Throws unless the newest migration has run. */
 export async function checkTables(db: Database): Promise<void> {
-  if ((await db.query("select 1 where to_regclass('holdfast_sale') is not null")).length === 0) {
+  if ((await db.query("select 1 where to_regclass('holdfast_parcel') is not null")).length === 0) {
     const problem = "The tables of @holdfast/medusa are missing or out of date";
     throw new StockError("setup", `${problem}. Add the module to medusa-config, and run medusa db:migrate.`);
   }

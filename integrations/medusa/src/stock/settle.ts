@@ -14,6 +14,7 @@ import {
   type StoredHold,
 } from "./holds";
 import { permitBackorders } from "./levels";
+import { IS_PACKED, pendingDeductions, type Deduction } from "./parcels";
 import { restock } from "./restock";
 import { recordShipments } from "./shipments";
 import { ACTOR, StockError, type Shop } from "./shop";
@@ -42,18 +43,20 @@ async function holdAgain(shop: Shop, transaction: Database, hold: StoredHold, or
     "update holdfast_hold set order_id = ?, shipped = ? where id = ?",
     ...[orderId, shipped, hold.id],
   );
-  if (order.deducted === 0) {
-    await transaction.query("update holdfast_sale set order_id = ? where order_id = ?", orderId, hold.orderId);
-  }
+  await transaction.query(
+    `update holdfast_parcel p set order_id = ?, shipped_total = shipped_total - ?
+     where order_id = ? and (${IS_PACKED} or shipped_total > ?)`,
+    ...[orderId, order.deducted, hold.orderId, order.deducted],
+  );
 }
 
 /** The units have left, so a refused Deduct is forced if possible. */
-async function deduct({ ledger }: Shop, hold: StoredHold, deducted: number): Promise<void> {
+async function deduct({ ledger }: Shop, hold: StoredHold, { from, units, leftAt }: Deduction): Promise<void> {
   // If an earlier attempt is still in flight, it has the same request id, so only one of the two is applied.
-  const requestId = `${hold.orderId}:ship:${deducted}:${hold.refusals}`;
+  const requestId = `${hold.orderId}:ship:${from}:${hold.refusals}`;
   // A time in the future would be refused.
-  const time = hold.shippedAt !== null && hold.shippedAt <= Date.now() && { occurredAt: new Date(hold.shippedAt) };
-  const request = { orderId: hold.orderId, lines: linesOf(hold, hold.shipped - deducted), actor: ACTOR, ...time };
+  const time = leftAt !== null && leftAt <= Date.now() && { occurredAt: new Date(leftAt) };
+  const request = { orderId: hold.orderId, lines: linesOf(hold, units), actor: ACTOR, ...time };
   const reply = await ledger.deductLines({ ...request, requestId });
   if (reply.verdict === "OK" || reply.verdict === "IDEMPOTENCY_MISMATCH") {
     assertOk(reply);
@@ -90,13 +93,13 @@ async function applyHold(shop: Shop, transaction: Database, hold: StoredHold): P
   if (needed > 0 && !order.confirmed) {
     assertOk(await ledger.confirm(common));
   }
-  if (hold.shipped > order.deducted) {
-    await deduct(shop, hold, order.deducted);
+  for (const deduction of await pendingDeductions(transaction, hold, order.deducted)) {
+    await deduct(shop, hold, deduction);
   }
   await transaction.query(
     hold.quantity + hold.packed === 0
       ? "delete from holdfast_hold where id = ?"
-      : "update holdfast_hold set due_at = null, problem = null, promised = false, shipped_at = null where id = ?",
+      : "update holdfast_hold set due_at = null, problem = null, promised = false where id = ?",
     hold.id,
   );
   return false;
@@ -164,12 +167,12 @@ export async function confirmReservations(shop: Shop, ids: string[]): Promise<vo
   }
 }
 
-/** Deducts what has shipped of these items, so that it can be returned. */
+/** Deducts what has shipped of these items, before their stock is set or returned. */
 export async function settleShipments(shop: Shop, itemIds: string[]): Promise<void> {
   await recordShipments(shop.db, itemIds);
   const holds = await shop.db.query<{ id: string }>(
     `select h.id::text from holdfast_hold h where due_at <= now() and exists (
-       select from holdfast_sale s where s.order_id = h.order_id and s.inventory_item_id = any(?)) order by h.id`,
+       select from holdfast_parcel p where p.order_id = h.order_id and p.inventory_item_id = any(?)) order by h.id`,
     itemIds,
   );
   for (const { id } of holds) {

@@ -1,60 +1,72 @@
 /**
- * Reads Medusa's fulfillments, because Medusa does not tell its inventory module about shipments.
+ * Reads from Medusa's fulfillments when units leave, because Medusa does not tell its inventory module about shipments.
  *
- * A fulfillment is open before its units are packed, and is still open when a cancellation unpacks them. So if a line
- * has more packed units than its open fulfillments contain, the difference has left, and no crash can lose that fact.
- * Only fulfillments with a packed claim count: the others were deducted at once, and may never be marked as shipped.
+ * A fulfillment is open before its units are packed, and is still open when a cancellation unpacks them. So a packed
+ * parcel whose fulfillment is not open has left, and no crash can lose that fact.
  */
-import { CLAIMS, IS_OPEN } from "./claims";
 import { PAGE, type Database } from "./database";
-import { lockHolds, saveHold, type Parcel } from "./holds";
-import { sell } from "./sales";
+import { lockHolds, saveHold } from "./holds";
+import { IS_PACKED, packingHolds, type Parcel } from "./parcels";
+import { StockError, type Shop } from "./shop";
 
-type Line = Pick<Parcel, "lineItemId" | "itemId">;
+/** The key in a new fulfillment's metadata that says when its units left the warehouse. */
+const SHIPPED_AT = "holdfast_shipped_at";
+const ISO_TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/;
+/** As much as Holdfast accepts. */
+const CLOCK_SKEW_MS = 10_000;
+const CLOSED_AT = "least(f.shipped_at, f.delivered_at, f.canceled_at, f.deleted_at)";
 
-/** The line's total decides how many units have left, and its claims decide from which warehouses. */
-async function shipLine(transaction: Database, { lineItemId, itemId }: Line): Promise<void> {
-  const key = [lineItemId, itemId];
-  const holds = await lockHolds(transaction, "packed > 0 and line_item_id = ? and inventory_item_id = ?", ...key);
-  const claims = await transaction.query<{ warehouse: number; open: number; leftAt: number | null }>(
-    `select c.warehouse::float8, coalesce(sum(i.quantity) filter (where ${IS_OPEN}), 0)::float8 as open,
-       round(extract(epoch from max(least(f.shipped_at, f.delivered_at, f.canceled_at))) * 1000)::float8 as "leftAt"
-     from ${CLAIMS} where c.packed and i.line_item_id = ? and i.inventory_item_id = ? group by 1`,
-    ...key,
+function parseTime(text: string): number {
+  const time = ISO_TIME.test(text) ? Date.parse(text) : NaN;
+  if (!(time > 0 && time <= Date.now() + CLOCK_SKEW_MS)) {
+    const problem = `The fulfillment's metadata.${SHIPPED_AT} is ${JSON.stringify(text)}`;
+    throw new StockError("invalid", `${problem}. It must be a past time with a zone, such as 2026-01-31T14:05:00Z.`);
+  }
+  return time;
+}
+
+/** Decides whether a new fulfillment packs its units or sells them, and as of when. */
+export async function departureOf(shop: Shop, db: Database, id: string): Promise<Pick<Parcel, "packed" | "leftAt">> {
+  const [{ ships, time } = { ships: false, time: null }] = await db.query<{ ships: boolean; time: string | null }>(
+    `select requires_shipping as ships, metadata ->> '${SHIPPED_AT}' as time from fulfillment where id = ?`,
+    id,
   );
-  const excess = (isCounted: (each: { warehouse: number }) => boolean): number =>
-    holds.filter(isCounted).reduce((sum, { packed }) => sum + packed, 0) -
-    claims.filter(isCounted).reduce((sum, { open }) => sum + open, 0);
-  for (const hold of holds) {
-    const isHere = ({ warehouse }: { warehouse: number }): boolean => warehouse === hold.warehouse;
-    const ofLine = excess(() => true);
-    const units = Math.min(hold.packed, ofLine, excess(isHere));
-    if (units > 0 && hold.parcel !== null) {
-      hold.packed -= units;
-      await sell(transaction, hold, hold.parcel, units, claims.find(isHere)?.leftAt ?? null);
-      await saveHold(transaction, hold, "keep");
+  const packed = shop.settings.deductAt === "shipment" && ships && time === null;
+  return { packed, leftAt: time === null ? null : parseTime(time) };
+}
+
+/** Sells a parcel, unless another process has sold or cancelled it. */
+async function ship(transaction: Database, id: string): Promise<void> {
+  for (const hold of await lockHolds(transaction, packingHolds("p.id = ?"), id)) {
+    const [parcel] = await transaction.query<{ units: number }>(
+      `update holdfast_parcel p set packed = false, shipped_total = units + ?,
+         left_at = (select ${CLOSED_AT} from fulfillment f where f.id = p.fulfillment_id)
+       where id = ? and order_id = ? and ${IS_PACKED} returning units::float8`,
+      ...[hold.shipped, id, hold.orderId],
+    );
+    if (parcel !== undefined) {
+      const sold = { packed: hold.packed - parcel.units, shipped: hold.shipped + parcel.units, promised: true };
+      await saveHold(transaction, { ...hold, ...sold }, "keep");
     }
   }
 }
 
 /** Marks the packed units that have left for deduction: those of some items, or of all. */
 export async function recordShipments(db: Database, itemIds?: string[]): Promise<void> {
-  const packed = "holdfast_hold h where packed > 0 and (? or inventory_item_id = any(?))";
+  const packed = `holdfast_parcel p join holdfast_hold h using (order_id)
+    where ${IS_PACKED} and (? or p.inventory_item_id = any(?))`;
   const items = [itemIds === undefined, itemIds ?? []];
   // A shop without packed units needs no fulfillment module.
   for (let more = (await db.query(`select 1 from ${packed} limit 1`, ...items)).length > 0; more;) {
-    const lines = await db.query<Line>(
-      `select line_item_id as "lineItemId", inventory_item_id as "itemId" from ${packed} group by 1, 2
-       having sum(packed) > (
-         select coalesce(sum(i.quantity), 0) from ${CLAIMS}
-         where i.line_item_id = h.line_item_id and i.inventory_item_id = h.inventory_item_id
-           and c.packed and ${IS_OPEN})
-       order by min(h.id) limit ?`,
+    const parcels = await db.query<{ id: string }>(
+      `select p.id::text from ${packed}
+         and not exists (select from fulfillment f where f.id = p.fulfillment_id and ${CLOSED_AT} is null)
+       order by h.id, p.id limit ?`,
       ...[...items, PAGE],
     );
-    for (const line of lines) {
-      await db.transaction((transaction) => shipLine(transaction, line));
+    for (const { id } of parcels) {
+      await db.transaction((transaction) => ship(transaction, id));
     }
-    more = lines.length === PAGE;
+    more = parcels.length === PAGE;
   }
 }

@@ -32,6 +32,8 @@ export interface Shop {
   readonly ledger: Ledger;
   readonly settings: Settings;
   readonly log: Log;
+  /** A cache of outgoing.ts: the units that each order had deducted at a state of its stock level. */
+  readonly deducted: Map<string, { state: string; units: number }>;
 }
 
 /** The actor in the ledger's history. */
@@ -89,7 +91,7 @@ export function openShop(db: Database, options: Options, log: Log): Shop {
     refreshSeconds: setting("refreshSeconds"),
     backorderLimit: setting("backorderLimit"),
   };
-  return { db, settings, log, ledger: new Client({ ...options, int64: "number" }) };
+  return { db, settings, log, deducted: new Map(), ledger: new Client({ ...options, int64: "number" }) };
 }
 
 export function wholeNumber(quantity: number, minimum: number): number {
