@@ -66,6 +66,12 @@ function forcingIf(ledger, rights) {
   return new Proxy(ledger, { get });
 }
 
+/** Returns a client that does not find the orders in `purged`. A node keeps closed orders for at least a day. */
+function hiding(ledger, purged) {
+  const getOrder = ({ orderId }) => ledger.getOrder({ orderId: purged.has(orderId) ? "purged" : orderId });
+  return new Proxy(ledger, { get: (target, name) => (name === "getOrder" ? getOrder : target[name]) });
+}
+
 /** Items are named by their SKU. The locations "berlin" and "hamburg" become warehouses 1 and 2. */
 export async function testShop(context, options = {}) {
   const truncate = `truncate ${Object.keys(MEDUSA_TABLES).join()}`;
@@ -77,7 +83,8 @@ export async function testShop(context, options = {}) {
   const shop = openShop(db, all, { warn: (message) => warnings.push(message) });
   const { ledger } = shop;
   const rights = { force: true };
-  shop.ledger = forcingIf(ledger, rights);
+  const purged = new Set();
+  shop.ledger = hiding(forcingIf(ledger, rights), purged);
   context.after(async () => {
     ledger.close();
     await node.stop();
@@ -88,6 +95,7 @@ export async function testShop(context, options = {}) {
     warnings,
     /** Set `force` to false for a cluster at ledger version 4, or a user with only the role `sell`. */
     rights,
+    purged,
 
     /** Adds a level to Medusa's tables only. */
     async insertLevel(sku, stocked, location = "berlin", item = sku) {

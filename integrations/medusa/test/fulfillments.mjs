@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertOk } from "@holdfast/client";
+import { recordClosedOrders } from "../dist/stock/closed.js";
 import { compare } from "../dist/stock/compare.js";
 import { adjustLevels, readLevels, updateLevels } from "../dist/stock/levels.js";
 import { findLevels } from "../dist/stock/links.js";
@@ -541,6 +542,44 @@ for (const returned of [0, 2]) {
     assert.deepEqual(await shop.stock("TEAPOT"), [7, 0, 0]);
   });
 }
+
+for (const [end, expected] of [
+  ["ship", [7, 0, 0]],
+  ["cancel", [10, 3, 3]],
+]) {
+  for (const deducted of [0, 2, 3]) {
+    test(`a purged order keeps the ${deducted} of 3 units that a warehouse has deducted (${end})`, async (context) => {
+      const shop = await shopWithOrder(context, "shipment", 10, 3);
+      await shop.reserve("r2", "TEAPOT", 4);
+      const [fulfillment, orderId] = [await shop.fulfill(3), await shop.orderOf("r1")];
+      if (deducted > 0) {
+        await shop.deduct(deducted);
+      }
+      if (deducted < 3) {
+        assertOk(await shop.ledger.releaseAll({ orderId }));
+      }
+      await recordClosedOrders(shop);
+      shop.purged.add(orderId);
+      await recordClosedOrders(shop);
+      assert.equal((await shop.shown())[0], 7);
+      await shop.update("r2", "deleted_at = now()");
+      await shop[end](fulfillment);
+      assert.deepEqual([await shop.settled(), shop.warnings], [expected, []]);
+    });
+  }
+}
+
+test("the worker records a deducted order, so that it can be fulfilled after its purge", async (context) => {
+  const shop = await shopWithOrder(context, "fulfillment", 10, 3);
+  await shop.deduct(3);
+  const stop = startWorker(shop);
+  await until(async () => (await shop.db.query("select from holdfast_hold where closed_deducted = 3")).length > 0);
+  await stop();
+  shop.purged.add(await shop.orderOf("r1"));
+  assert.deepEqual(await compare(shop), []);
+  await shop.fulfill(3);
+  assert.deepEqual(await shop.settled(), [7, 0, 0]);
+});
 
 test("a level that has not changed is read without its orders", async (context) => {
   const shop = await shopWithOrder(context, "shipment", 10, 4);

@@ -1,7 +1,7 @@
 /** Compares Medusa with Holdfast. Holdfast is right about quantities, and Medusa about which reservations exist. */
 import { assertOk } from "@holdfast/client";
 import { PAGE, pages } from "./database";
-import { lockHolds, orderPrefix, readOrder, unitsNeeded } from "./holds";
+import { lockHolds, orderPrefix, readOrder, readOrderOf, unitsNeeded } from "./holds";
 import { isCurrent, readQuantities, readStocks, refreshCopy } from "./levels";
 import { allLevels, placeOf } from "./links";
 import { findRenamed } from "./relink";
@@ -83,7 +83,7 @@ async function* compareHolds(shop: Shop): AsyncGenerator<Difference> {
         if (hold === undefined) {
           return [];
         }
-        const order = await readOrder(shop, id);
+        const order = await readOrderOf(shop, hold);
         const needed = unitsNeeded(hold, order);
         const unshipped = hold.shipped - order.deducted;
         if (!hold.pending && unshipped <= 0 && order.open === needed && (needed === 0 || order.confirmed)) {

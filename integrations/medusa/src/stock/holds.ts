@@ -8,9 +8,15 @@ import type { Database, Parameter } from "./database";
 import type { Place } from "./links";
 import { ACTOR, type Shop } from "./shop";
 
-/** Times are in Unix milliseconds. */
-export interface Hold extends Place {
+export interface HoldOrder {
   orderId: string;
+  /** The order's totals when it was last seen closed, or 0. See closed.ts. */
+  closedDeducted: number;
+  closedReturnable: number;
+}
+
+/** Times are in Unix milliseconds. */
+export interface Hold extends Place, HoldOrder {
   reservationId: string;
   /** The units to hold for the reservation. The holds of a reservation add up to its quantity. */
   quantity: number;
@@ -53,7 +59,7 @@ export interface OrderState {
 export function newHold(prefix: string, reservationId: string, { sku, warehouse }: Place): Hold {
   return {
     ...{ sku, warehouse, reservationId, orderId: newOrderId(prefix, reservationId) },
-    ...{ quantity: 0, packed: 0, shipped: 0 },
+    ...{ quantity: 0, packed: 0, shipped: 0, closedDeducted: 0, closedReturnable: 0 },
     ...{ restock: 0, restockWarehouse: 0, restockOrder: null, restockAt: null },
     ...{ allowBackorder: false, promised: false, pending: false },
   };
@@ -64,6 +70,7 @@ export function lockHolds(transaction: Database, condition: string, ...parameter
   return transaction.query<StoredHold>(
     `select h.id::text, order_id as "orderId", reservation_id as "reservationId", sku, warehouse::float8,
        quantity::float8, packed::float8, shipped::float8,
+       closed_deducted::float8 as "closedDeducted", closed_returnable::float8 as "closedReturnable",
        restock::float8, restock_warehouse::float8 as "restockWarehouse", restock_order_id as "restockOrder",
        round(extract(epoch from restock_at) * 1000)::float8 as "restockAt",
        allow_backorder as "allowBackorder", promised, due_at is not null as pending, refusals, problem
@@ -137,6 +144,15 @@ export async function readOrder({ ledger }: Shop, orderId: string): Promise<Orde
   const { open = 0, backordered = 0, deducted = 0, returned = 0 } = order?.lines[0] ?? {};
   const confirmed = order?.confirmedAt !== undefined;
   return { exists: order !== undefined, confirmed, open, backordered, deducted, returnable: deducted - returned };
+}
+
+/** Like readOrder, but an order that Holdfast has purged keeps its deducted units. */
+export async function readOrderOf(shop: Shop, hold: HoldOrder): Promise<OrderState> {
+  const order = await readOrder(shop, hold.orderId);
+  const isPurged = !order.exists && hold.closedDeducted > 0;
+  return isPurged
+    ? { ...order, exists: true, deducted: hold.closedDeducted, returnable: hold.closedReturnable }
+    : order;
 }
 
 /** The units that the order has to hold now. Units that a warehouse system has already deducted are not held again. */

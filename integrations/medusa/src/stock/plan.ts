@@ -1,6 +1,6 @@
 /** Changes the holds of one reservation to fit it. Holdfast is only read here. */
 import type { Database } from "./database";
-import { newHold, readOrder, type Hold } from "./holds";
+import { newHold, readOrderOf, type Hold } from "./holds";
 import { readStocks } from "./levels";
 import { findPlace, isAt, type Place } from "./links";
 import { insertParcel, lockParcels, type Parcel, type StoredParcel } from "./parcels";
@@ -142,7 +142,7 @@ async function takeBack(plan: Plan, reservation: Reservation, parcel: StoredParc
   hold.packed -= units;
   // Units that a warehouse system has deducted come back like sold ones, unless it has also returned them. A
   // fulfillment that merely failed says nothing about where they are.
-  const order = plan.cause.compensates === true ? undefined : await readOrder(plan.shop, hold.orderId);
+  const order = plan.cause.compensates === true ? undefined : await readOrderOf(plan.shop, hold);
   const sold = order === undefined ? 0 : Math.max(0, Math.min(units, order.deducted - hold.shipped - hold.packed));
   const missing = Math.min(sold, order?.returnable ?? 0);
   hold.shipped += sold;

@@ -1,6 +1,6 @@
 /** Moves the links of items whose SKU was edited in Medusa. */
 import type { Database } from "./database";
-import { insertHold, lockHolds, newHold, orderPrefix, readOrder, saveHold } from "./holds";
+import { insertHold, lockHolds, newHold, orderPrefix, readOrderOf, saveHold } from "./holds";
 import { readStocks, refreshCopy } from "./levels";
 import { SKU_BYTES, type Place } from "./links";
 import { IS_PACKED, packingHolds } from "./parcels";
@@ -68,7 +68,7 @@ async function moveLinks(shop: Shop, transaction: Database, itemIds: string[], l
     const { reservationId, warehouse, quantity, packed, allowBackorder } = hold;
     const successor = newHold(prefix, reservationId, { sku: skus.get(hold.sku) ?? hold.sku, warehouse });
     // Units that a warehouse system has already deducted must not be held and deducted again.
-    const shipped = Math.min(0, hold.shipped - (await readOrder(shop, hold.orderId)).deducted);
+    const shipped = Math.min(0, hold.shipped - (await readOrderOf(shop, hold)).deducted);
     await saveHold(transaction, { ...hold, quantity: 0, packed: 0 }, 0);
     await insertHold(transaction, { ...successor, quantity, packed, shipped, allowBackorder, promised: true }, null);
     await transaction.query(

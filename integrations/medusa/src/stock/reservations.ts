@@ -12,7 +12,7 @@ import {
   insertHold,
   lockHolds,
   orderPrefix,
-  readOrder,
+  readOrderOf,
   saveHold,
   shortHold,
   type Hold,
@@ -58,7 +58,7 @@ async function checkFulfillments(shop: Shop, holds: Hold[]): Promise<void> {
   const stocks = await readStocks(shop, holds);
   const taken = new Map<string, number>();
   for (const [index, hold] of holds.entries()) {
-    const order = await readOrder(shop, hold.orderId);
+    const order = await readOrderOf(shop, hold);
     const key = `${hold.warehouse}:${hold.sku}`;
     const units = Math.max(0, hold.packed + hold.shipped - order.deducted);
     const held = order.open - order.backordered;

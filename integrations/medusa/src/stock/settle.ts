@@ -7,7 +7,7 @@ import {
   lockHolds,
   newOrderId,
   orderPrefix,
-  readOrder,
+  readOrderOf,
   shortHold,
   unitsNeeded,
   type OrderState,
@@ -40,7 +40,7 @@ async function holdAgain(shop: Shop, transaction: Database, hold: StoredHold, or
     return;
   }
   await transaction.query(
-    "update holdfast_hold set order_id = ?, shipped = ? where id = ?",
+    "update holdfast_hold set order_id = ?, shipped = ?, closed_deducted = 0, closed_returnable = 0 where id = ?",
     ...[orderId, shipped, hold.id],
   );
   await transaction.query(
@@ -70,11 +70,11 @@ async function deduct({ ledger }: Shop, hold: StoredHold, { from, units, leftAt 
 async function applyHold(shop: Shop, transaction: Database, hold: StoredHold): Promise<boolean> {
   const { ledger } = shop;
   const common = { orderId: hold.orderId, actor: ACTOR };
-  let order = await readOrder(shop, hold.orderId);
+  let order = await readOrderOf(shop, hold);
   if (hold.restock > 0) {
     if (!order.exists) {
       await restock(shop, hold);
-      order = await readOrder(shop, hold.orderId);
+      order = await readOrderOf(shop, hold);
     }
     await transaction.query("update holdfast_hold set restock = 0 where id = ?", hold.id);
   }

@@ -1,6 +1,7 @@
 /** The background tasks. Every Medusa process runs them; row locks keep the processes apart. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { releaseAbandoned } from "./checkouts";
+import { CLOSED_POLL_SECONDS, recordClosedOrders } from "./closed";
 import { refreshCopy } from "./levels";
 import { settleDue } from "./settle";
 import { recordShipments } from "./shipments";
@@ -44,6 +45,7 @@ export function startWorker(shop: Shop): () => Promise<void> {
     repeat(shop, signal, "look for shipments", POLL_SECONDS, () => recordShipments(shop.db)),
     repeat(shop, signal, "send pending reservations", POLL_SECONDS, () => settleDue(shop, signal)),
     repeat(shop, signal, "check for interrupted checkouts", POLL_SECONDS, () => releaseAbandoned(shop)),
+    repeat(shop, signal, "look for closed orders", CLOSED_POLL_SECONDS, () => recordClosedOrders(shop, signal)),
     repeat(shop, signal, "refresh the inventory levels", shop.settings.refreshSeconds, refresh),
   ]);
   return async () => {
