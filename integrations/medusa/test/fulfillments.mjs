@@ -581,6 +581,43 @@ test("the worker records a deducted order, so that it can be fulfilled after its
   assert.deepEqual(await shop.settled(), [7, 0, 0]);
 });
 
+for (const quantity of [1, 3]) {
+  test(`a cancellation does not add the ${quantity} of 3 units that were returned in Holdfast`, async (context) => {
+    const shop = await shopWithOrder(context, "fulfillment", 10, 3);
+    await shop.cancel(await shop.fulfill(3));
+    const request = { orderId: await shop.orderOf("r1"), lines: [{ sku: "TEAPOT", quantity }] };
+    const fulfillment = await shop.fulfill(3);
+    assertOk(await shop.ledger.returnOrder(request));
+    await shop.cancel(fulfillment);
+    assert.notEqual((await shop.ledger.returnOrder(request)).verdict, "OK");
+    assert.deepEqual(await shop.settled(), [10, 3, 3]);
+    assert.deepEqual(await shop.movements(), [6, 6, 0]);
+  });
+}
+
+test("a return of units from before the import does not reduce a cancellation", async (context) => {
+  const shop = await shopWithOrder(context, "fulfillment", 10, 2);
+  const fulfillment = await shop.fulfill(2);
+  await shop.db.query("insert into order_change values ('c', 'return')");
+  await shop.db.query(
+    `insert into order_change_action values ('c', 'RECEIVE_RETURN_ITEM', '{"reference_id": "line-r1"}')`,
+  );
+  await adjustLevels(shop, shop.db, await findLevels(shop.db, [LEVEL]), new Map([[LEVEL, 1]]), "RETURN", "return");
+  await shop.cancel(fulfillment);
+  assert.deepEqual(await shop.settled(), [11, 2, 2]);
+});
+
+test("a return that may belong to another fulfillment does not reduce a cancellation", async (context) => {
+  const shop = await shopWithOrder(context, "fulfillment", 10, 2);
+  const orderId = await shop.orderOf("r1");
+  await shop.update("r1", "quantity = 4");
+  const fulfillment = await shop.fulfill(2);
+  await shop.ship(await shop.fulfill(2));
+  assertOk(await shop.ledger.returnOrder({ orderId, lines: [{ sku: "TEAPOT", quantity: 2 }] }));
+  await shop.cancel(fulfillment);
+  assert.deepEqual(await shop.settled(), [10, 2, 2]);
+});
+
 test("a level that has not changed is read without its orders", async (context) => {
   const shop = await shopWithOrder(context, "shipment", 10, 4);
   await shop.fulfill(4);

@@ -4,6 +4,7 @@ import { newHold, readOrderOf, type Hold } from "./holds";
 import { readStocks } from "./levels";
 import { findPlace, isAt, type Place } from "./links";
 import { insertParcel, lockParcels, type Parcel, type StoredParcel } from "./parcels";
+import { countReturned } from "./returns";
 import type { Run } from "./runs";
 import { departureOf } from "./shipments";
 import { StockError, wholeNumber, type Shop } from "./shop";
@@ -132,7 +133,14 @@ async function takeBack(plan: Plan, reservation: Reservation, parcel: StoredParc
     addHold(plan, reservation, { sku: home.sku, warehouse }, { ...fields, ...sale });
   };
   if (!parcel.packed) {
-    restock(units);
+    const mayBeReturned = plan.cause.compensates !== true && parcel.sku === home.sku;
+    const returned = mayBeReturned ? await countReturned(plan.shop, plan.transaction, parcel) : 0;
+    if (returned < units) {
+      restock(units - returned);
+    }
+    if (returned > 0 && warehouse === home.warehouse) {
+      addHold(plan, reservation, home, { quantity: returned, promised: true });
+    }
     return;
   }
   const hold = plan.holds.find(({ orderId }) => orderId === parcel.orderId);

@@ -2,7 +2,35 @@
 import type { Database } from "./database";
 import { linesOf, readOrder } from "./holds";
 import type { Place } from "./links";
+import type { StoredParcel } from "./parcels";
 import { ACTOR, type Command, type Shop } from "./shop";
+
+/**
+ * Counts the units of a sold parcel that have already been returned in Holdfast. A return names no parcel, and may be
+ * booked on any order of the line. So only the returned units that no other parcel can account for are counted.
+ */
+export async function countReturned(shop: Shop, db: Database, parcel: StoredParcel): Promise<number> {
+  const sales = await db.query<{ orderId: string; units: number }>(
+    `select order_id as "orderId", sum(units)::float8 as units from holdfast_parcel where order_id in (
+       select order_id from holdfast_parcel where line_item_id = ? and inventory_item_id = ?) group by 1`,
+    ...[parcel.lineItemId, parcel.itemId],
+  );
+  let returned = parcel.units;
+  for (const { orderId, units } of sales) {
+    const { deducted, returnable } = await readOrder(shop, orderId);
+    returned -= units - Math.min(units, deducted - returnable);
+  }
+  if (parcel.orderId === null || returned <= 0) {
+    return 0;
+  }
+  // A return that Medusa has received may be for a fulfillment from before the import, which has no parcel.
+  const received = await db.query(
+    `select 1 from order_change_action
+     where deleted_at is null and action = 'RECEIVE_RETURN_ITEM' and details ->> 'reference_id' = ? limit 1`,
+    parcel.lineItemId,
+  );
+  return received.length > 0 ? 0 : returned;
+}
 
 /** Returns the commands that take back up to `units` of an item, and how many units they leave over. */
 export async function returnCommands(
