@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { assertOk } from "@holdfast/client";
 import { recordClosedOrders } from "../dist/stock/closed.js";
 import { compare } from "../dist/stock/compare.js";
-import { adjustLevels, readLevels, updateLevels } from "../dist/stock/levels.js";
+import { adjustLevels, checkLevels, readLevels, updateLevels } from "../dist/stock/levels.js";
 import { findLevels } from "../dist/stock/links.js";
 import { relink } from "../dist/stock/relink.js";
 import { newRun } from "../dist/stock/runs.js";
@@ -616,6 +616,15 @@ test("a return that may belong to another fulfillment does not reduce a cancella
   assertOk(await shop.ledger.returnOrder({ orderId, lines: [{ sku: "TEAPOT", quantity: 2 }] }));
   await shop.cancel(fulfillment);
   assert.deepEqual(await shop.settled(), [10, 2, 2]);
+});
+
+test("the check of a fulfillment's levels reads no orders", async (context) => {
+  const shop = await shopWithOrder(context, "shipment", 10, 4);
+  await shop.fulfill(4);
+  const check = async () => checkLevels(shop.failing("getOrder", "notExecuted"), await findLevels(shop.db, [LEVEL]));
+  await check();
+  await shop.db.query("update holdfast_level set sku = 'POT'");
+  await assert.rejects(check(), /Holdfast has no SKU POT/);
 });
 
 test("a level that has not changed is read without its orders", async (context) => {

@@ -4,6 +4,7 @@ import { repairReservations } from "../stock/compare";
 import type { Database } from "../stock/database";
 import {
   adjustLevels,
+  checkLevels,
   createLevels,
   readLevels,
   updateLevels,
@@ -146,12 +147,17 @@ export class Bridge {
     return this.#transaction(outer, async (context, transaction, flush) => {
       const result = await call(context);
       await flush();
+      const levels = await findLevels(transaction, idsOf(result));
+      if (deferred) {
+        // The workflow holds the item's lock, and uses only the ids. Quantities would take a read of each packed order.
+        await checkLevels(this.shop, levels);
+        return result;
+      }
       await this.#reload("listInventoryLevels", result, context);
       const changes = new Map<string, number>();
-      for (const [index, id] of deferred ? [] : idsOf(result).entries()) {
+      for (const [index, id] of idsOf(result).entries()) {
         changes.set(id, (changes.get(id) ?? 0) + (adjustments[index]?.adjustment ?? 0));
       }
-      const levels = await findLevels(transaction, idsOf(result));
       showQuantities(result, await adjustLevels(this.shop, transaction, levels, changes, reason, returnId));
       return result;
     });

@@ -54,6 +54,12 @@ function existing(stock: Stock | undefined, level: Level): Stock {
   return stock;
 }
 
+/** Throws unless Holdfast has all of these levels. */
+export async function checkLevels(shop: Shop, levels: Level[]): Promise<void> {
+  const stocks = await readStocks(shop, levels.map(placeOf));
+  levels.forEach((level, index) => existing(stocks[index], level));
+}
+
 /** A level that Holdfast cannot answer for has nothing for sale. It does not fail the read of the others. */
 export async function readLevels(shop: Shop, levels: Level[]): Promise<QuantityMap> {
   const linked = levels.filter(({ place }) => place !== null);
