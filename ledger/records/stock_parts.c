@@ -37,6 +37,9 @@ static const struct sparse_number departure_numbers[] = {
     {offsetof(struct departure, last_ms), 0, LIMIT_DUE_MS},
     {offsetof(struct departure, unmatched), 0, LIMIT_QUANTITY},
     {offsetof(struct departure, owed), 0, LIMIT_QUANTITY},
+    {offsetof(struct departure, owed_ms), 0, LIMIT_DUE_MS},
+    {offsetof(struct departure, owed_last), 0, LIMIT_QUANTITY},
+    {offsetof(struct departure, marked), 0, LIMIT_QUANTITY},
 };
 
 void departure_write(struct buffer *out, const struct departure *departure)
@@ -48,6 +51,7 @@ struct departure departure_read(struct reader *in)
 {
     struct departure departure = {0};
     sparse_read(in, &departure, departure_numbers, SPARSE_COUNT(departure_numbers));
-    in->failed = in->failed || departure.owed > departure.unmatched;
+    in->failed =
+        in->failed || departure.owed > departure.unmatched || departure.owed_last > departure.owed;
     return departure;
 }

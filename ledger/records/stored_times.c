@@ -32,6 +32,7 @@ static void convert_departure(const struct time_record *times, conversion conver
 {
     departure->first_ms = convert(times, departure->first_ms);
     departure->last_ms = convert(times, departure->last_ms);
+    departure->owed_ms = convert(times, departure->owed_ms);
 }
 
 static void convert_stock(const struct time_record *times, conversion convert,

@@ -6,19 +6,42 @@
 
 /* ---- departures ---- */
 
+static void set_debt(struct departure *departure, int64_t owed)
+{
+    departure->owed = owed;
+    departure->owed_last = lesser(departure->owed_last, owed);
+    departure->owed_ms *= owed != 0;
+}
+
+/* Returns the departure without the debt that an observation of the source may have replaced. */
+static struct departure without_replaced_debt(struct departure departure,
+                                              const struct stock_record *source)
+{
+    if (departure.owed_ms <= stock_basis_ms(source)) {
+        departure.owed_ms = departure.last_ms;
+        set_debt(&departure, departure.last_ms > stock_basis_ms(source) ? departure.owed_last : 0);
+    }
+    return departure;
+}
+
 void arrivals_depart(struct model *model, struct booking booking, struct departure *departure,
                      int64_t left_before, int64_t away)
 {
     if (model_version(model) >= 5) {
         int64_t time_ms = movements_time(model, booking.command, booking.sku, booking.warehouse);
+        const struct stock_record source = state_record(model, booking.sku, booking.warehouse);
+        *departure = without_replaced_debt(*departure, &source);
+        departure->owed_last *= time_ms <= departure->last_ms;
         departure->first_ms = left_before == 0 ? time_ms : lesser(departure->first_ms, time_ms);
         departure->last_ms = greater(departure->last_ms, time_ms);
         booking.by.departure = departure;
     }
     state_move(model, booking.sku, booking.warehouse, booking.op, booking.by, booking.id,
                booking.command);
+    int64_t offset = departure->unmatched - departure->owed;
     departure->unmatched = lesser(departure->unmatched, away);
-    departure->owed = lesser(departure->owed, departure->unmatched);
+    set_debt(departure, greater(departure->unmatched - offset, 0));
+    departure->marked = lesser(departure->marked, away - departure->unmatched);
 }
 
 /* Takes up to `units` of the unmatched ones, and returns how many it took. */
@@ -26,7 +49,7 @@ static int64_t take_unmatched(struct departure *departure, int64_t units)
 {
     int64_t taken = lesser(units, departure->unmatched);
     departure->unmatched -= taken;
-    departure->owed = lesser(departure->owed, departure->unmatched);
+    set_debt(departure, lesser(departure->owed, departure->unmatched));
     return taken;
 }
 
@@ -36,7 +59,9 @@ static int64_t off_the_books(const struct model *model, struct bytes sku, uint32
 {
     const struct stock_record source = state_record(model, sku, warehouse);
     return departure->unmatched -
-           (stock_basis_ms(&source) < departure->last_ms ? departure->owed : 0);
+           (stock_basis_ms(&source) < greater(departure->last_ms, departure->owed_ms)
+                ? departure->owed
+                : 0);
 }
 
 void arrivals_destroy(struct model *model, const struct ledger_command *command, struct bytes sku,
@@ -82,8 +107,9 @@ struct comparison {
     int64_t created;
     int64_t destroyed;
     int64_t marked;
-    int64_t early;  /* restocked by a return that is dated before the last departure */
-    int64_t hidden; /* marks of a return that repay its shortfall, and that on_hand cannot show */
+    int64_t unmarked; /* marked at the source, and sellable at the destination */
+    int64_t early;    /* restocked by a return that is dated before the last departure */
+    int64_t hidden;   /* marks of a return that repay its shortfall, and that on_hand cannot show */
 };
 
 static struct comparison compare(struct model *model, const struct booking *booking,
@@ -95,6 +121,7 @@ static struct comparison compare(struct model *model, const struct booking *book
     const struct stock_record source = state_record(model, booking->sku, origin->warehouse);
     if (booking->op == HISTORY_RETURN && departure->first_ms > stock_basis_ms(&source)) {
         departure->owed = departure->unmatched; /* any observation that offset it was undone */
+        departure->owed_ms = departure->first_ms;
     }
     const struct effect effect = result.outcome.effect;
     bool is_back = booking->warehouse == origin->warehouse;
@@ -111,14 +138,20 @@ static struct comparison compare(struct model *model, const struct booking *book
     result.destroyed = vanished - limits_explain(&result.outcome.allowance, vanished, seen_ms);
     result.marked = greater(lesser(effect.marked, offset) - vanished, 0);
 
-    int64_t repaid = is_back ? lesser(departure->owed, booked) : 0;
-    if (stock_basis_ms(&source) >= departure->first_ms) { /* it may have replaced the shortfall */
-        repaid = lesser(repaid, source.observed.shortfall);
-    }
+    int64_t repaid = is_back ? lesser(without_replaced_debt(*departure, &source).owed, booked) : 0;
+    departure->owed_last -= lesser(departure->owed_last, repaid);
     departure->owed -= repaid;
     take_unmatched(departure, repaid);
 
     result.created = fit_unmatched(departure, origin->away - units);
+    int64_t restocked = booked - repaid - result.created;
+    int64_t matched_away = origin->away - units - departure->unmatched;
+    if (is_back || balance_sellable(booking->by) == 0) {
+        departure->marked = greater(departure->marked - restocked, 0);
+    } else {
+        result.unmarked = lesser(greater(departure->marked - matched_away, 0), restocked);
+    }
+    departure->marked = lesser(departure->marked, matched_away);
     if (booking->op == HISTORY_RETURN &&
         result.outcome.time_ms < lesser(departure->last_ms, model->time_ms)) {
         result.early = booked - result.created;
@@ -135,7 +168,8 @@ static void spend_allowances(struct model *model, const struct booking *booking,
 {
     const struct ledger_command *command = booking->command;
     struct stock_allowance *here = &comparison->outcome.allowance;
-    limits_spend(model, command, booking->sku, booking->warehouse, here, comparison->created);
+    limits_spend(model, command, booking->sku, booking->warehouse, here,
+                 comparison->created + comparison->unmarked);
     limits_spend(model, command, booking->sku, booking->warehouse, here,
                  -comparison->marked - comparison->early - comparison->hidden);
     if (origin->warehouse == booking->warehouse) {

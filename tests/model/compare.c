@@ -91,7 +91,7 @@ static bool departure_equal(const struct departure *a, const struct departure *b
     return same_signed("first departure", a->first_ms, b->first_ms, difference) &&
            same_signed("last departure", a->last_ms, b->last_ms, difference) &&
            same_signed("unmatched", a->unmatched, b->unmatched, difference) &&
-           same_signed("owed", a->owed, b->owed, difference);
+           same_signed("owed", a->owed, b->owed, difference) && same_signed("owed since", a->owed_ms, b->owed_ms, difference) && same_signed("owed by the last shipment", a->owed_last, b->owed_last, difference) && same_signed("marked", a->marked, b->marked, difference);
 }
 
 static bool order_line_equal(const struct order_line *a, const struct order_line *b,

@@ -50,7 +50,7 @@ struct outcome movements_foresee(struct model *model, const struct booking *book
     const struct stock_record now = state_record(model, booking->sku, booking->warehouse);
     struct balance balance = balance_of(&now);
     struct outcome outcome = {.time_ms = lesser(time_ms, model->time_ms),
-                              .shortfall_before = now.observed.shortfall,
+
                               .allowance = now.allowance};
     outcome.effect = balance_move(&balance, &by, booking->command->approved_by.len != 0);
     /* Version 4 could leave units on hand beside a shortfall. Only an arrival repays it. */
@@ -141,6 +141,27 @@ static int64_t side_effect(const struct moved *by, struct effect effect)
                                                                         : effect.quantity;
 }
 
+/* Records the units that a departure did not find, and the marked ones that it took as sellable. */
+static void count_debt(const struct model *model, const struct booking *booking,
+                       const struct outcome *outcome)
+{
+    const struct stock_record before = state_record(model, booking->sku, booking->warehouse);
+    struct departure *departure = booking->by.departure;
+    int64_t hidden = 0;
+    for (int i = 0; i < MARKS; i++) {
+        hidden += outcome->observed.marks[i].hidden - before.observed.marks[i].hidden;
+    }
+    departure->marked += greater(hidden, 0);
+    int64_t owed = greater(outcome->observed.shortfall - before.observed.shortfall, 0);
+    int64_t since_ms = greater(outcome->time_ms, stock_basis_ms(&before) + 1);
+    if (owed != 0 && (departure->owed == 0 || since_ms < departure->owed_ms)) {
+        departure->owed_ms = since_ms;
+    }
+    departure->owed_last += since_ms < departure->last_ms ? 0 : owed;
+    departure->owed += owed;
+    departure->unmatched += owed;
+}
+
 static void count_unmatched(struct model *model, const struct booking *booking,
                             struct outcome *outcome)
 {
@@ -149,9 +170,8 @@ static void count_unmatched(struct model *model, const struct booking *booking,
     int64_t seen_ms = greater(outcome->time_ms, by->on_hand == 0 ? by->confirmed_ms : 0);
     int64_t explained = limits_explain(&outcome->allowance, not_booked, seen_ms);
     if (by->departure != NULL) {
-        int64_t owed = greater(outcome->observed.shortfall - outcome->shortfall_before, 0);
-        by->departure->owed += owed;
-        by->departure->unmatched += owed + greater(-not_booked - explained, 0);
+        count_debt(model, booking, outcome);
+        by->departure->unmatched += greater(-not_booked - explained, 0);
     }
     if (by->departure == NULL || by->damaged != 0 || by->inspection != 0) {
         int64_t change = side_effect(by, outcome->effect);

@@ -892,7 +892,6 @@ struct booking {
 struct outcome {
     int64_t time_ms;
     struct effect effect;
-    int64_t shortfall_before;
     struct moved shown;
     struct stock_observed observed;
     struct stock_allowance allowance;

@@ -227,6 +227,7 @@ static void fix_departure(const struct leap *rewind, struct departure *departure
 {
     fix(rewind, &departure->first_ms);
     fix(rewind, &departure->last_ms);
+    fix(rewind, &departure->owed_ms);
 }
 
 static void fix_stock(const struct leap *rewind, struct stock_record *stock)

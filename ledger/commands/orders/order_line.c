@@ -11,6 +11,7 @@
 #include "commands/allocation/quotas.h"
 #include "commands/orders/backorder.h"
 #include "commands/stock/arrival.h"
+#include "commands/stock/departure.h"
 #include "commands/stock/movement.h"
 
 static void update_line(struct order_line *line, const struct line_change *change)
@@ -30,16 +31,6 @@ static void update_line(struct order_line *line, const struct line_change *chang
     assert(line->backordered >= 0 && order_line_held(line) >= 0);
 }
 
-/* Records that sold units left at time_ms. `earlier_units` is the number of units that the line had
- * sold before this sale. */
-static void note_departure(struct departure *departure, int64_t earlier_units, int64_t time_ms)
-{
-    if (earlier_units == 0 || time_ms < departure->first_ms) {
-        departure->first_ms = time_ms;
-    }
-    departure->last_ms = larger(departure->last_ms, time_ms);
-}
-
 /* Adds the details that postings have from ledger version 5 on: when the order was confirmed, and
  * when the line's units left the warehouse. */
 static inline void describe_order(const struct ledger *ledger, const struct order_slot *order,
@@ -51,8 +42,9 @@ static inline void describe_order(const struct ledger *ledger, const struct orde
             change->confirmed_ms != 0 ? change->confirmed_ms : order->record.confirmed_ms;
     }
     if (change->deducted != 0) {
-        note_departure(&line->departure, line->deducted - change->deducted,
-                       ledger_movement_ms(ledger, change->command, &posting->stock->record));
+        departure_begin(&line->departure, &posting->stock->record,
+                        line->deducted == change->deducted,
+                        ledger_movement_ms(ledger, change->command, &posting->stock->record));
     }
     if ((change->deducted | change->occurred_ms) != 0) {
         posting->departure = &line->departure;
@@ -137,12 +129,7 @@ void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
         return;
     }
     ledger_post(ledger, &posting);
-    if (change->deducted != 0 && line->departure.unmatched != 0) {
-        /* `unmatched` counts the units that left without lowering on_hand, and `owed` is the part
-         * of them that took the stock below zero. A backdated hold and its sale may both have
-         * counted the same units. Cap both numbers at the units that were sold and not returned. */
-        struct departure *departure = &line->departure;
-        departure->unmatched = smaller(departure->unmatched, line->deducted - line->returned);
-        departure->owed = smaller(departure->owed, departure->unmatched);
+    if (change->deducted != 0) {
+        departure_end(&line->departure, line->deducted - line->returned);
     }
 }

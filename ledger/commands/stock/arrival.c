@@ -15,23 +15,22 @@
 #include <assert.h>
 
 #include "commands/command_lines.h"
+#include "commands/stock/departure.h"
 #include "commands/stock/limits.h"
 
 static void remove_unmatched(struct departure *departure, int64_t units)
 {
     assert(units >= 0 && units <= departure->unmatched);
     departure->unmatched -= units;
-    departure->owed = smaller(departure->owed, departure->unmatched);
+    departure_cap_debt(departure, departure->unmatched);
 }
 
 /* Returns the units that have left without lowering the source's recorded quantity. The `owed`
- * units did lower it, by causing a shortfall. They are therefore excluded, unless a later
- * observation has replaced that shortfall. */
+ * units did lower it, so they are excluded unless an observation has replaced their debt. */
 static int64_t units_off_the_books(const struct departure *departure,
                                    const struct stock_record *source)
 {
-    bool is_replaced = stock_basis_ms(source) >= departure->last_ms;
-    return departure->unmatched - (is_replaced ? 0 : departure->owed);
+    return departure->unmatched - departure_maximum_debt(departure, source);
 }
 
 void ledger_count_destroyed(struct ledger *ledger, const struct ledger_command *command,
@@ -88,15 +87,23 @@ struct match {
     /* Units that are returned with a mark, but only repay a shortfall. Their marks exceed on_hand,
      * so they would make the units of the next delivery unsellable. */
     int64_t hidden;
+    /* Units that left their marks behind at the source, and arrive elsewhere as sellable. */
+    int64_t unmarked;
 };
 
-static int64_t hidden_marks(const struct stock_observed *observed)
+/* Accounts for the marked units among the `restocked` ones, which changed the recorded quantity on
+ * both departure and arrival. Returns how many of them become sellable. */
+static int64_t match_marked_units(const struct arrival *arrival, struct departure *departure,
+                                  int64_t restocked)
 {
-    int64_t units = 0;
-    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
-        units += observed->marks[i].hidden;
+    int64_t still_away = arrival->away - arrival->posting.change.on_hand - departure->unmatched;
+    int64_t marked = smaller(departure->marked, still_away + restocked);
+    if (is_at_source(arrival) || quantities_have_marks(arrival->posting.change)) {
+        departure->marked = larger(marked - restocked, 0);
+        return 0;
     }
-    return units;
+    departure->marked = smaller(marked, still_away);
+    return marked - departure->marked;
 }
 
 static struct match match_with_departure(struct ledger *ledger, const struct arrival *arrival,
@@ -106,11 +113,12 @@ static struct match match_with_departure(struct ledger *ledger, const struct arr
     const struct stock_record *source = &ledger_load_stock(ledger, arrival->source)->record;
     struct match match = {.departure = *arrival->departure};
     bool is_observed = stock_basis_ms(source) >= match.departure.first_ms;
-    if (!is_observed && arrival->posting.op == HISTORY_RETURN) {
+    if (!is_observed && arrival->posting.op == HISTORY_RETURN && match.departure.unmatched != 0) {
         /* The source has no observation since the sale. If an observation offset the sale, it must
          * have been undone since then. All unmatched units have therefore lowered the recorded
          * quantity, like the `owed` units. */
         match.departure.owed = match.departure.unmatched;
+        match.departure.owed_ms = match.departure.first_ms;
     }
     /* The arriving units consist of `added` units, which raise the recorded quantity, and `offset`
      * units, which do not. `left_the_books` is the number of units that lowered the source's
@@ -136,24 +144,26 @@ static struct match match_with_departure(struct ledger *ledger, const struct arr
     match.destroyed = only_arrival_offset - match.explained;
     match.marked = larger(smaller(plan->effect.marked, offset) - only_arrival_offset, 0);
 
-    /* Units are also matched if they repay the shortfall that their own departure caused. Other
-     * arrivals may have repaid that shortfall first. This matters only if the source has been
-     * observed since the departure: then only its current shortfall can be repaid. */
-    int64_t repayable = is_observed ? stock->observed.shortfall : added;
-    int64_t repaid = is_at_source(arrival) ? smaller(added, repayable) : 0;
-    repaid = smaller(repaid, match.departure.owed);
+    /* Units are also matched if they repay the debt of their own departure. The current shortfall
+     * does not show that debt, because other orders may have raised or repaid it. */
+    int64_t repayable =
+        is_at_source(arrival) ? departure_minimum_debt(&match.departure, source) : 0;
+    int64_t repaid = smaller(added, repayable);
+    match.departure.owed_last = larger(match.departure.owed_last - repaid, 0);
     match.departure.owed -= repaid;
     remove_unmatched(&match.departure, repaid);
 
     match.created = larger(added - repaid - left_the_books, 0);
     remove_unmatched(&match.departure, match.created);
+    match.unmarked = match_marked_units(arrival, &match.departure, added - repaid - match.created);
     if (arrival->posting.op == HISTORY_RETURN && plan->movement.is_late &&
         plan->movement.time_ms < match.departure.last_ms) {
         match.early = added - match.created;
     }
     if (arrival->posting.op == HISTORY_RETURN) {
         match.hidden =
-            clamp(hidden_marks(&plan->observed) - hidden_marks(&stock->observed), 0, repaid);
+            clamp(observed_hidden_marks(&plan->observed) - observed_hidden_marks(&stock->observed),
+                  0, repaid);
     }
     assert(match.departure.unmatched <= arrival->away - units);
     return match;
@@ -168,7 +178,7 @@ static void count_match(struct ledger *ledger, const struct arrival *arrival,
     struct stock_slot *target = arrival->posting.stock;
     *arrival->departure = match->departure;
     limits_use_explanation(&target->record, match->explained);
-    limits_count_unmatched(ledger, command, target, match->created);
+    limits_count_unmatched(ledger, command, target, match->created + match->unmarked);
     limits_count_unmatched(ledger, command, target, -match->marked - match->early - match->hidden);
     if (match->destroyed != 0) {
         struct stock_slot *source = ledger_load_stock(ledger, arrival->source);

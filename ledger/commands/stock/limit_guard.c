@@ -15,8 +15,18 @@
 #include "commands/stock/limits.h"
 #include "records/store_access.h"
 
-static void explain_refusal(struct ledger *ledger, const struct limit_excess *excess,
-                            struct stock_key level)
+static const char *advice_on_unmatched(const struct ledger_command *command, int64_t change)
+{
+    /* A return that creates units is not refused, so these must be units that lose their marks. */
+    if (command->kind == LEDGER_RETURN_ORDER && command->has_destination && change > 0) {
+        return "the sale took units that were not sellable, so return them as damaged or for "
+               "inspection";
+    }
+    return "send it without occurred_at or a condition, and then count the stock level";
+}
+
+static void explain_refusal(struct ledger *ledger, const struct ledger_command *command,
+                            const struct limit_excess *excess, struct stock_key level)
 {
     int64_t units = llabs(excess->change);
     switch (excess->kind) {
@@ -30,11 +40,9 @@ static void explain_refusal(struct ledger *ledger, const struct limit_excess *ex
     case EXCESS_UNMATCHED:
         snprintf(ledger->message, sizeof ledger->message,
                  "the command would %s %" PRId64 " units of " STOCK_KEY_FORMAT
-                 " that no movement or observation accounts for (%" PRId64
-                 " more are allowed); send it without occurred_at or a condition, and then count "
-                 "the stock level",
+                 " that no movement or observation accounts for (%" PRId64 " more are allowed); %s",
                  excess->change > 0 ? "add" : "remove", units, STOCK_KEY_ARGUMENTS(level),
-                 excess->allowed);
+                 excess->allowed, advice_on_unmatched(command, excess->change));
         break;
     case EXCESS_HOLD:
         snprintf(ledger->message, sizeof ledger->message,
@@ -52,7 +60,7 @@ static void refuse(struct ledger *ledger, const struct ledger_command *command,
     const struct limit_excess *excess = &ledger->excess;
     result->verdict =
         excess->kind == EXCESS_HOLD ? LEDGER_INSUFFICIENT_STOCK : LEDGER_LIMIT_EXCEEDED;
-    explain_refusal(ledger, excess, level);
+    explain_refusal(ledger, command, excess, level);
     result->message = ledger->message;
     ledger_add_failed_line(ledger, result,
                            (struct ledger_failed_line){level.sku, level.warehouse,

@@ -7,6 +7,7 @@
  */
 #include "commands/stock/limits.h"
 #include "base/planted.h"
+#include "commands/stock/departure.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -113,9 +114,12 @@ void limits_count_movement(struct ledger *ledger, const struct posting *posting,
     int64_t explained = limits_explained_units(stock, -offset, seen_ms);
     limits_use_explanation(stock, explained);
     if (departure != NULL) {
-        int64_t owed = larger(plan->observed.shortfall - stock->observed.shortfall, 0);
-        departure->unmatched += larger(offset - explained, 0) + owed;
-        departure->owed += owed;
+        int64_t shortfall = plan->observed.shortfall - stock->observed.shortfall;
+        int64_t marked =
+            observed_hidden_marks(&plan->observed) - observed_hidden_marks(&stock->observed);
+        departure->unmatched += larger(offset - explained, 0);
+        departure->marked += larger(marked, 0);
+        departure_add_debt(departure, stock, larger(shortfall, 0), plan->movement.time_ms);
     }
     if (departure != NULL && !quantities_have_marks(posting->change)) {
         return; /* these units count against the limit only when they arrive */

@@ -81,4 +81,14 @@ int64_t signed_stock_missing_marks(const struct signed_stock *stock);
  * on_hand. */
 void observed_resolve_feed_conflict(struct stock_observed *observed, bool feed_wins);
 
+/* Returns the marked units that exceed on_hand. */
+static inline int64_t observed_hidden_marks(const struct stock_observed *observed)
+{
+    int64_t units = 0;
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        units += observed->marks[i].hidden;
+    }
+    return units;
+}
+
 #endif

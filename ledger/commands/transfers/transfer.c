@@ -13,6 +13,7 @@
 #include "commands/command.h"
 #include "commands/command_lines.h"
 #include "commands/stock/arrival.h"
+#include "commands/stock/departure.h"
 #include "commands/stock/movement.h"
 
 static void check_source(const struct ledger *ledger, const struct ledger_command *command,
@@ -75,11 +76,7 @@ struct departure ledger_post_departure(struct ledger *ledger, const struct ledge
         posting.departure = &departure;
     }
     ledger_post(ledger, &posting);
-    /* ledger_post has set `unmatched` to the units that left without lowering on_hand, and `owed`
-     * to the part of them that took the stock below zero. If the units were damaged or in
-     * inspection, both numbers can exceed the line's quantity, so cap them. */
-    departure.unmatched = smaller(departure.unmatched, line->quantity);
-    departure.owed = smaller(departure.owed, departure.unmatched);
+    departure_end(&departure, line->quantity);
     return departure;
 }
 

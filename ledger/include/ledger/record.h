@@ -132,9 +132,12 @@ struct stock_allowance {
 struct departure {
     int64_t first_ms; /* 0 if some units left at an earlier ledger version */
     int64_t last_ms;
-    /* The units whose departure did not lower on_hand, and that have not arrived anywhere yet. */
+    /* The units whose departure was offset or exceeded the stock, and that have not arrived yet. */
     int64_t unmatched;
-    int64_t owed; /* the part of `unmatched` that became a shortfall */
+    int64_t owed;      /* the part of `unmatched` that became a shortfall */
+    int64_t owed_ms;   /* an observation before this time includes none of `owed` */
+    int64_t owed_last; /* the part of `owed` that left at last_ms */
+    int64_t marked;    /* other units, which were marked but were forced to leave as sellable */
 };
 
 /* The value of stock_observed.time_ms for a stock level that was created by a movement of units,

@@ -64,6 +64,72 @@ static const struct fixture_case cases[] = {
                     "approve 1 actor=mia => OK 0/0 v7\n"
                     "return y till => OK RETURNED | A 1000>700 LIMIT_EXCEEDED\n"
                     "stock A => 700/0 v10\n"},
+    {"a sale whose shortfall was replaced cannot repay a newer one",
+     "set A 0 as-of=-1h => OK 0/0 v1\n"
+     "sell x A=5000 force till occurred=-30m => OK DEDUCTED\n"
+     "set A 0 as-of=-10m import=f => OK existed 0/0 v3\n"
+     "sell y A=5000 force till => OK DEDUCTED\n"
+     "return x till => OK RETURNED | A 5000>100 LIMIT_EXCEEDED\n"
+     "return y till => OK RETURNED\n"
+     "stock A => 100/0 v11\n"},
+    {"an order that ships around an observation repays only the later shortfall",
+     "set A 0 as-of=-1h => OK 0/0 v1\n"
+     "reserve x A=5000 confirm force till => OK ACTIVE\n"
+     "deduct x A=4000 force till occurred=-30m => OK ACTIVE\n"
+     "set A 0 as-of=-10m import=f => OK existed 0/1000 v3 confirmed=1000\n"
+     "deduct x A=500 force till occurred=-5m => OK ACTIVE\n"
+     "deduct x force till => OK DEDUCTED\n"
+     "sell y A=5000 force till => OK DEDUCTED\n"
+     "return x till => OK RETURNED | A 5000>1100 LIMIT_EXCEEDED\n"},
+    {"even if the observation is reported last, and the order is returned in parts",
+     "set A 0 as-of=-1h => OK 0/0 v1\n"
+     "reserve x A=5000 confirm force till => OK ACTIVE\n"
+     "deduct x A=4000 force till occurred=-30m => OK ACTIVE\n"
+     "deduct x force till => OK DEDUCTED\n"
+     "set A 0 as-of=-10m import=f => OK existed 0/0 v5 shortfall=1000\n"
+     "sell y A=5000 force till => OK DEDUCTED\n"
+     "return x A=1000 till => OK DEDUCTED\n"
+     "return x till => OK RETURNED | A 4000>100 LIMIT_EXCEEDED\n"},
+    {"a backdated return cannot leave the shortfall of a shipment under a net figure",
+     "set A 600 as-of=-1h => OK 600/0 v1\n"
+     "settings largest_adjustment=100 larger_adjustments_wait=1 => OK\n"
+     "reserve x A=500 confirm => OK ACTIVE\n"
+     "wait 10m\n"
+     "set A 100 as-of=-1m net-confirmed => OK 600/500 v1 confirmed=500\n"
+     "sell y A=600 force till => OK DEDUCTED\n"
+     "deduct x force till occurred=-5m => OK DEDUCTED\n"
+     "return x till occurred=-4m => LIMIT_EXCEEDED DEDUCTED | A 500>100 LIMIT_EXCEEDED\n"
+     "return x till discard => LIMIT_EXCEEDED DEDUCTED | A 500>100 LIMIT_EXCEEDED\n"
+     "return y till => OK RETURNED\n"
+     "return x till => OK RETURNED\n"
+     "stock A => 600/0 v7\n"},
+    {"a forced sale of marked units does not make them sellable elsewhere",
+     "set A 600 as-of=-1h => OK 600/0 v1\n"
+     "set A@2 0 as-of=-1h => OK 0/0 v1\n"
+     "mark A 600 as=damaged => OK 600/0 v1 damaged=600\n"
+     "sell x A=600 force till => OK DEDUCTED\n"
+     "return x till => OK RETURNED\n"
+     "stock A => 600/0 v3 damaged=600\n"
+     "sell y A=600 force till => OK DEDUCTED\n"
+     "return y into=2 till => LIMIT_EXCEEDED DEDUCTED | A@2 600>100 LIMIT_EXCEEDED\n"
+     "return y A=100 into=2 till => OK DEDUCTED\n"
+     "return y A=1 into=2 till => LIMIT_EXCEEDED DEDUCTED | A@2 1>0 LIMIT_EXCEEDED\n"
+     "return y into=2 as=damaged till => OK RETURNED\n"
+     "stock A@2 => 600/0 v3 damaged=500\n"},
+    {"nor does a forced transfer",
+     WITH_APPROVALS "mark A 400 as=damaged => OK 600/0 v1 damaged=400\n"
+                    "transfer 2 A=301 force actor=tom => AWAITS_APPROVAL #1\n"
+                    "transfer 2 A=300 force actor=tom => OK\n"},
+    {"a shipment that takes back a release under a net figure owes nothing",
+     "set A 0 as-of=-1h => OK 0/0 v1\n"
+     "reserve x A=5000 confirm force till => OK ACTIVE\n"
+     "wait 10m\n"
+     "release x till => OK RELEASED existed\n"
+     "wait 10m\n"
+     "set A 0 as-of=-1m net-confirmed => OK 0/0 v1\n"
+     "sell y A=5000 force till => OK DEDUCTED\n"
+     "deduct x force till occurred=-15m => OK DEDUCTED\n"
+     "cancel x till => OK RETURNED existed | A 5000>100 LIMIT_EXCEEDED\n"},
     {"an offset sale cannot erase another order's shortfall",
      WITH_APPROVALS "sell real A=1100 force till => OK DEDUCTED\n"
                     "sell x A=500 occurred=-2h till => OK DEDUCTED\n"
