@@ -26,7 +26,12 @@ bool stock_keys_find(const struct id_table *keys, const char *sku, uint32_t ware
 
 hf_stock_key stock_keys_at(const struct id_table *keys, uint32_t number)
 {
+    return stock_keys_parse(id_table_text(keys, number));
+}
+
+hf_stock_key stock_keys_parse(const char *text)
+{
     char *slash;
-    unsigned long warehouse = strtoul(id_table_text(keys, number), &slash, 10);
+    unsigned long warehouse = strtoul(text, &slash, 10);
     return (hf_stock_key){.sku = slash + 1, .warehouse = (uint32_t)warehouse};
 }

@@ -16,5 +16,14 @@ bool stock_keys_find(const struct id_table *keys, const char *sku, uint32_t ware
                      uint32_t *number);
 /* Returns the stock level with this number. The SKU is valid until the next stock_keys_add. */
 hf_stock_key stock_keys_at(const struct id_table *keys, uint32_t number);
+/* Returns the stock level for a text of the id_table. The SKU points into `text`. */
+hf_stock_key stock_keys_parse(const char *text);
+
+/* Orders stock levels by SKU, and then by warehouse. */
+static inline int stock_keys_compare(hf_stock_key a, hf_stock_key b)
+{
+    int order = strcmp(a.sku, b.sku);
+    return order != 0 ? order : (a.warehouse > b.warehouse) - (a.warehouse < b.warehouse);
+}
 
 #endif

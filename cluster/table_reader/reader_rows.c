@@ -104,7 +104,7 @@ static void write_quantities(struct json *json, const struct stock_row *row, boo
 
 static void write_level(struct json *json, const struct stock_list *list, size_t number)
 {
-    const struct stock_row *row = &list->rows[number];
+    const struct stock_row *row = stock_list_row(list, number);
     hf_stock_key key = stock_list_key(list, number);
     begin_row(json, row->line, key.sku);
     json_field_uint(json, "warehouse", key.warehouse);

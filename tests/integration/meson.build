@@ -103,6 +103,7 @@ foreach each : [
     ['import', 120, 2],
     ['file_cases', 400, 3],
     ['feeds', 120, 1],
+    ['large_feed', 300, 1],
     ['feed_rules', 120, 1],
     ['released_feeds', 600, 1],
     ['ephemeral', 120, 1],

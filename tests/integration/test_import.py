@@ -3,12 +3,14 @@
 
 import gzip
 import io
+import os
 import select
 import struct
 import subprocess
 import time
 import zipfile
 from collections.abc import Sequence
+from unittest import mock
 
 import harness
 from harness import HOLDFAST, seconds
@@ -387,6 +389,11 @@ class Limits(harness.TestCase):
 
     if not harness.SANITIZED:
 
+        def test_a_stock_list_larger_than_memory_is_sorted_on_disk(self) -> None:
+            rows = b"".join(b"%0250d,1\n" % each for each in (*range(400_000), 0))
+            self.assert_refused(gzip.compress(b"sku,on_hand\n" + rows, 1), "is a duplicate of line 2;")
+
+        @mock.patch.dict(os.environ, TMPDIR="/nonexistent")
         def test_rows_that_do_not_fit_in_memory(self) -> None:
             rows = b"".join(b"%0250d,1\n" % each for each in range(400_000))
             for header, command in READERS:

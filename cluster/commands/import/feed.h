@@ -8,7 +8,8 @@
 #include "import_id.h"
 #include "level_notes.h"
 
-enum feed_outcome {
+/* Packed into one byte, because there is one for each row. */
+enum __attribute__((packed)) feed_outcome {
     FEED_PENDING, /* the row's SetStock has no result yet */
     FEED_CREATED,
     FEED_CHANGED,

@@ -19,6 +19,9 @@
 /* How far a time may be ahead of this machine's clock. The ledger applies its own limit too. */
 #define IMPORT_AHEAD_MS 300000
 
+/* The size of a run in the external merge sort of a large stock list. */
+#define IMPORT_RUN_BYTES (32U << 20)
+
 struct import {
     struct cli *cli;
     const char *name; /* the file name, for messages */
@@ -47,6 +50,8 @@ struct import {
     int64_t ttl_ms;          /* the duration of holds without an expiry in the file */
     unsigned ledger_version; /* if 0, it is read from the cluster when needed */
     int64_t now_ms;          /* the start of the import, by this machine's clock */
+    /* A stock list whose rows exceed this size is sorted on disk. If 0, it stays in memory. */
+    size_t run_bytes;
 };
 
 /* Returns the option that sets missing stock levels to 0, or NULL if none was given. */
@@ -91,6 +96,7 @@ struct noted_rows {
     uint64_t lines[NOTED_LINES]; /* the line numbers of the first few */
 };
 void noted_rows_add(struct noted_rows *rows, const struct table_file *file);
+void noted_rows_add_line(struct noted_rows *rows, uint64_t line);
 /* Prints "FILE: lines 3, 4: " and `what`, unless there are no rows. */
 void noted_rows_report(const struct noted_rows *rows, const struct import *import,
                        const char *what);

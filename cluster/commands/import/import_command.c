@@ -93,6 +93,7 @@ static bool check_zeroing_options(struct cli *cli)
 
 static void run_import(struct cli *cli)
 {
+    input.import.run_bytes = IMPORT_RUN_BYTES;
     if (check_zeroing_options(cli) && table_input_begin(&input, cli, cli->arguments.operands[0])) {
         struct table_file *file = table_input_open_or_fail(&input, import_layouts());
         if (file != NULL) {

@@ -25,7 +25,7 @@
  * nodes store and purge them in order. */
 static struct hash128 request_id_of(const struct feed *feed, size_t item, bool is_policy)
 {
-    const struct stock_row *row = &feed->list->rows[item];
+    const struct stock_row *row = stock_list_row(feed->list, item);
     uint64_t import = hash128_of(bytes_of_string(feed->id)).low;
     if (feed->list->is_sorted && row->line != 0) {
         /* Each row has two consecutive ids: one for its SetStock and one for its SetPolicy. */
@@ -40,7 +40,7 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
 {
     const struct feed *feed = user;
     attempt.item += feed->first_unsent;
-    const struct stock_row *row = &feed->list->rows[attempt.item];
+    const struct stock_row *row = stock_list_row(feed->list, attempt.item);
     hf_stock_key key = stock_list_key(feed->list, attempt.item);
     /* A row that already has an outcome has finished its SetStock, so its SetPolicy is next. */
     bool is_policy = feed->outcomes[attempt.item] != FEED_PENDING;
@@ -69,7 +69,7 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
 static enum feed_outcome outcome_of(const struct feed *feed, struct attempt attempt,
                                     const hf_result *result)
 {
-    const struct stock_row *row = &feed->list->rows[attempt.item];
+    const struct stock_row *row = stock_list_row(feed->list, attempt.item);
     const hf_v1_stock *stock = attempt.reply->stock;
     /* A replay at the first attempt means that an earlier run applied the row. */
     if (result->replayed && result->attempts == 1) {
@@ -93,7 +93,7 @@ static enum feed_outcome outcome_of(const struct feed *feed, struct attempt atte
 /* Handles a successful SetStock. Returns false if the row's policy still has to be sent. */
 static bool handle_level_result(struct feed *feed, struct attempt attempt, const hf_result *result)
 {
-    const struct stock_row *row = &feed->list->rows[attempt.item];
+    const struct stock_row *row = stock_list_row(feed->list, attempt.item);
     const hf_v1_stock *stock = attempt.reply->stock;
     enum feed_outcome outcome = outcome_of(feed, attempt, result);
     feed->outcomes[attempt.item] = outcome;

@@ -21,7 +21,12 @@
 #include "output/readable.h"
 
 /* The result of a row's SetStock. OUTCOME_PENDING means that none has been recorded. */
-enum outcome { OUTCOME_PENDING, OUTCOME_CREATED, OUTCOME_CHANGED, OUTCOME_UNCHANGED };
+enum __attribute__((packed)) outcome {
+    OUTCOME_PENDING,
+    OUTCOME_CREATED,
+    OUTCOME_CHANGED,
+    OUTCOME_UNCHANGED
+};
 
 struct stocks_import {
     const struct import *import;
@@ -54,12 +59,12 @@ static void refuse_existing(struct stocks_import *run, size_t row, const hf_stoc
 {
     NOTE(run, &run->refused, row,
          "already has %" PRId64 " on hand; to set it to %" PRId64 ", use --overwrite",
-         stock->on_hand, run->list.rows[row].on_hand);
+         stock->on_hand, stock_list_row(&run->list, row)->on_hand);
 }
 
 static void refuse_below_reserved(struct stocks_import *run, size_t row, const hf_stock *stock)
 {
-    int64_t on_hand = run->list.rows[row].on_hand;
+    int64_t on_hand = stock_list_row(&run->list, row)->on_hand;
     NOTE(run, &run->refused, row,
          "has %" PRId64 " %s reserved, more than %s%" PRId64
          "; release or deduct orders, or use a higher quantity",
@@ -77,7 +82,7 @@ static void refuse_version_mismatch(struct stocks_import *run, size_t row, const
         NOTE(run, &run->refused, row,
              "has changed since the export and now has %" PRId64 " on hand; to set it to %" PRId64
              ", leave its version empty",
-             stock->on_hand, run->list.rows[row].on_hand);
+             stock->on_hand, stock_list_row(&run->list, row)->on_hand);
     }
 }
 
@@ -85,7 +90,7 @@ static void refuse_version_mismatch(struct stocks_import *run, size_t row, const
 static void note_policy(struct stocks_import *run, struct line_errors *notes, size_t row,
                         struct import_policy present, bool refuses)
 {
-    struct import_policy wanted = run->list.rows[row].policy;
+    struct import_policy wanted = stock_list_row(&run->list, row)->policy;
     struct buffer current_text = {0};
     struct buffer wanted_text = {0};
     import_policy_append(&current_text, wanted, present);
@@ -102,7 +107,7 @@ static void note_policy(struct stocks_import *run, struct line_errors *notes, si
 static void refuse_retired(struct stocks_import *run, size_t row)
 {
     NOTE(run, &run->refused, row, "%s",
-         run->list.rows[row].retired
+         stock_list_row(&run->list, row)->retired
              ? "is retired in the file, but not in the ledger; use holdfast stock retire"
              : "is retired; to reactivate it, use --overwrite");
 }
@@ -113,7 +118,7 @@ static void refuse_retired(struct stocks_import *run, size_t row)
  * marked as retired, because SetStock would put the level back on sale. */
 static bool overwrites(const struct stocks_import *run, size_t item)
 {
-    return run->import->overwrite && !run->list.rows[item].retired;
+    return run->import->overwrite && !stock_list_row(&run->list, item)->retired;
 }
 
 /* Returns true if the row must not create its stock level. With --overwrite, a row that has a
@@ -121,7 +126,8 @@ static bool overwrites(const struct stocks_import *run, size_t item)
  * export can be loaded there. */
 static bool must_exist(const struct stocks_import *run, size_t item)
 {
-    return overwrites(run, item) && run->list.rows[item].version > 0 && !run->was_empty;
+    return overwrites(run, item) && stock_list_row(&run->list, item)->version > 0 &&
+           !run->was_empty;
 }
 
 /* Returns true if this attempt may only create the stock level. If the row may not overwrite,
@@ -135,7 +141,7 @@ static bool is_create_only(const struct stocks_import *run, struct attempt attem
 static struct hash128 make_policy(const struct stocks_import *run, struct attempt attempt,
                                   hf_request *request)
 {
-    struct import_policy policy = run->list.rows[attempt.item].policy;
+    struct import_policy policy = stock_list_row(&run->list, attempt.item)->policy;
     hf_stock_key key = stock_list_key(&run->list, attempt.item);
     request->command = (hf_command){
         .kind = HF_SET_POLICY, .sku = key.sku, .warehouse = key.warehouse, .reason = IMPORT_REASON};
@@ -143,7 +149,7 @@ static struct hash128 make_policy(const struct stocks_import *run, struct attemp
     const uint64_t list[] = {run->list.content.low, run->list.content.high,
                              (uint64_t)policy.low_stock_threshold, (uint64_t)policy.safety_stock,
                              (uint64_t)policy.backorder_limit};
-    const char *text = id_table_text(&run->list.keys, (uint32_t)attempt.item);
+    const char *text = stock_list_key_text(&run->list, attempt.item);
     return hash128_of_pair(bytes_of(list, sizeof list), bytes_of_string(text));
 }
 
@@ -153,7 +159,7 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
     if (run->outcomes[attempt.item] != OUTCOME_PENDING) {
         return make_policy(run, attempt, request);
     }
-    const struct stock_row *row = &run->list.rows[attempt.item];
+    const struct stock_row *row = stock_list_row(&run->list, attempt.item);
     hf_stock_key key = stock_list_key(&run->list, attempt.item);
     bool create_only = is_create_only(run, attempt);
     bool checks_version = !create_only && row->version >= 0;
@@ -167,7 +173,7 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
         .reason = IMPORT_REASON,
     };
     const uint64_t list[] = {run->list.content.low, run->list.content.high, create_only};
-    const char *text = id_table_text(&run->list.keys, (uint32_t)attempt.item);
+    const char *text = stock_list_key_text(&run->list, attempt.item);
     return hash128_of_pair(bytes_of(list, sizeof list), bytes_of_string(text));
 }
 
@@ -231,7 +237,7 @@ static bool handle_policy_result(struct stocks_import *run, struct attempt attem
  * import thus sends the same commands, even if someone has changed the policy since. */
 static bool finish_stock(struct stocks_import *run, struct attempt attempt, enum outcome outcome)
 {
-    struct import_policy policy = run->list.rows[attempt.item].policy;
+    struct import_policy policy = stock_list_row(&run->list, attempt.item)->policy;
     /* A new stock level starts with a policy of zeros, so zeros need not be sent for it. */
     bool has_policy = is_create_only(run, attempt) ? import_policy_is_nonzero(policy)
                                                    : import_policy_is_specified(policy);
@@ -250,9 +256,9 @@ static void check_existing(struct stocks_import *run, size_t item, const hf_stoc
                            const hf_stock_details *details)
 {
     struct import_policy present = import_policy_of(stock, details);
-    if (details->retired != run->list.rows[item].retired) {
+    if (details->retired != stock_list_row(&run->list, item)->retired) {
         refuse_retired(run, item);
-    } else if (import_policy_is_met(run->list.rows[item].policy, present)) {
+    } else if (import_policy_is_met(stock_list_row(&run->list, item)->policy, present)) {
         run->unchanged++;
     } else {
         note_policy(run, &run->refused, item, present, true);
@@ -263,7 +269,7 @@ static void check_existing(struct stocks_import *run, size_t item, const hf_stoc
 static bool handle_applied(struct stocks_import *run, struct attempt attempt,
                            const hf_result *result)
 {
-    struct stock_row *row = &run->list.rows[attempt.item];
+    struct stock_row *row = stock_list_row(&run->list, attempt.item);
     enum outcome outcome = outcome_of(result);
     row->is_created = is_create_only(run, attempt);
     run->was_applied[attempt.item] = result->replayed && result->attempts == 1;
@@ -282,7 +288,8 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
 {
     struct stocks_import *run = user;
     const hf_stock *stock = result->stock;
-    bool equal = stock != NULL && stock->on_hand == run->list.rows[attempt.item].on_hand;
+    bool equal =
+        stock != NULL && stock->on_hand == stock_list_row(&run->list, attempt.item)->on_hand;
     if (run->outcomes[attempt.item] != OUTCOME_PENDING) {
         return handle_policy_result(run, attempt, result);
     }
@@ -328,7 +335,7 @@ static void predict_change(struct stocks_import *run, size_t item, const hf_v1_s
 {
     const struct import_policy present = {stock->low_stock_threshold, stock->safety_stock,
                                           stock->backorder_limit};
-    bool is_met = import_policy_is_met(run->list.rows[item].policy, present);
+    bool is_met = import_policy_is_met(stock_list_row(&run->list, item)->policy, present);
     count(run, level->changes || stock->retired || !is_met ? OUTCOME_CHANGED : OUTCOME_UNCHANGED);
     add_removed_marks(&run->removed_marks, level->removed_marks);
     if (stock->retired) {
@@ -345,7 +352,7 @@ static void predict_change(struct stocks_import *run, size_t item, const hf_v1_s
 static struct level_prediction predict_set_stock(const struct stocks_import *run, size_t item,
                                                  const hf_v1_stock *stock)
 {
-    const struct observed_level observed = {.quantity = run->list.rows[item].on_hand,
+    const struct observed_level observed = {.quantity = stock_list_row(&run->list, item)->on_hand,
                                             .damaged = MARK_NOT_STATED,
                                             .inspection = MARK_NOT_STATED};
     return predict_level(&run->rules, stock, &observed);
@@ -371,7 +378,7 @@ static void predict_row(struct stocks_import *run, size_t item, const hf_stock_l
         predict_new_level(run, item);
         return;
     }
-    const struct stock_row *row = &run->list.rows[item];
+    const struct stock_row *row = stock_list_row(&run->list, item);
     const hf_stock *stock = &levels->items[at].stock;
     const hf_v1_stock *message = hf_stock_message_at(levels, at);
     struct level_prediction level = predict_set_stock(run, item, message);
@@ -397,12 +404,12 @@ static void predict_row(struct stocks_import *run, size_t item, const hf_stock_l
 
 static void note_applied(struct stocks_import *run, size_t item, const hf_stock *stock)
 {
-    if (stock->on_hand != run->list.rows[item].on_hand) {
+    if (stock->on_hand != stock_list_row(&run->list, item)->on_hand) {
         NOTE(run, &run->changes, item,
              "was applied earlier from the same file, and now has %" PRId64
              " on hand; to set it to %" PRId64
              " again, use --as-of, or --overwrite with a new --request-id",
-             stock->on_hand, run->list.rows[item].on_hand);
+             stock->on_hand, stock_list_row(&run->list, item)->on_hand);
     }
 }
 
@@ -452,7 +459,7 @@ static bool probe_differences(struct stocks_import *run, size_t first, const hf_
                               .make = make_probe,
                               .handle_result = handle_probe_result};
     for (size_t i = 0; i < levels->count; i++) {
-        const struct stock_row *row = &run->list.rows[first + i];
+        const struct stock_row *row = stock_list_row(&run->list, first + i);
         const hf_stock *stock = &levels->items[i].stock;
         const hf_stock_details *details = hf_stock_list_details(levels, i);
         if (levels->items[i].verdict == HF_OK &&
@@ -490,7 +497,7 @@ static bool check_version(struct stocks_import *run)
 {
     const struct stock_row *first_with_policy = NULL;
     for (size_t i = 0; i < stock_list_count(&run->list); i++) {
-        const struct stock_row *row = &run->list.rows[i];
+        const struct stock_row *row = stock_list_row(&run->list, i);
         if (import_policy_is_nonzero(row->policy) &&
             (first_with_policy == NULL || row->line < first_with_policy->line)) {
             first_with_policy = row;

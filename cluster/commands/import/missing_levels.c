@@ -82,10 +82,10 @@ static void visit(struct search *search, const hf_v1_stock *stock)
     }
     uint64_t stocked = has_units(search, stock) ? 1 : 0;
     search->stocked += stocked;
-    if (stock_keys_find(&list->keys, stock->sku, stock->warehouse, &found)) {
+    if (stock_list_find(list, stock->sku, stock->warehouse) != NULL) {
         return;
     }
-    if (id_table_find(&list->skus, sku, &found) ||
+    if (stock_list_covers_sku(list, stock->sku) ||
         stock_keys_find(&list->skipped, stock->sku, stock->warehouse, &found)) {
         if (search->kept == 0) {
             error_set(&search->first_kept, "%s in warehouse %" PRIu32, stock->sku,

@@ -18,7 +18,7 @@
 
 /* Reading stops after this many invalid lines. */
 #define ERRORS_MAX 1000
-/* The maximum memory for a file's rows, which are all kept in memory. */
+/* The maximum memory for a file's rows. Only those of a stock list can be moved to disk. */
 #define MEMORY_BYTES_MAX  (UINT64_C(4) << 30)
 #define MEMORY_CHECK_ROWS 64
 #define SHOWN_NAME_BYTES  60
@@ -83,7 +83,11 @@ void import_report_columns(const struct import *import, const struct table_file 
 
 void noted_rows_add(struct noted_rows *rows, const struct table_file *file)
 {
-    uint64_t line = table_file_line(file);
+    noted_rows_add_line(rows, table_file_line(file));
+}
+
+void noted_rows_add_line(struct noted_rows *rows, uint64_t line)
+{
     if (rows->count < NOTED_LINES) {
         rows->lines[rows->count] = line;
     }

@@ -15,9 +15,12 @@
 
 #include "base/limits.h"
 #include "commands/import/rules/predict_level.h"
+#include "commands/import/sort/sorted_rows.h"
 #include "held_units.h"
 #include "output/readable.h"
 #include "stock_layouts.h"
+
+#define SHOWN_SKU_BYTES 60
 
 /* The column names that mean that the quantity includes held units. */
 static const char *const on_hand_names[] = {
@@ -49,6 +52,9 @@ struct reader {
     struct noted_rows summed;
     struct noted_rows with_invalid_item;
     struct error first_item_error;
+    bool may_spill;        /* true if rows may be moved to disk */
+    size_t buffered_bytes; /* the size of the rows in memory */
+    struct line_errors *line_errors;
 };
 
 /* ---- one stock level ---- */
@@ -256,8 +262,8 @@ static bool refuse_duplicate(const struct reader *reader, uint64_t first_line, s
         remedies_add_blank(table_file_remedies(file), "map", BYTES_LITERAL("warehouse"),
                            REMEDY_NEEDS_COLUMN);
     }
-    return table_file_refuse(
-        file, STOCK_SKU, error,
+    return error_set(
+        error,
         "is a duplicate of line %" PRIu64 "; keep only one row, or use --sum-duplicates if the "
         "rows are for different lots or shelves%s",
         first_line, may_map ? ", or --map warehouse=COLUMN if for different warehouses" : "");
@@ -289,24 +295,50 @@ static bool add_to_row(struct reader *reader, struct stock_row *sum, const struc
         !merge_value(&sum->policy.backorder_limit, row->policy.backorder_limit) ||
         sum->as_of_ms != row->as_of_ms || sum->retired != row->retired ||
         sum->exported_shortfall != 0 || row->exported_shortfall != 0) {
-        return table_file_refuse(reader->file, STOCK_SKU, error,
-                                 "cannot be added to line %" PRIu64
-                                 ", because their time, version, "
-                                 "policy, retirement or shortfall differs; make them agree",
-                                 sum->line);
+        return error_set(error,
+                         "cannot be added to line %" PRIu64 ", because their time, version, "
+                         "policy, retirement or shortfall differs; make them agree",
+                         sum->line);
     }
     if (llabs(sum->on_hand + row->on_hand) > LIMIT_QUANTITY ||
         sum->damaged + row->damaged > LIMIT_QUANTITY ||
         sum->inspection + row->inspection > LIMIT_QUANTITY) {
-        return table_file_refuse(reader->file, STOCK_SKU, error,
-                                 "exceeds the maximum quantity when added to line %" PRIu64,
-                                 sum->line);
+        return error_set(error, "exceeds the maximum quantity when added to line %" PRIu64,
+                         sum->line);
     }
     sum->on_hand += row->on_hand;
     sum->lacks_quantity = sum->lacks_quantity && row->lacks_quantity;
     add_marks(&sum->damaged, row->damaged);
     add_marks(&sum->inspection, row->inspection);
-    noted_rows_add(&reader->summed, reader->file);
+    noted_rows_add_line(&reader->summed, row->line);
+    return true;
+}
+
+/* Handles a further row of one stock level. The text of `why` is meant to follow the SKU. */
+static bool take_duplicate(struct reader *reader, struct stock_row *first,
+                           const struct stock_row *duplicate, struct error *why)
+{
+    return reader->import->sum_duplicates ? add_to_row(reader, first, duplicate, why)
+                                          : refuse_duplicate(reader, first->line, why);
+}
+
+/* Without a temporary directory, as in a read-only container, the rows stay in memory. */
+static bool spill_if_full(struct reader *reader, struct error *error)
+{
+    if (!reader->may_spill || reader->buffered_bytes < reader->import->run_bytes) {
+        return true;
+    }
+    reader->buffered_bytes = 0;
+    if (stock_list_spill(reader->list, error)) {
+        return true;
+    }
+    if (reader->list->spilled != NULL) {
+        table_file_add_location(reader->file, error);
+        error->kind = ERROR_BROKEN;
+        return false;
+    }
+    cli_note(reader->import->cli, "warning: sorting in memory: %s", error->text);
+    reader->may_spill = false;
     return true;
 }
 
@@ -314,19 +346,19 @@ static bool add_level(struct reader *reader, struct bytes sku, uint32_t warehous
                       const struct stock_row *row, struct error *error)
 {
     struct stock_list *list = reader->list;
+    struct error why;
     uint32_t previous_count = list->keys.count;
     uint32_t number = stock_keys_add(&list->keys, sku, warehouse);
     if (number == previous_count) {
         append_row(list, number, row);
-    } else if (!reader->import->sum_duplicates) {
-        return refuse_duplicate(reader, list->rows[number].line, error);
-    } else if (!add_to_row(reader, &list->rows[number], row, error)) {
-        return false;
+        reader->buffered_bytes += sizeof *row + sku.len;
+    } else if (!take_duplicate(reader, &list->rows[number], row, &why)) {
+        return table_file_refuse(reader->file, STOCK_SKU, error, "%s", why.text);
     }
     struct hash128 hash = hash_of_row(row, bytes_of_string(id_table_text(&list->keys, number)));
     list->content =
         hash128_add(list->content, reader->import->marks ? hash_with_marks(row, hash) : hash);
-    return true;
+    return spill_if_full(reader, error);
 }
 
 static bool take_warehouse(const struct reader *reader, const struct location_column *location,
@@ -501,7 +533,7 @@ static void remember_sku(struct reader *reader)
     struct error ignored;
     struct bytes sku;
     if (table_file_id(file, STOCK_SKU, &sku, &ignored)) {
-        if (!reader->import->complete || reader->location_count > 0) {
+        if (list->rows_cover_skus) {
             id_table_add(&list->skus, sku);
         }
     } else if (list->unidentified_line == 0 &&
@@ -661,6 +693,7 @@ static void choose_columns(struct reader *reader)
         table_file_move(reader->file, STOCK_NEW_QUANTITY, TABLE_NO_CELL);
     }
     find_locations(reader);
+    reader->list->rows_cover_skus = !reader->import->complete || reader->location_count > 0;
 }
 
 static bool includes_held(const char *name)
@@ -790,6 +823,34 @@ static void report(const struct reader *reader)
     }
 }
 
+static void take_spilled_duplicate(void *user, const char *sku, struct stock_row *first,
+                                   const struct stock_row *duplicate)
+{
+    struct reader *reader = user;
+    struct error why;
+    if (!take_duplicate(reader, first, duplicate, &why)) {
+        import_add_error(reader->import, reader->line_errors, duplicate->line, "sku \"%.*s\" %s",
+                         bytes_shown_len(bytes_of_string(sku), SHOWN_SKU_BYTES), sku, why.text);
+    }
+}
+
+/* Merges the runs on disk. Duplicates that are in different runs are found only now. */
+static void merge_runs(struct reader *reader)
+{
+    struct stock_list *list = reader->list;
+    struct error error;
+    if ((list->keys.count > 0 && !stock_list_spill(list, &error)) ||
+        !sorted_rows_merge(list->spilled, take_spilled_duplicate, reader, &error)) {
+        import_add_error(reader->import, reader->line_errors, 0, "%s", error.text);
+        return;
+    }
+    free(list->rows);
+    list->rows = NULL;
+    list->capacity = 0;
+    list->spilled_count = sorted_rows_count(list->spilled);
+    list->is_sorted = true;
+}
+
 bool stock_list_read(struct stock_list *list, const struct import *import, struct table_file *file,
                      struct line_errors *line_errors)
 {
@@ -798,6 +859,8 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
         .list = list,
         .import = import,
         .file = file,
+        .line_errors = line_errors,
+        .may_spill = import->run_bytes > 0,
         .layout = stock_layout_of(file),
         .has_rules = import->ledger_version != 0,
         .rules.version = import->ledger_version,
@@ -815,6 +878,9 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
         if (!line_errors->is_partial) {
             held_units_check(&held, line_errors);
         }
+        if (!line_errors->is_partial && list->spilled != NULL) {
+            merge_runs(&reader);
+        }
     }
     if (line_errors->count > 0) {
         stock_list_free(list);
@@ -829,6 +895,7 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
 
 void stock_list_free(struct stock_list *list)
 {
+    sorted_rows_close(list->spilled);
     id_table_free(&list->keys);
     id_table_free(&list->skus);
     id_table_free(&list->skipped);

@@ -13,6 +13,7 @@
 #include "import.h"
 #include "item_list.h"
 
+/* Rows may be stored in a file, so they must not own memory. */
 struct stock_row {
     uint64_t line; /* the file line; 0 for the row of a missing stock level */
     int64_t on_hand;
@@ -32,16 +33,21 @@ struct stock_row {
 };
 
 struct stock_list {
+    /* The first `spilled_count` rows are on disk, and the others are in `keys` and `rows`. Use
+     * stock_list_row and stock_list_key to access either kind. */
+    struct sorted_rows *spilled; /* NULL unless the file is large */
+    size_t spilled_count;
     struct id_table keys; /* the stock levels (stock_keys.h), in the order of `rows` */
     struct stock_row *rows;
     size_t capacity;
     bool is_feed;
-    bool is_sorted; /* true if stock_list_sort has sorted the file's rows */
+    bool is_sorted; /* true if the file's rows are sorted by SKU and warehouse */
     /* True if the file is a feed whose damaged or inspection column, respectively, is read. */
     bool states_damaged;
     bool states_inspection;
-    /* The next three are filled only for missing_levels.h. */
-    struct id_table skus;    /* the SKUs that are not missing in any warehouse */
+    /* The next four are used only for missing_levels.h. */
+    bool rows_cover_skus;    /* true if a row covers its SKU in all warehouses */
+    struct id_table skus;    /* the covered SKUs, except those of spilled rows */
     struct id_table skipped; /* with --complete: the stock levels of skipped rows */
     /* The line of the first row whose SKU is unreadable, or 0. */
     uint64_t unidentified_line;
@@ -52,12 +58,20 @@ struct stock_list {
 
 static inline size_t stock_list_count(const struct stock_list *list)
 {
-    return list->keys.count;
+    return list->spilled_count + list->keys.count;
 }
+struct stock_row *stock_list_row(const struct stock_list *list, size_t row);
+/* Returns the row's stock level as a text of stock_keys.h. */
+const char *stock_list_key_text(const struct stock_list *list, size_t row);
 static inline hf_stock_key stock_list_key(const struct stock_list *list, size_t row)
 {
-    return stock_keys_at(&list->keys, (uint32_t)row);
+    return stock_keys_parse(stock_list_key_text(list, row));
 }
+/* Returns NULL if the list has no row for the stock level. */
+const struct stock_row *stock_list_find(const struct stock_list *list, const char *sku,
+                                        uint32_t warehouse);
+/* Returns true if the SKU is not missing in any warehouse (missing_levels.h). */
+bool stock_list_covers_sku(const struct stock_list *list, const char *sku);
 
 /* Reads and validates the file. On failure, adds the errors to `line_errors` and returns false,
  * with nothing left to free. */
@@ -70,6 +84,9 @@ void stock_list_free(struct stock_list *list);
 /* Sorts the list by SKU and warehouse if it takes more than one call to send. This is the ledger's
  * order, so the nodes read and write their files sequentially. */
 void stock_list_sort(struct stock_list *list);
+/* Moves the rows in memory to a new run of `spilled`. If `spilled` is still NULL after a failure,
+ * the list is unchanged. */
+bool stock_list_spill(struct stock_list *list, struct error *error);
 
 /* Applies the damaged, inspection, retired and shortfall columns to the stock levels that the
  * import created. `can_force` is false below ledger version 5. Returns false after reporting an

@@ -2,7 +2,7 @@ cluster_parsers = ['arguments', 'cell', 'moment', 'orders_file', 'sheet', 'table
 # What needs no cluster: parsers, the plan, output, figures.
 foreach path : [
     'cli/arguments', 'cli/moment', 'cli/words',
-    'commands/lists', 'commands/predict_level',
+    'commands/external_sort', 'commands/lists', 'commands/predict_level',
     'files/cell', 'files/sheet', 'files/table_file',
     'load/measure', 'load/orders_file', 'load/replay_plan',
     'output/output',

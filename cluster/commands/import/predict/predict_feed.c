@@ -18,13 +18,12 @@ struct prediction {
 static void note_pending(void *user, const hf_v1_waiting_adjustment *pending)
 {
     struct prediction *run = user;
-    const struct stock_list *list = run->feed->list;
-    uint32_t row;
+    const struct stock_row *row =
+        stock_list_find(run->feed->list, pending->sku, pending->warehouse);
     /* The API does not show the time of a pending observation. That time is at most asked_at_ms,
      * so the observation can be newer than the row only if asked_at_ms is. */
-    if (pending->set && strcmp(pending->import_id, run->feed->id) != 0 &&
-        stock_keys_find(&list->keys, pending->sku, pending->warehouse, &row) &&
-        pending->asked_at_ms > list->rows[row].as_of_ms) {
+    if (pending->set && strcmp(pending->import_id, run->feed->id) != 0 && row != NULL &&
+        pending->asked_at_ms > row->as_of_ms) {
         stock_keys_add(&run->contested, bytes_of_string(pending->sku), pending->warehouse);
     }
 }
@@ -50,7 +49,7 @@ static enum feed_outcome predict_row(struct prediction *run, size_t item, const 
 {
     static const hf_v1_stock no_stock;
     struct feed *feed = run->feed;
-    const struct stock_row *row = &feed->list->rows[item];
+    const struct stock_row *row = stock_list_row(feed->list, item);
     const struct observed_level observed = {row->on_hand, row->as_of_ms, row->damaged,
                                             row->inspection, feed->import->net};
     const struct level_prediction level =

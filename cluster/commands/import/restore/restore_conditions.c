@@ -45,7 +45,7 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
     const struct pass *pass = user;
     size_t row = row_of(pass, attempt);
     hf_stock_key key = stock_list_key(pass->list, row);
-    int64_t amount = amount_of(&pass->list->rows[row], pass->step);
+    int64_t amount = amount_of(stock_list_row(pass->list, row), pass->step);
     request->command = (hf_command){
         .kind = HF_RETIRE_SKU, .sku = key.sku, .warehouse = key.warehouse, .reason = IMPORT_REASON};
     if (pass->step == STEP_SHORTFALL) {
@@ -62,7 +62,7 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
     const uint64_t content_hash[] = {pass->list->content.low, pass->list->content.high,
                                      request->command.kind, pass->step};
     return hash128_of_pair(bytes_of(content_hash, sizeof content_hash),
-                           bytes_of_string(id_table_text(&pass->list->keys, (uint32_t)row)));
+                           bytes_of_string(stock_list_key_text(pass->list, row)));
 }
 
 static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
@@ -72,10 +72,10 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
         return false;
     }
     if (result->verdict != HF_OK) {
-        import_add_error(pass->import, pass->refused, pass->list->rows[row_of(pass, attempt)].line,
-                         "the stock level was created, but not %s: %s: %s",
-                         step_results[pass->step], hf_verdict_name(result->verdict),
-                         result->message);
+        import_add_error(
+            pass->import, pass->refused, stock_list_row(pass->list, row_of(pass, attempt))->line,
+            "the stock level was created, but not %s: %s: %s", step_results[pass->step],
+            hf_verdict_name(result->verdict), result->message);
     }
     return true;
 }
@@ -90,8 +90,8 @@ bool restore_conditions(const struct import *import, const struct stock_list *li
         bool is_supported = can_force || pass.step != STEP_SHORTFALL;
         buffer_clear(&pass.rows);
         for (size_t row = 0; row < stock_list_count(list); row++) {
-            bool has_amount = amount_of(&list->rows[row], pass.step) > 0;
-            if (has_amount && list->rows[row].is_created && is_supported) {
+            bool has_amount = amount_of(stock_list_row(list, row), pass.step) > 0;
+            if (has_amount && stock_list_row(list, row)->is_created && is_supported) {
                 buffer_append(&pass.rows, &row, sizeof row);
             } else if (has_amount) {
                 has_unapplied[pass.step] = true;
