@@ -693,3 +693,45 @@ test("reverting the migration deducts the packed units", async (context) => {
   await settleDue(shop);
   assert.deepEqual(await shop.stock("TEAPOT"), [3, 1, 1]);
 });
+
+/** Returns the shop with one method of its client replaced. */
+function replacing(shop, method, replacement) {
+  const get = (target, name) => (name === method ? replacement : target[name]);
+  return { ...shop, ledger: new Proxy(shop.ledger, { get }) };
+}
+
+/** Purges the order of r1 as if Medusa had been stopped for two days. */
+async function purgeUnseen(shop) {
+  shop.purged.add(await shop.orderOf("r1"));
+  await shop.db.query("update holdfast_hold set created_at = now() - interval '2 days'");
+}
+
+for (const [end, expected] of [
+  ["ship", [6, 0, 0]],
+  ["cancel", [9, 3, 3]],
+]) {
+  test(`the history tells what an order that was purged unseen has deducted (${end})`, async (context) => {
+    const shop = await shopWithOrder(context, "shipment", 10, 3);
+    const fulfillment = await shop.fulfill(3);
+    assertOk(await shop.ledger.deductNow({ orderId: "till", lines: [{ sku: "TEAPOT", quantity: 1 }] }));
+    await shop.deduct(3);
+    await purgeUnseen(shop);
+    await shop[end](fulfillment);
+    assert.deepEqual([await shop.settled(), shop.warnings], [expected, []]);
+  });
+}
+
+test("the history of a purged order is read once, to its last page, and a gap is reported", async (context) => {
+  const shop = await shopWithOrder(context, "fulfillment", 10, 3);
+  await shop.deduct(3);
+  await purgeUnseen(shop);
+  const listHistory = async (request) => ({
+    ...(await shop.ledger.listHistory({ ...request, pageSize: 1 })),
+    incompleteUntil: new Date(),
+  });
+  await recordClosedOrders(replacing(shop, "listHistory", listHistory));
+  assert.match(shop.warnings.join(), /may be deducted twice. Count SKU TEAPOT in warehouse 1/);
+  await recordClosedOrders(shop.failing("listHistory", "notExecuted"));
+  await shop.fulfill(3);
+  assert.deepEqual(await shop.settled(), [7, 0, 0]);
+});

@@ -5,18 +5,27 @@
 import { randomBytes } from "node:crypto";
 import { assertOk } from "@holdfast/client";
 import type { Database, Parameter } from "./database";
+import { readPurgedTotals } from "./history";
 import type { Place } from "./links";
 import { ACTOR, type Shop } from "./shop";
 
-export interface HoldOrder {
+export interface HoldOrder extends Place {
   orderId: string;
   /** The order's totals when it was last seen closed, or 0. See closed.ts. */
   closedDeducted: number;
   closedReturnable: number;
+  /** The hold's creation time, if its order was last checked so long ago that it may have been closed and purged. */
+  historySince: number | null;
 }
 
+/** Selects a HoldOrder from holdfast_hold. Holdfast keeps a closed order for at least a day. */
+export const ORDER_COLUMNS = `order_id as "orderId", sku, warehouse::float8,
+  closed_deducted::float8 as "closedDeducted", closed_returnable::float8 as "closedReturnable",
+  case when coalesce(checked_at, created_at) < now() - interval '23 hours'
+    then round(extract(epoch from created_at) * 1000)::float8 end as "historySince"`;
+
 /** Times are in Unix milliseconds. */
-export interface Hold extends Place, HoldOrder {
+export interface Hold extends HoldOrder {
   reservationId: string;
   /** The units to hold for the reservation. The holds of a reservation add up to its quantity. */
   quantity: number;
@@ -59,7 +68,7 @@ export interface OrderState {
 export function newHold(prefix: string, reservationId: string, { sku, warehouse }: Place): Hold {
   return {
     ...{ sku, warehouse, reservationId, orderId: newOrderId(prefix, reservationId) },
-    ...{ quantity: 0, packed: 0, shipped: 0, closedDeducted: 0, closedReturnable: 0 },
+    ...{ quantity: 0, packed: 0, shipped: 0, closedDeducted: 0, closedReturnable: 0, historySince: null },
     ...{ restock: 0, restockWarehouse: 0, restockOrder: null, restockAt: null },
     ...{ allowBackorder: false, promised: false, pending: false },
   };
@@ -68,9 +77,8 @@ export function newHold(prefix: string, reservationId: string, { sku, warehouse 
 /** Locks and returns the holds that a condition selects, oldest first. */
 export function lockHolds(transaction: Database, condition: string, ...parameters: Parameter[]): Promise<StoredHold[]> {
   return transaction.query<StoredHold>(
-    `select h.id::text, order_id as "orderId", reservation_id as "reservationId", sku, warehouse::float8,
+    `select h.id::text, ${ORDER_COLUMNS}, reservation_id as "reservationId",
        quantity::float8, packed::float8, shipped::float8,
-       closed_deducted::float8 as "closedDeducted", closed_returnable::float8 as "closedReturnable",
        restock::float8, restock_warehouse::float8 as "restockWarehouse", restock_order_id as "restockOrder",
        round(extract(epoch from restock_at) * 1000)::float8 as "restockAt",
        allow_backorder as "allowBackorder", promised, due_at is not null as pending, refusals, problem
@@ -149,10 +157,14 @@ export async function readOrder({ ledger }: Shop, orderId: string): Promise<Orde
 /** Like readOrder, but an order that Holdfast has purged keeps its deducted units. */
 export async function readOrderOf(shop: Shop, hold: HoldOrder): Promise<OrderState> {
   const order = await readOrder(shop, hold.orderId);
-  const isPurged = !order.exists && hold.closedDeducted > 0;
-  return isPurged
-    ? { ...order, exists: true, deducted: hold.closedDeducted, returnable: hold.closedReturnable }
-    : order;
+  if (order.exists) {
+    return order;
+  }
+  const totals =
+    hold.closedDeducted === 0 && hold.historySince !== null
+      ? await readPurgedTotals(shop, hold, hold.historySince)
+      : { deducted: hold.closedDeducted, returnable: hold.closedReturnable };
+  return { ...order, ...totals, exists: totals.deducted > 0 };
 }
 
 /** The units that the order has to hold now. Units that a warehouse system has already deducted are not held again. */

@@ -1,5 +1,6 @@
 /** Links between Medusa's inventory levels and Holdfast's stock levels. Only relink.ts changes a link. */
 import { PAGE, pages, type Database, type Parameter } from "./database";
+import { ORDER_COLUMNS, type HoldOrder } from "./holds";
 import { StockError, type Shop } from "./shop";
 
 /** The longest SKU that Holdfast accepts. */
@@ -22,7 +23,7 @@ export interface Level {
   reserved: number;
   place: Place | null;
   /** The holds with fulfilled units that may still be on hand. See outgoing.ts. */
-  outgoing: { orderId: string; packed: number; shipped: number; closedDeducted: number; closedReturnable: number }[];
+  outgoing: (HoldOrder & { packed: number; shipped: number })[];
 }
 
 export function isAt(hold: Place, place: Place | undefined): boolean {
@@ -34,10 +35,10 @@ function selectLevels(db: Database, condition: string, ...parameters: Parameter[
     `select l.id, l.inventory_item_id as "itemId", l.location_id as "locationId",
        l.stocked_quantity::float8 as stocked, l.reserved_quantity::float8 as reserved,
        case when h.sku is not null then json_build_object('sku', h.sku, 'warehouse', h.warehouse) end as place,
-       (select coalesce(json_agg(json_build_object('orderId', order_id, 'packed', packed, 'shipped', shipped,
-          'closedDeducted', closed_deducted, 'closedReturnable', closed_returnable)), '[]')
-        from holdfast_hold o where o.sku = h.sku and o.warehouse = h.warehouse
-          and (packed > 0 or (shipped > 0 and due_at is not null))) as outgoing
+       (select coalesce(json_agg(hold), '[]') from (
+          select ${ORDER_COLUMNS}, packed, shipped from holdfast_hold o
+          where o.sku = h.sku and o.warehouse = h.warehouse
+            and (packed > 0 or (shipped > 0 and due_at is not null))) hold) as outgoing
      from inventory_level l left join holdfast_level h using (inventory_item_id, location_id)
      where l.deleted_at is null and ${condition}`,
     ...parameters,

@@ -49,6 +49,7 @@ export const ADD_FULFILLMENTS = [
     add restock_at timestamptz,
     add closed_deducted bigint not null default 0,
     add closed_returnable bigint not null default 0,
+    add checked_at timestamptz,
     add promised boolean not null default false`,
   "create index on holdfast_hold (sku, warehouse) where packed > 0 or (shipped > 0 and due_at is not null)",
   // See parcels.ts.
@@ -76,7 +77,7 @@ export const DROP_FULFILLMENTS = [
   "update holdfast_hold set shipped = shipped + packed, due_at = now() where packed > 0",
   "drop table holdfast_parcel",
   "alter table holdfast_hold drop packed, drop restock_order_id, drop restock_at, drop promised",
-  "alter table holdfast_hold drop closed_deducted, drop closed_returnable",
+  "alter table holdfast_hold drop closed_deducted, drop closed_returnable, drop checked_at",
   "alter table holdfast_level drop created_version",
 ];
 

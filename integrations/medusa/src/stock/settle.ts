@@ -40,7 +40,8 @@ async function holdAgain(shop: Shop, transaction: Database, hold: StoredHold, or
     return;
   }
   await transaction.query(
-    "update holdfast_hold set order_id = ?, shipped = ?, closed_deducted = 0, closed_returnable = 0 where id = ?",
+    `update holdfast_hold set order_id = ?, shipped = ?, closed_deducted = 0, closed_returnable = 0, checked_at = now()
+     where id = ?`,
     ...[orderId, shipped, hold.id],
   );
   await transaction.query(
