@@ -144,6 +144,33 @@ export const CHANNEL_CASES = {
     await waitForStock(context, product.sku, [1, 0]);
   },
 
+  async "a fulfillment that fails after a later one restores only its own units"(context) {
+    const { api, sql } = context;
+    // The first fulfillment of an order in `gate` waits until that row is deleted, and then fails.
+    sql(`create sequence arrivals;
+      create function fail_first() returns trigger language plpgsql as $$ begin
+        if nextval('arrivals') > 1 then return new; end if;
+        while exists (select from gate where item = new.order_id) loop perform pg_sleep(0.1); end loop;
+        raise 'the test fails this fulfillment';
+      end $$;
+      create trigger fail_first before insert on order_fulfillment for each row execute function fail_first()`);
+    for (const later of [1, 2]) {
+      const product = await api.product([5]);
+      const order = await api.buy(product, 3);
+      sql(`alter sequence arrivals restart; insert into gate values ('${order.id}', null)`);
+      const failed = assert.rejects(api.fulfill(order, 1));
+      const fulfilled = `select max(fulfilled_quantity)::int from order_item where order_id = '${order.id}'`;
+      const isWaiting = async () => sql(fulfilled) === "1" && (await api.reservations(product))[0].quantity === 2;
+      await until("the first fulfillment", isWaiting);
+      await api.fulfill(order, later);
+      sql(`delete from gate where item = '${order.id}'`);
+      await failed;
+      await expectLevels(context, product, [5 - later, 3 - later]);
+      assert.equal((await api.reservations(product))[0].quantity, 3 - later);
+    }
+    sql("drop function fail_first cascade");
+  },
+
   async "a renamed SKU is reported and relinked"(context) {
     const { api, command } = context;
     const product = await api.product([5]);

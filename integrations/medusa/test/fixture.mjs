@@ -15,7 +15,7 @@ const MEDUSA_TABLES = {
   inventory_level: `id text, inventory_item_id text, location_id text, stocked_quantity numeric, updated_at timestamptz,
     reserved_quantity numeric default 0, raw_stocked_quantity jsonb, raw_reserved_quantity jsonb`,
   reservation_item: `id text, inventory_item_id text, location_id text, line_item_id text, quantity numeric,
-    allow_backorder boolean`,
+    allow_backorder boolean, raw_quantity jsonb`,
   stock_location: "id text",
   workflow_execution: "workflow_id text, transaction_id text, state text",
   order_item: "item_id text, order_id text",

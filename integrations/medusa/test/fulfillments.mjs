@@ -476,7 +476,8 @@ for (const deductAt of ["fulfillment", "shipment"]) {
     await shop.move(failed, 2, "berlin", { run, cause: { compensates: true } });
     await shop.stamp(failed, "canceled_at");
     await shop.ship(later);
-    assert.deepEqual(await shop.stock("TEAPOT"), [4, 3, 3]);
+    assert.deepEqual(await shop.stock("TEAPOT"), [4, 2, 2]);
+    assert.deepEqual(await shop.db.query("select quantity::float8 from reservation_item"), [{ quantity: 2 }]);
   });
 }
 

@@ -14,6 +14,7 @@ import {
 import { findLevels } from "../stock/links";
 import type { Reservation } from "../stock/plan";
 import { lockReservations, recordChanges, type Column } from "../stock/reservations";
+import { restoreUsedUp } from "../stock/runs";
 import { confirmReservations, settleReservations, settleShipments } from "../stock/settle";
 import { messageOf, openShop, StockError, type Options, type Shop } from "../stock/shop";
 import {
@@ -169,6 +170,9 @@ export class Bridge {
     const [result, created, ids] = await this.#transaction(outer, async (context, transaction, flush) => {
       await flush();
       const before = await this.#lock(transaction, selects, argument, context);
+      if (cause.compensates === true && selects === "updates") {
+        await restoreUsedUp(transaction, run, before);
+      }
       const result = await call(context);
       await flush();
       if (selects === "new" || selects === "updates") {

@@ -8,6 +8,11 @@ export interface Database {
   transaction<Result>(work: (transaction: Database) => Promise<Result>): Promise<Result>;
 }
 
+/** The value of the column raw_NAME, which Medusa keeps next to each quantity. */
+export function rawQuantity(value: number): string {
+  return JSON.stringify({ value: String(value), precision: 20 });
+}
+
 /** The number of rows that a pass over a table handles at a time. */
 export const PAGE = 200;
 

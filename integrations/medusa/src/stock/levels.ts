@@ -1,6 +1,6 @@
 /** Reads and changes the quantities of inventory levels in Holdfast. */
 import { assertOk, HoldfastError, VerdictError } from "@holdfast/client";
-import type { Database } from "./database";
+import { rawQuantity, type Database } from "./database";
 import { allLevels, findLevels, isAt, linkLevels, placeOf, type Level, type Place } from "./links";
 import { countDeparted, countOutgoing } from "./outgoing";
 import { returnCommands } from "./returns";
@@ -284,12 +284,11 @@ export function isCurrent(level: Level, { stocked, reserved }: Quantities): bool
 
 /** Stores quantities in Medusa's table, unless the level has changed since it was read. */
 export async function writeCopy(db: Database, level: Level, { stocked, reserved }: Quantities): Promise<void> {
-  const raw = (value: number): string => JSON.stringify({ value: String(value), precision: 20 });
   await db.query(
     `update inventory_level set stocked_quantity = ?, raw_stocked_quantity = ?::text::jsonb,
        reserved_quantity = ?, raw_reserved_quantity = ?::text::jsonb, updated_at = now()
      where id = ? and stocked_quantity::float8 = ? and reserved_quantity::float8 = ?`,
-    ...[stocked, raw(stocked), reserved, raw(reserved), level.id, level.stocked, level.reserved],
+    ...[stocked, rawQuantity(stocked), reserved, rawQuantity(reserved), level.id, level.stocked, level.reserved],
   );
 }
 

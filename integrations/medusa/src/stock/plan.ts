@@ -215,9 +215,10 @@ async function move(plan: Plan, reservation: Reservation, movement: Movement, ch
       ? await cancel(plan, reservation, { ...parcel, packed: false, leftAt: null })
       : await fulfill(plan, reservation, { ...parcel, ...(await departureOf(shop, transaction, fulfillmentId)) });
   run.parcels.set(id, parcels);
+  run.changes.set(id, change);
 }
 
-/** Reverses what `move` did. The quantity is no guide: Medusa restores its old value, whatever has happened since. */
+/** Reverses what `move` did. */
 async function undoMove(plan: Plan, reservation: Reservation): Promise<void> {
   for (const parcel of plan.run.parcels.get(reservation.id) ?? []) {
     if (parcel.cancelled) {
@@ -229,6 +230,7 @@ async function undoMove(plan: Plan, reservation: Reservation): Promise<void> {
     }
   }
   plan.run.parcels.delete(reservation.id);
+  plan.run.changes.delete(reservation.id);
 }
 
 /** `previous` is the reservation before the change, if it existed. */

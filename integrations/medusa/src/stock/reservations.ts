@@ -22,7 +22,16 @@ import { permitBackorders, readStocks } from "./levels";
 import { isAt } from "./links";
 import { packingHolds } from "./parcels";
 import { planHolds, type Cause, type Plan, type Reservation } from "./plan";
-import { KEEP_SECONDS, lockKeptHolds, newRun, remember, reuseHolds, undoExcessRestores, type Run } from "./runs";
+import {
+  KEEP_SECONDS,
+  keepLaterChanges,
+  lockKeptHolds,
+  newRun,
+  remember,
+  reuseHolds,
+  undoExcessRestores,
+  type Run,
+} from "./runs";
 import { StockError, type Shop } from "./shop";
 
 export type Column = "id" | "line_item_id" | "location_id" | "inventory_item_id";
@@ -129,6 +138,7 @@ export async function recordChanges(
 ): Promise<string[]> {
   if (cause.compensates === true) {
     await undoExcessRestores(transaction, run, before);
+    await keepLaterChanges(transaction, run, before);
   } else {
     remember(run, before);
   }

@@ -1,5 +1,5 @@
 /** What one run of a Medusa workflow has done to reservations, for its later steps and its compensation. */
-import type { Database } from "./database";
+import { rawQuantity, type Database } from "./database";
 import { lockHolds, type StoredHold } from "./holds";
 import { findPlace, isAt } from "./links";
 import { IS_PACKED, lockParcels, type StoredParcel } from "./parcels";
@@ -12,10 +12,12 @@ export interface Run {
   kept: Map<string, number>;
   /** By reservation, the parcels that it has created or cancelled. */
   parcels: Map<string, StoredParcel[]>;
+  /** By reservation, the change of its quantity that came with those parcels. */
+  changes: Map<string, number>;
 }
 
 export function newRun(): Run {
-  return { existed: new Map(), kept: new Map(), parcels: new Map() };
+  return { existed: new Map(), kept: new Map(), parcels: new Map(), changes: new Map() };
 }
 
 /** How long an order edit has to replace the reservations that it has deleted. */
@@ -37,6 +39,27 @@ export async function undoExcessRestores(transaction: Database, run: Run, before
     "update reservation_item set deleted_at = now() where id = any(?) and deleted_at is null and quantity > 0",
     ids,
   );
+}
+
+/** Medusa cannot compensate its update of a reservation that another fulfillment has since used up and deleted. */
+export async function restoreUsedUp(transaction: Database, run: Run, before: Reservation[]): Promise<void> {
+  const ids = before.filter(({ id, quantity }) => quantity === 0 && run.changes.has(id)).map(({ id }) => id);
+  await transaction.query("update reservation_item set deleted_at = null where id = any(?)", ids);
+}
+
+/**
+ * Medusa compensates a fulfillment or its cancellation by writing back the old quantity, which also undoes what other
+ * requests have done since. This reverses only the run's own change.
+ */
+export async function keepLaterChanges(transaction: Database, run: Run, before: Reservation[]): Promise<void> {
+  for (const { id, quantity: current } of before.filter(({ id }) => run.changes.has(id))) {
+    const quantity = Math.max(0, current - (run.changes.get(id) ?? 0));
+    await transaction.query(
+      `update reservation_item set quantity = ?, raw_quantity = ?::text::jsonb, deleted_at = case when ? then now() end
+       where id = ? and deleted_at is null`,
+      ...[quantity, rawQuantity(quantity), quantity === 0, id],
+    );
+  }
 }
 
 /** Locks the kept holds that have been neither released nor reused. */
