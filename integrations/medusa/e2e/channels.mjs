@@ -205,6 +205,26 @@ export const CHANNEL_CASES = {
     assert.equal(rows.find(({ sku }) => sku === product.sku).net_sold ?? 0, 0);
   },
 
+  async "a return is added once if Holdfast already has it, or its first receipt fails"(context) {
+    const { api, holdfast, sql } = context;
+    for (const returned of [0, 2]) {
+      const product = await api.product([5]);
+      const order = await api.buy(product, 2);
+      const orderId = sql(`select order_id from holdfast_hold where sku = '${product.sku}'`);
+      await api.ship(order, await api.fulfill(order, 2), 2);
+      await waitForStock(context, product.sku, [3, 0]);
+      if (returned > 0) {
+        holdfast.command("order", "return", orderId);
+      }
+      sql(`alter table return add constraint refuse check (order_id <> '${order.id}' or status <> 'received')`);
+      await assert.rejects(api.receiveReturn(order, 2));
+      sql("alter table return drop constraint refuse");
+      await expectLevels(context, product, [3 + returned, 0]);
+      await api.post(`/admin/returns/${sql(`select id from return where order_id = '${order.id}'`)}/receive/confirm`);
+      await expectLevels(context, product, [5, 0]);
+    }
+  },
+
   async "a new location gets a warehouse that no till uses"(context) {
     const { api, sql } = context;
     const product = await api.product([1]);

@@ -23,6 +23,7 @@ const MEDUSA_TABLES = {
   payment_session: "payment_collection_id text, status text",
   fulfillment: `id text, location_id text, requires_shipping boolean, metadata jsonb, shipped_at timestamptz,
     delivered_at timestamptz, canceled_at timestamptz`,
+  fulfillment_item: "fulfillment_id text, line_item_id text, inventory_item_id text",
   order_change: "id text, return_id text",
   order_change_action: "order_change_id text, action text, details jsonb, created_at timestamptz default now()",
 };

@@ -2,10 +2,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertOk } from "@holdfast/client";
 import { recordClosedOrders } from "../dist/stock/closed.js";
-import { compare } from "../dist/stock/compare.js";
+import { compare, repair } from "../dist/stock/compare.js";
 import { adjustLevels, checkLevels, readLevels, updateLevels } from "../dist/stock/levels.js";
 import { findLevels } from "../dist/stock/links.js";
 import { relink } from "../dist/stock/relink.js";
+import { beginReceipt } from "../dist/stock/returns.js";
 import { newRun } from "../dist/stock/runs.js";
 import { DROP_FULFILLMENTS, ADD_FULFILLMENTS } from "../dist/stock/schema.js";
 import { settleDue, settleReservations, settleShipments } from "../dist/stock/settle.js";
@@ -32,6 +33,7 @@ async function shopWithOrder(context, deductAt, stocked, ordered) {
     const id = fulfillments.push({ units, named }) - 1;
     const metadata = JSON.stringify({ holdfast_shipped_at: time });
     await db.query("insert into fulfillment values (?, ?, ?, ?::text::jsonb)", String(id), named, ships, metadata);
+    await db.query("insert into fulfillment_item values (?, 'line-r1', 'TEAPOT')", String(id));
     return id;
   };
   return {
@@ -94,6 +96,22 @@ async function shopWithOrder(context, deductAt, stocked, ordered) {
       return ["DEDUCT", "RETURN", "ADJUST"].map((kind) => Math.abs(total(kind)));
     },
   };
+}
+
+/** Receives a return of r1's line in Medusa. Returns its compensation. */
+async function receiveReturn(shop, units) {
+  const { db } = shop;
+  await db.query("insert into order_change values ('c', 'return')");
+  await db.query(`insert into order_change_action values ('c', 'RECEIVE_RETURN_ITEM', '{"reference_id": "line-r1"}')`);
+  const receipt = await beginReceipt(db, "return");
+  const adjust = async (change) =>
+    adjustLevels(shop, db, await findLevels(db, [LEVEL]), new Map([[LEVEL, change]]), "RETURN", receipt);
+  await adjust(units);
+  return () => adjust(-units);
+}
+
+async function returnInHoldfast({ ledger }, orderId, quantity, fields = {}) {
+  assertOk(await ledger.returnOrder({ orderId, lines: [{ sku: "TEAPOT", quantity }], ...fields }));
 }
 
 /** Waits for a later millisecond, so that no two events have the same time. */
@@ -438,8 +456,10 @@ test("a return goes to the order that sold it, and the rest is an adjustment", a
   }
   await settleShipments(shop, ["TEAPOT"]);
   const levels = await findLevels(shop.db, [LEVEL]);
+  await shop.create(1); // from before the import
+  const receipt = await beginReceipt(shop.db, "return-r1");
   const receive = async (units) =>
-    (await adjustLevels(shop, shop.db, levels, new Map([[LEVEL, units]]), "RETURN", "return-r1")).get(LEVEL);
+    (await adjustLevels(shop, shop.db, levels, new Map([[LEVEL, units]]), "RETURN", receipt)).get(LEVEL);
   assert.deepEqual([(await receive(2)).stocked, await shop.movements()], [2, [5, 2, 0]]);
   await receive(2);
   assert.deepEqual(await shop.movements(), [5, 3, 1]);
@@ -599,11 +619,8 @@ for (const quantity of [1, 3]) {
 test("a return of units from before the import does not reduce a cancellation", async (context) => {
   const shop = await shopWithOrder(context, "fulfillment", 10, 2);
   const fulfillment = await shop.fulfill(2);
-  await shop.db.query("insert into order_change values ('c', 'return')");
-  await shop.db.query(
-    `insert into order_change_action values ('c', 'RECEIVE_RETURN_ITEM', '{"reference_id": "line-r1"}')`,
-  );
-  await adjustLevels(shop, shop.db, await findLevels(shop.db, [LEVEL]), new Map([[LEVEL, 1]]), "RETURN", "return");
+  await shop.create(1);
+  await receiveReturn(shop, 1);
   await shop.cancel(fulfillment);
   assert.deepEqual(await shop.settled(), [11, 2, 2]);
 });
@@ -735,4 +752,92 @@ test("the history of a purged order is read once, to its last page, and a gap is
   await recordClosedOrders(shop.failing("listHistory", "notExecuted"));
   await shop.fulfill(3);
   assert.deepEqual(await shop.settled(), [7, 0, 0]);
+});
+
+for (const returned of [0, 1]) {
+  for (const deducted of [2, 3]) {
+    test(`${deducted} deducted units are cancelled after a relink (${returned} returned)`, async (context) => {
+      const shop = await shopWithOrder(context, "shipment", 10, 3);
+      const fulfillment = await shop.fulfill(3);
+      await shop.deduct(deducted);
+      if (returned > 0) {
+        await returnInHoldfast(shop, await shop.orderOf("r1"), returned);
+      }
+      await rename(shop, 10 - deducted + returned);
+      await shop.cancel(fulfillment);
+      assert.deepEqual(await shop.stock("POT"), [10, 3, 3]);
+      await shop.ship(await shop.fulfill(3));
+      assert.deepEqual(await shop.stock("POT"), [7, 0, 0]);
+    });
+  }
+
+  test(`cancelled units go back to the released orders that deducted them (${returned} returned)`, async (context) => {
+    const shop = await shopWithOrder(context, "shipment", 10, 4);
+    const [fulfillment, first] = [await shop.fulfill(4), await shop.orderOf("r1")];
+    for (const units of [2, 1]) {
+      await shop.deduct(units);
+      assertOk(await shop.ledger.releaseAll({ orderId: await shop.orderOf("r1") }));
+      await repair(shop, await compare(shop));
+    }
+    if (returned > 0) {
+      await returnInHoldfast(shop, first, returned);
+    }
+    await shop.cancel(fulfillment);
+    assert.deepEqual(await shop.settled(), [10, 4, 4]);
+    assert.deepEqual(await shop.movements(), [3, 3, 0]);
+  });
+}
+
+test("a cancellation skips returned units although the line has another fulfillment and a return", async (context) => {
+  const shop = await shopWithOrder(context, "fulfillment", 10, 3);
+  const orderId = await shop.orderOf("r1");
+  await shop.ship(await shop.fulfill(1));
+  const fulfillment = await shop.fulfill(2);
+  await receiveReturn(shop, 1);
+  await returnInHoldfast(shop, orderId, 2);
+  await shop.cancel(fulfillment);
+  assert.deepEqual(await shop.settled(), [10, 2, 2]);
+});
+
+test("a cancellation skips the returned units of a fulfillment that two orders have sold", async (context) => {
+  const shop = await shopWithOrder(context, "fulfillment", 10, 2);
+  const orderId = await shop.orderOf("r1");
+  await shop.update("r1", "quantity = 4");
+  const fulfillment = await shop.fulfill(4);
+  await returnInHoldfast(shop, orderId, 2);
+  await shop.cancel(fulfillment);
+  assert.deepEqual(await shop.settled(), [10, 4, 4]);
+});
+
+for (const returned of [1, 3]) {
+  test(`a received return skips the ${returned} of 3 units that were returned in Holdfast`, async (context) => {
+    const shop = await shopWithOrder(context, "fulfillment", 10, 3);
+    const orderId = await shop.orderOf("r1");
+    await shop.ship(await shop.fulfill(3));
+    await returnInHoldfast(shop, orderId, returned);
+    const compensate = await receiveReturn(shop, 3);
+    assert.deepEqual(await shop.settled(), [10, 0, 0]);
+    assert.match(shop.warnings.join(), new RegExp(`already has ${returned} of the 3 units`));
+    await compensate();
+    assert.deepEqual(await shop.settled(), [7 + returned, 0, 0]);
+  });
+}
+
+test("a return whose first receipt failed is not taken for a duplicate", async (context) => {
+  const shop = await shopWithOrder(context, "fulfillment", 10, 3);
+  await shop.ship(await shop.fulfill(3));
+  const compensate = await receiveReturn(shop, 3);
+  await compensate();
+  await receiveReturn(shop, 3);
+  assert.deepEqual(await shop.settled(), [10, 0, 0]);
+});
+
+test("a return of units that a warehouse has reshipped is not taken for a duplicate", async (context) => {
+  const shop = await shopWithOrder(context, "fulfillment", 10, 3);
+  const orderId = await shop.orderOf("r1");
+  await shop.ship(await shop.fulfill(3));
+  await returnInHoldfast(shop, orderId, 3, { holdAgain: "reship" });
+  assertOk(await shop.ledger.deductAll({ orderId: "reship" }));
+  await receiveReturn(shop, 3);
+  assert.deepEqual(await shop.settled(), [10, 0, 0]);
 });

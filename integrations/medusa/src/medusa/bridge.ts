@@ -14,6 +14,7 @@ import {
 import { findLevels } from "../stock/links";
 import type { Reservation } from "../stock/plan";
 import { lockReservations, recordChanges, type Column } from "../stock/reservations";
+import { beginReceipt } from "../stock/returns";
 import { restoreUsedUp } from "../stock/runs";
 import { confirmReservations, settleReservations, settleShipments } from "../stock/settle";
 import { messageOf, openShop, StockError, type Options, type Shop } from "../stock/shop";
@@ -159,7 +160,11 @@ export class Bridge {
       for (const [index, id] of idsOf(result).entries()) {
         changes.set(id, (changes.get(id) ?? 0) + (adjustments[index]?.adjustment ?? 0));
       }
-      showQuantities(result, await adjustLevels(this.shop, transaction, levels, changes, reason, returnId));
+      const run = this.#workflows.runOf(outer);
+      if (returnId !== undefined) {
+        run.receipt ??= await beginReceipt(transaction, returnId);
+      }
+      showQuantities(result, await adjustLevels(this.shop, transaction, levels, changes, reason, run.receipt));
       return result;
     });
   }

@@ -7,6 +7,7 @@
  */
 import { CHECKOUT_WORKFLOW } from "../stock/checkouts";
 import type { Cause } from "../stock/plan";
+import type { Receipt } from "../stock/returns";
 import { newRun, type Run } from "../stock/runs";
 import { StockError } from "../stock/shop";
 
@@ -60,6 +61,7 @@ export function reasonOf(context: StepContext): string {
 interface WorkflowRun extends Run {
   adjustments: Adjustment[];
   fulfillmentId: string;
+  receipt?: Receipt;
 }
 
 export class Workflows {

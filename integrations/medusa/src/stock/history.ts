@@ -1,7 +1,7 @@
 /** Reads from the ledger's history what an order's own totals cannot tell. */
 import { assertOk } from "@holdfast/client";
 import type { Place } from "./links";
-import type { Shop } from "./shop";
+import { CANCELED, type Shop } from "./shop";
 
 const PAGE_SIZE = 1000;
 const MAXIMUM_PAGES = 1000;
@@ -39,4 +39,21 @@ export async function readPurgedTotals(
     log.warn(`${problem}. Count SKU ${sku} in warehouse ${warehouse} after they have shipped.`);
   }
   return { deducted, returnable: Math.max(0, deducted - returned) };
+}
+
+/** Counts the units that another system has returned to an order with `hold_again`, to ship them once more. */
+export async function countReshipped({ ledger }: Shop, orderId: string): Promise<number> {
+  const reply = await ledger.listHistory({ orderId, pageSize: PAGE_SIZE });
+  const rows = reply.verdict === "ORDER_NOT_FOUND" ? [] : assertOk(reply).rows;
+  let units = 0;
+  for (const { op, reason, sku, warehouse, time, logIndex, requestId } of rows) {
+    if (op === "RETURN" && reason !== CANCELED && time !== undefined) {
+      const moment = { since: time, until: new Date(time.getTime() + 1) };
+      for await (const row of ledger.listHistoryIter({ sku, warehouse, ...moment })) {
+        const isSameRequest = row.logIndex === logIndex && row.requestId === requestId;
+        units += isSameRequest && row.op === "RESERVE" ? row.reservedChange : 0;
+      }
+    }
+  }
+  return units;
 }

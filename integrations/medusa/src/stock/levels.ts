@@ -3,7 +3,7 @@ import { assertOk, HoldfastError, VerdictError } from "@holdfast/client";
 import { rawQuantity, type Database } from "./database";
 import { allLevels, findLevels, isAt, linkLevels, placeOf, type Level, type Place } from "./links";
 import { countDeparted, countOutgoing } from "./outgoing";
-import { returnCommands } from "./returns";
+import { returnCommands, undoReceipt, unitsToReceive, type Receipt } from "./returns";
 import { recordShipments } from "./shipments";
 import { ACTOR, StockError, wholeNumber, type Command, type Shop, type Stock } from "./shop";
 
@@ -226,7 +226,7 @@ function adjustment(level: Level, stock: Stock, amount: number, reason: string):
 
 /**
  * Adds to on_hand. `changes` is by the id of the level. As in Medusa, reserved units can be removed. With a
- * `returnId`, added units are returned to the orders that sold them, as far as those are known.
+ * `receipt`, added units are returned to the orders that sold them, as far as those are known.
  */
 export function adjustLevels(
   shop: Shop,
@@ -234,19 +234,28 @@ export function adjustLevels(
   levels: Level[],
   changes: Map<string, number>,
   reason: string,
-  returnId?: string,
+  receipt?: Receipt,
 ): Promise<QuantityMap> {
   const changeOf = (level: Level): number => wholeNumber(changes.get(level.id) ?? 0, -Infinity);
   return withRetries(async () => {
     const stocks = await readStocks(shop, levels.map(placeOf));
     const commands: Command[] = [];
     const outgoing: number[] = [];
+    const amounts: number[] = [];
     for (const [index, level] of levels.entries()) {
       const stock = existing(stocks[index], level);
       outgoing.push(await countOutgoing(shop, level, stock));
+      const { itemId } = level;
       let amount = changeOf(level);
-      if (amount > 0 && returnId !== undefined) {
-        const returns = await returnCommands(shop, db, { returnId, itemId: level.itemId, place: stock }, amount);
+      if (receipt !== undefined) {
+        amount =
+          amount > 0
+            ? await unitsToReceive(shop, db, receipt, { itemId, sku: stock.sku }, amount)
+            : -(await undoReceipt(db, receipt, itemId, -amount));
+      }
+      amounts.push(amount);
+      if (amount > 0 && receipt !== undefined) {
+        const returns = await returnCommands(shop, db, { returnId: receipt.returnId, itemId, place: stock }, amount);
         commands.push(...returns.commands);
         amount = returns.rest;
       }
@@ -260,7 +269,7 @@ export function adjustLevels(
       // The reply to a return has no stock level. Reading it now could fail a change that has been made.
       const { stocked, reserved } = quantitiesOf(existing(stocks[index], level), outgoing[index] ?? 0);
       const stock = changed.find((each) => isAt(each, placeOf(level)));
-      const expected = { stocked: stocked + changeOf(level), reserved };
+      const expected = { stocked: stocked + (amounts[index] ?? 0), reserved };
       quantities.set(level.id, stock === undefined ? expected : quantitiesOf(stock, outgoing[index] ?? 0));
     }
     return quantities;

@@ -4,8 +4,8 @@ import { newHold, readOrderOf, type Hold } from "./holds";
 import { readStocks } from "./levels";
 import { findPlace, isAt, type Place } from "./links";
 import { insertParcel, lockParcels, type Parcel, type StoredParcel } from "./parcels";
-import { countReturned } from "./returns";
 import type { Run } from "./runs";
+import { countDuplicates, hasReceipts, readSales, type Sale } from "./sales";
 import { departureOf } from "./shipments";
 import { StockError, wholeNumber, type Shop } from "./shop";
 
@@ -53,6 +53,8 @@ export interface Plan {
   holds: Hold[];
   /** The holds whose fulfillment reports a past shipment. */
   late: Set<Hold>;
+  /** By order, the sold units that this plan takes back. */
+  taken: Map<string, number>;
 }
 
 function holdsOf({ holds }: Plan, { id }: Reservation): Hold[] {
@@ -118,6 +120,46 @@ async function follow(plan: Plan, reservation: Reservation, { warehouse }: Place
   }
 }
 
+/** Brings back `units` of a parcel that were deducted, except those that are already back. Returns how many come. */
+async function restock(plan: Plan, reservation: Reservation, parcel: Parcel, units: number): Promise<number> {
+  const { shop, transaction, taken } = plan;
+  const { sku } = await findPlace(transaction, reservation.itemId, reservation.locationId);
+  const place = { sku, warehouse: parcel.warehouse };
+  const add = (quantity: number, restockOrder: string | null): void => {
+    // After a relink, the units belong to a SKU that their order did not sell.
+    const sale = parcel.sku === sku && { restockOrder, restockAt: parcel.leftAt };
+    const fields = { quantity, restock: quantity, restockWarehouse: place.warehouse, promised: true };
+    if (quantity > 0) {
+      addHold(plan, reservation, place, { ...fields, ...sale });
+    }
+  };
+  const { orderId } = parcel;
+  if (units === 0 || orderId === null || plan.cause.compensates === true) {
+    add(units, orderId);
+    return units;
+  }
+
+  const lines = { lineItemIds: [parcel.lineItemId], itemId: parcel.itemId, sku };
+  const all = await readSales(shop, transaction, lines);
+  all.forEach((sale) => (sale.outstanding -= taken.get(sale.orderId) ?? 0));
+  const isOwn = (sale: Sale): boolean => sale.parcelOrderIds.includes(orderId);
+  const others = all.filter((sale) => !isOwn(sale));
+  // A warehouse returns packed units to the order that it deducted. Other returns may be on any order of the line.
+  const ownOnly = parcel.packed && others.length > 0 && !(await hasReceipts(transaction, lines));
+  const sales = [...all.filter(isOwn), ...(ownOnly ? [] : others)];
+  const missing = units - (await countDuplicates(shop, transaction, lines, sales, units));
+  let rest = missing;
+  for (const sale of sales) {
+    const part = Math.min(rest, sale.outstanding);
+    // Holdfast would move the parcel's time to that of another order's sale.
+    add(part, isAt(sale, place) && (isOwn(sale) || parcel.leftAt === null) ? sale.orderId : null);
+    taken.set(sale.orderId, (taken.get(sale.orderId) ?? 0) + part);
+    rest -= part;
+  }
+  add(rest, null);
+  return missing;
+}
+
 /**
  * Cancels a parcel, and gives its units to a reservation. They return to the warehouse that they left. If the
  * reservation is elsewhere, planHolds releases them and requests others at its location, which Holdfast may refuse.
@@ -126,18 +168,8 @@ async function takeBack(plan: Plan, reservation: Reservation, parcel: StoredParc
   const { units, warehouse } = parcel;
   await plan.transaction.query("update holdfast_parcel set cancelled = true where id = ?", parcel.id);
   const home = await findPlace(plan.transaction, reservation.itemId, reservation.locationId);
-  const restock = (quantity: number): void => {
-    // After a relink, the units belong to a SKU that their order did not sell.
-    const sale = parcel.sku === home.sku && { restockOrder: parcel.orderId, restockAt: parcel.leftAt };
-    const fields = { quantity, restock: quantity, restockWarehouse: warehouse, promised: true };
-    addHold(plan, reservation, { sku: home.sku, warehouse }, { ...fields, ...sale });
-  };
   if (!parcel.packed) {
-    const mayBeReturned = plan.cause.compensates !== true && parcel.sku === home.sku;
-    const returned = mayBeReturned ? await countReturned(plan.shop, plan.transaction, parcel) : 0;
-    if (returned < units) {
-      restock(units - returned);
-    }
+    const returned = units - (await restock(plan, reservation, parcel, units));
     if (returned > 0 && warehouse === home.warehouse) {
       addHold(plan, reservation, home, { quantity: returned, promised: true });
     }
@@ -152,12 +184,8 @@ async function takeBack(plan: Plan, reservation: Reservation, parcel: StoredParc
   // fulfillment that merely failed says nothing about where they are.
   const order = plan.cause.compensates === true ? undefined : await readOrderOf(plan.shop, hold);
   const sold = order === undefined ? 0 : Math.max(0, Math.min(units, order.deducted - hold.shipped - hold.packed));
-  const missing = Math.min(sold, order?.returnable ?? 0);
   hold.shipped += sold;
-  if (missing > 0) {
-    restock(missing);
-  }
-  const quantity = units - missing;
+  const quantity = units - (await restock(plan, reservation, parcel, sold));
   if (isAt(hold, home) && (hold.quantity === 0 || hold.reservationId === reservation.id)) {
     Object.assign(hold, { reservationId: reservation.id, quantity: hold.quantity + quantity });
   } else if (warehouse === home.warehouse && quantity > 0) {

@@ -5,6 +5,7 @@ import { readStocks, refreshCopy } from "./levels";
 import { SKU_BYTES, type Place } from "./links";
 import { IS_PACKED, packingHolds } from "./parcels";
 import { lockReservations } from "./reservations";
+import { recordSuccessor } from "./sales";
 import { settleReservations } from "./settle";
 import { StockError, type Shop } from "./shop";
 
@@ -67,8 +68,10 @@ async function moveLinks(shop: Shop, transaction: Database, itemIds: string[], l
   for (const hold of holds) {
     const { reservationId, warehouse, quantity, packed, allowBackorder } = hold;
     const successor = newHold(prefix, reservationId, { sku: skus.get(hold.sku) ?? hold.sku, warehouse });
+    const order = await readOrderOf(shop, hold);
+    await recordSuccessor(transaction, hold, order, successor.orderId);
     // Units that a warehouse system has already deducted must not be held and deducted again.
-    const shipped = Math.min(0, hold.shipped - (await readOrderOf(shop, hold)).deducted);
+    const shipped = Math.min(0, hold.shipped - order.deducted);
     await saveHold(transaction, { ...hold, quantity: 0, packed: 0 }, 0);
     await insertHold(transaction, { ...successor, quantity, packed, shipped, allowBackorder, promised: true }, null);
     await transaction.query(

@@ -154,7 +154,7 @@ export async function recordChanges(
   const stored = [...own, ...kept.filter(({ reservationId }) => !current.has(reservationId))];
   const holds = stored.map((hold) => ({ ...hold }));
   const prefix = await orderPrefix(transaction);
-  const plan: Plan = { shop, transaction, cause, run, prefix, holds: [...holds], late: new Set() };
+  const plan: Plan = { shop, transaction, cause, run, prefix, holds: [...holds], late: new Set(), taken: new Map() };
   for (const [id, reservation] of current) {
     if (kept.length > 0 && (previous.get(id)?.quantity ?? 0) === 0 && reservation.quantity > 0) {
       await reuseHolds(transaction, run, reservation, holds);

@@ -2,9 +2,7 @@
 import { assertOk } from "@holdfast/client";
 import { ifPermitted } from "./force";
 import { linesOf, readOrder, type StoredHold } from "./holds";
-import { ACTOR, type Command, type Shop } from "./shop";
-
-const REASON = "FULFILLMENT_CANCELED";
+import { ACTOR, CANCELED, type Command, type Shop } from "./shop";
 
 interface Attempt {
   /** The end of the request id. */
@@ -17,7 +15,7 @@ interface Attempt {
 async function attemptsFor(shop: Shop, hold: StoredHold): Promise<Attempt[]> {
   const { orderId, sku, restock: units, restockWarehouse: warehouse, restockOrder, restockAt, allowBackorder } = hold;
   // If an observation has offset the sale, it must offset the return too.
-  const common = { reason: REASON, actor: ACTOR, ...(restockAt !== null && { occurredAt: new Date(restockAt) }) };
+  const common = { reason: CANCELED, actor: ACTOR, ...(restockAt !== null && { occurredAt: new Date(restockAt) }) };
   const attempts: Attempt[] = [];
   let arrive: Command = { adjustStock: { ...common, sku, warehouse, change: units } };
   if (restockOrder !== null && (await readOrder(shop, restockOrder)).returnable >= units) {

@@ -2,34 +2,55 @@
 import type { Database } from "./database";
 import { linesOf, readOrder } from "./holds";
 import type { Place } from "./links";
-import type { StoredParcel } from "./parcels";
+import { countDuplicates, readSales } from "./sales";
 import { ACTOR, type Command, type Shop } from "./shop";
 
-/**
- * Counts the units of a sold parcel that have already been returned in Holdfast. A return names no parcel, and may be
- * booked on any order of the line. So only the returned units that no other parcel can account for are counted.
- */
-export async function countReturned(shop: Shop, db: Database, parcel: StoredParcel): Promise<number> {
-  const sales = await db.query<{ orderId: string; units: number }>(
-    `select order_id as "orderId", sum(units)::float8 as units from holdfast_parcel where order_id in (
-       select order_id from holdfast_parcel where line_item_id = ? and inventory_item_id = ?) group by 1`,
-    ...[parcel.lineItemId, parcel.itemId],
+/** One attempt to receive a return. Medusa compensates it with the opposite adjustments. */
+export interface Receipt {
+  returnId: string;
+  lineItemIds: string[];
+  /** By item, the units that it did not add because they had already been returned in Holdfast. */
+  skipped: Map<string, number>;
+}
+
+export async function beginReceipt(db: Database, returnId: string): Promise<Receipt> {
+  const lines = await db.query<{ id: string }>(
+    `select distinct a.details ->> 'reference_id' as id
+     from order_change c join order_change_action a on a.order_change_id = c.id and a.deleted_at is null
+     where c.deleted_at is null and c.return_id = ? and a.action = 'RECEIVE_RETURN_ITEM'`,
+    returnId,
   );
-  let returned = parcel.units;
-  for (const { orderId, units } of sales) {
-    const { deducted, returnable } = await readOrder(shop, orderId);
-    returned -= units - Math.min(units, deducted - returnable);
+  return { returnId, lineItemIds: lines.map(({ id }) => id), skipped: new Map() };
+}
+
+/** Returns how many of the received units have yet to be added. */
+export async function unitsToReceive(
+  shop: Shop,
+  db: Database,
+  { returnId, lineItemIds, skipped }: Receipt,
+  item: { itemId: string; sku: string },
+  units: number,
+): Promise<number> {
+  const lines = { ...item, lineItemIds };
+  const duplicates = await countDuplicates(shop, db, lines, await readSales(shop, db, lines), units);
+  skipped.set(item.itemId, duplicates);
+  if (duplicates > 0) {
+    const problem = `Holdfast already has ${duplicates} of the ${units} units of SKU ${item.sku} in return ${returnId}`;
+    shop.log.warn(`${problem}, so they are not added again. Book each return only once.`);
   }
-  if (parcel.orderId === null || returned <= 0) {
-    return 0;
+  return units - duplicates;
+}
+
+/** Returns how many units a failed receipt has added. Records that their orders still show them as returned. */
+export async function undoReceipt(db: Database, receipt: Receipt, itemId: string, units: number): Promise<number> {
+  const added = units - (receipt.skipped.get(itemId) ?? 0);
+  if (added > 0) {
+    await db.query(
+      "update holdfast_parcel set return_undone = true where line_item_id = any(?) and inventory_item_id = ?",
+      ...[receipt.lineItemIds, itemId],
+    );
   }
-  // A return that Medusa has received may be for a fulfillment from before the import, which has no parcel.
-  const received = await db.query(
-    `select 1 from order_change_action
-     where deleted_at is null and action = 'RECEIVE_RETURN_ITEM' and details ->> 'reference_id' = ? limit 1`,
-    parcel.lineItemId,
-  );
-  return received.length > 0 ? 0 : returned;
+  return added;
 }
 
 /** Returns the commands that take back up to `units` of an item, and how many units they leave over. */

@@ -64,18 +64,29 @@ export const ADD_FULFILLMENTS = [
     units bigint not null,
     packed boolean not null,
     cancelled boolean not null default false,
+    return_undone boolean not null default false,
     left_at timestamptz,
     shipped_total bigint
   )`,
   "create index on holdfast_parcel (line_item_id)",
   "create index on holdfast_parcel (order_id)",
   "create index on holdfast_parcel (inventory_item_id) where packed and not cancelled",
+  // The earlier orders of an order's hold, with their totals when they were replaced. See sales.ts.
+  `create table holdfast_predecessor (
+    successor_id text not null,
+    order_id text not null,
+    sku text not null,
+    warehouse bigint not null,
+    deducted bigint not null,
+    returnable bigint not null,
+    primary key (successor_id, order_id)
+  )`,
 ];
 
 export const DROP_FULFILLMENTS = [
   // Packed units that were forgotten would go on sale again. They are deducted instead.
   "update holdfast_hold set shipped = shipped + packed, due_at = now() where packed > 0",
-  "drop table holdfast_parcel",
+  "drop table holdfast_parcel, holdfast_predecessor",
   "alter table holdfast_hold drop packed, drop restock_order_id, drop restock_at, drop promised",
   "alter table holdfast_hold drop closed_deducted, drop closed_returnable, drop checked_at",
   "alter table holdfast_level drop created_version",

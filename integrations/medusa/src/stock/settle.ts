@@ -16,6 +16,7 @@ import {
 import { permitBackorders } from "./levels";
 import { IS_PACKED, pendingDeductions, type Deduction } from "./parcels";
 import { restock } from "./restock";
+import { recordSuccessor } from "./sales";
 import { recordShipments } from "./shipments";
 import { ACTOR, StockError, type Shop } from "./shop";
 
@@ -39,6 +40,7 @@ async function holdAgain(shop: Shop, transaction: Database, hold: StoredHold, or
     assertOk((await ifPermitted(shop.ledger.reserve(request))) ?? reply);
     return;
   }
+  await recordSuccessor(transaction, hold, order, orderId);
   await transaction.query(
     `update holdfast_hold set order_id = ?, shipped = ?, closed_deducted = 0, closed_returnable = 0, checked_at = now()
      where id = ?`,

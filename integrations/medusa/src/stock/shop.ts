@@ -38,6 +38,8 @@ export interface Shop {
 
 /** The actor in the ledger's history. */
 export const ACTOR = "medusa";
+/** The reason in the history for the units of a cancelled fulfillment. */
+export const CANCELED = "FULFILLMENT_CANCELED";
 
 const WEEK = 7 * 24 * 3600;
 const RANGES: Record<Exclude<keyof Settings, "deductAt">, [initial: number, minimum: number, maximum: number]> = {
