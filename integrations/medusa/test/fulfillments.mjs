@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { assertOk } from "@holdfast/client";
+import { assertOk, HoldfastError } from "@holdfast/client";
 import { recordClosedOrders } from "../dist/stock/closed.js";
 import { compare, repair } from "../dist/stock/compare.js";
 import { adjustLevels, checkLevels, readLevels, updateLevels } from "../dist/stock/levels.js";
@@ -11,6 +11,7 @@ import { newRun } from "../dist/stock/runs.js";
 import { DROP_FULFILLMENTS, ADD_FULFILLMENTS } from "../dist/stock/schema.js";
 import { settleDue, settleReservations, settleShipments } from "../dist/stock/settle.js";
 import { recordShipments } from "../dist/stock/shipments.js";
+import { resendUnanswered } from "../dist/stock/unanswered.js";
 import { startWorker } from "../dist/stock/worker.js";
 import { at, insert, testShop, until } from "./fixture.mjs";
 
@@ -840,4 +841,31 @@ test("a return of units that a warehouse has reshipped is not taken for a duplic
   assertOk(await shop.ledger.deductAll({ orderId: "reship" }));
   await receiveReturn(shop, 3);
   assert.deepEqual(await shop.settled(), [10, 0, 0]);
+});
+
+const loseRequest = () => Promise.reject(new HoldfastError("unknown", "timeout", { mayHaveBeenExecuted: true }));
+
+for (const lost of ["request", "reply"]) {
+  test(`a received return is added once if the ${lost} is lost`, async (context) => {
+    const shop = await shopWithOrder(context, "fulfillment", 10, 3);
+    await shop.ship(await shop.fulfill(3));
+    const losing = lost === "reply" ? shop.failing("execute", "unknown") : replacing(shop, "execute", loseRequest);
+    await receiveReturn(losing, 1);
+    await assert.rejects(resendUnanswered(losing), { kind: "unknown" });
+    const stop = startWorker(shop);
+    await until(async () => (await shop.db.query("select from holdfast_unanswered")).length === 0);
+    await stop();
+    assert.deepEqual(await shop.settled(), [8, 0, 0]);
+    assert.doesNotMatch(shop.warnings.join(), /refused/);
+  });
+}
+
+test("an unanswered return that is too old to send again is reported", async (context) => {
+  const shop = await shopWithOrder(context, "fulfillment", 10, 3);
+  await shop.ship(await shop.fulfill(3));
+  await receiveReturn(replacing(shop, "execute", loseRequest), 1);
+  await shop.db.query("update holdfast_unanswered set requested_at = now() - interval '2 days'");
+  await resendUnanswered(shop);
+  assert.match(shop.warnings.at(-1), /REQUEST_EXPIRED.*book it in Holdfast.*TEAPOT/);
+  assert.deepEqual(await shop.settled(), [7, 0, 0]);
 });

@@ -1,4 +1,5 @@
 /** Reads and changes the quantities of inventory levels in Holdfast. */
+import { randomUUID } from "node:crypto";
 import { assertOk, HoldfastError, VerdictError } from "@holdfast/client";
 import { rawQuantity, type Database } from "./database";
 import { allLevels, findLevels, isAt, linkLevels, placeOf, type Level, type Place } from "./links";
@@ -6,6 +7,7 @@ import { countDeparted, countOutgoing } from "./outgoing";
 import { returnCommands, undoReceipt, unitsToReceive, type Receipt } from "./returns";
 import { recordShipments } from "./shipments";
 import { ACTOR, StockError, wholeNumber, type Command, type Shop, type Stock } from "./shop";
+import { saveUnanswered } from "./unanswered";
 
 /** A level's quantities as Medusa understands them: stocked minus reserved is what can be sold. */
 export interface Quantities {
@@ -77,10 +79,15 @@ export async function readLevels(shop: Shop, levels: Level[]): Promise<QuantityM
   return quantities;
 }
 
-/** Executes commands on these levels, all or none. Returns the stock levels that the reply has. */
-async function change({ ledger, log }: Shop, levels: Level[], commands: Command[]): Promise<Stock[]> {
+/**
+ * Executes commands on these levels, all or none. Returns the stock levels that the reply has. With `outbox`, a lost
+ * reply is not an error: the request is saved there, to be sent again.
+ */
+async function change(shop: Shop, levels: Level[], commands: Command[], outbox?: Database): Promise<Stock[]> {
+  const { ledger, log } = shop;
+  const batch = { atomic: true, requestId: randomUUID(), requestedAt: new Date(), commands };
   try {
-    const results = commands.length === 0 ? [] : assertOk(await ledger.execute({ atomic: true, commands })).results;
+    const results = commands.length === 0 ? [] : assertOk(await ledger.execute(batch)).results;
     for (const { sku, warehouse, requested, available } of results.flatMap(({ failedLines }) => failedLines)) {
       const problem = `Holdfast restocked ${available} of ${requested} returned units of SKU ${sku}`;
       log.warn(`${problem} in warehouse ${warehouse}. If the others are on the shelf, count the stock level.`);
@@ -89,6 +96,10 @@ async function change({ ledger, log }: Shop, levels: Level[], commands: Command[
   } catch (error) {
     if (error instanceof HoldfastError && error.mayHaveBeenExecuted) {
       log.warn(`Holdfast did not reply to a change of ${levels.map(({ id }) => id).join(", ")}: ${error.message}`);
+      if (outbox !== undefined) {
+        await saveUnanswered(outbox, batch);
+        return [];
+      }
       const problem = "Holdfast did not reply, and may have changed the stock";
       throw new StockError("unknown", `${problem}. Check the stocked quantity before you try again.`);
     }
@@ -263,7 +274,7 @@ export function adjustLevels(
         commands.push(adjustment(level, stock, amount, reason));
       }
     }
-    const changed = await change(shop, levels, commands);
+    const changed = await change(shop, levels, commands, receipt && db);
     const quantities: QuantityMap = new Map();
     for (const [index, level] of levels.entries()) {
       // The reply to a return has no stock level. Reading it now could fail a change that has been made.

@@ -81,12 +81,14 @@ export const ADD_FULFILLMENTS = [
     returnable bigint not null,
     primary key (successor_id, order_id)
   )`,
+  // See unanswered.ts.
+  "create table holdfast_unanswered (id text primary key, requested_at timestamptz not null, commands jsonb not null)",
 ];
 
 export const DROP_FULFILLMENTS = [
   // Packed units that were forgotten would go on sale again. They are deducted instead.
   "update holdfast_hold set shipped = shipped + packed, due_at = now() where packed > 0",
-  "drop table holdfast_parcel, holdfast_predecessor",
+  "drop table holdfast_parcel, holdfast_predecessor, holdfast_unanswered",
   "alter table holdfast_hold drop packed, drop restock_order_id, drop restock_at, drop promised",
   "alter table holdfast_hold drop closed_deducted, drop closed_returnable, drop checked_at",
   "alter table holdfast_level drop created_version",

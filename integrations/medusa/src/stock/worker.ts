@@ -6,6 +6,7 @@ import { refreshCopy } from "./levels";
 import { settleDue } from "./settle";
 import { recordShipments } from "./shipments";
 import { messageOf, type Shop } from "./shop";
+import { resendUnanswered } from "./unanswered";
 
 const POLL_SECONDS = 2;
 
@@ -44,6 +45,7 @@ export function startWorker(shop: Shop): () => Promise<void> {
     // This runs whatever deductAt is, because units may have been packed before the option was changed.
     repeat(shop, signal, "look for shipments", POLL_SECONDS, () => recordShipments(shop.db)),
     repeat(shop, signal, "send pending reservations", POLL_SECONDS, () => settleDue(shop, signal)),
+    repeat(shop, signal, "send pending returns", POLL_SECONDS, () => resendUnanswered(shop)),
     repeat(shop, signal, "check for interrupted checkouts", POLL_SECONDS, () => releaseAbandoned(shop)),
     repeat(shop, signal, "look for closed orders", CLOSED_POLL_SECONDS, () => recordClosedOrders(shop, signal)),
     repeat(shop, signal, "refresh the inventory levels", shop.settings.refreshSeconds, refresh),

@@ -1,0 +1,39 @@
+/**
+ * The table holdfast_unanswered has the returns that Holdfast did not reply to. If such a receipt failed, the admin
+ * would repeat it as a new request. So it succeeds, and the same request is sent again until it has a verdict.
+ */
+import { assertOk, VerdictError } from "@holdfast/client";
+import { PAGE, pages, type Database } from "./database";
+import type { Command, Shop } from "./shop";
+
+export interface Batch {
+  requestId: string;
+  requestedAt: Date;
+  commands: Command[];
+}
+
+export async function saveUnanswered(db: Database, { requestId, requestedAt, commands }: Batch): Promise<void> {
+  const query = "insert into holdfast_unanswered values (?, ?, ?::text::jsonb)";
+  await db.query(query, requestId, requestedAt.toISOString(), JSON.stringify(commands));
+}
+
+export async function resendUnanswered({ db, ledger, log }: Shop): Promise<void> {
+  const query = `select id, round(extract(epoch from requested_at) * 1000)::float8 as time, commands
+    from holdfast_unanswered where id > ? order by id limit ?`;
+  const fetch = (after: string): Promise<{ id: string; time: number; commands: Command[] }[]> =>
+    db.query(query, after, PAGE);
+  for await (const page of pages(fetch)) {
+    for (const { id, time, commands } of page) {
+      try {
+        assertOk(await ledger.execute({ atomic: true, requestId: id, requestedAt: new Date(time), commands }));
+      } catch (error) {
+        if (!(error instanceof VerdictError)) {
+          throw error;
+        }
+        const problem = `Holdfast refused a return that Medusa has received: ${error.message}`;
+        log.warn(`${problem}. Unless the history has request ${id}, book it in Holdfast: ${JSON.stringify(commands)}`);
+      }
+      await db.query("delete from holdfast_unanswered where id = ?", id);
+    }
+  }
+}
