@@ -869,3 +869,20 @@ test("an unanswered return that is too old to send again is reported", async (co
   assert.match(shop.warnings.at(-1), /REQUEST_EXPIRED.*book it in Holdfast.*TEAPOT/);
   assert.deepEqual(await shop.settled(), [7, 0, 0]);
 });
+
+for (const counted of [false, true]) {
+  test(`the repair deducts the fulfilled units of an orphan once (counted: ${counted})`, async (context) => {
+    const shop = await shopWithOrder(context, "fulfillment", 10, 4);
+    await shop.fulfill(1);
+    await tick();
+    // The ledger is restored to this point: it lacks the second fulfillment, and the release of the rest.
+    await shop.fulfill(2, { step: "commit" });
+    await shop.db.query("delete from reservation_item");
+    await shop.db.query("delete from holdfast_hold");
+    if (counted) {
+      await shop.feed(7);
+    }
+    await repair(shop, await compare(shop));
+    assert.deepEqual([await shop.settled(), shop.warnings], [[7, 0, 0], []]);
+  });
+}

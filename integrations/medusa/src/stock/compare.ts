@@ -1,12 +1,12 @@
 /** Compares Medusa with Holdfast. Holdfast is right about quantities, and Medusa about which reservations exist. */
-import { assertOk } from "@holdfast/client";
+import { assertOk, VerdictError } from "@holdfast/client";
 import { PAGE, pages } from "./database";
 import { lockHolds, orderPrefix, readOrder, readOrderOf, unitsNeeded } from "./holds";
 import { isCurrent, readQuantities, readStocks, refreshCopy } from "./levels";
-import { allLevels, placeOf } from "./links";
+import { allLevels, placeOf, type Place } from "./links";
 import { findRenamed } from "./relink";
 import { lockReservations, recordChanges } from "./reservations";
-import { settleReservations } from "./settle";
+import { deduct, settleReservations } from "./settle";
 import { ACTOR, StockError, type Shop } from "./shop";
 
 export interface Difference {
@@ -160,10 +160,34 @@ export async function importReservations(shop: Shop): Promise<void> {
   await repairReservations(shop, await collect(compareReservations(shop)));
 }
 
+/** Releases an orphan. In a restored ledger, it may still hold units that have left; those are deducted. */
+async function closeOrphan(shop: Shop, orderId: string): Promise<void> {
+  const order = await readOrder(shop, orderId);
+  // With their times, the units are not subtracted from a count that was made since.
+  const parcels = await shop.db.query<Place & { total: number; units: number; leftAt: number }>(
+    `select sku, warehouse::float8, shipped_total::float8 as total, units::float8,
+       round(extract(epoch from coalesce(left_at, created_at)) * 1000)::float8 as "leftAt"
+     from holdfast_parcel where order_id = ? and shipped_total > ? and not cancelled order by shipped_total`,
+    ...[orderId, order.deducted],
+  );
+  for (const { total, units, leftAt, ...place } of parcels) {
+    const from = Math.max(total - units, order.deducted);
+    await deduct(shop, { ...place, orderId, refusals: 0 }, { from, units: total - from, leftAt });
+  }
+  if ((await readOrder(shop, orderId)).open > 0) {
+    assertOk(await shop.ledger.releaseAll({ orderId, actor: ACTOR, reason: "REPAIR" }));
+  }
+}
+
 /** Repairs what it can of these differences. It never changes on_hand to match Medusa's copy. */
 export async function repair(shop: Shop, differences: Difference[]): Promise<void> {
   for (const { id } of differences.filter(({ kind }) => kind === "orphan")) {
-    assertOk(await shop.ledger.releaseAll({ orderId: id, actor: ACTOR, reason: "REPAIR" }));
+    await closeOrphan(shop, id).catch((error: unknown) => {
+      if (!(error instanceof VerdictError)) {
+        throw error;
+      }
+      shop.log.warn(`Cannot close order ${id}: ${error.message}. Release it in Holdfast, and count its stock.`);
+    });
   }
   const reservations = differences.filter(({ kind }) => kind === "reservation" || kind === "hold");
   await repairReservations(shop, reservations);

@@ -65,6 +65,7 @@ export const ADD_FULFILLMENTS = [
     packed boolean not null,
     cancelled boolean not null default false,
     return_undone boolean not null default false,
+    created_at timestamptz not null default now(),
     left_at timestamptz,
     shipped_total bigint
   )`,

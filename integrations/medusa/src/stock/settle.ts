@@ -54,7 +54,11 @@ async function holdAgain(shop: Shop, transaction: Database, hold: StoredHold, or
 }
 
 /** The units have left, so a refused Deduct is forced if possible. */
-async function deduct({ ledger }: Shop, hold: StoredHold, { from, units, leftAt }: Deduction): Promise<void> {
+export async function deduct(
+  { ledger }: Shop,
+  hold: Pick<StoredHold, "orderId" | "sku" | "warehouse" | "refusals">,
+  { from, units, leftAt }: Deduction,
+): Promise<void> {
   // If an earlier attempt is still in flight, it has the same request id, so only one of the two is applied.
   const requestId = `${hold.orderId}:ship:${from}:${hold.refusals}`;
   // A time in the future would be refused.
