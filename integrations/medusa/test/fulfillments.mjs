@@ -860,6 +860,17 @@ for (const lost of ["request", "reply"]) {
   });
 }
 
+test("an unanswered return is not added to a feed that has seen its units", async (context) => {
+  const shop = await shopWithOrder(context, "fulfillment", 10, 3);
+  await shop.ship(await shop.fulfill(3));
+  await shop.create(1); // from before the import, so that one unit is an adjustment
+  await receiveReturn(replacing(shop, "execute", loseRequest), 4);
+  await shop.feed(11);
+  await resendUnanswered(shop);
+  assert.deepEqual(await shop.settled(), [11, 0, 0]);
+  assert.deepEqual(await shop.movements(), [3, 3, 1]);
+});
+
 test("an unanswered return that is too old to send again is reported", async (context) => {
   const shop = await shopWithOrder(context, "fulfillment", 10, 3);
   await shop.ship(await shop.fulfill(3));

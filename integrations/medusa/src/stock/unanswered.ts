@@ -1,6 +1,6 @@
 /**
  * The table holdfast_unanswered has the returns that Holdfast did not reply to. If such a receipt failed, the admin
- * would repeat it as a new request. So it succeeds, and the same request is sent again until it has a verdict.
+ * would repeat it as a new request. So it succeeds, and is sent again with its request id until it has a verdict.
  */
 import { assertOk, VerdictError } from "@holdfast/client";
 import { PAGE, pages, type Database } from "./database";
@@ -17,7 +17,25 @@ export async function saveUnanswered(db: Database, { requestId, requestedAt, com
   await db.query(query, requestId, requestedAt.toISOString(), JSON.stringify(commands));
 }
 
-export async function resendUnanswered({ db, ledger, log }: Shop): Promise<void> {
+function backdated(command: Command, occurredAt: Date): Command {
+  const { returnOrder, adjustStock } = command;
+  if (returnOrder !== undefined) {
+    return { returnOrder: { ...returnOrder, occurredAt } };
+  }
+  return adjustStock === undefined ? command : { adjustStock: { ...adjustStock, occurredAt } };
+}
+
+async function resend({ ledger }: Shop, batch: Batch): Promise<void> {
+  // A feed may have seen the units by now, so the commands get the time of the receipt.
+  const commands = batch.commands.map((command) => backdated(command, batch.requestedAt));
+  const reply = await ledger.execute({ ...batch, atomic: true, commands });
+  // A mismatch shows that the first attempt has arrived. Repeating it exactly returns its verdict.
+  const hasArrived = reply.results.some(({ verdict }) => verdict === "IDEMPOTENCY_MISMATCH");
+  assertOk(hasArrived ? await ledger.execute({ ...batch, atomic: true }) : reply);
+}
+
+export async function resendUnanswered(shop: Shop): Promise<void> {
+  const { db, log } = shop;
   const query = `select id, round(extract(epoch from requested_at) * 1000)::float8 as time, commands
     from holdfast_unanswered where id > ? order by id limit ?`;
   const fetch = (after: string): Promise<{ id: string; time: number; commands: Command[] }[]> =>
@@ -25,7 +43,7 @@ export async function resendUnanswered({ db, ledger, log }: Shop): Promise<void>
   for await (const page of pages(fetch)) {
     for (const { id, time, commands } of page) {
       try {
-        assertOk(await ledger.execute({ atomic: true, requestId: id, requestedAt: new Date(time), commands }));
+        await resend(shop, { requestId: id, requestedAt: new Date(time), commands });
       } catch (error) {
         if (!(error instanceof VerdictError)) {
           throw error;
