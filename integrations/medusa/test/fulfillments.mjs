@@ -897,3 +897,21 @@ for (const counted of [false, true]) {
     assert.deepEqual([await shop.settled(), shop.warnings], [[7, 0, 0], []]);
   });
 }
+
+test("the history is not read for a missing order that was checked lately", async (context) => {
+  const shop = await shopWithOrder(context, "fulfillment", 10, 3);
+  await purgeUnseen(shop);
+  await recordClosedOrders(shop);
+  await assert.doesNotReject(recordClosedOrders(shop.failing("listHistory", "notExecuted")));
+});
+
+test("a cancellation skips packed units that were returned, whatever other orders have sold", async (context) => {
+  const shop = await shopWithOrder(context, "shipment", 10, 2);
+  await shop.update("r1", "quantity = 4");
+  await shop.ship(await shop.fulfill(2));
+  const fulfillment = await shop.fulfill(2);
+  await shop.deduct(2);
+  await returnInHoldfast(shop, await shop.orderOf("r1"), 2);
+  await shop.cancel(fulfillment);
+  assert.deepEqual(await shop.settled(), [8, 2, 2]);
+});
